@@ -5,15 +5,14 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
 import { type RatioInterval, ratioOfSamples } from '../../bench/measure/statistics.ts';
-import type { RoundResult, RunResult, TargetInfo } from '../../bench/result/result.ts';
+import type { RoundResult, RunResult } from '../../bench/result/result.ts';
 import { achievedPerSec, measuredPhases, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
+import { changesOf, type Compared } from './differences.ts';
 import { differs } from './variant-figures.ts';
 
 /** One target of one run. */
-interface Side {
-  readonly info: TargetInfo;
-  readonly summary: TargetSummary;
+interface Side extends Compared {
   readonly judged: TargetVerdict;
   readonly rounds: readonly RoundResult[];
 }
@@ -237,31 +236,6 @@ function timesWords(ratio: number): string {
   if (near(2)) return 'double';
   if (ratio > 2) return `${formatNumber(ratio)} times as much`;
   return `${Math.round(Math.abs(1 - ratio) * 100)} % ${ratio < 1 ? 'less' : 'more'}`;
-}
-
-/** From this factor on a figure of the server explains a difference. */
-const changedMin = 1.3;
-
-/** What else is different, and may be the reason. */
-function changesOf(before: Side, after: Side): readonly string[] {
-  const [was, is] = [before, after].map(({ info, summary: { server, errors, completed } }) => ({
-    server: server.version,
-    disk: info.storage === null ? null : `${info.storage.fileSystem} on ${info.storage.device}`,
-    fsyncMs: server.walFsyncP99Ms?.median ?? null,
-    cpuUs: server.cpuUsPerOp,
-    failed: errors === 0 ? 'none' : `${formatNumber(errors)} of ${formatNumber(errors + completed)}`,
-  }));
-  const changed = (name: string, to: string | null, from: string | null): string[] =>
-    to === null || from === null || to === from ? [] : [`${name}${to} instead of ${from}`];
-  const moved = (name: string, [to, from]: readonly (number | null)[], format: (value: number) => string): string[] =>
-    !to || !from || Math.max(to / from, from / to) < changedMin ? [] : changed(name, format(to), format(from));
-  return [
-    ...changed('failed requests: ', is!.failed, was!.failed),
-    ...changed('server version ', is!.server, was!.server),
-    ...changed('data on ', is!.disk, was!.disk),
-    ...moved('WAL fsync p99 ', [is!.fsyncMs, was!.fsyncMs], formatDurationMs),
-    ...moved('server CPU per request ', [is!.cpuUs, was!.cpuUs], (us) => `${formatNumber(us)} µs`),
-  ];
 }
 
 function cellsOf({ summary, judged }: Side): readonly string[] {
