@@ -20,6 +20,8 @@ import { configCases, verdictOn as verdictOnConfig } from './checks/config-cases
 import { machineCases } from './checks/machine-cases.ts';
 import { quorumCases } from './checks/quorum-cases.ts';
 import { checkCases, run, verdictCases, type Changes } from './checks/run-cases.ts';
+import { inTurns } from './tools/sample-comparisons.ts';
+import { sampleResult } from './tools/sample-result.ts';
 import { documentOf, reportOf } from './tools/sample-report.ts';
 import { renderText } from './tools/sample-report.ts';
 
@@ -43,13 +45,11 @@ it('is in the golden file', async () => {
 ${renderAnswer(await verdictOnConfig(text), { width: 120, all: false })}`,
     ),
   );
-  const open = run({});
-  const phases = open.workload.phases.map((phase) => ({ ...phase, arrival: { model: 'closed' as const } }));
-  const closed = { ...open, workload: { ...open.workload, phases } };
-  const comparisons = ratios.flatMap((ratio) => [
-    `${documentOf({ ...closed, ratios: [{ ...ratio, metric: 'achievedPerSec' }] }).comparison}\n`,
-    `${documentOf({ ...open, ratios: [{ ...ratio, metric: 'latencyMsP99' }] }).comparison}\n`,
-  ]);
+  const comparisons = [sampleResult('closed'), run({})].flatMap((load) => {
+    const metric = load.workload.name === 'put-max' ? 'achievedPerSec' : 'latencyMsP99';
+    const both = inTurns(load, load);
+    return ratios.map((ratio) => `${documentOf({ ...both, ratios: [{ ...ratio, metric }] }).comparison}\n`);
+  });
   const answers = await Promise.all(
     mistakes.map(async (words) => `$ ${shellLine(['bench', ...words])}\n${await answerTo(words)}\n`),
   );
@@ -81,7 +81,7 @@ function answerToLog(name: string): string {
   return renderAnswer(judgeLogs(reader.story), { width: 120, all: false });
 }
 
-const compared = { a: 'etcd', b: 'etcd@/opt/etcd' };
+const compared = { a: 'etcd@/opt/old/etcd', b: 'etcd@/opt/new/etcd' };
 const ratios = [
   { ...compared, value: 1.2, low: 1.1, high: 1.5 },
   { ...compared, value: 1.26, low: 0.49, high: 3.22 },

@@ -11,8 +11,10 @@ import type { TimelineRow } from './log/timeline.ts';
 import type { OutcomeWord, TargetVerdict, VerdictWord } from './verdict.ts';
 
 export interface Answer {
-  /** `FAIL` and its like (docs/exit-codes.md), `BETTER` for saved runs; null for logs, which are asked what happened. */
-  readonly verdict: VerdictWord | CheckWord | OutcomeWord | null;
+  /** `FAIL` and its like (docs/exit-codes.md); null for logs and a history, which are asked what happened. */
+  readonly verdict: VerdictWord | CheckWord | null;
+  /** What people read in its place when runs are compared: `BETTER`. */
+  readonly word?: OutcomeWord;
   readonly exitCode: number;
   /** What it means, as a sentence without its full stop. */
   readonly meaning: string;
@@ -27,6 +29,8 @@ export interface Answer {
   /** Of all checks, also of those that passed. */
   readonly findings: readonly Finding[];
   readonly blocks: readonly Block[];
+  /** What a comparison ends with: what to do about the difference. */
+  readonly remedy?: string;
   /** A command that shows more, or null. */
   readonly next: string | null;
   /** Of members, targets or runs: they keep their case at the start of a sentence. */

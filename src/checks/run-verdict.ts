@@ -8,10 +8,10 @@
 import { ExitCode } from '../base/failure.ts';
 import type { RunResult, TargetInfo } from '../bench/result/result.ts';
 import { summarizeRun, type TargetSummary } from '../bench/result/run-summary.ts';
+import { asSeenBy, oneLoad } from '../bench/result/side-by-side.ts';
 import { hadNoLoad } from '../bench/result/upgrade-summary.ts';
 import { isUpgrade } from '../bench/workload/upgrade-event.ts';
 import {
-  compareTargets,
   isSlowdown,
   meaningOf,
   meaningOfAll,
@@ -21,7 +21,7 @@ import {
   whereOf,
 } from './decision/meaning.ts';
 import { nextCommand } from './decision/next-command.ts';
-import { bothTimes, passedAgain, wasRepeated, withSteadyAdvice } from './decision/bad-moment.ts';
+import { bothTimes, decidingLoad, passedAgain, wasRepeated, withSteadyAdvice } from './decision/bad-moment.ts';
 import { stageTable } from './decision/upgrade-stages.ts';
 import { decide, type TargetEvidence } from './decision/decision.ts';
 import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from './run/index.ts';
@@ -31,9 +31,19 @@ import { judgeAll } from './check.ts';
 import { closeThresholds, judgeThresholds } from './run/thresholds.ts';
 import { capacityAdvice } from './compare/capacity.ts';
 import { parameterAdvice } from './compare/parameter.ts';
-import { compareSavedRuns, disturbanceOf, repeatWhenQuiet } from './compare/saved-runs.ts';
+import { comparePairedRounds } from './compare/paired-rounds.ts';
+import { compareSavedRuns, disturbanceOf, repeatWhenQuiet, type Side } from './compare/saved-runs.ts';
+import { dotsOf, subjectOf, subjectOfLoad } from './compare/subject.ts';
 import { recommend } from './compare/recommendation.ts';
-import type { Recommendation, RunVerdict, TargetVerdict, VerdictWord } from './verdict.ts';
+import { runHeadline } from './run-headline.ts';
+import {
+  type Dots,
+  hasHeld,
+  type Recommendation,
+  type RunVerdict,
+  type TargetVerdict,
+  type VerdictWord,
+} from './verdict.ts';
 
 const failed = ['FAIL', ExitCode.fail] as const;
 const undecided = ['INCONCLUSIVE', ExitCode.inconclusive] as const;
@@ -54,40 +64,59 @@ const byPrecedence: readonly (readonly [word: VerdictWord, exitCode: number])[] 
 
 /** `summaries` are the summaries of this result, if the caller already has them. */
 export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] = summarizeRun(result)): RunVerdict {
-  const evidence = result.targets.map((target, i) => gatherEvidence(result, target, summaries[i]!));
+  const evidence = result.targets.map((target, i) =>
+    gatherEvidence(asSeenBy(result, target.name), target, summaries[i]!),
+  );
   const judged = evidence.map(judgeTarget);
   const again = wasRepeated(result);
   const wasMoment = again && passedAgain(judged);
   const targets = again ? [withSteadyAdvice(judged), ...judged.slice(1)] : judged;
-  const recommendation = besideOthers(recommendationOf(result, summaries, targets), evidence);
+  const sides = evidence.map(({ target: info, summary, rounds }, i): Side => {
+    const search = result.searches?.find(({ target }) => target === info.name)?.search;
+    return { info, summary, rounds, search, judged: targets[i]! };
+  });
+  const recommendation = besideOthers(recommendationOf(result, sides), evidence);
   // A variant that does not serve does not spoil the verdict if another one is recommended.
   const served = targets.filter((_, i) => recommendation === null || result.targets[i]!.gaveUp === undefined);
   // What did not happen again decides nothing.
   const serving = wasMoment ? targets.slice(1) : served;
   const regression = recommendation?.regression;
-  const [word, code] = regression === undefined ? headline(result, serving, recommendation) : gate[regression.outcome];
+  const [word, code] = regression === undefined ? wordOf(result, serving, recommendation) : gate[regression.outcome];
   const decisive = targets.findIndex((target) => target.verdict === word);
+  const paired = again || recommendation !== null ? null : comparePairedRounds(result, sides);
+  const comparison = again ? bothTimes(evidence[0]!, targets) : (paired?.facts ?? []);
+  const meaning = targets.length === 1 || again ? serving[0]!.meaning : meaningOfAll(word, targets);
+  // Of a run that says nothing about its targets, the difference says nothing either.
+  const { remedy = null, rounds = null } = (hasHeld(word) || word === 'FAIL' ? paired : null) ?? {};
+  const advice = recommendation?.remedy ?? remedy;
+  const hasNext = decisive !== -1 && result.tookTurns !== false;
   return {
-    verdict: word,
-    meaning: regression?.words ?? (targets.length === 1 || again ? serving[0]!.meaning : meaningOfAll(word, targets)),
+    ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets }),
+    ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },
     exitCode: regression === undefined ? exitCodeOf(code, result) : code,
-    comparison: again ? bothTimes(evidence[0]!, targets) : compareTargets(result),
-    recommendation,
-    targets,
-    next:
-      decisive === -1 || result.tookTurns === false
-        ? null
-        : nextCommand(word, evidence[decisive]!, targets[decisive]!.causes),
+    names: targets.flatMap(({ target, causes }) => [target, ...causes.flatMap(({ members }) => members)]),
+    blocks: targets.length > 1 && recommendation === null ? [{ kind: 'targets', targets }] : [],
+    dots: pictureOf(result, sides),
+    ...(advice !== null && { remedy: advice }),
+    next: hasNext ? nextCommand(word, evidence[decisive]!, targets[decisive]!.causes, rounds) : null,
   };
 }
 
+/** Of a load that was sent once more, only the time that decides. Everything that compares it with other runs takes that one. */
+export function decidingPart(result: RunResult): RunResult {
+  return wasRepeated(result) ? oneLoad(result, decidingLoad(result, judgeRun(result))!) : result;
+}
+
+function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
+  const [first, second] = sides;
+  if (first === undefined || second === undefined) return null;
+  return dotsOf(result.tookTurns === false ? subjectOf(result, first) : subjectOfLoad(first.summary), sides);
+}
+
 /** Saved runs side by side are compared with each other, even if each has a recommendation of its own. */
-function recommendationOf(
-  result: RunResult,
-  summaries: readonly TargetSummary[],
-  targets: readonly TargetVerdict[],
-): Recommendation | null {
-  if (result.tookTurns === false) return compareSavedRuns(result, summaries, targets);
+function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
+  if (result.tookTurns === false) return compareSavedRuns(result, sides);
+  const [summaries, targets] = [sides.map(({ summary }) => summary), sides.map(({ judged }) => judged)];
   if (result.search !== undefined) {
     const { parameter, ...search } = result.search;
     const target = { ...result.targets[0]!, ...targets[0]! };
@@ -142,6 +171,7 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
   return {
     ...decided,
     ...{ target: name, names: [name], checkedAt: evidence.result.startedAt, blocks: [], next: null },
+    label: evidence.summary.label,
     exitCode: byPrecedence.find(([word]) => word === verdict)![1],
     facts: [...found.slice(0, 1), ...why, ...found.slice(1)],
     tested: testedWords(evidence),
@@ -159,7 +189,7 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
 }
 
 /** An interrupted run has no other verdict. */
-function headline(
+function wordOf(
   { interrupted }: RunResult,
   serving: readonly TargetVerdict[],
   recommendation: Recommendation | null,

@@ -1,16 +1,16 @@
 /** `verdict.json`, for programs: fields may be added, but never renamed or removed. Facts become sentences here. */
 import type { Finding } from './check.ts';
-import type {
-  Figure,
-  Recommendation,
-  RunCause,
-  RunVerdict,
-  TargetVerdict,
-  ThresholdFinding,
-  VerdictWord,
+import {
+  type Figure,
+  hasHeld,
+  type Recommendation,
+  type RunCause,
+  type RunVerdict,
+  type TargetVerdict,
+  type ThresholdFinding,
 } from './verdict.ts';
 
-export interface VerdictDocument extends Omit<RunVerdict, 'comparison' | 'recommendation' | 'targets'> {
+export interface VerdictDocument extends Pick<RunVerdict, 'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next'> {
   readonly formatVersion: number;
   /** The reason for the verdict, with figures. */
   readonly cause: string;
@@ -35,14 +35,16 @@ interface CauseDocument extends Omit<RunCause, 'members' | 'shares' | 'explains'
   readonly explains: RunCause['shares'];
 }
 
-export function verdictDocument({ recommendation, ...run }: RunVerdict): VerdictDocument {
+export function verdictDocument(run: RunVerdict): VerdictDocument {
+  const { verdict, meaning, exitCode, recommendation, remedy, next } = run;
   return {
-    formatVersion: 1,
-    ...run,
-    cause: causeOfRun({ ...run, recommendation }),
-    comparison: comparisonOf({ ...run, recommendation }),
-    ...(recommendation === null ? {} : { recommendation }),
+    ...{ formatVersion: 1, verdict, meaning, exitCode },
+    cause: causeOfRun(run),
+    comparison: comparisonOf(run),
+    ...(recommendation !== null && { recommendation }),
+    ...(remedy !== undefined && { remedy }),
     targets: run.targets.map(documentOfTarget),
+    next,
   };
 }
 
@@ -75,14 +77,12 @@ function comparisonOf({ recommendation, comparison }: RunVerdict): string | null
   return recommendation?.advice ?? sentence(comparison, '; ');
 }
 
-const held: ReadonlySet<VerdictWord> = new Set(['PASS', 'MEASURED']);
-
 /** With one target its cause. With several their comparison, and the causes of those that decided. */
 function causeOfRun(run: RunVerdict): string {
   const [only, ...others] = run.targets;
   if (only === undefined) return 'no target was measured';
   if (others.length === 0) return causeOf(only);
-  const decisive = run.targets.filter(({ verdict }) => held.has(verdict) === held.has(run.verdict));
+  const decisive = run.targets.filter(({ verdict }) => hasHeld(verdict) === hasHeld(run.verdict));
   const causes = (decisive.length === 0 ? run.targets : decisive).map(
     (target) => `${target.target}: ${causeOf(target)}`,
   );

@@ -8,6 +8,10 @@ import type { Finding } from './check.ts';
  */
 export type VerdictWord = 'PASS' | 'MEASURED' | 'FAIL' | 'INVALID' | 'INCONCLUSIVE' | 'INTERRUPTED' | 'CLEANUP FAILED';
 
+export function hasHeld(verdict: VerdictWord): boolean {
+  return verdict === 'PASS' || verdict === 'MEASURED';
+}
+
 /** The cause of most of the requests that failed, were late or are missing. Its words follow "because". */
 export interface RunCause extends Cause {
   readonly remedy: string;
@@ -31,6 +35,8 @@ export function lastingCause(
 /** The answer for one target. Its facts are what was found and why. */
 export interface TargetVerdict extends Answer {
   readonly target: string;
+  /** What people read: `etcd 3.7.1`, or else its name. */
+  readonly label: string;
   readonly verdict: VerdictWord;
   readonly causes: readonly RunCause[];
   /** The tested system: "etcd 3.4.23 on this machine". */
@@ -67,6 +73,8 @@ export interface Recommendation {
   readonly othersTook?: string;
   /** The reasons, one fact each, the most important first. */
   readonly details: readonly string[];
+  /** What to do about the difference between two runs. */
+  readonly remedy?: string;
   /** How to do it, and what the run cannot tell. */
   readonly notes?: readonly string[];
   /** The title of the table. Default: variants. */
@@ -112,11 +120,11 @@ export interface Regression {
   readonly limit: number;
   /** `held`: surely not worse by more than that. `unclear`: the rounds do not tell. */
   readonly outcome: 'worse' | 'held' | 'unclear';
-  /** What decided: `rate` per second, `p99` or `stop` (of writes) in ms, or `failed`, a share of the requests. */
+  /** What decided: `rate` per second, `p99` or `stop` (of writes) in ms, the parameter of a search, or `failed`, a share of the requests. */
   readonly figure: string;
   readonly before: number | null;
   readonly after: number | null;
-  /** How many times as much it is after as before: the 95 % interval. Null with one round. */
+  /** How many times as much it is after as before: the 95 % interval. Null with one round, or without an end. */
   readonly low: number | null;
   readonly high: number | null;
   readonly words: string;
@@ -142,20 +150,35 @@ export interface TradeOff {
   }[];
 }
 
-export interface RunVerdict {
+/** The answer of a run. The terminal, the page, `verdict.json` and `--json` are maps of it. */
+export interface RunVerdict extends Answer {
   /** The worst verdict of all targets, in the order of the exit codes. */
   readonly verdict: VerdictWord;
-  /** The verdict as a sentence. */
-  readonly meaning: string;
   /** The exit code of `bench run`: that of the verdict, unless the run has failed (docs/exit-codes.md). */
   readonly exitCode: number;
-  /** Compares the first target with each other one; empty with one target. */
+  /** Compares the first target with each other one; empty with one target, and with a recommendation. */
   readonly comparison: readonly string[];
   /** Null unless the run compares variants, rates or saved runs. */
   readonly recommendation: Recommendation | null;
   readonly targets: readonly TargetVerdict[];
-  /** The suggested next command, or null. */
-  readonly next: string | null;
+  /** What the comparison rests on; null if there is none, or if another picture says more. */
+  readonly dots: Dots | null;
+}
+
+/** A row for each target that is compared, with the figure that decides. */
+export interface Dots {
+  readonly title: string;
+  readonly legend: string;
+  readonly unit: TradeOffAxis['unit'];
+  readonly rows: readonly {
+    readonly name: string;
+    /** Of its rounds, or of the whole loads that held in a search. */
+    readonly values: readonly number[];
+    /** The whole loads that did not. */
+    readonly failed: readonly number[];
+    /** As the tables have it. */
+    readonly ofAll: number | null;
+  }[];
 }
 
 export interface ThresholdFinding extends Finding {

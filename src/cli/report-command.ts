@@ -9,11 +9,10 @@ import { readStdin, readText } from '../base/files.ts';
 import { formatBytes } from '../base/figures.ts';
 import { mergeParts } from '../bench/parts/merge-parts.ts';
 import { hasParts, readParts } from '../bench/parts/part-line.ts';
-import { oneLoad, type SavedRun, sideBySide } from '../bench/result/side-by-side.ts';
+import { type SavedRun, sideBySide } from '../bench/result/side-by-side.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import type { RunResult } from '../bench/result/result.ts';
-import { decidingLoad } from '../checks/decision/bad-moment.ts';
-import { judgeRun } from '../checks/run-verdict.ts';
+import { decidingPart } from '../checks/run-verdict.ts';
 import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
 import { holdsRuns, reportHistory } from './report-history.ts';
@@ -47,9 +46,7 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   const directory = await folderOf(path);
   if (flags.has('openmetrics')) {
     const { savedMetrics } = await import('../bench/result/saved-metrics.ts');
-    const deciding = decidingLoad(result, judgeRun(result));
-    const shown = deciding === null ? result : oneLoad(result, deciding);
-    process.stdout.write(await savedMetrics(shown, basename(resolve(directory))));
+    process.stdout.write(await savedMetrics(decidingPart(result), basename(resolve(directory))));
     return 0;
   }
   await judgeAndRender(result, directory, flags.has('json'));
@@ -81,11 +78,12 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
   const folders: string[] = [];
   const results: RunResult[] = [];
   for (const path of paths) {
-    const result = await readResult(path);
+    const result = decidingPart(await readResult(path));
     const folder = resolve(await folderOf(path));
     if (folders.includes(folder)) throw new Failure('USAGE', `${path} is given twice`);
     folders.push(folder);
-    results.push(worseMax === null ? result : withOneTarget(result, path));
+    if (worseMax !== null) refuseSeveralTargets(result, path);
+    results.push(result);
   }
   const names = runNames(results, folders);
   const runs = results.map((result, i): SavedRun => ({ name: names[i]!, result }));
@@ -104,11 +102,8 @@ function worseMaxOf(flags: Typed['flags']): number | null {
   throw new Failure('USAGE', `--fail-if-worse "${text}" is not a share below 100%`, { remedy: 'write 10%' });
 }
 
-/** A load that was sent once more has two targets, of which one decides. */
-function withOneTarget(result: RunResult, path: string): RunResult {
-  const deciding = decidingLoad(result, judgeRun(result));
-  if (deciding !== null) return oneLoad(result, deciding);
-  if (result.targets.length === 1) return result;
+function refuseSeveralTargets(result: RunResult, path: string): void {
+  if (result.targets.length === 1) return;
   const remedy = 'compare runs of one target, or leave --fail-if-worse out';
   throw new Failure('USAGE', `${path} has ${result.targets.length} targets, and --fail-if-worse judges one`, {
     remedy,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Failure } from '../base/failure.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import { historyAnswer, type KeyedRun, keyedRuns, seriesOf } from '../checks/compare/run-history.ts';
+import { decidingPart } from '../checks/run-verdict.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { toolName, toolVersion, type TypedFlags } from './flags.ts';
 import { printLine, saveFile, textWidth } from './output.ts';
@@ -22,7 +23,7 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
     const folder = join(path, name);
     if ((await stat(join(folder, 'result.json')).catch(() => null)) === null) continue;
     try {
-      runs.push(...keyedRuns(name, await readResult(folder))); // one at a time: a result may have 100 MB
+      runs.push(...keyedRuns(name, decidingPart(await readResult(folder)))); // one at a time: a result may have 100 MB
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
       printLine(`left out: ${thrown.message}`);

@@ -1,17 +1,15 @@
 /** Judges a result, writes the report and prints the verdict, for `bench run` and `bench report`. */
 import { join } from 'node:path';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { type JsonSummary, jsonSummary } from '../bench/result/json-summary.ts';
-import { oneLoad } from '../bench/result/side-by-side.ts';
 import { ratiosOf } from '../bench/result/ratios.ts';
 import { writeResult } from '../bench/result/result-file.ts';
 import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { formatVersion, type RunFailure, type RunResult } from '../bench/result/result.ts';
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { outagesOf } from '../checks/run/outages.ts';
-import { decidingLoad } from '../checks/decision/bad-moment.ts';
+import { jsonSummary } from '../checks/json-summary.ts';
 import { judgeRun } from '../checks/run-verdict.ts';
-import { type VerdictDocument, verdictDocument } from '../checks/verdict-document.ts';
+import { verdictDocument } from '../checks/verdict-document.ts';
 import { environment } from '../metrics/fingerprint.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { wholeAnswerOf } from '../report/run-answer.ts';
@@ -88,22 +86,9 @@ export async function judgeAndRender(result: RunResult, directory: string, json:
   const report = join(directory, 'report.html');
   const { renderHtml } = await import('../report/html.ts'); // takes half a second to load, after the verdict is printed
   const isSaved = await saveFile(report, renderHtml(input));
-  if (json) process.stdout.write(`${JSON.stringify(summaryForScripts(result, document, directory))}\n`);
+  if (json) process.stdout.write(`${JSON.stringify(jsonSummary(result, summaries, document, directory))}\n`);
   else if (isSaved) process.stdout.write(`report: ${report}\n`);
   return verdict.exitCode;
-}
-
-/** Scripts expect one entry for one target, with the figures that decided. */
-export function summaryForScripts(result: RunResult, verdict: VerdictDocument, directory: string): JsonSummary {
-  const deciding = decidingLoad(result, verdict);
-  if (deciding === null) return jsonSummary(result, summarizeRun(result), verdict, directory);
-  const summaryOf = (place: number): JsonSummary => {
-    const load = oneLoad(result, place);
-    const targets = [{ target: load.targets[0]!.name, verdict: verdict.targets[place]!.verdict }];
-    return jsonSummary(load, summarizeRun(load), { ...verdict, targets }, directory);
-  };
-  const [otherLoad] = summaryOf(1 - deciding).targets;
-  return { ...summaryOf(deciding), otherLoad: otherLoad! };
 }
 
 /**

@@ -172,7 +172,7 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged |
     holds: why === undefined && summary.completed > 0,
     ...(why !== undefined && { broken: why }),
     ...(wasOnlyLate && { wasOnlyLate }),
-    busy: busyParts(round),
+    busy: busyParts(outcome.rounds),
   };
   const hadBadMoment = !probe.holds && badMoment({ rounds: outcome.rounds, summary, workload }) !== null;
   return { probe, hadBadMoment };

@@ -27,7 +27,8 @@ export async function search(run: Run, goal: Goal, log: Log, send: Send): Promis
     workload: run.workload,
     goal,
     measure: (workload) => sendLoad(workload, run.targets),
-    roundOf: ({ rounds, failure }) => (failure === null && rounds[0]?.earlyEnd === null ? rounds[0] : null),
+    roundsOf: ({ rounds, failure }) =>
+      failure === null && rounds.length > 0 && rounds.every(({ earlyEnd }) => earlyEnd === null) ? rounds : null,
     onProbe: (probe) => log.info(probeWords(probe, goal)),
   });
 }

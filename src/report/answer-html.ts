@@ -11,6 +11,7 @@ import {
   newCommands,
   newsOf,
   outageTable,
+  ownFacts,
   remarksIn,
   sentence,
   targetsOf,
@@ -39,8 +40,9 @@ const style = `
 .track .wrong{top:0;height:22px;background:var(--fail);opacity:.45;min-width:3px}
 .ends{display:flex;justify-content:space-between;color:var(--ink-2);font-size:12.5px}`;
 
-function toneOf({ verdict, causes, exitCode }: Answer): string {
-  if (verdict !== null) return tones[verdict];
+function toneOf({ verdict, word, causes, exitCode }: Answer): string {
+  const shown = word ?? verdict;
+  if (shown !== null) return tones[shown];
   return causes.length === 0 ? 'pass' : exitCode === 0 ? 'invalid' : 'fail';
 }
 
@@ -71,14 +73,14 @@ const factsShown = 4;
 
 /** The answer in one sentence, and what it rests on. */
 export function verdictSection(answer: Answer): Markup {
-  const { verdict, meaning, facts, notes, names } = answer;
+  const { meaning, facts, notes, names } = answer;
+  const word = answer.word ?? answer.verdict;
   const targets = targetsOf(answer);
   const told = (lines: readonly string[]): readonly Markup[] =>
     lines.map((line) => html`<p class="cause">${prose(sentence(line, names))}</p>`);
   const more = [...facts.slice(factsShown), ...notes];
   return html`<section class="verdict ${toneOf(answer)}">
-    ${verdict !== null && html`<p class="badge">${verdictIcon(verdict)}${verdict}</p>`}
-    <h1>${unbrokenFlags(prose(sentence(meaning, names)))}</h1>
+    ${word !== null && html`<p class="badge">${verdictIcon(word)}${word}</p>`} ${headline(sentence(meaning, names))}
     ${told(facts.slice(0, factsShown))} ${newsOf(answer).map((cause) => causeLines(cause, told))}
     ${
       targets.length > 0 &&
@@ -96,6 +98,23 @@ export function verdictSection(answer: Answer): Markup {
   </section>`;
 }
 
+/** What is longer is not read at a glance. */
+const boldMax = 80;
+/** A shorter beginning is a name, and says nothing. */
+const boldMin = 28;
+
+/** Of a long sentence only the first part is bold. If it has none that is short enough, all of it is smaller. */
+export function headline(text: string): Markup {
+  const shown = (part: string): readonly (Markup | string)[] => unbrokenFlags(prose(part));
+  if (text.length <= boldMax) return html`<h1>${shown(text)}</h1>`;
+  const end = [/[.:;] /g, /, | (?=\()/g]
+    .map((mark) => [...text.matchAll(mark)].map(({ 0: found, index }) => index + found.length))
+    .map((ends) => ends.findLast((at) => at >= boldMin && at <= boldMax && !/\([^)]*$/.test(text.slice(0, at))))
+    .find((at) => at !== undefined);
+  if (end === undefined) return html`<h1><span class="long">${shown(text)}</span></h1>`;
+  return html`<h1>${shown(text.slice(0, end))}<span class="rest">${shown(text.slice(end))}</span></h1>`;
+}
+
 /** A line may end at a hyphen, but not inside a flag. */
 function unbrokenFlags(text: string): readonly (Markup | string)[] {
   return text.split(/(--[\w=-]+)/).map((each, i) => (i % 2 === 0 ? each : html`<span class="nowrap">${each}</span>`));
@@ -106,15 +125,10 @@ function causeLines({ words, remedy }: Cause, told: (lines: readonly string[]) =
   ${remedy !== null && html`<p class="cause"><strong>${prose(remedy)}</strong></p>`}`;
 }
 
-/** `notes` are told for all targets. */
-function ownFacts({ facts, notes: own }: TargetVerdict, notes: readonly string[]): readonly string[] {
-  return [...facts, ...own.filter((note) => !notes.includes(note))];
-}
-
-function targetItem({ target, verdict }: TargetVerdict, facts: readonly Markup[]): Markup {
+function targetItem({ label, verdict }: TargetVerdict, facts: readonly Markup[]): Markup {
   return html`<li class="${tones[verdict]}">
     <span class="icon">${verdictIcon(verdict)}</span>
-    <span><strong>${targetName(target)}</strong> <span class="word">${verdict}</span></span>
+    <span><strong>${targetName(label)}</strong> <span class="word">${verdict}</span></span>
     ${facts}
   </li>`;
 }

@@ -6,13 +6,13 @@ import { maxOf } from '../base/extremes.ts';
 import { formatCount } from '../base/figures.ts';
 import type { Answer, Block, Cause, Table, Timeline } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
-import type { TargetVerdict } from '../checks/verdict.ts';
 import {
   clocksFor,
   isNumeric,
   newCommands,
   newsOf,
   outageTable,
+  ownFacts,
   remarksIn,
   sentence,
   targetsOf,
@@ -34,8 +34,9 @@ const rowsMax = 40;
 
 /** Ends with a newline. */
 export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions): string {
-  const { verdict, meaning, facts, notes, findings, blocks, next, names } = answer;
-  const word = verdict === null ? '' : `${verdict}  `;
+  const { meaning, facts, notes, findings, blocks, remedy, next, names } = answer;
+  const shown = answer.word ?? answer.verdict;
+  const word = shown === null ? '' : `${shown}  `;
   const indent = ' '.repeat(word.length);
   const troubles = troublesOf(answer);
   const quiet = all ? findings.filter((finding) => !troubles.includes(finding)) : [];
@@ -47,25 +48,20 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
   const lines = [
     ...wrapText(word, `${meaning}${countWords(findings, { all, troubles })}`, width),
     ...wrapped(indent, facts),
-    ...targetsOf(answer)
-      .map((target) => targetFacts(target, notes))
-      .flatMap(([first = '', ...more]) => [...wrapped(indent, [first]), ...wrapped(`${indent}  `, more)]),
+    ...targetsOf(answer).flatMap((target) => {
+      const [first = '', ...more] = ownFacts(target, notes);
+      return [...wrapped(indent, [`${target.label}: ${first}`]), ...wrapped(`${indent}  `, more)];
+    }),
     ...news.flatMap((cause) => wrappedCause(cause, (some) => wrapped(indent, some))),
     ...wrapped(indent, notes),
     ...troubles.flatMap((finding, i) => findingLines(finding, { before: troubles.slice(0, i), told, width })),
     ...(troubles.length > 0 && quiet.length > 0 ? [''] : []),
     ...quietLines(quiet, width),
     ...blocks.flatMap((block) => blockLines(block, { isShown, all, width, troubles, names })),
+    ...(remedy === undefined ? [] : ['', ...wrapped('', [remedy])]),
     ...(next === null ? [] : ['', `next: ${next}`]),
   ];
   return printable(`${lines.join('\n')}\n`);
-}
-
-/** `notes` are told for all targets. */
-function targetFacts({ target, facts, causes, notes: own }: TargetVerdict, notes: readonly string[]): string[] {
-  const [first = '', ...more] = facts;
-  const remedies = causes.map(({ remedy }) => remedy);
-  return [`${target}: ${first}`, ...more, ...remedies, ...own.filter((note) => !notes.includes(note))];
 }
 
 /** One with words and a remedy of its own stands apart from the others. */

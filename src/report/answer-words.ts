@@ -34,6 +34,11 @@ export function targetsOf({ blocks }: Answer): readonly TargetVerdict[] {
   return blocks.flatMap((block) => (block.kind === 'targets' ? block.targets : []));
 }
 
+/** What is told of one of several targets. `notes` are told for all. */
+export function ownFacts({ facts, causes, notes: own }: TargetVerdict, notes: readonly string[]): readonly string[] {
+  return [...facts, ...causes.map(({ remedy }) => remedy), ...own.filter((note) => !notes.includes(note))];
+}
+
 /** The steps of a finding, or none if an earlier one has them all. Never a part of them: a procedure with a gap does harm. */
 export function newCommands(commands: readonly string[], before: readonly Finding[]): readonly string[] {
   const isShown = before.some((finding) => commands.every((command) => finding.commands.includes(command)));

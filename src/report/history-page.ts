@@ -25,7 +25,11 @@ export function renderHistoryPage(answer: Answer, series: readonly RunSeries[], 
 }
 
 /** `told`: what the page begins with. */
-function seriesSection({ workload, target, figure, runs, changes }: RunSeries, place: number, told: string): Markup {
+function seriesSection(
+  { workload, target, figure, unit, runs, changes }: RunSeries,
+  place: number,
+  told: string,
+): Markup {
   const values = runs.map(({ value }) => value);
   const ends = [0, ...changes.map(({ at }) => at), runs.length];
   const levels = changes.flatMap(({ before, after }, i) => [
@@ -43,7 +47,7 @@ function seriesSection({ workload, target, figure, runs, changes }: RunSeries, p
     ${historyChart({
       id: `history-${place}`,
       label: `${figure} of ${runs.length} runs, from ${runs[0]!.shown} to ${runs.at(-1)!.shown}`,
-      unit: figure === 'rate' ? 'count' : 'ms',
+      unit,
       values,
       days: runs.map(({ startedAt }) => startedAt.slice(0, 10)),
       levels,

@@ -4,7 +4,6 @@
  */
 import { createHash } from 'node:crypto';
 import { formatDurationMs } from '../base/duration.ts';
-import type { RunResult } from '../bench/result/result.ts';
 import { html, type Markup, trusted } from './markup.ts';
 import type { ReportInput } from './report-input.ts';
 import { drillSection } from './sections/drill.ts';
@@ -19,7 +18,7 @@ import { commandSection, environmentSection, workloadSection } from './sections/
 import { timelineSection } from './sections/timeline.ts';
 import { verdictSection } from './answer-html.ts';
 import { answerTable } from './page-parts.ts';
-import { answerOf, hadLoad, stageTables, variantTable } from './run-answer.ts';
+import { hadLoad, stageTables, variantTable } from './run-answer.ts';
 import { sizingOf, sizingSection, sizingStyle } from './sizing.ts';
 import { pageHead } from './style.ts';
 import { minute, targetName } from './words.ts';
@@ -92,18 +91,17 @@ export function renderHtml(input: ReportInput): string {
 }
 
 function page(input: ReportInput): Markup {
-  const { result, verdict } = input;
-  const { recommendation } = verdict;
-  const answer = answerOf(input);
+  const { result, verdict: answer } = input;
+  const { recommendation } = answer;
   const hasLoad = hadLoad(input);
   const tables = recommendation === null ? stageTables(input) : [variantTable(recommendation)];
   const sizing = sizingOf(input);
   return html`<html lang="en">
-    ${pageHead(`${sizing?.headline ?? answer.verdict}: ${result.workload.name} on ${targetNames(result)}`, pageScriptSource, sizing === null ? '' : sizingStyle)}
+    ${pageHead(`${sizing?.headline ?? answer.word ?? answer.verdict}: ${result.workload.name} on ${targetNames(input)}`, pageScriptSource, sizing === null ? '' : sizingStyle)}
     <body>
       ${masthead(input)}
       <main>
-        ${sizing === null ? verdictSection(answer) : sizingSection(sizing, answer, input)} ${hasLoad && picture(input)}
+        ${sizing === null ? verdictSection(answer) : sizingSection(sizing, input)} ${hasLoad && picture(input)}
         ${tables.map((each) => answerTable(each, 'tight wraps'))} ${nextSteps(input)} ${hasLoad && loadSections(input)}
         ${findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)} ${commandSection(input)}
       </main>
@@ -118,30 +116,31 @@ function loadSections(input: ReportInput): Markup {
   ${generatorSection(input)} ${comparisonSection(input)} ${roundsSection(input)}`;
 }
 
-function masthead({ result }: ReportInput): Markup {
+function masthead(input: ReportInput): Markup {
+  const { result } = input;
   const sinceStartMs = new Date(result.endedAt).getTime() - new Date(result.startedAt).getTime();
   const took = result.tookTurns === false ? NaN : sinceStartMs; // saved runs: from the first to the last
   return html`<div class="bar">
     <span
       >${result.name !== undefined && html`<b>${result.name}</b>: `}<b>${result.workload.name}</b> on
-      <b>${targetNames(result)}</b></span
+      <b>${targetNames(input)}</b></span
     >
     <span>${minute(result.startedAt)}${Number.isFinite(took) && `, took ${formatDurationMs(Math.max(0, took))}`}</span>
   </div>`;
 }
 
-function targetNames({ targets }: RunResult): string {
+function targetNames({ result: { targets }, summaries }: ReportInput): string {
   const variants = targets.filter(({ variant, confirms }) => variant !== undefined && confirms === undefined);
   if (variants.length > 0)
     return `${variants.length} variants of ${variants[0]!.kind === 'etcd' ? 'etcd' : 'bench node'}`;
-  return targets.map(({ name }) => targetName(name)).join(', ');
+  return summaries.map(({ label }) => targetName(label)).join(', ');
 }
 
 function colophon({ result }: ReportInput): Markup {
   return html`<footer>
     <p>
       Written by ${result.tool.name} ${result.tool.version}. Percentiles come from merged HDR histograms (1 µs to 1 h,
-      three digits) and are never averaged; rates are medians over rounds, or means where targets are compared.
+      three digits) and are never averaged; the rate of several rounds is their geometric mean.
     </p>
   </footer>`;
 }

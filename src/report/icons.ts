@@ -13,7 +13,7 @@ const dash = '<path d="M6.5 10h7"/>';
 const gauge = '<path d="M5 13a5 5 0 0 1 10 0M10 13l1.6-2.8"/>';
 const stop = '<path d="M7.4 7.4h5.2v5.2H7.4z"/>';
 
-type Word = NonNullable<Answer['verdict']>;
+type Word = NonNullable<Answer['verdict' | 'word']>;
 
 /** The colour of an answer, as a class of the page. */
 export const tones: Readonly<Record<Word, string>> = {

@@ -1,6 +1,6 @@
 /** The first screen of a search, for somebody who decides about machines and has never used bench. */
-import type { Answer } from '../checks/answer.ts';
 import type { Sizing } from '../checks/verdict.ts';
+import { headline } from './answer-html.ts';
 import { sentence } from './answer-words.ts';
 import { statusIcon, tones, verdictIcon } from './icons.ts';
 import { html, type Markup, prose } from './markup.ts';
@@ -31,9 +31,9 @@ export function sizingOf({ verdict: { verdict, recommendation } }: ReportInput):
     : null;
 }
 
-export function sizingSection(sizing: Sizing, answer: Answer, { result, verdict }: ReportInput): Markup {
+export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput): Markup {
   const { word, like } = looks[sizing.answer];
-  const told = (words: string): string => prose(sentence(words, answer.names));
+  const told = (words: string): string => prose(sentence(words, verdict.names));
   const { description } = result.workload;
   const reasons = verdict.verdict === 'PASS' ? [] : (verdict.targets[0]?.facts ?? []);
   const facts: readonly (readonly [title: string, ...lines: (string | null | undefined)[]])[] = [
@@ -42,12 +42,12 @@ export function sizingSection(sizing: Sizing, answer: Answer, { result, verdict 
     ['How sure it is', sizing.range],
     ['What the load is', description, sizing.unit],
     ['What was tested', [verdict.targets[0]?.tested, ...(verdict.targets[0]?.where ?? [])].join(', ')],
-    ['Keep in mind', ...answer.notes],
+    ['Keep in mind', ...verdict.notes],
   ];
   return html`<section class="verdict ${tones[like]}">
       <p class="badge">${verdictIcon(like)}${word}</p>
-      <h1>${told(sizing.headline)}</h1>
-      ${[answer.meaning, ...reasons].map((line) => line !== sizing.headline && html`<p class="cause">${told(line)}</p>`)}
+      ${headline(sentence(sizing.headline, verdict.names))}
+      ${[verdict.meaning, ...reasons].map((line) => line !== sizing.headline && html`<p class="cause">${told(line)}</p>`)}
     </section>
     <section class="sizing">
       ${wholeLoads(sizing)}

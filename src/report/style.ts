@@ -49,6 +49,8 @@ const masthead = `
 .invalid,.is-warn{--tone:var(--invalid);--tint:var(--invalid-tint)}
 .unsure,.is-skip{--tone:var(--unsure);--tint:var(--unsure-tint)}
 .verdict h1{margin-top:6px;font-size:28px;line-height:1.25;font-weight:700;letter-spacing:-.015em;text-wrap:balance;overflow-wrap:anywhere}
+.rest,.long{display:block;font-size:.7em;line-height:1.4;letter-spacing:0;text-wrap:pretty}
+.rest{margin-top:4px;font-weight:400}.long{font-weight:600}
 .cause{text-wrap:pretty;margin-top:5px;font-size:16.5px;line-height:1.5;overflow-wrap:anywhere}
 .facts{display:flex;flex-wrap:wrap;gap:6px 26px;margin-top:20px;font-size:14px}
 .facts div{display:flex;gap:8px}.facts dt{color:var(--ink-2)}.facts dd{overflow-wrap:anywhere}
@@ -137,7 +139,7 @@ const phone = `
 main,.bar,footer{padding-left:16px;padding-right:16px}
 section{margin-top:48px}
 .verdict{margin-left:-16px;margin-right:-16px;padding:24px 16px 26px;border-radius:0}
-.verdict h1{font-size:22px}.cause{font-size:15.5px}
+.verdict h1{font-size:22px}.rest,.long{font-size:17px}.cause{font-size:15.5px}
 .facts{flex-direction:column;gap:4px}
 .figures{grid-template-columns:repeat(2,minmax(0,1fr));gap:20px 20px}
 .figures dd{font-size:24px}

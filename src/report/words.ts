@@ -1,10 +1,9 @@
 /** Formats figures and names, for the page and for the terminal. */
 import { formatDurationMs } from '../base/duration.ts';
 import { formatCount, formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
-import type { TargetInfo } from '../bench/result/result.ts';
+import type { RunResult } from '../bench/result/result.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../bench/result/run-summary.ts';
 import type { WatchSummary } from '../bench/result/watch-summary.ts';
-import type { Workload } from '../bench/workload/workload.ts';
 
 /** A figure as readers see it. */
 export interface KeyFigure {
@@ -49,9 +48,10 @@ function eventFigures({ watchers, eventsPerSec, latency }: WatchSummary): readon
   ];
 }
 
-/** `nodes=300, podsPerSec=10`, as for `--set`; null for a workload without parameters. */
-export function parameterWords({ parameters = {} }: Workload): string | null {
-  const words = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
+/** `nodes=300, podsPerSec=10`, as for `--set`; null without any. Searches that are compared have found different values. */
+export function parameterWords({ workload: { parameters = {} }, searches }: RunResult): string | null {
+  const searched = searches?.[0]?.search.parameter?.name;
+  const words = Object.entries(parameters).flatMap(([name, value]) => (name === searched ? [] : `${name}=${value}`));
   return words.length === 0 ? null : words.join(', ');
 }
 
@@ -93,7 +93,7 @@ function offeredNote(summary: TargetSummary): string {
       : model === 'mixed'
         ? 'over phases of different kinds'
         : 'closed loop';
-  return rounds > 1 ? `${offered}, median of ${roundsRan(summary)}` : offered;
+  return rounds > 1 ? `${offered}, mean of ${roundsRan(summary)}` : offered;
 }
 
 /** `3 rounds`, or `1 of 3 rounds` when the others never ran. */
@@ -128,6 +128,11 @@ const metricNames: Readonly<Record<string, string>> = {
 /** What a ratio compares, for readers. */
 export function metricName(metric: string): string {
   return metricNames[metric] ?? metric;
+}
+
+/** What people read for the target of this name. */
+export function labelOf(summaries: readonly TargetSummary[], name: string): string {
+  return summaries.find(({ target }) => target === name)?.label ?? name;
 }
 
 /** A target's name is its endpoints with commas between them: with spaces too, lines break there. */
@@ -171,9 +176,9 @@ function sharedDomain(hosts: readonly string[]): string {
 }
 
 /** Short names for charts. Where they are not unique, it is the place in the tables: `3`. */
-export function targetLabels(targets: readonly Pick<TargetInfo, 'name' | 'confirms'>[]): readonly string[] {
-  const names = targets.map(({ name, confirms }) =>
-    confirms === undefined ? shortened(name, targetNameMax) : 'once more',
+export function shortLabels({ targets }: RunResult, summaries: readonly TargetSummary[]): readonly string[] {
+  const names = targets.map(({ confirms }, i) =>
+    confirms === undefined ? shortened(summaries[i]!.label, targetNameMax) : 'once more',
   );
   return new Set(names).size === names.length ? names : names.map((_, i) => String(i + 1));
 }

@@ -2,10 +2,10 @@
 import { expect, it } from 'vitest';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
-import { oneLoad } from '../../src/bench/result/side-by-side.ts';
 import { savedMetrics } from '../../src/bench/result/saved-metrics.ts';
-import { badMoment, decidingLoad } from '../../src/checks/decision/bad-moment.ts';
-import { summaryForScripts } from '../../src/cli/run-finish.ts';
+import { badMoment } from '../../src/checks/decision/bad-moment.ts';
+import { jsonSummary } from '../../src/checks/json-summary.ts';
+import { decidingPart } from '../../src/checks/run-verdict.ts';
 import { histogram, run } from './run-cases.ts';
 import { documentOf } from '../tools/sample-report.ts';
 
@@ -46,14 +46,14 @@ it.each([
   { first: once, second: once, verdicts: ['FAIL', 'FAIL'], p99s: [once, once] },
 ])('gives scripts one target, with the figures that decided: $verdicts', async ({ first, second, verdicts, p99s }) => {
   const result = twice(first, second);
-  const { targets, otherLoad, ...summary } = summaryForScripts(result, documentOf(result), 'results/x');
+  const { targets, otherLoad, ...summary } = jsonSummary(result, summarizeRun(result), documentOf(result), 'results/x');
   expect(summary).toMatchObject({ verdict: verdicts[0], rounds: 1, ratio: [] });
   const loads = [...targets, otherLoad!];
   expect(loads.map(({ verdict }) => verdict)).toEqual(verdicts);
   expect(new Set(loads.map(({ name }) => name))).toEqual(new Set([first.targets[0]!.name]));
   const [decided, other] = p99s.map((run) => summarizeRun(run)[0]!.latency.summary.max);
   expect(loads.map(({ latencyMs }) => latencyMs.max)).toEqual([decided, other]);
-  const metrics = await savedMetrics(oneLoad(result, decidingLoad(result, documentOf(result))!), 'x');
+  const metrics = await savedMetrics(decidingPart(result), 'x');
   expect(metrics).not.toContain('once more');
 });
 

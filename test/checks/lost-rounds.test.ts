@@ -1,6 +1,6 @@
 /** A run that ended before its last round, or never reached one of its targets: what it says, and with which code. */
 import { describe, expect, it } from 'vitest';
-import { jsonSummary } from '../../src/bench/result/json-summary.ts';
+import { jsonSummary } from '../../src/checks/json-summary.ts';
 import type { EarlyEnd, RoundResult, RunFailure, RunResult } from '../../src/bench/result/result.ts';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import { renderHtml } from '../../src/report/html.ts';
@@ -97,7 +97,7 @@ describe('of two targets', () => {
     expect(renderText(reportOf(never))).toMatch(new RegExp(`^${b.slice(0, 20)}\\S* +–`, 'm')); // 80 columns cut it
     const page = renderHtml(reportOf(never));
     expect(page).toContain(`Nothing was measured: ${words}.`);
-    expect(page).toContain(`in 1 round of ${a}, 0 of 1 round of ${b}`);
+    expect(page).toContain(`in 1 round of etcd 3.4.23, 0 of 1 round of ${b}`);
   });
 
   it('the one that had ended before an interrupt is judged, and the run is interrupted', () => {

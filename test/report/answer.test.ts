@@ -1,7 +1,8 @@
 /** The first screen: one answer, few facts, one picture; all else is folded. In a terminal, tables that fit. */
 import { describe, expect, it } from 'vitest';
+import { headline } from '../../src/report/answer-html.ts';
 import { renderHtml } from '../../src/report/html.ts';
-import { targetLabels } from '../../src/report/words.ts';
+import { shortLabels } from '../../src/report/words.ts';
 import { reportOf, sampleReport } from '../tools/sample-report.ts';
 import { sampleResult, scenarios } from '../tools/sample-result.ts';
 import { renderText } from '../tools/sample-report.ts';
@@ -57,12 +58,29 @@ it('advises to change nothing but the other programs when they took much of the 
 });
 
 it('names the second time of a load once more', () => {
-  expect(targetLabels([{ name: 'etcd' }, { name: 'etcd, once more', confirms: 'etcd' }])).toEqual([
-    'etcd',
-    'once more',
-  ]);
+  const result = sampleResult('pass');
+  const [target] = result.targets;
+  const twice = { ...result, targets: [target!, { ...target!, name: 'etcd, once more', confirms: 'etcd' }] };
+  expect(shortLabels(twice, reportOf(twice).summaries)).toEqual(['etcd', 'once more']);
 });
 
 it('names the run, if it has a name', () => {
   expect(renderHtml(reportOf({ ...sampleResult('pass'), name: 'before <b>' }))).toContain('<b>before &lt;b&gt;</b>');
+});
+
+it.each([
+  { text: 'etcd carries this load.', bold: 'etcd carries this load.' },
+  {
+    text: 'Whether after is worse by more than 10 % is not sure: 8,120/s instead of 11,300/s, 0.3 to 0.74 times.',
+    bold: 'Whether after is worse by more than 10 % is not sure: ',
+  },
+  {
+    text: 'etcd 3.6.4 has 1.26 times the p99 of etcd 3.7.1 (one round each: --rounds 5 shows how sure that is).',
+    bold: 'etcd 3.6.4 has 1.26 times the p99 of etcd 3.7.1 ',
+  },
+  { text: `${'word '.repeat(30)}end.`, bold: '' },
+])('only "$bold" of a headline is large, and no word is lost', ({ text, bold }) => {
+  const markup = headline(text).text.replaceAll('\u00a0', ' ');
+  expect(/^<h1>([^<]*)/.exec(markup)![1]).toBe(bold);
+  expect(markup.replace(/<[^>]+>/g, '')).toBe(text);
 });

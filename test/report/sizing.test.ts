@@ -1,7 +1,6 @@
 /** The first screen of a search. */
 import { expect, it } from 'vitest';
 import type { Probe } from '../../src/bench/result/result.ts';
-import { answerOf } from '../../src/report/run-answer.ts';
 import { sizingOf, sizingSection } from '../../src/report/sizing.ts';
 import { reportOf } from '../tools/sample-report.ts';
 import { sampleResult } from '../tools/sample-result.ts';
@@ -23,7 +22,7 @@ it.each([
   const goal = { p99Ms: 100, errorFraction: 0.01, probeMs: 20_000 };
   const parameter = { name: 'nodes', value: 1000, unit: '1,000 <nodes>' };
   const input = reportOf({ ...sampleResult('pass'), search: { goal, parameter, probes } });
-  const { text } = sizingSection(sizingOf(input)!, answerOf(input), input);
+  const { text } = sizingSection(sizingOf(input)!, input);
   expect(text).toContain(`class="verdict ${tone}"`);
   expect(text).toContain(`<h1>1,000 nodes: ${says}`);
   expect(text).toContain('1,000 &lt;nodes&gt;');

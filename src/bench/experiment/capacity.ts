@@ -1,7 +1,7 @@
 /** The search for the highest rate at which a target keeps a goal, such as a p99 below 50 ms. */
-import { measuredPhases } from '../result/run-summary.ts';
-import { summarizeMembers, summarizeServer } from '../result/server-summary.ts';
-import { known, largestKnown, medianKnown } from '../measure/statistics.ts';
+import { latencyOf, measuredPhases, rateOf } from '../result/run-summary.ts';
+import { summarizeMembers, summarizeServer, whileMeasured } from '../result/server-summary.ts';
+import { largestKnown, medianKnown } from '../measure/statistics.ts';
 import type { BusyParts, Probe, RateSearch, RoundResult } from '../result/result.ts';
 import type { Goal, Workload } from '../workload/workload.ts';
 import { type Judged, searchHighest, type SearchSpec } from './search.ts';
@@ -21,8 +21,8 @@ export interface RateSearchSpec<Outcome> extends Omit<
 > {
   readonly workload: Workload;
   readonly goal: Goal;
-  /** The round of an outcome. Null ends the search, after an interrupt or a failure. */
-  readonly roundOf: (outcome: Outcome) => RoundResult | null;
+  /** The rounds of an outcome. Null ends the search, after an interrupt or a failure. */
+  readonly roundsOf: (outcome: Outcome) => readonly RoundResult[] | null;
 }
 
 export interface Searched<Outcome> {
@@ -35,7 +35,7 @@ export interface Searched<Outcome> {
 export async function searchRate<Outcome>({
   workload,
   goal,
-  roundOf,
+  roundsOf,
   ...spec
 }: RateSearchSpec<Outcome>): Promise<Searched<Outcome>> {
   const found = await searchHighest({
@@ -46,8 +46,8 @@ export async function searchRate<Outcome>({
     loadAt: (ratePerSec, durationMs) => loadAt(workload, goal, ratePerSec, durationMs),
     lengthAt: (ratePerSec) => lengthAt(ratePerSec, goal.probeMs),
     judge: (outcome, ratePerSec) => {
-      const round = roundOf(outcome);
-      return round === null ? null : judged(round, ratePerSec, goal);
+      const rounds = roundsOf(outcome);
+      return rounds === null ? null : judged(rounds, ratePerSec, goal);
     },
   });
   return { ...found, search: { goal, ...found.search } };
@@ -59,9 +59,9 @@ function lengthAt(ratePerSec: number | null, usualMs: number): number {
 }
 
 /** It was a bad moment if nine of ten requests kept the goal, and all were answered. */
-function judged(round: RoundResult, ratePerSec: number | null, goal: Goal): Judged {
-  const probe = probeOf(round, ratePerSec, goal);
-  const p90Ms = measuredPhases(round)[0]?.latency.summary.p90 ?? Infinity;
+function judged(rounds: readonly RoundResult[], ratePerSec: number | null, goal: Goal): Judged {
+  const probe = probeOf(rounds, ratePerSec, goal);
+  const p90Ms = latencyOf(rounds).p90 ?? Infinity;
   return { probe, hadBadMoment: !probe.holds && probe.errorFraction === 0 && p90Ms <= goal.p99Ms };
 }
 
@@ -83,28 +83,28 @@ function loadAt(workload: Workload, goal: Goal, ratePerSec: number | null, durat
   return { ...workload, phases, thresholds };
 }
 
-function probeOf(round: RoundResult, ratePerSec: number | null, goal: Goal): Probe {
-  const phases = measuredPhases(round);
+/** With the figures that the report shows of the same load. */
+function probeOf(rounds: readonly RoundResult[], ratePerSec: number | null, goal: Goal): Probe {
+  const phases = rounds.flatMap(measuredPhases);
   const completed = phases.reduce((sum, phase) => sum + phase.completed, 0);
   const failed = phases.flatMap(({ errors }) => Object.values(errors)).reduce((sum, count) => sum + count, 0);
-  const seconds = phases.reduce((sum, phase) => sum + phase.elapsedMs, 0) / 1e3;
-  const achievedPerSec = seconds === 0 ? 0 : completed / seconds;
-  const p99Ms = largestKnown(phases.map(({ latency }) => latency.summary.p99));
+  const achievedPerSec = rateOf(rounds) ?? 0;
+  const p99Ms = latencyOf(rounds).p99;
   const errorFraction = completed + failed === 0 ? 1 : failed / (completed + failed);
   const keepsUp = ratePerSec === null || achievedPerSec >= achievedShareMin * ratePerSec;
   const holds = keepsUp && p99Ms !== null && p99Ms <= goal.p99Ms && errorFraction <= goal.errorFraction;
-  return { ratePerSec, achievedPerSec, p99Ms, errorFraction, holds, busy: busyParts(round) };
+  return { ratePerSec, achievedPerSec, p99Ms, errorFraction, holds, busy: busyParts(rounds) };
 }
 
-/** What was busy in the measured phases of the round. */
-export function busyParts(round: RoundResult): BusyParts {
-  const members = summarizeMembers(round);
-  const { walFsyncP99Ms, backendCommitP99Ms } = summarizeServer([round]);
-  const disk = known(round.host.samples.map(({ diskBusyFraction }) => diskBusyFraction));
+/** What was busy in the measured phases of the rounds. */
+export function busyParts(rounds: readonly RoundResult[]): BusyParts {
+  const members = rounds.flatMap(summarizeMembers);
+  const { walFsyncP99Ms, backendCommitP99Ms } = summarizeServer(rounds);
+  const host = rounds.flatMap((round) => whileMeasured(round.host.samples, round));
   return {
-    cpuFraction: largestKnown(measuredPhases(round).map(({ generator }) => generator.hostCpuFraction)),
+    cpuFraction: largestKnown(rounds.flatMap(measuredPhases).map(({ generator }) => generator.hostCpuFraction)),
     memberCpuCores: largestKnown(members.map(({ cpuCores }) => cpuCores)),
-    diskBusyFraction: medianKnown(disk),
+    diskBusyFraction: medianKnown(host.map(({ diskBusyFraction }) => diskBusyFraction)),
     walFsyncP99Ms: walFsyncP99Ms?.median ?? null,
     backendCommitP99Ms: backendCommitP99Ms?.median ?? null,
     peerRoundTripMs: largestKnown(members.map(({ peerRoundTripMs }) => peerRoundTripMs)),

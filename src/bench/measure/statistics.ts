@@ -91,3 +91,15 @@ export function largestKnown(values: readonly (number | null)[]): number | null 
 export function totalKnown(values: readonly (number | null)[]): number | null {
   return known(values).reduce<number | null>((sum, value) => (sum ?? 0) + value, null);
 }
+
+/**
+ * The rate of several rounds: their geometric mean, so that two of them divide to the ratio that stands beside them. The plain
+ * mean if one is 0, when there is no ratio either.
+ */
+export function meanRate(rates: readonly (number | null)[]): number | null {
+  const all = known(rates);
+  const [first] = all;
+  if (first === undefined) return null;
+  if (all.includes(0)) return sum(all) / all.length;
+  return first * geometricMean(all.map((rate) => rate / first))!; // exact for one round, which may be at its threshold
+}

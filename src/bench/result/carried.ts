@@ -20,7 +20,8 @@ export function valueOf({ value, ratePerSec, achievedPerSec }: Probe): number {
 }
 
 export function carriedOf({ probes, atLeastBecause, endedBy, notTried }: RateSearch): Carried {
-  const rising = probes.toSorted((a, b) => valueOf(a) - valueOf(b));
+  // Of two tries of one value the second counts, as in the search.
+  const rising = probes.toReversed().toSorted((a, b) => valueOf(a) - valueOf(b));
   const whole = rising.filter(({ confirms }) => confirms === true);
   const failedAt = Math.min(...whole.filter(({ holds }) => !holds).map(valueOf));
   const held = whole.findLast((probe) => probe.holds && valueOf(probe) < failedAt) ?? null;

@@ -1,22 +1,21 @@
 /** Compares the first target with each other one. */
 import type { Ratio, RoundResult } from './result.ts';
-import { comparedPerSec, measuredPhases } from './run-summary.ts';
-import { type LatencySummary, mergeHistograms } from '../measure/histogram.ts';
+import { latencyOf, rateOf } from './run-summary.ts';
 import { eventsPerSec, summarizeWatch } from './watch-summary.ts';
 import { serverCpuUsPerOp } from './server-summary.ts';
-import { largestKnown, medianKnown, pairedRatio } from '../measure/statistics.ts';
+import { largestKnown, meanRate, medianKnown, pairedRatio } from '../measure/statistics.ts';
 
 /** The figure over these rounds, as the summary of a target has it. */
 type Metric = readonly [name: string, of: (rounds: readonly RoundResult[]) => number | null];
 
 /** More is better. */
-const rate: Metric = ['achievedPerSec', comparedPerSec];
+const rate: Metric = ['achievedPerSec', rateOf];
 /** Less is better, but for events. */
 const others: readonly Metric[] = [
   ['latencyMsP50', (rounds) => latencyOf(rounds).p50],
   ['latencyMsP99', (rounds) => latencyOf(rounds).p99],
   ['latencyMsP999', (rounds) => latencyOf(rounds).p999],
-  ['eventsPerSec', (rounds) => medianKnown(rounds.map(eventsPerSec))],
+  ['eventsPerSec', (rounds) => meanRate(rounds.map(eventsPerSec))],
   ['eventLatencyMsP99', (rounds) => summarizeWatch(rounds)?.latency.summary.p99 ?? null],
   ['serverCpuUsPerOp', (rounds) => medianKnown(rounds.map((round) => serverCpuUsPerOp(round.server)))],
   ['serverRssBytes', (rounds) => largestKnown(rounds.map((round) => round.server.rssBytes))],
@@ -64,8 +63,4 @@ function pairsOf([, of]: Metric, a: readonly RoundResult[], b: readonly RoundRes
     const [ofA, ofB] = [of([round]), other === undefined ? null : of([other])];
     return ofA === null || ofB === null ? [] : [[ofA, ofB] as const];
   });
-}
-
-function latencyOf(rounds: readonly RoundResult[]): LatencySummary {
-  return mergeHistograms(rounds.flatMap(measuredPhases).map((phase) => phase.latency)).summary;
 }

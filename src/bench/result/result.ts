@@ -678,6 +678,8 @@ export const runResult = z.object({
   ratios: z.array(ratio),
   /** How the rate was found, if the workload has a goal. `rounds` has the rounds that confirmed it. */
   search: rateSearch.optional(),
+  /** Of saved searches that `bench report` compares: each one, and the load at which it ended. */
+  searches: z.array(z.object({ target: text, search: rateSearch, workload })).optional(),
   /** False for saved runs that `bench report` compares. */
   tookTurns: z.literal(false).optional(),
   /** From `bench report --fail-if-worse 10%`: 0.1. */

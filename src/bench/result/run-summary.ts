@@ -1,15 +1,15 @@
 /**
  * Summarizes a run for each target. `--json`, the verdict and the report use the same figures.
  *
- * Warm-ups do not count. Rates are medians over the rounds, latencies and slip are merged histograms, counts are sums,
- * and the generator's health is that of the worst round. Targets that are compared have means as their rates, because these
- * divide to the ratio that stands beside them. No I/O.
+ * Warm-ups do not count. Rates are means over the rounds, latencies and slip are merged histograms, counts are sums,
+ * and the generator's health is that of the worst round. A target has the same figures alone and beside others. No I/O.
  */
 import { sum } from '../../base/sum.ts';
-import { type CurvePoint, mergeHistograms, percentileCurve } from '../measure/histogram.ts';
-import { geometricMean, known, largestKnown, median, medianKnown, totalKnown } from '../measure/statistics.ts';
+import { type CurvePoint, type LatencySummary, mergeHistograms, percentileCurve } from '../measure/histogram.ts';
+import { known, largestKnown, meanRate, medianKnown, totalKnown } from '../measure/statistics.ts';
 import { failedByEvent, hungByEvent } from './failed-by-event.ts';
 import type { EncodedHistogram, OperationResult, PhaseResult, RoundResult, RunResult, ServerSeries } from './result.ts';
+import { targetLabels } from './target-labels.ts';
 import { summarizeWatch, type WatchSummary } from './watch-summary.ts';
 import {
   increments,
@@ -21,7 +21,10 @@ import {
 
 /** One target over all its rounds. */
 export interface TargetSummary {
+  /** Its name as typed, by which scripts select it. */
   readonly target: string;
+  /** What people read: `etcd 3.7.1`, or else its name. */
+  readonly label: string;
   /** How many rounds ran, also in part, and how many there should be. */
   readonly rounds: number;
   readonly roundsAsked: number;
@@ -75,7 +78,7 @@ export interface OperationSummary extends Pick<TargetSummary, 'achievedPerSec' |
 export interface TargetCurves {
   readonly target: string;
   /**
-   * The round for the timeline, as an index into `result.rounds`: the one with the median rate; -1 if there is none.
+   * The round for the timeline, as an index into `result.rounds`: the one nearest to the rate of all; -1 if there is none.
    */
   readonly shownRound: number;
   /** The rate of each round of the target; null if it measured nothing. */
@@ -97,21 +100,18 @@ export type Measured = Pick<RunResult, 'targets' | 'rounds' | 'roundsAsked'>;
 
 /** One summary for each target, in the order of `result.targets`. */
 export function summarizeRun(result: Measured): readonly TargetSummary[] {
-  return result.targets.map(({ name, confirms }) => {
+  const labels = targetLabels(result);
+  return result.targets.map(({ name, confirms }, i) => {
     const rounds = roundsOf(result, name);
-    const summary = summarizeTarget(name, rounds);
     // A confirmation has fewer rounds if its variant fails.
-    return {
-      ...summary,
-      achievedPerSec: result.targets.length > 1 ? comparedPerSec(rounds) : summary.achievedPerSec,
-      roundsAsked: confirms === undefined ? result.roundsAsked : rounds.length,
-    };
+    const roundsAsked = confirms === undefined ? result.roundsAsked : rounds.length;
+    return { ...summarizeTarget(name, rounds), label: labels[i]!, roundsAsked };
   });
 }
 
 /** `summary` is the summary of one of the result's targets. */
 export function curvesOf(result: RunResult, summary: TargetSummary): TargetCurves {
-  const shownRound = medianRound(result, summary);
+  const shownRound = usualRound(result, summary);
   const round = result.rounds[shownRound];
   const series = round?.server.series ?? [];
   return {
@@ -144,10 +144,14 @@ function roundsOf({ rounds }: Pick<RunResult, 'rounds'>, target: string): readon
   return rounds.filter((round) => round.target === target);
 }
 
-/** The mean rate of the rounds. The median if one of them served nothing: then there is no ratio either. */
-export function comparedPerSec(rounds: readonly RoundResult[]): number | null {
-  const rates = known(rounds.map((round) => achievedPerSec(measuredPhases(round))));
-  return geometricMean(rates) ?? median(rates);
+/** The rate of these rounds together. */
+export function rateOf(rounds: readonly RoundResult[]): number | null {
+  return meanRate(rounds.map((round) => achievedPerSec(measuredPhases(round))));
+}
+
+/** The latency of these rounds together. */
+export function latencyOf(rounds: readonly RoundResult[]): LatencySummary {
+  return mergeHistograms(rounds.flatMap(measuredPhases).map((phase) => phase.latency)).summary;
 }
 
 /** The phases of a round without warm-ups. */
@@ -163,7 +167,7 @@ export function achievedPerSec(phases: readonly PhaseResult[]): number | null {
   );
 }
 
-function summarizeTarget(target: string, rounds: readonly RoundResult[]): Omit<TargetSummary, 'roundsAsked'> {
+function summarizeTarget(target: string, rounds: readonly RoundResult[]): Omit<TargetSummary, 'label' | 'roundsAsked'> {
   const byRound = rounds.map(measuredPhases);
   const phases = byRound.flat();
   const errorsByCode = addErrors(phases);
@@ -179,7 +183,7 @@ function summarizeTarget(target: string, rounds: readonly RoundResult[]): Omit<T
     phases: byRound.some(({ length }) => length > 1) ? summarizePhases(byRound) : [],
     operations: summarizeOperations(byRound),
     measuredMs: sum(phases, (phase) => phase.elapsedMs),
-    runningPerSec: medianKnown(byRound.map(runningPerSec)),
+    runningPerSec: meanRate(byRound.map(runningPerSec)),
     errorsByCode,
     errorFraction: completed + errors === 0 ? null : errors / (completed + errors),
     fromRelease: mergeHistograms(phases.map((phase) => phase.fromRelease)),
@@ -194,7 +198,7 @@ function figuresOf(byRound: readonly (readonly PhaseResult[])[]): Omit<PhaseSumm
   const phases = byRound.flat();
   return {
     offeredPerSec: medianKnown(byRound.map(offeredPerSec)),
-    achievedPerSec: medianKnown(byRound.map(achievedPerSec)),
+    achievedPerSec: meanRate(byRound.map(achievedPerSec)),
     completed: sum(phases, (phase) => phase.completed),
     errors: sum(phases, (phase) => Object.values(phase.errors).reduce((total, count) => total + count, 0)),
     latency: mergeHistograms(phases.map((phase) => phase.latency)),
@@ -227,7 +231,7 @@ function summarizeOperations(byRound: readonly (readonly PhaseResult[])[]): read
     );
     return {
       name,
-      achievedPerSec: medianKnown(rates),
+      achievedPerSec: meanRate(rates),
       completed: sum(parts, ({ completed }) => completed),
       errors: sum(parts, ({ errors }) => errors),
       conflicts: sum(parts, ({ conflicts = 0 }) => conflicts),
@@ -240,8 +244,8 @@ function operationName({ op, prefix }: OperationResult): string {
   return prefix === undefined ? op : `${op} ${prefix}`;
 }
 
-/** The round whose rate is closest to the median. */
-function medianRound(result: RunResult, summary: TargetSummary): number {
+/** The round whose rate is closest to that of all. */
+function usualRound(result: RunResult, summary: TargetSummary): number {
   let shown = -1;
   let closest = Infinity;
   for (const [at, round] of result.rounds.entries()) {

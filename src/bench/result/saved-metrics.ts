@@ -38,7 +38,7 @@ const quantiles = [
 
 /** Adds rates and percentiles with the precision of the report, because buckets are too wide to compare runs. */
 function addSummaries(set: MetricSet, summaries: readonly TargetSummary[]): void {
-  const rate = 'Requests answered per second; of several rounds the median, or the mean where targets are compared.';
+  const rate = 'Requests answered per second; of several rounds their geometric mean.';
   set.vector('bench_result_requests_per_second', 'gauge', rate, () =>
     summaries.flatMap(({ target, achievedPerSec }) => (achievedPerSec === null ? [] : [[{ target }, achievedPerSec]])),
   );

@@ -1,6 +1,6 @@
 /**
  * Summarizes the servers' own metrics in the measured phases. A scrape covers the time since the last one, and counts
- * if that time overlaps a measured phase or its drain. Quantiles of several scrapes cannot be merged, so a series has a
+ * if most of that time is in a measured phase or its drain. Quantiles of several scrapes cannot be merged, so a series has a
  * median and a maximum.
  */
 import { maxOf } from '../../base/extremes.ts';
@@ -50,7 +50,7 @@ export interface MemberSummary {
 /** One for each endpoint of the target, in order. */
 export function summarizeMembers(round: RoundResult): readonly MemberSummary[] {
   return round.server.series.map((series) => {
-    const window = whileMeasured(series, round);
+    const window = whileMeasured(series.samples, round);
     const cpu = steps(series.samples, 'cpuSecondsTotal').filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
     const cpuMs = cpu.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     return {
@@ -94,7 +94,7 @@ type Counter = 'leaderChangesTotal' | 'proposalsFailedTotal' | 'cpuSecondsTotal'
 
 /** `rounds` are the rounds of one target. */
 export function summarizeServer(rounds: readonly RoundResult[]): ServerSummary {
-  const windows = rounds.flatMap((round) => round.server.series.map((series) => whileMeasured(series, round)));
+  const windows = rounds.flatMap((round) => round.server.series.map((series) => whileMeasured(series.samples, round)));
   const servers = rounds.map((round) => round.server);
   return {
     version: servers.find((server) => server.version !== null)?.version ?? null,
@@ -145,8 +145,18 @@ function wasMeasured({ phases }: RoundResult, fromMs: number, toMs: number): boo
   );
 }
 
-function whileMeasured({ samples }: ServerSeries, round: RoundResult): readonly ServerSample[] {
-  return samples.filter(({ atMs }, i) => wasMeasured(round, samples[i - 1]?.atMs ?? atMs, atMs));
+/**
+ * The samples that tell of the measured phases. Each tells of the time since the one before, so the one that is taken at the start
+ * of a phase is of the preload or the warm-up.
+ */
+export function whileMeasured<Sample extends { readonly atMs: number }>(
+  samples: readonly Sample[],
+  round: RoundResult,
+): readonly Sample[] {
+  return samples.filter(({ atMs }, i) => {
+    const fromMs = samples[i - 1]?.atMs ?? 0;
+    return wasMeasured(round, fromMs, (fromMs + atMs) / 2);
+  });
 }
 
 /** If one round is unknown, so is the sum, unless the others have an increase. */
@@ -165,13 +175,11 @@ function increaseIn(round: RoundResult, counter: Counter): number | null {
   return largestKnown(counts);
 }
 
+/** The highest median of a window, and the highest value of all. */
 function worstSeries(windows: readonly (readonly ServerSample[])[], key: Numeric): SeriesSummary | null {
-  let worst: SeriesSummary | null = null;
-  for (const window of windows) {
-    const summary = summaryOf(window.map((sample) => sample[key]));
-    if (summary !== null && (worst === null || summary.median > worst.median)) worst = summary;
-  }
-  return worst;
+  const all = windows.flatMap((window) => summaryOf(window.map((sample) => sample[key])) ?? []);
+  if (all.length === 0) return null;
+  return { median: maxOf(all.map(({ median }) => median)), max: maxOf(all.map(({ max }) => max)) };
 }
 
 /** Null if no value is known. */

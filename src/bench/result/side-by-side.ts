@@ -28,8 +28,12 @@ export function sideBySide(runs: readonly SavedRun[], worseMax: number | null = 
   const targets = named.flatMap((run) => run.targets);
   const rounds = named.flatMap((run) => run.rounds);
   const ratios = first.targets.flatMap(({ name }) => ratiosOfRuns(namesOfSame(name, runs), rounds));
+  const searches = runs.flatMap(({ name, result: { search, workload } }) =>
+    search === undefined ? [] : [{ target: name, search, workload }],
+  );
   return {
     ...first,
+    ...(searches.length > 0 && { searches }),
     name: undefined,
     endedAt: runs.at(-1)!.result.endedAt,
     targets,
@@ -41,6 +45,12 @@ export function sideBySide(runs: readonly SavedRun[], worseMax: number | null = 
     tookTurns: false,
     ...(worseMax === null ? {} : { worseMax }),
   };
+}
+
+/** The result as one of its targets has it: of saved searches, with its own. */
+export function asSeenBy(result: RunResult, target: string): RunResult {
+  const own = result.searches?.find((each) => each.target === target);
+  return own === undefined ? result : { ...result, search: own.search, workload: own.workload };
 }
 
 /** Names the targets after the run. */
@@ -84,7 +94,10 @@ function refuseOtherLoad(first: SavedRun, second: SavedRun): void {
  * has its share in them.
  */
 function loadDifferences(a: RunResult, b: RunResult): readonly string[] {
-  if ((a.search === undefined) !== (b.search === undefined)) return ['only one of them searched for the highest rate'];
+  const [soughtInA, soughtInB] = [a, b].map(({ search }) =>
+    search === undefined ? 'none' : (search.parameter?.name ?? 'rate'),
+  );
+  if (soughtInA !== soughtInB) return [`search: ${soughtInA} and ${soughtInB}`];
   const [ofA, ofB] = [leaves(comparedPart(a)), leaves(comparedPart(b))];
   const paths = new Set([...ofA.keys(), ...ofB.keys()]);
   const words = [...paths].flatMap((path) => {
@@ -100,7 +113,21 @@ export function loadKey(result: RunResult): string {
 }
 
 /** What must be equal. The rates of a search are its result, so there it is the goal. */
-function comparedPart({ workload, search }: RunResult): object {
+function comparedPart({ workload, search, overrides }: RunResult): object {
+  if (search?.parameter !== undefined) {
+    // Every size and rate may follow the parameter, and the result has them only at the value that was found.
+    const { name } = search.parameter;
+    return {
+      ...{ search: name, workload: workload.name, goal: search.goal },
+      parameters: { ...workload.parameters, [name]: undefined },
+      phases: workload.phases.map(({ mix }) => ({ mix: mix.map(({ op, prefix }) => ({ op, prefix })) })),
+      flags:
+        overrides
+          .filter((flag) => !flag.startsWith(`--set ${name}=`))
+          .toSorted()
+          .join(' ') || null,
+    };
+  }
   const anyway = { name: undefined, description: undefined, thresholds: undefined, seed: undefined };
   const load = search === undefined ? { phases: steadyPhases(workload.phases) } : { phases: [], goal: search.goal };
   return { ...workload, ...anyway, ...load };

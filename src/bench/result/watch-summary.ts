@@ -1,6 +1,6 @@
 /** The watchers of one target over all its rounds. Warm-ups count only for lost, doubled and disordered events. */
 import { mergeHistograms } from '../measure/histogram.ts';
-import { medianKnown } from '../measure/statistics.ts';
+import { meanRate } from '../measure/statistics.ts';
 import type { EncodedHistogram, PhaseResult, RoundResult, WatchResult } from './result.ts';
 
 export interface WatchSummary {
@@ -25,7 +25,7 @@ export function summarizeWatch(rounds: readonly RoundResult[]): WatchSummary | u
   const sum = (of: (watch: WatchResult) => number): number => watched.reduce((total, watch) => total + of(watch), 0);
   return {
     watchers: Math.max(...watched.map(({ watchers }) => watchers)),
-    eventsPerSec: medianKnown(rounds.map(eventsPerSec)),
+    eventsPerSec: meanRate(rounds.map(eventsPerSec)),
     latency: mergeHistograms(events.map(({ latency }) => latency)),
     prompt: mergeHistograms(events.map(({ prompt }) => prompt)),
     lost: sum(({ lost, untold, watchers }) => lost + untold * watchers),

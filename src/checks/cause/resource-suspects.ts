@@ -5,6 +5,7 @@ import { formatShare } from '../../base/figures.ts';
 import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { HostSample, PhaseResult, ServerSample } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { whileMeasured } from '../../bench/result/server-summary.ts';
 import { machineRules, runRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { cpuRemedy, cpuWords } from '../run/generator-checks.ts';
@@ -119,11 +120,14 @@ function fullTimes(context: CauseContext): readonly Span[] {
 }
 
 function hostShortages({ rounds }: CauseContext, waitMsOf: (sample: HostSample) => number): readonly Shortage[] {
-  return rounds.flatMap(({ round, host: { samples } }) =>
-    samples.map((sample, i) => {
-      return { round, fromMs: samples[i - 1]?.atMs ?? 0, toMs: sample.atMs, waitMs: waitMsOf(sample) };
-    }),
-  );
+  return rounds.flatMap((round) => {
+    const { samples } = round.host;
+    const measured = new Set(whileMeasured(samples, round));
+    return samples.flatMap((sample, i) => {
+      const span = { round: round.round, fromMs: samples[i - 1]?.atMs ?? 0, toMs: sample.atMs };
+      return measured.has(sample) ? { ...span, waitMs: waitMsOf(sample) } : [];
+    });
+  });
 }
 
 /** A write waits for the current sync and then for its own, and the same again on a follower. */
@@ -137,13 +141,15 @@ export function slowDisk(context: CauseContext): readonly Suspect[] {
 }
 
 function slowWrites(context: CauseContext, endpoint: string, { rule, what, field }: DiskFigure): readonly Suspect[] {
-  const series = context.rounds.map(({ round, server }) => {
-    return { round, samples: server.series.find((each) => each.endpoint === endpoint)?.samples ?? [] };
+  const series = context.rounds.map((round) => {
+    const samples = round.server.series.find((each) => each.endpoint === endpoint)?.samples ?? [];
+    return { round: round.round, samples, measured: new Set(whileMeasured(samples, round)) };
   });
   const full = fullTimes(context);
-  const slow = series.flatMap(({ round, samples }) => {
+  const slow = series.flatMap(({ round, samples, measured }) => {
     let ms = 0;
     return samples.flatMap((sample, i) => {
+      if (!measured.has(sample)) return [];
       ms = sample[field] ?? ms; // no new value: the last sync may still be in progress
       if (ms <= rule.limits.ms) return [];
       const fromMs = (samples[i - 1]?.atMs ?? 0) - ms / 2; // a sync is counted when it ends

@@ -4,6 +4,7 @@
  */
 import type { Measured, TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Recommendation } from '../verdict.ts';
+import { apartWords, fewRoundsWords } from './differences.ts';
 import { timeoutFigures } from './timeout-figures.ts';
 import { recommendTimeouts } from './timeouts.ts';
 import {
@@ -61,13 +62,19 @@ function recommendFastest(figures: readonly VariantFigures[]): Recommendation {
   const [best, second] = order as [VariantFigures, VariantFigures];
   const ratio = closed ? ratioOf(best.rates, second.rates) : ratioOf(best.p99s, second.p99s);
   const sure = ratio !== null && differs(ratio);
-  const of = closed ? `the ${noun} of ${second.variant.name}` : `the p99 of ${second.variant.name}`;
+  const of = closed
+    ? `the ${noun} of ${second.variant.name}`
+    : `the p99 of ${second.variant.name}${best.p99s.size > 1 ? ' round by round' : ''}`;
   const [found, ...more] = [...(ratio === null ? [] : [timesWords(ratio, of)]), p99Words(best, second)];
+  const roundsOf = ({ variant, rates, p99s }: VariantFigures) => {
+    return { name: variant.name, values: [...(closed ? rates : p99s).values()] };
+  };
+  const apart = sure ? null : apartWords(roundsOf(second), roundsOf(best), closed);
   return {
     advice: sure
       ? `Use ${best.variant.name}: ${found}`
       : `No difference shown between ${best.variant.name} and ${second.variant.name}: ${found}`,
-    details: more,
+    details: [...(apart === null ? [] : [`${apart}, but ${fewRoundsWords(best.rates.size)}`]), ...more],
     columns: [`${noun}/s`, '95 % interval', 'p50', 'p99', `of ${base.variant.name}`],
     rows: figures.map((each) => ({
       name: each.variant.name,

@@ -6,17 +6,20 @@ import type { RunResult } from '../../bench/result/result.ts';
 import { summarizeRun } from '../../bench/result/run-summary.ts';
 import { loadKey } from '../../bench/result/side-by-side.ts';
 import type { Answer } from '../answer.ts';
-import { subjectOf } from './saved-runs.ts';
+import { subjectOf } from './subject.ts';
 
 export interface RunSeries {
   readonly workload: string;
   readonly target: string;
-  /** `rate` per second, `p99` or `stop` (of writes) in ms. */
+  /** `rate` per second, `p99` or `stop` (of writes) in ms, or the parameter of a search. */
   readonly figure: string;
+  readonly unit: 'count' | 'ms';
   /** The oldest first. */
   readonly runs: readonly HistoryRun[];
   /** Surely none by chance, the oldest first. */
   readonly changes: readonly HistoryChange[];
+  /** The last run lies beyond the others, on the bad side, and no change is sure yet; else null. */
+  readonly suspicion: string | null;
 }
 
 export interface HistoryRun {
@@ -44,11 +47,12 @@ export interface HistoryChange {
 }
 
 /** One target of a saved run. */
-export interface KeyedRun extends HistoryRun, Pick<RunSeries, 'workload' | 'target' | 'figure'> {
+export interface KeyedRun extends HistoryRun, Pick<RunSeries, 'workload' | 'target' | 'figure' | 'unit'> {
   /** Equal for runs that can be compared. */
   readonly key: string;
   readonly moreIsBetter: boolean;
   readonly format: (value: number) => string;
+  readonly words: (value: string) => string;
 }
 
 /** A smaller step helps nobody, however sure it is. */
@@ -61,8 +65,9 @@ export function keyedRuns(name: string, result: RunResult): readonly KeyedRun[] 
   return result.targets.flatMap((info, i) => {
     const summary = summaries[i]!;
     const rounds = result.rounds.filter(({ target }) => target === info.name);
-    const { name: figure, format, moreIsBetter, ofAll } = subjectOf(result, { summary });
-    const value = ofAll({ summary, rounds });
+    const loaded = { summary, rounds, search: result.search };
+    const { name: figure, unit, words, format, moreIsBetter, ofAll } = subjectOf(result, loaded);
+    const value = ofAll(loaded);
     if (value === null || value <= 0 || (info.variant ?? info.confirms) !== undefined) return [];
     // A run of one target may have another build of it each time.
     const target = result.targets.length === 1 ? info.name.replace(/@.*/s, '') : info.name;
@@ -70,6 +75,7 @@ export function keyedRuns(name: string, result: RunResult): readonly KeyedRun[] 
     return [
       {
         ...{ name, startedAt: result.startedAt, value, shown: format(value), figure, format, moreIsBetter, target },
+        ...{ unit, words },
         workload: result.workload.name,
         key: JSON.stringify([loadKey(result), target, figure]),
         setting: {
@@ -90,9 +96,10 @@ export function seriesOf(all: readonly KeyedRun[]): readonly RunSeries[] {
   return [...groups.values()]
     .map((group): RunSeries => {
       const runs = group.toSorted((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
-      const { workload, target, figure } = runs[0]!;
+      const { workload, target, figure, unit } = runs[0]!;
+      const changes = changesIn(runs);
       return {
-        ...{ workload, target, figure, changes: changesIn(runs) },
+        ...{ workload, target, figure, unit, changes, suspicion: suspicionOf(runs.slice(changes.at(-1)?.at ?? 0)) },
         runs: runs.map((run) => {
           const { name, startedAt, value, shown, setting } = run;
           return { name, startedAt, value, shown, setting };
@@ -104,7 +111,7 @@ export function seriesOf(all: readonly KeyedRun[]): readonly RunSeries[] {
 
 function changesIn(runs: readonly KeyedRun[]): readonly HistoryChange[] {
   const steps = changePoints(runs.map(({ value }) => value));
-  const { format, moreIsBetter, workload, target, figure } = runs[0]!;
+  const { format, words, moreIsBetter, workload, target } = runs[0]!;
   return steps.flatMap(({ at, chance }, i) => {
     const middle = (from: number, to: number): number => median(runs.slice(from, to).map(({ value }) => value))!;
     const [before, after] = [middle(steps[i - 1]?.at ?? 0, at), middle(at, steps[i + 1]?.at ?? runs.length)];
@@ -119,7 +126,7 @@ function changesIn(runs: readonly KeyedRun[]): readonly HistoryChange[] {
     return [
       {
         ...{ at, isBetter, before, after },
-        words: `${workload} on ${target} is ${isBetter ? 'better' : 'worse'} since ${first.name}: ${figure} ${format(after)} instead of ${format(before)}`,
+        words: `${workload} on ${target} is ${isBetter ? 'better' : 'worse'} since ${first.name}: ${words(format(after))} instead of ${format(before)}`,
         details: [
           ...(also.length === 0 ? [] : [`with it came ${also.join(', ')}`]),
           `that is sure: ${orders} ${chance > 1 ? 'have' : 'has'} so clear a step`,
@@ -129,24 +136,25 @@ function changesIn(runs: readonly KeyedRun[]): readonly HistoryChange[] {
   });
 }
 
+/** One or two runs make no step, whatever they are. `runs` are those since the last change. */
+function suspicionOf(runs: readonly KeyedRun[]): string | null {
+  const earlier = runs.slice(0, -2).map(({ value }) => value);
+  const { value, shown, name, workload, target, moreIsBetter, format, words } = runs.at(-1)!;
+  const worst = moreIsBetter ? Math.min(...earlier) : Math.max(...earlier);
+  if (earlier.length < 3 || (moreIsBetter ? worst / value : value / worst) < stepMin) return null;
+  return `${workload} on ${target} may have become worse: ${words(shown)} in ${name}, where ${formatCount(earlier.length, 'earlier run')} had ${format(worst)} at worst`;
+}
+
 /** From so many runs on a step can be sure. */
 const enoughRuns = 10;
 
 /** The newest change is the answer. */
 export function historyAnswer(series: readonly RunSeries[]): Answer {
-  const [newest, ...others] = series
-    .flatMap(({ runs, changes }) => changes.map((change) => ({ ...change, startedAt: runs[change.at]!.startedAt })))
-    .sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
-  const count = series.reduce((sum, { runs }) => sum + runs.length, 0);
   const few = series.filter(({ runs }) => runs.length < enoughRuns).length;
   const short = `a step is sure from about ${enoughRuns} runs on, which ${formatCount(few, 'load')} did not have`;
   return {
-    ...{ exitCode: 0, checkedAt: null, causes: [], findings: [], next: null },
-    verdict: newest === undefined ? null : newest.isBetter ? 'BETTER' : 'WORSE',
-    meaning:
-      newest?.words ??
-      `nothing surely changed in ${formatCount(count, 'saved run')} of ${formatCount(series.length, 'load')}`,
-    facts: [...(newest?.details ?? []), ...others.map(({ words }) => words)],
+    ...{ verdict: null, exitCode: 0, checkedAt: null, causes: [], findings: [], next: null },
+    ...toldOf(series),
     notes: few === 0 ? [] : [short],
     names: series.map(({ workload }) => workload),
     blocks: [
@@ -160,4 +168,33 @@ export function historyAnswer(series: readonly RunSeries[]): Answer {
       },
     ],
   };
+}
+
+function toldOf(series: readonly RunSeries[]): Pick<Answer, 'word' | 'meaning' | 'facts'> {
+  const [newest, ...others] = series
+    .flatMap(({ runs, changes }) => changes.map((change) => ({ ...change, startedAt: runs[change.at]!.startedAt })))
+    .sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
+  const [suspicion, ...more] = series.flatMap((each) => each.suspicion ?? []);
+  const older = others.map(({ words }) => words);
+  if (newest !== undefined && (!newest.isBetter || suspicion === undefined)) {
+    const facts = [...newest.details, ...(suspicion === undefined ? [] : [suspicion, ...more]), ...older];
+    return { word: newest.isBetter ? 'BETTER' : 'WORSE', meaning: newest.words, facts };
+  }
+  if (suspicion !== undefined) {
+    const wait = 'a step is sure only with three runs after it: run it again';
+    return {
+      word: 'NOT SURE',
+      meaning: suspicion,
+      facts: [wait, ...more, ...(newest ? [newest.words] : []), ...older],
+    };
+  }
+  const long = series.filter(({ runs }) => runs.length >= enoughRuns);
+  if (long.length > 0) return { meaning: `nothing surely changed in ${countWords(long)}`, facts: [] };
+  const facts = ['to compare two runs, give bench report both of their folders'];
+  return { word: 'NOT SURE', meaning: `too few runs to tell whether something changed: ${countWords(series)}`, facts };
+}
+
+function countWords(series: readonly RunSeries[]): string {
+  const count = series.reduce((sum, { runs }) => sum + runs.length, 0);
+  return `${formatCount(count, 'saved run')} of ${formatCount(series.length, 'load')}`;
 }

@@ -1,43 +1,20 @@
-/**
- * Answers what somebody asks who compares two saved runs: is it better after the change? The load decides which figure
- * counts. At a fixed rate that is the latency, because the rate says nothing.
- */
+/** Answers what somebody asks who compares two saved runs: is it better after the change? */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
-import { type RatioInterval, ratioOfSamples } from '../../bench/measure/statistics.ts';
-import type { RoundResult, RunResult } from '../../bench/result/result.ts';
-import { achievedPerSec, measuredPhases, type TargetSummary } from '../../bench/result/run-summary.ts';
+import { ratioOfSamples } from '../../bench/measure/statistics.ts';
+import { carriedOf, valueOf } from '../../bench/result/carried.ts';
+import type { RateSearch, RunResult } from '../../bench/result/result.ts';
 import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
-import { changesOf, type Compared } from './differences.ts';
-import { differs } from './variant-figures.ts';
+import { apartWords, beganToFail, changesOf, type Compared, remedyFor, roundsForOrder } from './differences.ts';
+import { type Loaded, type Subject, subjectOf } from './subject.ts';
 
-/** One target of one run. */
-interface Side extends Compared {
+/** One target of one run, and its verdict. */
+export interface Side extends Compared, Loaded {
   readonly judged: TargetVerdict;
-  readonly rounds: readonly RoundResult[];
-}
-
-/** What a load is about. */
-export interface Subject {
-  readonly name: string;
-  /** `p99 26 ms` */
-  readonly words: (value: string) => string;
-  readonly format: (value: number) => string;
-  readonly moreIsBetter: boolean;
-  readonly ofAll: (side: Pick<Side, 'summary' | 'rounds'>) => number | null;
-  readonly ofRound: (round: RoundResult) => number | null;
 }
 
 /** Null if a run served nothing in a round: then there is nothing to compare. */
-export function compareSavedRuns(
-  result: RunResult,
-  summaries: readonly TargetSummary[],
-  targets: readonly TargetVerdict[],
-): Recommendation | null {
-  const sides = result.targets.map((info, i): Side => {
-    const rounds = result.rounds.filter(({ target }) => target === info.name);
-    return { info, summary: summaries[i]!, judged: targets[i]!, rounds };
-  });
+export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Recommendation | null {
   const sideOf = (name: string): Side => sides.find(({ info }) => info.name === name)!;
   const limit = result.worseMax;
   const compared = [
@@ -45,27 +22,29 @@ export function compareSavedRuns(
   ];
   // A run that served nothing has no ratio, and is worse all the same.
   const pairs = compared.length === 0 && limit !== undefined ? [[sides[0]!, sides[1]!] as const] : compared;
-  const answers = pairs.map(([before, after]) => answerFor(before, after, subjectOf(result, before)));
+  const subject = subjectOf(result, sides[0]!);
+  const answers = pairs.map(([before, after]) => answerFor(comparisonOf(before, after, subject), limit));
   const [first, ...others] = answers;
   if (first === undefined) return null;
-  const judged = limit === undefined ? [] : pairs.map((pair) => regressionOf(pair, subjectOf(result, pair[0]), limit));
   // Of several targets the worst decides.
-  const regression = (['worse', 'unclear', 'held'] as const).flatMap((word) =>
-    judged.filter(({ outcome }) => outcome === word),
-  )[0];
+  const [{ regression, remedy } = first] = (['worse', 'unclear', 'held'] as const).flatMap((word) =>
+    answers.filter((answer) => answer.regression?.outcome === word),
+  );
+  const isSearch = sides[0]!.search !== undefined;
   return {
     advice: first.headline,
     outcome: first.outcome,
     ...(regression && { regression }),
     details: [...first.details, ...others.flatMap(({ headline, details }) => [headline, ...details.slice(0, 1)])],
+    remedy,
     notes: [
       'the runs did not take turns: what changed on the machine between them counts too',
       ...pairs.flatMap(([before, after]) => lengthWords(before, after)),
     ],
     title: 'Runs',
-    lead: 'The same load, at different times.',
-    columns: ['served', 'p50', 'p99', 'slowest', 'failed', 'verdict'],
-    rows: sides.map((side) => ({ name: side.info.name, chosen: first.better === side, cells: cellsOf(side) })),
+    lead: `The same ${isSearch ? 'search' : 'load'}, at different times.`,
+    columns: [...(isSearch ? ['carries', 'too much'] : ['served']), 'p50', 'p99', 'slowest', 'failed', 'verdict'],
+    rows: sides.map((side) => ({ name: side.info.name, chosen: first.better === side, cells: cellsOf(side, subject) })),
     tradeOff: null,
   };
 }
@@ -75,48 +54,79 @@ const lengthMin = 1.1;
 
 function lengthWords(before: Side, after: Side): readonly string[] {
   const [was, is] = [before, after].map(({ summary }) => summary.measuredMs / summary.rounds) as [number, number];
-  if (Math.max(was / is, is / was) < lengthMin) return [];
+  if (!(Math.max(was / is, is / was) >= lengthMin)) return [];
   return [
     `${after.info.name} was measured for ${formatDurationMs(is)}, ${before.info.name} for ${formatDurationMs(was)}: compare rates and percentiles, and not the slowest requests`,
   ];
 }
 
-export function subjectOf({ search, workload }: RunResult, { summary }: Pick<Side, 'summary'>): Subject {
-  const latency = { format: formatDurationMs, moreIsBetter: false };
-  const rate = { name: 'rate', format: formatPerSecond, moreIsBetter: true, ofRound: rateOf };
-  if (search !== undefined) {
-    const ofAll: Subject['ofAll'] = ({ summary }) => summary.offeredPerSec;
-    return { ...rate, words: (perSec) => `carries ${perSec}`, ofAll };
-  }
-  if (workload.events.length > 0) {
-    const ofAll: Subject['ofAll'] = ({ rounds }) => largest(rounds.map(stoppedMs));
-    return { ...latency, name: 'stop', words: (time) => `writes stop for ${time}`, ofAll, ofRound: stoppedMs };
-  }
-  if (summary.model !== 'open') {
-    const ofAll: Subject['ofAll'] = ({ summary }) => summary.achievedPerSec;
-    return { ...rate, words: (perSec) => perSec, ofAll };
-  }
+interface Comparison {
+  readonly before: Side;
+  readonly after: Side;
+  readonly subject: Subject;
+  readonly was: number | null;
+  readonly is: number | null;
+  /** Null with a single round of either. */
+  readonly spread: Spread | null;
+  /** Of the one that has fewer. */
+  readonly rounds: number;
+}
+
+/** How many times as much it is after as before. A search that found no limit leaves 0 or Infinity. */
+interface Spread {
+  readonly low: number;
+  readonly high: number;
+}
+
+function comparisonOf(before: Side, after: Side, subject: Subject): Comparison {
+  const rounds = Math.min(before.rounds.length, after.rounds.length);
+  const spread =
+    before.search !== undefined && after.search !== undefined
+      ? spreadOfSearches(before.search, after.search, rounds)
+      : spreadOfRounds(subject.ofRounds(before), subject.ofRounds(after));
+  return { before, after, subject, was: subject.ofAll(before), is: subject.ofAll(after), spread, rounds };
+}
+
+/**
+ * The 95 % interval of rounds that are no pairs. One wild round makes Student's interval wide, even if it lies away from the other
+ * run. So with enough rounds it ends at the ratios of their extremes, which hold whatever the distribution is.
+ */
+export function spreadOfRounds(was: readonly number[], is: readonly number[]): Spread | null {
+  const { low = null, high = null } = ratioOfSamples(is, was) ?? {};
+  if (low === null || high === null) return null;
+  if (Math.min(was.length, is.length) < roundsForOrder) return { low, high };
   return {
-    ...latency,
-    name: 'p99',
-    words: (time) => `p99 ${time}`,
-    ofAll: ({ summary }) => summary.latency.summary.p99,
-    ofRound: (round) => largest(measuredPhases(round).map((phase) => phase.latency.summary.p99)),
+    low: Math.max(low, Math.min(...is) / Math.max(...was)),
+    high: Math.min(high, Math.max(...is) / Math.min(...was)),
   };
 }
 
-function rateOf(round: RoundResult): number | null {
-  return achievedPerSec(measuredPhases(round));
+/** A search of one round does not show how much its whole loads vary, so its limit may be off by this factor. */
+const singleSearchSlack = 1.25;
+
+/** Each limit lies between what held and what was too much. */
+function spreadOfSearches(before: RateSearch, after: RateSearch, rounds: number): Spread {
+  const [was, is] = [limitOf(before), limitOf(after)];
+  const slack = rounds > 1 ? 1 : singleSearchSlack;
+  return { low: is.low / was.high / slack, high: (is.high / was.low) * slack };
 }
 
-/** The longest stop of writes in a drill. */
-function stoppedMs({ drill }: RoundResult): number | null {
-  return largest((drill?.events ?? []).map(({ writesStoppedMs }) => writesStoppedMs));
+function limitOf(search: RateSearch): Spread {
+  const { held, tooMuch, isLeast } = carriedOf(search);
+  return { low: held === null ? 0 : valueOf(held), high: isLeast || tooMuch === null ? Infinity : valueOf(tooMuch) };
 }
 
-function largest(values: readonly (number | null)[]): number | null {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? null : Math.max(...known);
+/** `0.68 to 0.76 times`. The p99 of all requests need not lie between those of the rounds. */
+function spreadWords({ low, high }: Spread, { unit }: Subject): string {
+  if (high === Infinity) return low === 0 ? 'any factor' : `at least ${formatNumber(low)} times`;
+  const range = low === 0 ? `at most ${formatNumber(high)}` : `${formatNumber(low)} to ${formatNumber(high)}`;
+  return `${range} times${unit === 'ms' ? ' round by round' : ''}`;
+}
+
+/** Why it is not sure, and what would make it so. */
+interface Doubt {
+  readonly words: string;
+  readonly remedy: string;
 }
 
 interface Answer {
@@ -125,104 +135,157 @@ interface Answer {
   /** The better one, if that is sure. */
   readonly better: Side | null;
   readonly details: readonly string[];
+  readonly remedy: string;
+  readonly regression?: Regression;
 }
 
-function answerFor(before: Side, after: Side, subject: Subject): Answer {
-  const [was, is] = [subject.ofAll(before), subject.ofAll(after)];
+function answerFor(comparison: Comparison, limit: number | undefined): Answer {
+  const { before, after } = comparison;
+  if (limit === undefined) return differenceOf(comparison, [before, after]);
+  const { regression, remedy } = regressionOf(comparison, limit);
+  // What is worse by more than the limit is worse, whoever disturbed the run before.
+  const answer = differenceOf(comparison, regression.outcome === 'worse' ? [after] : [before, after]);
+  return { ...answer, regression, remedy };
+}
+
+/** `doubted` are the runs in which a disturbance counts. */
+function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer {
+  const { before, after, subject, was, is, spread, rounds } = comparison;
+  const changes = changesOf(before, after);
   if (was === null || is === null || was <= 0 || is <= 0) {
-    const headline = `${after.info.name} and ${before.info.name} cannot be compared: not all was measured`;
-    return { headline, outcome: 'unclear', better: null, details: changesOf(before, after) };
+    const { words, remedy } = unmeasured(comparison);
+    const headline = `${after.info.name} and ${before.info.name} cannot be compared: ${words}`;
+    return { headline, outcome: 'unclear', better: null, details: changes, remedy };
   }
-  const spread = spreadOf(before, after, subject);
-  const chance = spread !== null && !differs(spread);
-  const words = `${subject.words(subject.format(is))} instead of ${subject.format(was)}`;
-  const doubt = doubtOf(before, after, spread);
-  const isBetter = is > was === subject.moreIsBetter;
+  const outcome = is > was === subject.moreIsBetter ? 'better' : 'worse';
+  const seen = `${after.info.name}: ${seenWords(subject, was, is)}`;
+  const roundsOf = (side: Side) => ({ name: side.info.name, values: subject.ofRounds(side) });
+  const apart = apartWords(roundsOf(before), roundsOf(after), subject.moreIsBetter);
+  const isChance = spread !== null && spread.low <= 1 && spread.high >= 1;
+  const doubt =
+    undecided(comparison) ??
+    doubted.map(disturbed).find((each) => each !== null) ??
+    (spread === null
+      ? oneRound
+      : isChance
+        ? tooWide(comparison, spread, apart !== null)
+        : contrary(comparison, spread));
+  if (doubt === null) {
+    const by =
+      before.search === undefined ? `over ${formatCount(rounds, 'round')} each` : 'by what held and what failed';
+    return {
+      ...{ headline: `${seen}, ${timesWords(is / was)}`, outcome, better: outcome === 'better' ? after : before },
+      details: [`the difference is sure: ${spreadWords(spread!, subject)}, ${by}`, ...changes],
+      remedy: remedyFor(before, after, outcome),
+    };
+  }
+  const how = isChance && apart === null ? 'no difference shown' : `${timesWords(is / was)}, which is not sure`;
   return {
-    headline: `${after.info.name}: ${words}, ${chance ? 'no difference shown' : timesWords(is / was)}${doubt === null || chance ? '' : ', which is not sure'}`,
-    outcome: doubt !== null ? 'unclear' : isBetter ? 'better' : 'worse',
-    better: doubt !== null ? null : isBetter ? after : before,
-    details: [doubt ?? sureWords(before, after, spread!), ...changesOf(before, after)],
+    ...{ headline: `${seen}, ${how}`, outcome: 'unclear', better: null, remedy: doubt.remedy },
+    details: [apart === null ? doubt.words : `${apart}, but that does not settle it: ${doubt.words}`, ...changes],
   };
 }
 
-/** The ratio of the two by their rounds, which are no pairs. Null with a single round of either. */
-function spreadOf(before: Side, after: Side, { ofRound }: Subject): RatioInterval | null {
-  const [was, is] = [before, after].map(({ rounds }) => rounds.map(ofRound).filter((value) => value !== null));
-  const ratio = ratioOfSamples(is!, was!);
-  return ratio === null || ratio.low === null ? null : ratio;
+function seenWords({ words, format }: Subject, was: number, is: number): string {
+  return `${words(format(is))} instead of ${format(was)}`;
 }
 
-function sureWords(before: Side, after: Side, { low, high }: RatioInterval): string {
-  const rounds = Math.min(before.rounds.length, after.rounds.length);
-  return `that is sure: ${formatNumber(low!)} to ${formatNumber(high!)} times, over ${formatCount(rounds, 'round')} each`;
-}
-
-/** With more failed requests a run is a FAIL (docs/exit-codes.md). Those that are refused at once are in no latency. */
-const failedMax = 0.01;
+type Gated = Required<Pick<Answer, 'regression' | 'remedy'>>;
 
 /** Whether the second run is worse than `--fail-if-worse` allows. */
-function regressionOf([before, after]: readonly [Side, Side], subject: Subject, limit: number): Regression {
-  const { name: figure, moreIsBetter, format, words, ofAll } = subject;
+function regressionOf(comparison: Comparison, limit: number): Gated {
+  const { before, after, subject, was, is, spread } = comparison;
+  const { name } = after.info;
   const than = `worse by more than ${formatShare(limit)}`;
-  const [hadFailed, hasFailed] = [before, after].map(({ summary }) => failedShare(summary)) as [number, number];
-  const [was, is] = [ofAll(before), ofAll(after)];
-  const { low = null, high = null } = spreadOf(before, after, subject) ?? {};
-  const known = { limit, figure, before: was, after: is, low, high };
-  if (hasFailed > failedMax && hadFailed <= failedMax) {
-    const seen = `${formatShare(hasFailed)} of its requests failed instead of ${formatShare(hadFailed)}`;
-    const figures = { figure: 'failed', before: hadFailed, after: hasFailed, low: null, high: null };
-    return { limit, ...figures, outcome: 'worse', words: `${after.info.name} is worse: ${seen}` };
+  if (beganToFail(before, after)) {
+    const [had, has] = [before.summary.errorFraction ?? 0, after.summary.errorFraction ?? 0];
+    const words = `${name} is worse: ${formatShare(has)} of its requests failed instead of ${formatShare(had)}`;
+    const figures = { figure: 'failed', before: had, after: has, low: null, high: null };
+    return { regression: { limit, ...figures, outcome: 'worse', words }, remedy: remedyFor(before, after, 'worse') };
   }
-  const unclear = (why: string): Regression => {
-    return { ...known, outcome: 'unclear', words: `whether ${after.info.name} is ${than} is not sure: ${why}` };
-  };
-  const stopped = [before, after].find(({ judged }) => judged.verdict !== 'INVALID' && !decided.has(judged.verdict));
-  if (stopped !== undefined) return unclear(`${stopped.info.name} is ${stopped.judged.verdict}`);
-  if (was === null || is === null) return unclear('not all was measured');
-  if (low === null || high === null) return unclear(oneRound);
-  const edge = moreIsBetter ? 1 - limit : 1 + limit;
-  const [isWorse, isHeld] = moreIsBetter ? [high < edge, low >= edge] : [low > edge, high <= edge];
-  const times = `${formatNumber(low)} to ${formatNumber(high)} times`;
-  const seen = `${words(format(is))} instead of ${format(was)}, ${times}`;
-  if (!isWorse && !isHeld) return unclear(`${seen}; repeat both with more --rounds`);
+  const high = spread === null || spread.high === Infinity ? null : spread.high;
+  const known = { limit, figure: subject.name, before: was, after: is, low: spread?.low ?? null, high };
+  const unclear = ({ words, remedy }: Doubt): Gated => ({
+    regression: { ...known, outcome: 'unclear', words: `whether ${name} is ${than} is not sure: ${words}` },
+    remedy,
+  });
+  const stopped = undecided(comparison);
+  if (stopped !== null) return unclear(stopped);
+  if (was === null || is === null) return unclear(unmeasured(comparison));
+  if (spread === null) return unclear(oneRound);
+  const edge = subject.moreIsBetter ? 1 - limit : 1 + limit;
+  const [isWorse, isHeld] = subject.moreIsBetter
+    ? [spread.high < edge, spread.low >= edge]
+    : [spread.low > edge, spread.high <= edge];
+  const seen = `${seenWords(subject, was, is)}, ${spreadWords(spread, subject)}`;
+  if (!isWorse && !isHeld) return unclear({ words: seen, remedy: moreRounds(comparison) });
   // A disturbance makes a run slower, never faster. So it is no excuse for the other one.
-  const noise = disturbedWords(isWorse ? after : before);
-  if (noise !== null) return unclear(`${seen}, and ${noise}`);
+  const noise = disturbed(isWorse ? after : before);
+  if (noise !== null) return unclear({ ...noise, words: `${seen}, and ${noise.words}` });
+  const words = `${name} is ${isWorse ? '' : 'not '}${than}: ${seen}`;
   return {
-    ...known,
-    outcome: isWorse ? 'worse' : 'held',
-    words: `${after.info.name} is ${isWorse ? '' : 'not '}${than}: ${seen}`,
+    regression: { ...known, outcome: isWorse ? 'worse' : 'held', words },
+    remedy: isWorse ? remedyFor(before, after, 'worse') : `this load is no reason to hold ${name} back`,
   };
 }
 
-function failedShare({ errors, completed }: TargetSummary): number {
-  return errors / Math.max(1, errors + completed);
+const inTurns = 'or let both take turns in one run, where the machine costs both the same';
+const oneRound: Doubt = { words: 'one round each does not tell', remedy: `repeat both with --rounds 5, ${inTurns}` };
+
+function moreRounds({ before, after, rounds }: Comparison): string {
+  if (before.search === undefined) return `repeat both with --rounds ${Math.max(5, 2 * rounds)}, ${inTurns}`;
+  return [before, after].some(({ search }) => limitOf(search!).high === Infinity)
+    ? 'a search that found no limit does not tell: see its report for what ended it'
+    : 'to see a smaller difference, send one whole load to both in one run, so that they take turns';
 }
 
-const decided = new Set(['PASS', 'MEASURED', 'FAIL']);
-const oneRound = 'one round each does not tell: repeat both with --rounds 5';
+function unmeasured({ before, after, was }: Comparison): Doubt {
+  const { info, search } = was === null || was <= 0 ? before : after;
+  const words = search === undefined ? 'not all was measured' : `no whole load of ${info.name} has held`;
+  return { words, remedy: `see the report of ${info.name} for the reason` };
+}
 
-/** Why the difference may have another reason than the change; null if it is sure. */
-function doubtOf(before: Side, after: Side, spread: RatioInterval | null): string | null {
-  for (const side of [before, after]) {
-    const { info, judged } = side;
-    if (judged.verdict !== 'INVALID' && !decided.has(judged.verdict)) return `${info.name} is ${judged.verdict}`;
-    const noise = disturbedWords(side);
-    if (noise !== null) return noise;
-  }
-  if (spread === null) return oneRound;
-  if (differs(spread)) return null;
-  const { low, high } = spread;
-  return `the rounds differ too much to tell: ${formatNumber(low!)} to ${formatNumber(high!)} times`;
+const decided = new Set(['PASS', 'MEASURED', 'FAIL', 'INVALID']);
+
+function undecided({ before, after }: Comparison): Doubt | null {
+  const side = [before, after].find(({ judged }) => !decided.has(judged.verdict));
+  if (side === undefined) return null;
+  const { name } = side.info;
+  return {
+    words: `${name} is ${side.judged.verdict}`,
+    remedy: `see the report of ${name} for the reason, and repeat it`,
+  };
 }
 
 /** What made a run slower than its server is; null if nothing did. */
-function disturbedWords({ info: { name }, judged }: Side): string | null {
-  if (judged.verdict === 'INVALID')
-    return `the load generator or its machine disturbed ${name}; repeat ${name} ${repeatWhenQuiet}`;
+function disturbed({ info: { name }, judged }: Side): Doubt | null {
+  const remedy = `repeat ${name} ${repeatWhenQuiet}, ${inTurns}`;
+  if (judged.verdict === 'INVALID') return { words: `the load generator or its machine disturbed ${name}`, remedy };
   const noise = disturbanceOf(judged, ['other-programs', 'cpu-steal']);
-  return noise && `during ${name}, ${noise}; repeat ${name} ${repeatWhenQuiet}`;
+  return noise === null ? null : { words: `during ${name}, ${noise}`, remedy };
+}
+
+function tooWide(comparison: Comparison, spread: Spread, areApart: boolean): Doubt {
+  const { before, subject, rounds } = comparison;
+  const why =
+    before.search !== undefined
+      ? 'what held and what failed leaves room for'
+      : areApart
+        ? `${formatCount(rounds, 'round')} each are too few, and leave room for`
+        : 'the rounds differ too much to tell:';
+  return { words: `${why} ${spreadWords(spread, subject)}`, remedy: moreRounds(comparison) };
+}
+
+/** What speaks against a difference that the rounds are sure of; null if nothing does. */
+function contrary(comparison: Comparison, spread: Spread): Doubt | null {
+  const { before, after, subject, was, is } = comparison;
+  if (is! > was! !== spread.low > 1) {
+    const words = `one round decides that figure, and the others say the opposite: ${spreadWords(spread, subject)}`;
+    return { words, remedy: moreRounds(comparison) };
+  }
+  if (is! > was! !== subject.moreIsBetter || !beganToFail(before, after)) return null;
+  const words = `${formatShare(after.summary.errorFraction!)} of the requests of ${after.info.name} failed`;
+  return { words, remedy: remedyFor(before, after, 'worse') };
 }
 
 const parts = ['', '', 'half', 'a third', 'a quarter', 'a fifth'];
@@ -238,11 +301,18 @@ function timesWords(ratio: number): string {
   return `${Math.round(Math.abs(1 - ratio) * 100)} % ${ratio < 1 ? 'less' : 'more'}`;
 }
 
-function cellsOf({ summary, judged }: Side): readonly string[] {
+function cellsOf({ summary, judged, search }: Side, { format }: Subject): readonly string[] {
   const { p50, p99, max } = summary.latency.summary;
-  const latency = [p50, p99, max].map((ms) => (ms === null ? '–' : formatDurationMs(ms)));
-  const rate = summary.achievedPerSec === null ? '–' : formatPerSecond(summary.achievedPerSec);
-  return [rate, ...latency, formatNumber(summary.errors), judged.verdict];
+  const cell = (value: number | null, as: (value: number) => string): string => (value === null ? '–' : as(value));
+  const { held = null, tooMuch = null } = search === undefined ? {} : carriedOf(search);
+  return [
+    ...(search === undefined
+      ? [cell(summary.achievedPerSec, formatPerSecond)]
+      : [held, tooMuch].map((probe) => cell(probe && valueOf(probe), format))),
+    ...[p50, p99, max].map((ms) => cell(ms, formatDurationMs)),
+    formatNumber(summary.errors),
+    judged.verdict,
+  ];
 }
 
 export const repeatWhenQuiet = 'when nobody else uses the machine';

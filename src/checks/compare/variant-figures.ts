@@ -2,7 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { pairedRatio, type RatioInterval } from '../../bench/measure/statistics.ts';
-import { achievedPerSec, type Measured, measuredPhases, type TargetSummary } from '../../bench/result/run-summary.ts';
+import { latencyOf, type Measured, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
 import type { TradeOff } from '../verdict.ts';
 
@@ -24,8 +24,8 @@ export function figuresOfVariants(result: Measured, summaries: readonly TargetSu
     const rounds = result.rounds.filter(({ target }) => target === name);
     const known = (of: (round: (typeof rounds)[number]) => number | null): ReadonlyMap<number, number> =>
       new Map(rounds.flatMap((round) => ((of(round) ?? 0) > 0 ? [[round.round, of(round)!] as const] : [])));
-    const rates = known((round) => achievedPerSec(measuredPhases(round)));
-    const p99s = known((round) => measuredPhases(round)[0]?.latency.summary.p99 ?? null);
+    const rates = known((round) => rateOf([round]));
+    const p99s = known((round) => latencyOf([round]).p99);
     return [{ variant, summary: summaries[i]!, rates, p99s }];
   });
 }

@@ -1,11 +1,8 @@
 /**
- * The sentences for a verdict: what it means for the target, how reliable it is, how the targets compare, and what
+ * The sentences for a verdict: what it means for the target, how reliable it is, and what
  * `etcdctl check perf` would have printed.
  */
-import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, formatCount, formatNumber, formatPerSecond } from '../../base/figures.ts';
-import type { Ratio, RoundResult, RunResult } from '../../bench/result/result.ts';
-import { achievedPerSec, measuredPhases, type TargetSummary } from '../../bench/result/run-summary.ts';
+import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import type { Finding } from '../check.ts';
 import type { VerdictWord } from '../verdict.ts';
@@ -110,84 +107,6 @@ function aboutEtcd(verdict: VerdictWord): readonly string[] {
   if (verdict === 'PASS') return ['this does not mean that etcd passes: etcd needs more CPU', remedy];
   return verdict === 'FAIL' || verdict === 'MEASURED' ? ['this was not etcd: etcd needs more CPU', remedy] : [];
 }
-
-/** Names of `result.ratios`. */
-const rateMetric = 'achievedPerSec';
-const latencyMetric = 'latencyMsP99';
-
-/**
- * Compares the first target with each other one: by the p99 when requests leave by the clock, as the rate is the same then, and
- * else by the rate. Empty with one target, or without paired rounds.
- */
-export function compareTargets(result: RunResult): readonly string[] {
-  const measured = result.workload.phases.filter(({ warmUp }) => !warmUp);
-  const byLatency = measured.every(({ arrival }) => arrival.model === 'open');
-  const rates = result.ratios.filter(({ metric }) => metric === (byLatency ? latencyMetric : rateMetric));
-  const compared = new Set(rates.flatMap(({ a, b }) => [a, b]));
-  const others = result.targets.slice(1).filter(({ name }) => !compared.has(name));
-  return [
-    ...rates.flatMap((ratio) =>
-      result.tookTurns === false ? [separateWords(ratio)] : [ratioWords(ratio), ...pairWords(ratio)],
-    ),
-    ...(result.tookTurns === false && rates.length > 0 ? [separately] : []),
-    ...others.flatMap(({ name }) => incomparable(result, name)),
-  ];
-}
-
-/**
- * Reports rounds in which a target served nothing. They have no ratio, and would otherwise be missing in the
- * comparison.
- */
-function incomparable({ targets, rounds }: RunResult, other: string): string[] {
-  const pair = [targets[0]!.name, other];
-  const failed = pair.flatMap((name) => servedNothing(name, rounds));
-  return failed.length === 0 ? [] : [`${pair.join(' and ')} cannot be compared: ${failed.join(', ')}`];
-}
-
-/** `etcd served nothing in 2 of 3 rounds` */
-function servedNothing(name: string, rounds: readonly RoundResult[]): string[] {
-  const own = rounds.filter(({ target }) => target === name);
-  const empty = own.filter((round) => achievedPerSec(measuredPhases(round)) === 0).length;
-  return empty === 0 ? [] : [`${name} served nothing in ${formatNumber(empty)} of ${formatCount(own.length, 'round')}`];
-}
-
-/** Adds digits so that a ratio is not rounded to 1. */
-const ratioOf = apartFrom(1, formatNumber, '');
-
-/**
- * `etcd serves 0.66 times the rate of etcd@/opt/etcd (95 % interval 0.57 to 0.77)`, `etcd has 1.2 times the p99 of …`, or, when the
- * interval contains 1, `etcd and etcd@/opt/etcd: no difference shown (1.26, interval 0.49 to 3.22)`.
- */
-function ratioWords({ metric, a, b, value, low, high }: Ratio): string {
-  const [verb, figure] = metric === rateMetric ? ['serves', 'rate'] : ['has', 'p99'];
-  const ratio = `${a} ${verb} ${ratioOf(value)} times the ${figure} of ${b}`;
-  if (low === null || high === null) return `${ratio} (one round each: --rounds 5 shows how sure that is)`;
-  const interval = `interval ${ratioOf(low)} to ${ratioOf(high)}`;
-  if (low > 1 || high < 1) return `${ratio} (95 % ${interval})`;
-  return `${a} and ${b}: no difference shown (${ratioOf(value)}, ${interval})`;
-}
-
-const pairsShown = 5;
-
-/**
- * `rates by round: 3,167/s and 7,901/s, 5,210/s and 7,640/s`. The ratio is made of these.
- */
-function pairWords({ metric, pairs = [] }: Ratio): readonly string[] {
-  if (pairs.length === 0) return [];
-  const [name, format] = metric === rateMetric ? ['rates', formatPerSecond] : ['p99', formatDurationMs];
-  const shown = pairs.slice(0, pairsShown).map((pair) => pair.map(format).join(' and '));
-  const more = pairs.length - shown.length;
-  return [`${name} by round: ${shown.join(', ')}${more === 0 ? '' : `, and ${more} more`}`];
-}
-
-function separateWords({ metric, a, b, value }: Ratio): string {
-  const [verb, figure] = metric === rateMetric ? ['served', 'rate'] : ['had', 'p99'];
-  return `${a} ${verb} ${ratioOf(value)} times the ${figure} of ${b}`;
-}
-
-/** For saved runs. */
-const separately =
-  'they did not take turns, so a change of the machine between them counts too: to be sure, compare them in one run';
 
 const slowestSecondsMax = 0.5;
 const stddevSecondsMax = 0.1;

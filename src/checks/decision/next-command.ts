@@ -16,8 +16,13 @@ const secondsMax = 3_600;
 /** The next rate after a failure, as a share of the achieved one. */
 const backOff = 0.8;
 
-/** The command as one line for a shell. Without `--name`, which is that of the run before. */
-export function nextCommand(verdict: VerdictWord, named: TargetEvidence, causes: readonly RunCause[]): string | null {
+/** The command as one line for a shell. Without `--name`, which is that of the run before. `rounds` would settle a comparison. */
+export function nextCommand(
+  verdict: VerdictWord,
+  named: TargetEvidence,
+  causes: readonly RunCause[],
+  rounds: number | null,
+): string | null {
   const evidence = { ...named, result: { ...named.result, command: withoutFlag(named.result.command, '--name') } };
   const unclean = verdict === 'INTERRUPTED' || verdict === 'CLEANUP FAILED';
   if (evidence.result.failure !== null && !unclean) return null; // another load would fail for the same reason
@@ -31,6 +36,7 @@ export function nextCommand(verdict: VerdictWord, named: TargetEvidence, causes:
   switch (verdict) {
     case 'PASS':
     case 'MEASURED':
+      if (rounds !== null) return moreRounds(evidence, rounds);
       return searchCommand(evidence) ?? otherWorkload(evidence, heavier[shippedLoad(evidence) ?? '']);
     case 'FAIL':
       return afterFail(evidence, causes[0]?.id ?? null);
@@ -52,6 +58,12 @@ const ofOldEntries: readonly string[] = ['reverted-learners', 'old-api-entry', '
 function afterRehearsal({ result: { command }, rounds }: TargetEvidence, cause: string): string | null {
   const canHelp = ofOldEntries.includes(cause) && rounds[0]?.upgrade?.data !== 'one-copy';
   return canHelp && !command.includes('--raft-snapshot') ? shellLine([...command, '--raft-snapshot']) : null;
+}
+
+/** Not for a user's own cluster, where bench does not suggest more load. */
+function moreRounds({ result: { command, targets } }: TargetEvidence, rounds: number): string | null {
+  const isOurs = targets.every(({ kind }) => kind !== 'endpoints');
+  return isOurs ? shellLine(withFlag(command, '--rounds', String(rounds))) : null;
 }
 
 /** How much more it carries, of the first parameter. Not for a user's own cluster, where bench does not suggest more load. */

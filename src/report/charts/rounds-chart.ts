@@ -1,18 +1,12 @@
 /** Charts of several rounds: the rate of each, and ratios with their intervals. */
 import type { EChartsCoreOption } from 'echarts/core';
+import type { Dots } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
-import { countLabel, grid, niceStep, text } from './axes.ts';
+import { countLabel, grid, latencyLabel, niceStep, text } from './axes.ts';
 import { markSeries } from './line.ts';
 import { chart, layoutsFor, type Layout } from './svg.ts';
 
-/** The rounds of one target. */
-export interface DotRow {
-  readonly name: string;
-  readonly values: readonly number[];
-  /** The rate that tables show for all rounds. */
-  readonly ofAll: number | null;
-  readonly color: string;
-}
+type DotRow = Dots['rows'][number] & { readonly color: string };
 
 /** One ratio; low and high are null when there is no interval. */
 export interface IntervalRow {
@@ -33,17 +27,18 @@ interface Rows<Row> {
   readonly rows: readonly Row[];
 }
 
-/** One row per target: a dot per round, a bar at the rate of all. */
-export function dotChart({ id, label, rows }: Rows<DotRow>): Markup {
-  const max = Math.max(...rows.flatMap((row) => row.values), 1) * 1.05;
+/** One row per target: a dot per round, a bar at the figure of all. */
+export function dotChart({ id, label, rows }: Rows<DotRow>, unit: Dots['unit']): Markup {
+  const max = (Math.max(...rows.flatMap((row) => [...row.values, ...row.failed]), 0) || 1) * 1.05;
   const series = rows.flatMap((row, y) => [
     dots(
       row.values.map((value) => [value, y]),
       { color: row.color, size: 9, opacity: 0.55 },
     ),
+    ...row.failed.map((value) => dots([[value, y]], { color: '--fail', size: 10, symbol: 'diamond' })),
     ...(row.ofAll === null ? [] : [dots([[row.ofAll, y]], { color: row.color, size: [3, 20], symbol: 'rect' })]),
   ]);
-  return rowChart({ id, label, rows }, { min: 0, max, format: countLabel }, series);
+  return rowChart({ id, label, rows }, { min: 0, max, format: unit === 'ms' ? latencyLabel : countLabel }, series);
 }
 
 /** One row per ratio: its value, its 95 % interval, and the line at 1 where both are the same. */
@@ -110,7 +105,7 @@ function intervalSeries({ value, low, high }: IntervalRow, y: number): EChartsCo
   return [bar, dot];
 }
 
-interface Dots {
+interface Look {
   readonly color: string;
   readonly size: number | readonly [number, number];
   readonly opacity?: number;
@@ -119,7 +114,7 @@ interface Dots {
 
 function dots(
   data: readonly (readonly [number, number])[],
-  { color, size, opacity = 1, symbol = 'circle' }: Dots,
+  { color, size, opacity = 1, symbol = 'circle' }: Look,
 ): EChartsCoreOption {
   return {
     type: 'scatter',

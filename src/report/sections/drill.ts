@@ -18,7 +18,13 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
     if (result.targets[i]?.confirms !== undefined) return null; // a confirmation has no events
     const drill = result.rounds[each.shownRound]?.drill ?? null;
     const events = drill === null ? html`<p>The drill did not end.</p>` : drillTable(drill, each);
-    return [targetHeading(summaries, each), events, dataFindings(verdict.targets[i]!)];
+    const { rounds } = summaries[i]!;
+    const which =
+      rounds > 1 &&
+      html`<p class="lead">
+        Shown is round ${result.rounds[each.shownRound]!.round + 1} of ${rounds}. The answer above is of all.
+      </p>`;
+    return [targetHeading(summaries, summaries[i]!), events, which, dataFindings(verdict.targets[i]!)];
   });
   return part('Drill', html`<p class="lead">All acknowledged writes are read back after the load.</p>`, ofTargets);
 }

@@ -36,7 +36,7 @@ function partsTable(
   what: 'phase' | 'operation',
   partsOf: (summary: TargetSummary) => readonly (PhaseSummary | OperationSummary)[],
 ): Markup | null {
-  const all = summaries.flatMap((summary) => partsOf(summary).map((part) => ({ target: summary.target, part })));
+  const all = summaries.flatMap((summary) => partsOf(summary).map((part) => ({ target: summary.label, part })));
   if (all.length === 0) return null;
   // The same part of all targets is side by side.
   const names = [...new Set(all.map(({ part }) => part.name))];
@@ -68,7 +68,7 @@ function figuresOf(
   const titles = [...new Set(summaries.flatMap((summary) => of(summary).map(({ label }) => label)))];
   const rows = summaries.map((summary) => {
     const values = new Map(of(summary).map(({ label, value }) => [label, value]));
-    return [targetName(summary.target), ...titles.map((title) => values.get(title) ?? unknown)];
+    return [targetName(summary.label), ...titles.map((title) => values.get(title) ?? unknown)];
   });
   return table(['target', ...titles.map((title) => num(title))], rows);
 }
@@ -76,9 +76,9 @@ function figuresOf(
 /** The target's name, where there are several to tell apart. */
 export function targetHeading(
   summaries: readonly TargetSummary[],
-  { target }: { readonly target: string },
+  { label }: { readonly label: string },
 ): Markup | null {
-  return summaries.length > 1 ? html`<h3 class="target">${targetName(target)}</h3>` : null;
+  return summaries.length > 1 ? html`<h3 class="target">${targetName(label)}</h3>` : null;
 }
 
 /** Figures side by side; `small` for those of second rank. */

@@ -9,7 +9,7 @@ import { statusIcon } from '../icons.ts';
 import { html, type Markup, type MarkupValue, prose } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import { targetName } from '../words.ts';
+import { labelOf, targetName } from '../words.ts';
 import { targetHeading } from './figures.ts';
 
 /** Each threshold with its bar; nothing when the workload sets none. */
@@ -65,7 +65,7 @@ interface Row {
 }
 
 /** What failed requests were told, by whom, and when. Results of older versions do not have it. */
-export function failuresSection({ result }: ReportInput): Markup | null {
+export function failuresSection({ result, summaries }: ReportInput): Markup | null {
   const rows = result.rounds.flatMap(rowsOf).sort((a, b) => b.failure.count - a.failure.count);
   if (rows.length === 0) return null;
   const rounds = result.rounds.length > 1;
@@ -74,7 +74,7 @@ export function failuresSection({ result }: ReportInput): Markup | null {
     'Failed requests',
     table(
       columns,
-      rows.slice(0, rowsMax).map((row) => failureCells(row, rounds)),
+      rows.slice(0, rowsMax).map((row) => failureCells(row, rounds ? labelOf(summaries, row.round.target) : null)),
       'stack',
     ),
     rows.length > rowsMax &&
@@ -93,14 +93,15 @@ function rowsOf(round: RoundResult): readonly Row[] {
   );
 }
 
-function failureCells({ failure, round, fromMs, toMs }: Row, rounds: boolean): readonly MarkupValue[] {
+/** `label` is that of its target; null for a run of one round. */
+function failureCells({ failure, round, fromMs, toMs }: Row, label: string | null): readonly MarkupValue[] {
   const { endpoint, code, message, count } = failure;
   const when = `${formatClock(fromMs)} to ${formatClock(toMs)}`;
   return [
     html`<strong>${formatNumber(count)}</strong>`,
     html`<strong>${code}</strong> ${message}`,
     endpoint ?? 'none: never sent',
-    html`<span class="nowrap">${when}</span>${rounds && `, round ${round.round + 1} of ${targetName(round.target)}`}`,
+    html`<span class="nowrap">${when}</span>${label !== null && `, round ${round.round + 1} of ${targetName(label)}`}`,
   ];
 }
 

@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
 import type { TargetVerdict, VerdictWord } from '../../checks/verdict.ts';
+import { sentence } from '../answer-words.ts';
 import { commandLine, html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
 import { parameterWords, roundsRan, unique } from '../words.ts';
@@ -25,7 +26,7 @@ function facts({ result, summaries }: ReportInput): readonly (readonly [string, 
   const [shortest, longest] = [Math.min(...lengths), Math.max(0, ...lengths)];
   const measured = longest > 1.1 * shortest ? [shortest, longest] : [longest];
   return [
-    ...known('load', [parameterWords(result.workload)]),
+    ...known('load', [parameterWords(result)]),
     ...known('storage', result.targets.map(storageOf)),
     ...known(
       'server version',
@@ -42,7 +43,7 @@ function facts({ result, summaries }: ReportInput): readonly (readonly [string, 
 /** Once, or for each target when they differ. */
 function rounds(summaries: ReportInput['summaries']): string {
   const [all = 'no round', ...others] = unique(summaries.map(roundsRan));
-  return others.length === 0 ? all : summaries.map((each) => `${roundsRan(each)} of ${each.target}`).join(', ');
+  return others.length === 0 ? all : summaries.map((each) => `${roundsRan(each)} of ${each.label}`).join(', ');
 }
 
 function known(name: string, values: readonly (string | null)[]): readonly (readonly [string, string])[] {
@@ -70,16 +71,19 @@ const generatorChecks = new Set([
   'event-loop-lag',
 ]);
 
-/** The remedies, and then the suggested command. */
+/** What to do about the difference, or else the remedies, and then the suggested command. */
 export function nextSteps({ verdict }: ReportInput): Markup | null {
+  const { remedy, names, recommendation, targets } = verdict;
   const advice =
-    verdict.verdict === 'PASS' || verdict.recommendation !== null
-      ? []
-      : unique(verdict.targets.flatMap((target) => remedies(target, verdict.verdict))).slice(0, 2);
+    remedy !== undefined
+      ? [sentence(remedy, names)]
+      : verdict.verdict === 'PASS' || recommendation !== null
+        ? []
+        : unique(targets.flatMap((target) => remedies(target, verdict.verdict))).slice(0, 2);
   if (advice.length === 0 && verdict.next === null) return null;
   return html`<div class="next">
     <h2>What to do next</h2>
-    ${advice.map((remedy) => html`<p>${remedy}</p>`)} ${verdict.next !== null && commandLine(verdict.next)}
+    ${advice.map((each) => html`<p>${each}</p>`)} ${verdict.next !== null && commandLine(verdict.next)}
   </div>`;
 }
 

@@ -2,7 +2,7 @@
 import type { LatencySummary } from '../../bench/result/result.ts';
 import type { TargetCurves, TargetSummary } from '../../bench/result/run-summary.ts';
 import { percentileChart, type PercentileLine, type PercentileMark } from '../charts/percentile-chart.ts';
-import { duration, targetLabels } from '../words.ts';
+import { duration, shortLabels } from '../words.ts';
 import { html, type Markup } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
@@ -59,7 +59,7 @@ function targetLines(
   index: number,
 ): readonly PercentileLine[] {
   const color = targetColor(index);
-  if (summaries.length > 1) return [{ name: targetLabels(result.targets)[index]!, points: curves.latency, color }];
+  if (summaries.length > 1) return [{ name: shortLabels(result, summaries)[index]!, points: curves.latency, color }];
   const closed = summaries[index]?.model === 'closed';
   const latency = { name: closed ? 'service' : 'latency', points: curves.latency, color };
   return closed ? [latency] : [{ name: 'service', points: curves.service, color: '--c2', dash: true }, latency];

@@ -1,13 +1,14 @@
 /** The one chart on the first screen: the one that shows the answer, or its cause. */
+import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import type { RateSearch } from '../../bench/result/result.ts';
-import type { TradeOff } from '../../checks/verdict.ts';
+import type { Dots, TradeOff } from '../../checks/verdict.ts';
 import { latencyLabel } from '../charts/axes.ts';
+import { dotChart } from '../charts/rounds-chart.ts';
 import { tradeOffChart } from '../charts/trade-off-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
-import { percentileFigure } from './percentiles.ts';
-import { roundDots } from './rounds.ts';
+import { percentileFigure, targetColor } from './percentiles.ts';
 import type { StripId } from './strip.ts';
 import { timelinePicture } from './timeline.ts';
 
@@ -19,9 +20,16 @@ export function picture(input: ReportInput): Markup | null {
     return searchPicture(result.search) ?? timelinePicture(input, ['latency']);
   }
   if (summaries.length < 2) return timelinePicture(input, stripsFor(input));
-  return summaries.every(({ model }) => model === 'closed')
-    ? titled('Rate', 'requests per second; a dot for each round, a bar for their mean', roundDots(input, 'answer'))
-    : titled('Latency', 'by percentile, both axes logarithmic', percentileFigure(input, 'answer'));
+  return verdict.dots === null
+    ? titled('Latency', 'by percentile, both axes logarithmic', percentileFigure(input, 'answer'))
+    : dotPicture(verdict.dots);
+}
+
+function dotPicture({ title, legend, unit, rows }: Dots): Markup | null {
+  const format = unit === 'ms' ? formatDurationMs : formatNumber;
+  const said = rows.map(({ name, values }) => `${name}: ${values.map(format).join(', ')}`);
+  const colored = rows.map((row, i) => ({ ...row, color: targetColor(i) }));
+  return titled(title, legend, dotChart({ id: 'answer', label: `${title}. ${said.join('; ')}`, rows: colored }, unit));
 }
 
 function titled(title: string, unit: string, chart: Markup | null): Markup | null {

@@ -10,7 +10,7 @@ import { html, jsonBlock, type Markup, type MarkupValue } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
 import { hasPreload, timeFrame } from '../timeline-series.ts';
-import { duration, memberNames, targetLabels, targetName, unknown } from '../words.ts';
+import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
 import { targetColor } from './percentiles.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
 import { overlaidStrips, stripsOf } from './strips.ts';
@@ -22,7 +22,7 @@ export function timelineSection(input: ReportInput): Markup {
     const own = targetTimeline(input, curves, i);
     if (!several) return own;
     return html`<details class="own">
-      <summary>${targetName(curves.target)}</summary>
+      <summary>${targetName(input.summaries[i]!.label)}</summary>
       ${own}
     </details>`;
   });
@@ -49,8 +49,8 @@ export function timelinePicture(input: ReportInput, ids: readonly StripId[]): Ma
 }
 
 /** The round with the most usual rate of each target. */
-function overlaidTimeline({ result, curves }: ReportInput): Markup {
-  const labels = targetLabels(result.targets);
+function overlaidTimeline({ result, summaries, curves }: ReportInput): Markup {
+  const labels = shortLabels(result, summaries);
   const shown = curves.flatMap((each, i) => {
     const round = result.rounds[each.shownRound];
     return round === undefined
@@ -98,7 +98,7 @@ function targetTimeline(input: ReportInput, curves: TargetCurves, index: number)
   return html`<div class="timeline">
     ${cursorData(strips, layouts, frame.endSec)}
     ${strips.map((strip, i) => drawStrip(strip, { frame, layouts, id: `t${index}s${i}`, namesMarks: i === 0 }))}
-    ${memberTable(curves.members)}
+    ${memberTable(curves.members, rounds > 1 ? ` in round ${round.round + 1}` : '')}
     ${rounds > 1 && html`<p class="lead">Shown is round ${round.round + 1} of ${rounds}: its rate is nearest to that of all.</p>`}
     ${unavailableNote(round)}
   </div>`;
@@ -148,7 +148,7 @@ function unavailableNote(round: RoundResult): Markup | null {
 }
 
 /** The figures of each member of a cluster. Nothing for a single server. */
-function memberTable(members: readonly MemberSummary[]): Markup | null {
+function memberTable(members: readonly MemberSummary[], when: string): Markup | null {
   if (members.length < 2) return null;
   const names = memberNames(members.map(({ endpoint }) => endpoint));
   const lagKnown = members.some(({ behind }) => behind !== null);
@@ -169,7 +169,7 @@ function memberTable(members: readonly MemberSummary[]): Markup | null {
     cpuCores === null ? unknown : formatNumber(cpuCores),
     rssBytes === null ? unknown : formatBytes(rssBytes),
   ]);
-  return html`<h3 class="target">Each member, while requests were measured</h3>
+  return html`<h3 class="target">Each member, while requests were measured${when}</h3>
     ${table(columns, rows)}`;
 }
 

@@ -44,7 +44,7 @@ it.each([
     workload,
     goal,
     measure,
-    roundOf: (round) => round,
+    roundsOf: (round) => [round],
     ...quiet,
   });
   const arrival = found.workload.phases[0]!.arrival;
@@ -67,7 +67,7 @@ it('tries a rate once more after a bad moment', async () => {
     return Promise.resolve({ ...round, phases: [{ ...phase!, latency }] });
   };
   // 5,000/s needs exactly the 50 ms of the goal, and its first try had a slow second.
-  const { search } = await searchRate({ workload, goal, measure, roundOf: (round) => round, ...quiet });
+  const { search } = await searchRate({ workload, goal, measure, roundsOf: (round) => [round], ...quiet });
   expect(search.probes[1]).toMatchObject({ ratePerSec: 5_000, holds: false });
   expect(search.probes[2]).toMatchObject({ ratePerSec: 5_000, holds: true, again: true });
   expect(search.probes.at(-1)).toMatchObject({ ratePerSec: 5_000, confirms: true, holds: true });
@@ -75,7 +75,7 @@ it('tries a rate once more after a bad moment', async () => {
 
 it('ends with the load that was broken off', async () => {
   const measure = (load: Workload) => Promise.resolve(load);
-  const found = await searchRate({ workload, goal, measure, roundOf: () => null, ...quiet });
+  const found = await searchRate({ workload, goal, measure, roundsOf: () => null, ...quiet });
   expect(found.search.probes).toEqual([]);
 });
 
@@ -87,6 +87,6 @@ it('counts a request from the time when it was due, also beside others', async (
   };
   const endedBy = 'other programs used 1.5 of 2 cores';
   const beside = { ...quiet, disturbedBy: () => endedBy };
-  const { search } = await searchRate({ workload, goal, measure, roundOf: (round) => round, ...beside });
+  const { search } = await searchRate({ workload, goal, measure, roundsOf: (round) => [round], ...beside });
   expect(search).toEqual({ goal, probes: search.probes.filter(({ holds }) => !holds), endedBy });
 });

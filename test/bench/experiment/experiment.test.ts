@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatPerSecond } from '../../../src/base/figures.ts';
 import { LatencyRecorder } from '../../../src/bench/measure/histogram.ts';
-import { jsonSummary } from '../../../src/bench/result/json-summary.ts';
+import { jsonSummary } from '../../../src/checks/json-summary.ts';
 import { ratiosOf } from '../../../src/bench/result/ratios.ts';
 import type { RoundResult } from '../../../src/bench/result/result.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';
@@ -48,7 +48,7 @@ describe('the ratio of targets', () => {
     expect(rounds.filter((round) => round.phases[1]!.completed === 0)).toHaveLength(2);
     const ratios = ratiosOf(names, rounds);
     expect(ratios).toEqual([]);
-    const words = `${names[0]} and ${names[1]} cannot be compared: ${names[1]} served nothing in 2 of 3 rounds`;
+    const words = 'etcd 3.4.23 and etcd 3.5.30 cannot be compared: etcd 3.5.30 served nothing in 2 of 3 rounds';
     expect(documentOf({ ...result, rounds, ratios }).comparison).toBe(words);
   });
 

@@ -108,9 +108,9 @@ class Machine {
   }
 }
 
-function roundOf({ result, rate }: Load): RoundResult {
+function roundsOf({ result, rate }: Load): readonly RoundResult[] {
   const round = result.rounds[0]!;
-  return { ...round, phases: round.phases.map((phase) => ({ ...phase, completed: rate * 60 })) };
+  return [{ ...round, phases: round.phases.map((phase) => ({ ...phase, completed: rate * 60 })) }];
 }
 
 function searchOn(machine: Machine, onNext: (next: NextLoad) => void) {
@@ -124,7 +124,7 @@ function searchOn(machine: Machine, onNext: (next: NextLoad) => void) {
 
 type Search = (machine: Machine, onNext: (next: NextLoad) => void) => Promise<{ outcome: Load; search: RateSearch }>;
 
-const capacity: Search = (machine, onNext) => searchRate({ ...searchOn(machine, onNext), workload, goal, roundOf });
+const capacity: Search = (machine, onNext) => searchRate({ ...searchOn(machine, onNext), workload, goal, roundsOf });
 
 /** Each node sends a request a second. */
 const nodes: Search = async (machine, onNext) => {

@@ -40,15 +40,20 @@ const perSec = (completed: number): Partial<PhaseResult> => ({
 });
 
 describe('a summary', () => {
-  it('takes the median of the rounds for rates', () => {
-    const [summary] = summarizeRun(run(phases(perSec(100)), phases(perSec(900)), phases(perSec(200))));
+  it('takes the geometric mean of the rounds for rates', () => {
+    const [summary] = summarizeRun(run(phases(perSec(100)), phases(perSec(400)), phases(perSec(200))));
     expect(summary).toMatchObject({
       rounds: 3,
-      achievedPerSec: 20,
+      achievedPerSec: expect.closeTo(20, 9) as unknown,
       offeredPerSec: 30,
-      completed: 1200,
+      completed: 700,
       measuredMs: 30_000,
     });
+  });
+
+  it('does not hide a round that served nothing', () => {
+    const [summary] = summarizeRun(run(phases(perSec(0)), phases(perSec(300)), phases(perSec(300))));
+    expect(summary!.achievedPerSec).toBe(20);
   });
 
   it('merges latencies instead of averaging percentiles', () => {
@@ -115,8 +120,8 @@ describe('a summary', () => {
 });
 
 describe('the shown round', () => {
-  it('is the one closest to the median rate', () => {
-    const result = run(phases(perSec(100)), phases(perSec(900)), phases(perSec(200)));
+  it('is the one closest to the rate of all', () => {
+    const result = run(phases(perSec(100)), phases(perSec(400)), phases(perSec(200)));
     expect(curvesOf(result, summarizeRun(result)[0]!).shownRound).toBe(2);
   });
 });
@@ -141,6 +146,18 @@ describe('server metrics', () => {
   it('count only while requests were measured', () => {
     const [summary] = summarizeRun(run(scraped([0, 5, 7, 8, 9].map((walFsyncP99Ms) => ({ walFsyncP99Ms })))));
     expect(summary!.server.walFsyncP99Ms).toEqual({ median: 8, max: 9 });
+  });
+
+  it('leave out the scrape at the start of the load, which tells of the preload', () => {
+    const samples = [{ atMs: 400 }, { atMs: 1004, walFsyncP99Ms: 417 }, { atMs: 1400, walFsyncP99Ms: 7 }];
+    expect(summarizeRun(run(scraped(samples)))[0]!.server.walFsyncP99Ms).toEqual({ median: 7, max: 7 });
+  });
+
+  it('have the worst value of all rounds, also if another round is worse as a rule', () => {
+    const roundOf = (...values: readonly number[]) =>
+      scraped([0, 0, ...values].map((walFsyncP99Ms) => ({ walFsyncP99Ms })));
+    const [summary] = summarizeRun(run(roundOf(8, 8, 9), roundOf(2, 2, 400)));
+    expect(summary!.server.walFsyncP99Ms).toEqual({ median: 8, max: 400 });
   });
 
   it.each([

@@ -1,8 +1,10 @@
 /** Saved runs beside each other. */
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../src/bench/result/result.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';
 import { sideBySide } from '../../../src/bench/result/side-by-side.ts';
 import type { Phase, Workload } from '../../../src/bench/workload/workload.ts';
+import { searchedNodes } from '../../tools/sample-comparisons.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 import { documentOf } from '../../tools/sample-report.ts';
 
@@ -51,15 +53,22 @@ it('divides the figures that it shows, as rounds of two runs are no pairs', () =
   expect(both.ratios[0]!.value).toBeCloseTo(Math.cbrt((9_000 * 18_110 * 40_000) / (18_800 * 18_900 * 3_000)), 10);
 });
 
-it('takes searches that found different rates, if their goal was the same', () => {
-  const result = sampleResult('pass');
-  const found = (p99Ms: number, durationMs: number) => {
-    const phases = result.workload.phases.map((phase) => ({ ...phase, durationMs }));
-    const search = { goal: { p99Ms, errorFraction: 0, probeMs: 1 }, probes: [] };
-    return { name: String(durationMs), result: { ...result, search, workload: { ...result.workload, phases } } };
-  };
-  expect(documentOf(sideBySide([found(50, 1), found(50, 2)])).comparison).toMatch(/^2: carries 150\/s instead of /);
-  expect(() => sideBySide([found(50, 1), found(100, 2)])).toThrow('goal');
+it('takes searches that found different values, if they searched the same', () => {
+  const both = (a: RunResult, b: RunResult) =>
+    sideBySide([
+      { name: 'old', result: a },
+      { name: 'new', result: b },
+    ]);
+  const found = searchedNodes(1_000);
+  expect(documentOf(both(found, searchedNodes(2_000))).comparison).toMatch(
+    /^new: carries 2,000 nodes instead of 1,000 nodes/,
+  );
+  const search = found.search!;
+  expect(() => both(found, { ...found, search: { ...search, goal: { ...search.goal, p99Ms: 5 } } })).toThrow('goal');
+  expect(() => both(found, { ...found, overrides: ['--quick'] })).toThrow('flags: none and --quick');
+  expect(() => both(found, { ...found, search: { ...search, parameter: undefined } })).toThrow(
+    'search: nodes and rate',
+  );
 });
 
 describe('loads', () => {

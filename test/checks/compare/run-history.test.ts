@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { historyAnswer, keyedRuns, seriesOf } from '../../../src/checks/compare/run-history.ts';
 import { renderHistoryPage } from '../../../src/report/history-page.ts';
+import { searchedNodes } from '../../tools/sample-comparisons.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 
 const sample = sampleResult('two-targets');
@@ -23,8 +24,8 @@ it('names the run since which it is worse, and what came with it', () => {
   const series = seriesOf(days.flatMap((day) => runOn(day, day > 7 ? 0.7 : 1)));
   const answer = historyAnswer(series);
   expect(answer).toMatchObject({
-    verdict: 'WORSE',
-    meaning: expect.stringMatching(/is worse since run-2026-03-08: rate [\d,]+\/s instead of/) as unknown,
+    word: 'WORSE',
+    meaning: expect.stringMatching(/is worse since run-2026-03-08: [\d,]+\/s instead of/) as unknown,
     facts: [
       'with it came server version 3.6.4 instead of 3.5.21',
       expect.stringMatching(/^that is sure: \w+ of 2,000 random orders/),
@@ -35,4 +36,27 @@ it('names the run since which it is worse, and what came with it', () => {
 
 it('keeps the targets of one run apart', () => {
   expect(seriesOf(keyedRuns('run', sample)).map(({ runs }) => runs.length)).toEqual([1, 1]);
+});
+
+it.each([
+  { what: 'one run', factors: [1], tone: 'unsure', says: 'too few runs' },
+  { what: 'two runs', factors: [1, 0.5], tone: 'unsure', says: 'too few runs' },
+  { what: 'ten steady runs', factors: Array<number>(10).fill(1), tone: 'pass', says: 'nothing surely changed' },
+  {
+    what: 'a drop in the last of ten',
+    factors: [...Array<number>(9).fill(1), 0.5],
+    tone: 'unsure',
+    says: 'may have become worse',
+  },
+])('the page of $what is $tone', ({ factors, tone, says }) => {
+  const series = seriesOf(factors.flatMap((factor, i) => runOn(i + 1, factor)));
+  const answer = historyAnswer(series);
+  expect(answer.meaning).toContain(says);
+  expect(renderHistoryPage(answer, series, 'bench')).toContain(`class="verdict ${tone}"`);
+});
+
+it('follows searches by their parameter, whatever they found', () => {
+  const series = seriesOf([1_000, 2_300].flatMap((nodes) => keyedRuns(String(nodes), searchedNodes(nodes))));
+  expect(series).toMatchObject([{ figure: 'nodes', unit: 'count' }]);
+  expect(series[0]!.runs.map(({ shown }) => shown).sort()).toEqual(['1,000 nodes', '2,300 nodes']);
 });

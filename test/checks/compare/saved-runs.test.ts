@@ -1,8 +1,10 @@
 /** Two saved runs: whether it is better after the change. */
 import { describe, expect, it } from 'vitest';
 import type { PhaseResult, RunResult } from '../../../src/bench/result/result.ts';
-import { sideBySide } from '../../../src/bench/result/side-by-side.ts';
+import { createRandom } from '../../../src/base/random.ts';
+import { spreadOfRounds } from '../../../src/checks/compare/saved-runs.ts';
 import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { compared, roundsAt, searchedNodes } from '../../tools/sample-comparisons.ts';
 import { reportOf } from '../../tools/sample-report.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 import { renderText } from '../../tools/sample-report.ts';
@@ -20,14 +22,6 @@ function runOf(change: (phase: PhaseResult, round: number) => PhaseResult): RunR
 
 const faster = (factors: readonly number[]) =>
   runOf((phase, round) => ({ ...phase, completed: Math.round(phase.completed * factors[round]!) }));
-
-function compared(before: RunResult, after: RunResult, worseMax: number | null = null) {
-  const runs = [
-    { name: 'before', result: before },
-    { name: 'after', result: after },
-  ];
-  return sideBySide(runs, worseMax);
-}
 
 /** Other virtual machines took a third of the CPU. */
 function disturbed(run: RunResult): RunResult {
@@ -60,7 +54,7 @@ describe('saved runs', () => {
     );
     expect(recommendation).toMatchObject({
       outcome: 'unclear',
-      details: expect.arrayContaining([expect.stringContaining('--rounds 5')]) as unknown,
+      remedy: expect.stringContaining('--rounds 5') as unknown,
     });
   });
 
@@ -73,7 +67,9 @@ describe('saved runs', () => {
     const stolen = disturbed(faster([1, 1.01, 0.99]));
     const { details, outcome } = judgeRun(compared(stolen, faster([2, 2.02, 1.98]))).recommendation!;
     expect(outcome).toBe('unclear');
-    expect(details[0]).toMatch(/^during before, .*30 %/);
+    expect(details[0]).toMatch(
+      /^every round of after is better .*, but that does not settle it: during before, .*30 %/,
+    );
   });
 });
 
@@ -85,16 +81,93 @@ describe('--fail-if-worse 10%', () => {
   it.each([
     { what: 'surely less', runs: [usual, slow], exitCode: 1, words: /^after is worse by more than 10 %: .*0\.6\d* to/ },
     { what: 'about the same', runs: [usual, faster([1.02, 1.03, 1.01])], exitCode: 0, words: /^after is not worse by/ },
-    { what: 'rounds that differ', runs: [usual, faster([1.2, 0.7, 0.9])], exitCode: 4, words: /more --rounds$/ },
+    {
+      what: 'rounds that differ',
+      runs: [usual, faster([1.2, 0.7, 0.9])],
+      exitCode: 4,
+      words: /is not sure: .* to .* times$/,
+    },
     { what: 'more, beside others', runs: [usual, disturbed(faster([2, 2, 2.01]))], exitCode: 0, words: /not worse/ },
     { what: 'less, beside others', runs: [usual, disturbed(slow)], exitCode: 4, words: /during after, .*30 %/ },
+    { what: 'less than one beside others', runs: [disturbed(usual), slow], exitCode: 1, words: /^after is worse/ },
     { what: 'no request served', runs: [usual, refusing], exitCode: 1, words: /100 % of its requests failed/ },
     { what: 'failed requests', runs: [usual, failing], exitCode: 1, words: /50 % of its requests failed/ },
   ])('$what: $exitCode', ({ runs: [before, after], exitCode, words }) => {
     const result = compared(before!, after!, 0.1);
     const verdict = judgeRun(result);
     expect(verdict).toMatchObject({ exitCode, meaning: expect.stringMatching(words) as unknown });
+    if (exitCode === 1) expect(renderText(reportOf(result))).not.toContain('which is not sure');
     const word = { 0: 'PASS', 1: 'FAIL', 4: 'INCONCLUSIVE' }[exitCode]!;
     expect(renderText(reportOf(result)).split('  ')[0]).toBe(word);
+  });
+});
+
+describe('rounds that all lie beyond those of the other run', () => {
+  it('settle it if there are five each, even with a wild one', () => {
+    const verdict = judgeRun(compared(roundsAt([1, 1.05, 0.95, 1.1, 1]), roundsAt([0.8, 0.75, 0.8, 0.1, 0.7]), 0.1));
+    expect(verdict).toMatchObject({ exitCode: 1, recommendation: { outcome: 'worse' } });
+  });
+
+  it.each([
+    { what: 'rounds that are all equal', was: [9, 9, 9, 9, 9], is: [6, 6, 6, 6, 6], differ: true },
+    { what: 'one lucky round before', was: [39, 18, 39, 39, 39], is: [39, 39, 38, 39, 38], differ: false },
+  ])('$what: $differ', ({ was, is, differ }) => {
+    const { low, high } = spreadOfRounds(was, is)!;
+    expect(low > 1 || high < 1).toBe(differ);
+  });
+
+  it('do not if there are three, and the answer says why', () => {
+    const verdict = judgeRun(compared(roundsAt([1, 1.3, 0.9]), roundsAt([0.8, 0.3, 0.6])));
+    expect(verdict).toMatchObject({
+      word: 'NOT SURE',
+      meaning: expect.not.stringContaining('no difference') as unknown,
+    });
+    expect(verdict.facts[0]).toMatch(
+      /^every round of after is worse than every round of before, but .* 3 rounds each are too few/,
+    );
+    expect(verdict.remedy).toMatch(/^repeat both with --rounds 6/);
+  });
+
+  it.each([5, 10])('make equal runs of %i rounds differ in less than 1 of 20 comparisons', (rounds) => {
+    const random = createRandom(rounds);
+    // Others make a round slower now and then, by much.
+    const draw = () =>
+      Array.from(
+        { length: rounds },
+        () => (1 + random.float() / 10) / (random.below(5) === 0 ? 1 + 2 * random.float() : 1),
+      );
+    const spreads = Array.from({ length: 2_000 }, () => spreadOfRounds(draw(), draw())!);
+    expect(spreads.filter(({ low, high }) => low > 1 || high < 1).length).toBeLessThan(100);
+  });
+});
+
+it('a run whose requests fail is not better', () => {
+  const failing = runOf((phase) => ({
+    ...phase,
+    completed: 2 * phase.completed,
+    errors: { Unavailable: phase.completed },
+  }));
+  const { word, remedy } = judgeRun(compared(faster([1, 1, 1]), failing));
+  expect([word, remedy]).toEqual(['NOT SURE', expect.stringMatching(/^find out first why requests failed on after/)]);
+});
+
+describe('saved searches', () => {
+  it.each([
+    { nodes: 1_000, word: 'WORSE', exitCode: 1 },
+    { nodes: 1_900, word: 'NOT SURE', exitCode: 4 },
+    { nodes: 4_000, word: 'BETTER', exitCode: 0 },
+  ])('are compared by their parameter: $nodes nodes after 2,000 are $word', ({ nodes, word, exitCode }) => {
+    const runs = [searchedNodes(2_000), searchedNodes(nodes)] as const;
+    const text = renderText(reportOf(compared(...runs)));
+    expect(text).toMatch(new RegExp(`^${word} {2}after: carries [\\d,]+ nodes instead of 2,000 nodes`));
+    expect(text).not.toMatch(/\d\/s|nodes=/);
+    const regression = { figure: 'nodes', before: 2_000, after: nodes };
+    expect(judgeRun(compared(...runs, 0.1))).toMatchObject({ exitCode, recommendation: { regression } });
+  });
+
+  it('are not worse because others ended the second one early', () => {
+    const least = searchedNodes(1_000);
+    const search = { ...least.search!, atLeastBecause: 'other programs used 1 of 2 cores' };
+    expect(judgeRun(compared(searchedNodes(2_000), { ...least, search }, 0.1)).exitCode).toBe(4);
   });
 });

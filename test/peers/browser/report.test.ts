@@ -8,11 +8,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderHtml } from '../../../src/report/html.ts';
 import { comparedTimeouts, quiet } from '../../tools/compared-timeouts.ts';
 import { lostMemberResult } from '../../tools/sample-cluster.ts';
+import { compared, searchedNodes } from '../../tools/sample-comparisons.ts';
 import { hostileResult, reportOf, sampleReport } from '../../tools/sample-report.ts';
 import { scenarios } from '../../tools/sample-result.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'report-'));
-const names = [...scenarios, 'lost-member', 'timeouts', 'hostile'] as const;
+const names = [...scenarios, 'lost-member', 'timeouts', 'searches', 'hostile'] as const;
 const wide: BrowserContextOptions = { viewport: { width: 1180, height: 900 } };
 const phone: BrowserContextOptions = { viewport: { width: 390, height: 900 } };
 let browser: Browser;
@@ -21,6 +22,7 @@ beforeAll(async () => {
   for (const scenario of scenarios) save(scenario, renderHtml(sampleReport(scenario)));
   save('lost-member', renderHtml(reportOf(lostMemberResult(5))));
   save('timeouts', renderHtml(reportOf(comparedTimeouts(quiet, quiet))));
+  save('searches', renderHtml(reportOf(compared(searchedNodes(2_000), searchedNodes(1_000)))));
   save('hostile', renderHtml(reportOf(hostileResult())));
   browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
 });

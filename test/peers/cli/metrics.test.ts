@@ -2,8 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { readResult } from '../../../src/bench/result/result-file.ts';
+import type { JsonSummary } from '../../../src/checks/json-summary.ts';
+import { observations, parseExposition } from '../../../src/metrics/exposition.ts';
 import { bench, onlyRun, resultsFolder, start } from '../../tools/bench.ts';
 import { freePort } from '../../tools/etcd.ts';
 import { startPrometheus, type Prometheus } from '../../tools/prometheus.ts';
@@ -57,4 +59,39 @@ it('promtool takes the saved result, which is complete', async () => {
   expect(sample).toContain(`run="${basename(run)}"`);
   const endedAt = Date.parse((await readResult(run)).endedAt);
   expect(sample!.endsWith(` ${requests} ${endedAt}`)).toBe(true);
+});
+
+it('what a scrape shows of a load that is over is what its result has', async () => {
+  const folder = await resultsFolder();
+  onTestFinished(() => folder.remove());
+  const own = `127.0.0.1:${await freePort()}`;
+  const targets = ['--target', 'embedded', '--target', 'embedded'];
+  const run = start(['run', '-', ...targets, '--metrics-listen', own, '--out', folder.path, '--json'], {
+    input: workload,
+  });
+  // The figures of the first target stand still while the second one has its turn.
+  const live = await vi.waitFor(
+    async () => {
+      const metrics = parseExposition(
+        await (await fetch(`http://${own}/metrics`, { headers: { accept: 'text/plain' } })).text(),
+      );
+      expect(metrics.value('bench_requests_due_total', { target: 'embedded#2' })).toBeGreaterThan(0);
+      return metrics;
+    },
+    { timeout: 60_000, interval: 50 },
+  );
+  const {
+    targets: [first],
+    directory,
+  } = JSON.parse((await run.ended).stdout) as JsonSummary;
+  const saved = parseExposition(
+    (await bench('report', directory, '--openmetrics')).stdout.replace(/^([^#].*) \S+$/gm, '$1'),
+  );
+  const target = { target: first!.name };
+  for (const name of ['requests_due_total', 'requests_total', 'request_errors_total', 'request_duration_seconds_count'])
+    expect(live.sum(`bench_${name}`, target), name).toBe(saved.sum(`bench_${name}`, target));
+  for (const metrics of [live, saved]) {
+    const histogram = metrics.histogram('bench_request_duration_seconds', target)!;
+    expect((1e3 * histogram.sum) / observations(histogram) / first!.latencyMs.mean!).toBeCloseTo(1, 2);
+  }
 });

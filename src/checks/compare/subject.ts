@@ -1,0 +1,96 @@
+/**
+ * The figure by which a load is compared. At a fixed rate that is the latency, because the rate says nothing. Of a search it is what
+ * was searched.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatPerSecond } from '../../base/figures.ts';
+import { known, largestKnown } from '../../bench/measure/statistics.ts';
+import { carriedOf, valueOf } from '../../bench/result/carried.ts';
+import type { RateSearch, RoundResult, RunResult } from '../../bench/result/result.ts';
+import { latencyOf, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
+import type { Dots } from '../verdict.ts';
+import { valueWords } from './parameter.ts';
+
+/** One target of one run. */
+export interface Loaded {
+  readonly summary: TargetSummary;
+  readonly rounds: readonly RoundResult[];
+  readonly search?: RateSearch | undefined;
+}
+
+export interface Subject extends Pick<Dots, 'title' | 'legend' | 'unit'> {
+  /** `rate`, `p99`, `stop`, or a parameter. */
+  readonly name: string;
+  /** `p99 26 ms` */
+  readonly words: (value: string) => string;
+  readonly format: (value: number) => string;
+  readonly moreIsBetter: boolean;
+  /** As all tables have it. */
+  readonly ofAll: (loaded: Loaded) => number | null;
+  /** Of each round. A search has none: all its rounds have the value that it found. */
+  readonly ofRounds: (loaded: Loaded) => readonly number[];
+}
+
+export function subjectOf({ workload }: Pick<RunResult, 'workload'>, { summary, search }: Loaded): Subject {
+  if (search !== undefined) return carried(search);
+  return workload.events.length > 0 ? stop : subjectOfLoad(summary);
+}
+
+export function subjectOfLoad({ model }: TargetSummary): Subject {
+  return model === 'open' ? p99 : rate;
+}
+
+const rate: Subject = {
+  ...{ name: 'rate', title: 'Rate', unit: 'count', format: formatPerSecond, moreIsBetter: true },
+  legend: 'requests per second; a dot for each round, a bar for their mean',
+  words: (perSec) => perSec,
+  ofAll: ({ summary }) => summary.achievedPerSec,
+  ofRounds: ({ rounds }) => known(rounds.map((round) => rateOf([round]))),
+};
+
+const p99: Subject = {
+  ...{ name: 'p99', title: 'Latency', unit: 'ms', format: formatDurationMs, moreIsBetter: false },
+  legend: 'p99; a dot for each round, a bar for all requests together',
+  words: (time) => `p99 ${time}`,
+  ofAll: ({ summary }) => summary.latency.summary.p99,
+  ofRounds: ({ rounds }) => known(rounds.map((round) => latencyOf([round]).p99)),
+};
+
+const stop: Subject = {
+  ...{ name: 'stop', title: 'Longest stop of writes', unit: 'ms', format: formatDurationMs, moreIsBetter: false },
+  legend: 'a dot for each round, a bar for the longest',
+  words: (time) => `writes stop for ${time}`,
+  ofAll: (loaded) => largestKnown(stop.ofRounds(loaded)),
+  ofRounds: ({ rounds }) =>
+    known(rounds.map(({ drill }) => largestKnown((drill?.events ?? []).map(({ writesStoppedMs }) => writesStoppedMs)))),
+};
+
+function carried({ parameter }: RateSearch): Subject {
+  return {
+    ...{ name: parameter?.name ?? 'rate', title: 'What is carried', unit: 'count', moreIsBetter: true },
+    legend: `${parameter?.name ?? 'requests per second'}; a dot for each whole load that held, a red diamond for each that failed`,
+    format: (value) => (parameter === undefined ? formatPerSecond(value) : valueWords(parameter, value)),
+    words: (value) => `carries ${value}`,
+    ofAll: ({ search }) => {
+      const held = search === undefined ? null : carriedOf(search).held;
+      return held === null ? null : valueOf(held);
+    },
+    ofRounds: () => [],
+  };
+}
+
+/** The picture of a comparison. Null for single latencies: their curves say more. */
+export function dotsOf(subject: Subject, all: readonly Loaded[]): Dots | null {
+  const rows = all.map((loaded) => {
+    const whole = loaded.search?.probes.filter(({ confirms }) => confirms === true) ?? [];
+    return {
+      name: loaded.summary.label,
+      values: [...subject.ofRounds(loaded), ...whole.filter(({ holds }) => holds).map(valueOf)],
+      failed: whole.filter(({ holds }) => !holds).map(valueOf),
+      ofAll: subject.ofAll(loaded),
+    };
+  });
+  if (subject === p99 && rows.every(({ values }) => values.length < 2)) return null;
+  const { title, legend, unit } = subject;
+  return { title, legend, unit, rows };
+}

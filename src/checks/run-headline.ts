@@ -1,0 +1,45 @@
+/** What the answer of a run begins with: of all that was judged, what its reader has asked. */
+import type { RunResult } from '../bench/result/result.ts';
+import type { Answer } from './answer.ts';
+import { hasHeld, type Outcome, type OutcomeWord, type Recommendation, type RunVerdict } from './verdict.ts';
+
+/** `meaning` is that of the verdict. */
+type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets'>;
+type Headline = Pick<Answer, 'word' | 'meaning' | 'facts' | 'notes'>;
+
+const outcomeWords: Readonly<Record<Outcome, OutcomeWord>> = { better: 'BETTER', worse: 'WORSE', unclear: 'NOT SURE' };
+
+export function runHeadline(result: RunResult, judged: Judged): Headline {
+  const { recommendation, targets } = judged;
+  const told = recommendation === null ? measured(result, judged) : advised(result, judged, recommendation);
+  const labels = targets.flatMap(({ target, label }) => (label === target ? [] : `${label} is --target ${target}`));
+  return { ...told, notes: [...told.notes, ...(labels.length === 0 ? [] : [labels.join(', ')])] };
+}
+
+function measured({ workload }: RunResult, { verdict, meaning, comparison, targets }: Judged): Headline {
+  const [target, ...others] = targets;
+  const notes = (target?.notes ?? []).filter((note) => others.every((other) => other.notes.includes(note)));
+  const facts = target === undefined || others.length > 0 ? comparison : target.facts;
+  // What a drill or a load without limits has shown is the answer. The verdict is in the word before it.
+  const isDrill = workload.events.length > 0;
+  const isShown = target?.rehearsal === undefined && (verdict === 'MEASURED' || (verdict === 'PASS' && isDrill));
+  const [first, ...rest] = facts;
+  if (!isShown || first === undefined) return { meaning, facts, notes };
+  return { meaning: first, facts: [...rest, meaning], notes };
+}
+
+/** The advice, and before it that the run is no proof of it, if it is none. */
+function advised({ search }: RunResult, judged: Judged, recommendation: Recommendation): Headline {
+  const { verdict, meaning, targets } = judged;
+  const { advice, details, notes = [], outcome, noneHolds = false, regression } = recommendation;
+  if (regression !== undefined) return { meaning: regression.words, facts: [advice, ...details], notes };
+  if (outcome !== undefined) return { word: outcomeWords[outcome], meaning: advice, facts: details, notes };
+  const isAnswer = hasHeld(verdict) || noneHolds || search !== undefined;
+  const reasons = targets
+    .filter((target) => !hasHeld(target.verdict))
+    .flatMap(({ label, facts }) => facts.map((fact) => (targets.length === 1 ? fact : `${label}: ${fact}`)));
+  const all = [...notes, ...new Set(targets.flatMap((target) => target.notes))];
+  return isAnswer
+    ? { meaning: advice, facts: [...reasons, ...details], notes: all }
+    : { meaning, facts: [advice, ...reasons, ...details], notes: all };
+}

@@ -1,0 +1,78 @@
+/** Two targets that took turns: what they are called, and what the answer ends with. */
+import { expect, it } from 'vitest';
+import type { RunResult } from '../../../src/bench/result/result.ts';
+import { savedMetrics } from '../../../src/bench/result/saved-metrics.ts';
+import { targetLabels } from '../../../src/bench/result/target-labels.ts';
+import { jsonSummary } from '../../../src/checks/json-summary.ts';
+import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { renderHtml } from '../../../src/report/html.ts';
+import { inTurns, roundsAt } from '../../tools/sample-comparisons.ts';
+import { documentOf, renderText, reportOf } from '../../tools/sample-report.ts';
+
+const usual = roundsAt([1, 1.01, 0.99]);
+const slow = roundsAt([0.5, 0.51, 0.5]);
+
+function withServer(run: RunResult, change: { readonly cpuUs?: number; readonly fsyncMs?: number }): RunResult {
+  const rounds = run.rounds.map(({ server, ...round }) => {
+    const series = server.series.map((each) => {
+      return {
+        ...each,
+        samples: each.samples.map((at) => ({ ...at, walFsyncP99Ms: change.fsyncMs ?? at.walFsyncP99Ms })),
+      };
+    });
+    return { ...round, server: { ...server, series, cpuUsPerOpFromProc: change.cpuUs ?? server.cpuUsPerOpFromProc } };
+  });
+  return { ...run, rounds };
+}
+
+it.each([
+  { typed: ['etcd', 'etcd@/new'], versions: ['3.4.23', '3.7.1'], labels: ['etcd 3.4.23', 'etcd 3.7.1'] },
+  { typed: ['etcd@/old', 'etcd@/new'], versions: ['3.7.1', '3.7.1'], labels: ['etcd@/old', 'etcd@/new'] },
+  { typed: ['etcd@/old', 'etcd@/new'], versions: ['3.6.4', null], labels: ['etcd 3.6.4', 'etcd@/new'] },
+  {
+    typed: ['etcd@/new', 'etcd:3@/new'],
+    versions: ['3.7.1', '3.7.1'],
+    labels: ['etcd 3.7.1', 'etcd 3.7.1 (3 members)'],
+  },
+  { typed: ['etcd', 'etcd:3'], versions: ['3.7.1', '3.7.1'], labels: ['etcd', 'etcd:3'] },
+])('$typed of $versions are called $labels', ({ typed, versions, labels }) => {
+  const [round] = usual.rounds;
+  const targets = typed.map((name) => ({ ...usual.targets[0]!, name }));
+  const rounds = typed.map((target, i) => ({ ...round!, target, server: { ...round!.server, version: versions[i]! } }));
+  expect(targetLabels({ targets, rounds })).toEqual(labels);
+});
+
+it('people read versions, scripts select by what was typed, and no warning about the disk is the advice', async () => {
+  const result = inTurns(withServer(usual, { fsyncMs: 30 }), withServer(slow, { fsyncMs: 30, cpuUs: 120 }));
+  const input = reportOf(result);
+  const text = renderText(input, { width: 1_000 });
+  expect(text).toMatch(/^MEASURED {2}etcd 3\.6\.4 serves [\d.]+ times the rate of etcd 3\.7\.1/);
+  expect(text.match(/\/opt\/new/g)).toHaveLength(1); // which says what the label stands for
+  const advice = 'etcd 3.7.1 needs more CPU for each request';
+  expect(text.trimEnd().split('\n').at(-1)).toContain(advice);
+  const [firstScreen = ''] = renderHtml(input).split('<h2>Key figures');
+  expect(firstScreen.match(/\/opt\/new/g)).toHaveLength(1);
+  expect(firstScreen.split('What to do next')[1]).toMatch(new RegExp(`^</h2>\\s*<p>${advice}[^<]*</p>\\s*</div>`));
+  const typed = result.targets.map(({ name }) => name);
+  const document = documentOf(result);
+  expect(document.targets.map(({ target }) => target)).toEqual(typed);
+  expect(jsonSummary(result, input.summaries, document, '').targets.map(({ name }) => name)).toEqual(typed);
+  expect(await savedMetrics(result, 'run')).not.toContain('3.7.1');
+});
+
+it.each([
+  { what: 'slower syncs', after: withServer(slow, { fsyncMs: 30 }), remedy: /^etcd 3.7.1 waits longer for its disk/ },
+  { what: 'no reason', after: slow, remedy: /^to find out why etcd 3.7.1 is worse/ },
+  { what: 'a gain', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better with this load/ },
+  { what: 'no difference', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer one/ },
+])('the advice for $what', ({ after, remedy }) => {
+  expect(judgeRun(inTurns(usual, after)).remedy).toMatch(remedy);
+});
+
+it('says why rounds that lie apart do not settle it, and how to go on', () => {
+  const { facts, next } = judgeRun(inTurns(usual, roundsAt([0.9, 0.3, 0.6])));
+  expect(facts[0]).toBe(
+    'every round of etcd 3.7.1 is worse than every round of etcd 3.6.4, but with 3 rounds each that may be chance',
+  );
+  expect(next).toMatch(/^bench run put-max --target .* --rounds 6$/);
+});
