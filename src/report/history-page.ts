@@ -38,7 +38,7 @@ function seriesSection(
   ]);
   const changed = new Set(changes.map(({ at }) => at));
   return html`<section>
-    <h2>${workload} on ${target}</h2>
+    <h2>${workload} on ${target}: ${figure}</h2>
     ${changes
       .filter(({ words }) => words !== told)
       .map(({ words, details }) =>

@@ -63,7 +63,7 @@ function factsOf(ratio: Ratio, first: Side, other: Side): readonly string[] {
   const apart = apartWords({ name: a, values: ofA }, { name: b, values: ofB }, metric === rateMetric);
   const changes = changesOf(first, other);
   return [
-    ratioWords({ ...ratio, a, b }),
+    ratioWords({ ...ratio, a, b }, apart !== null),
     ...(apart === null || differs(ratio) ? [] : [`${apart}, but ${fewRoundsWords(pairs.length)}`]),
     ...(changes.length === 0 ? [] : [`with ${b}: ${changes.join(', ')}`]),
     ...pairWords(ratio),
@@ -90,12 +90,13 @@ const ratioOf = apartFrom(1, formatNumber, '');
  * `etcd 3.4.23 and etcd 3.7.1: no difference shown (1.26, interval 0.49 to 3.22)`. The p99 in the tables is of all rounds together, so
  * two of them do not divide to this ratio.
  */
-function ratioWords({ metric, a, b, value, low, high }: Ratio): string {
+function ratioWords({ metric, a, b, value, low, high }: Ratio, areApart: boolean): string {
   const [verb, figure, how] = metric === rateMetric ? ['serves', 'rate', ''] : ['has', 'p99', ' round by round'];
   const ratio = `${a} ${verb} ${ratioOf(value)} times the ${figure} of ${b}`;
   if (low === null || high === null) return `${ratio} (one round each: --rounds 5 shows how sure that is)`;
   const interval = `interval ${ratioOf(low)} to ${ratioOf(high)}`;
   if (low > 1 || high < 1) return `${ratio}${how} (95 % ${interval})`;
+  if (areApart) return `${ratio}${how}, which is not sure (${interval})`;
   return `${a} and ${b}: no difference shown (${ratioOf(value)}${how}, ${interval})`;
 }
 

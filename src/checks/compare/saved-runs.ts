@@ -118,7 +118,7 @@ function limitOf(search: RateSearch): Spread {
 
 /** `0.68 to 0.76 times`. The p99 of all requests need not lie between those of the rounds. */
 function spreadWords({ low, high }: Spread, { unit }: Subject): string {
-  if (high === Infinity) return low === 0 ? 'any factor' : `at least ${formatNumber(low)} times`;
+  if (high === Infinity) return low === 0 ? 'and neither found its limit' : `at least ${formatNumber(low)} times`;
   const range = low === 0 ? `at most ${formatNumber(high)}` : `${formatNumber(low)} to ${formatNumber(high)}`;
   return `${range} times${unit === 'ms' ? ' round by round' : ''}`;
 }
@@ -179,7 +179,8 @@ function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer 
       remedy: remedyFor(before, after, outcome),
     };
   }
-  const how = isChance && apart === null ? 'no difference shown' : `${timesWords(is / was)}, which is not sure`;
+  const mingle = isChance && apart === null && withoutLimit(comparison) === undefined;
+  const how = mingle ? 'no difference shown' : `${timesWords(is / was)}, which is not sure`;
   return {
     ...{ headline: `${seen}, ${how}`, outcome: 'unclear', better: null, remedy: doubt.remedy },
     details: [apart === null ? doubt.words : `${apart}, but that does not settle it: ${doubt.words}`, ...changes],
@@ -229,14 +230,21 @@ function regressionOf(comparison: Comparison, limit: number): Gated {
   };
 }
 
-const inTurns = 'or let both take turns in one run, where the machine costs both the same';
+const inTurns = 'or give both to one bench run, in which they take turns';
 const oneRound: Doubt = { words: 'one round each does not tell', remedy: `repeat both with --rounds 5, ${inTurns}` };
 
-function moreRounds({ before, after, rounds }: Comparison): string {
+function moreRounds(comparison: Comparison): string {
+  const { before, rounds } = comparison;
   if (before.search === undefined) return `repeat both with --rounds ${Math.max(5, 2 * rounds)}, ${inTurns}`;
-  return [before, after].some(({ search }) => limitOf(search!).high === Infinity)
-    ? 'a search that found no limit does not tell: see its report for what ended it'
-    : 'to see a smaller difference, send one whole load to both in one run, so that they take turns';
+  const open = withoutLimit(comparison);
+  return open === undefined
+    ? 'to see a smaller difference, give both to one bench run of a whole load, in which they take turns'
+    : `see the report of ${open.info.name} for what ended its search, and repeat it`;
+}
+
+/** A search that others, or bench itself, have ended. */
+function withoutLimit({ before, after }: Comparison): Side | undefined {
+  return [before, after].find(({ search }) => search !== undefined && limitOf(search).high === Infinity);
 }
 
 function unmeasured({ before, after, was }: Comparison): Doubt {
@@ -267,13 +275,16 @@ function disturbed({ info: { name }, judged }: Side): Doubt | null {
 
 function tooWide(comparison: Comparison, spread: Spread, areApart: boolean): Doubt {
   const { before, subject, rounds } = comparison;
+  const open = withoutLimit(comparison);
+  const remedy = moreRounds(comparison);
+  if (open !== undefined) return { words: `${open.info.name} may carry more: its search found no limit`, remedy };
   const why =
     before.search !== undefined
       ? 'what held and what failed leaves room for'
       : areApart
         ? `${formatCount(rounds, 'round')} each are too few, and leave room for`
         : 'the rounds differ too much to tell:';
-  return { words: `${why} ${spreadWords(spread, subject)}`, remedy: moreRounds(comparison) };
+  return { words: `${why} ${spreadWords(spread, subject)}`, remedy };
 }
 
 /** What speaks against a difference that the rounds are sure of; null if nothing does. */

@@ -70,7 +70,8 @@ it.each([
 });
 
 it('says why rounds that lie apart do not settle it, and how to go on', () => {
-  const { facts, next } = judgeRun(inTurns(usual, roundsAt([0.9, 0.3, 0.6])));
+  const { meaning, facts, next } = judgeRun(inTurns(usual, roundsAt([0.9, 0.3, 0.6])));
+  expect(meaning).toMatch(/times the rate of etcd 3.7.1, which is not sure/);
   expect(facts[0]).toBe(
     'every round of etcd 3.7.1 is worse than every round of etcd 3.6.4, but with 3 rounds each that may be chance',
   );
