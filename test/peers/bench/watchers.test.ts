@@ -35,6 +35,17 @@ it.each(['etcd', 'embedded'])('each watcher gets the events of its prefix once, 
   expect(phase!.events!.latency.summary.p50).toBeGreaterThan(0);
 });
 
+it('takes none of 8,000 keys that end with their lease, in one revision, for another', async () => {
+  const { round } = await run(
+    'etcd',
+    `keys: {size: 40B}, values: {size: 8B}, watchers: {count: 1}, thresholds: {},
+     phases: [{name: begin, arrival: {model: closed}, count: 8000, mix: [{op: put, lease: {ttl: 8s, keys: 8000}}]},
+       {name: end, arrival: {model: open, rate: 10}, duration: 10s, mix: [{op: range}]}]`,
+  );
+  expect(round.watch).toMatchObject(whole);
+  expect(round.watch!.events).toBeGreaterThan(8_000);
+});
+
 it.each(['etcd:3', 'embedded:3'])(
   'watchers of %s go on elsewhere when their member is killed, and miss nothing',
   async (target) => {

@@ -61,7 +61,7 @@ export class EventRecord {
   /** The number of the first event that is kept. */
   #first = 0;
   #revisions = new Float64Array(startSlots);
-  #tags = new Int32Array(startSlots);
+  #tags = new Float64Array(startSlots);
   readonly #seen = new RevisionSet();
   /** Events that the first watchers did not get in time, with those who have had them. */
   readonly #extras = new Map<string, { readonly revision: number; readonly had: Set<EventAccount> }>();
@@ -202,13 +202,13 @@ export class EventRecord {
     this.#seen.add(revision);
   }
 
-  /** Forgets what all watchers have had, or doubles the memory: 12 bytes for an event. */
+  /** Forgets what all watchers have had, or doubles the memory: 16 bytes for an event. */
   #makeRoom(): void {
     const behind = this.accounts.reduce((least, { next }) => Math.min(least, next), this.end);
     const first = Math.max(this.#first, behind - keptSlots);
     const size = this.#revisions.length;
     const larger = first - this.#first < size / 2 ? 2 * size : size;
-    const [revisions, tags] = [new Float64Array(larger), new Int32Array(larger)];
+    const [revisions, tags] = [new Float64Array(larger), new Float64Array(larger)];
     revisions.set(this.#revisions.subarray(first - this.#first));
     tags.set(this.#tags.subarray(first - this.#first));
     [this.#revisions, this.#tags, this.#first] = [revisions, tags, first];

@@ -193,9 +193,12 @@ export class WatchStream implements StreamHandler {
   }
 }
 
-/** The last bytes of a key, which tell the keys of one transaction apart. */
+/**
+ * The last eight bytes of a key, of which each has six bits of its own (plan/keys-and-values.ts). They tell the keys of one revision
+ * apart. Fewer do not: the end of a lease deletes thousands of keys in one, and two equal tags look like an event that came twice.
+ */
 function tagOf(bytes: Uint8Array, start: number, end: number): number {
-  let tag = end - start;
-  for (let at = Math.max(start, end - 4); at < end; at++) tag = (Math.imul(tag, 31) + bytes[at]!) | 0;
+  let tag = (end - start) % 32;
+  for (let at = Math.max(start, end - 8); at < end; at++) tag = tag * 64 + (bytes[at]! & 63);
   return tag;
 }
