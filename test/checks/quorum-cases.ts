@@ -266,6 +266,16 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
       'the server c runs a cluster of its own, though the others have it in their member list. One more loss stops all writes',
   },
   {
+    what: 'c was started as new, and clients have written to it',
+    says: { outsiders: 'fail', 'quorum-margin': 'fail' },
+    evidence: clusterOf(
+      { a: 'up', b: 'up', c: 'down' },
+      { outsiders: [{ ...outsider, status: { ...outsider.status!, revision: 51 } }] },
+    ),
+    cause:
+      'the server c runs a cluster of its own, though the others have it in their member list. One more loss stops all writes',
+  },
+  {
     what: 'c was forced into a cluster of its own, and has the newest writes',
     says: { outsiders: 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf(

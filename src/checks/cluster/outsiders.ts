@@ -1,5 +1,5 @@
 /** The check that every server that answers belongs to the cluster, and the way back for one that does not. */
-import { formatNumber } from '../../base/figures.ts';
+import { formatCount, formatNumber } from '../../base/figures.ts';
 import { type ClusterEvidence, type OutsiderEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import type { Check } from '../check.ts';
@@ -62,6 +62,8 @@ function remedyFor(outsider: OutsiderEvidence, evidence: ClusterEvidence): strin
     const revisions = `${formatNumber(status?.revision ?? 0)}, against ${formatNumber(highestRevision(evidence))}`;
     return `It has the higher revision (${revisions}), so it may hold the newest writes. Find out which side clients write to, and copy all data directories, before you stop either.`;
   }
+  if (ownWrites(outsider) > 0)
+    return `It has taken ${formatCount(ownWrites(outsider), 'write')} that the cluster lacks, and a new start as a member drops them. Stop it, so that it takes no more, and copy ${itsData}. When you know which of these keys you need, "bench fix replace" lets it join.`;
   if (kind === 'same-ids') {
     return `Decide which one to keep. To make one cluster of both, stop the other, move away ${itsData}, and add it with "member add".`;
   }
@@ -74,11 +76,16 @@ function isNewer({ status }: OutsiderEvidence, evidence: ClusterEvidence): boole
   return status !== null && status.revision > highestRevision(evidence);
 }
 
+/** A new cluster begins at revision 1. That the others have a higher one says nothing about what it has taken since. */
+function ownWrites({ kind, status }: OutsiderEvidence): number {
+  return kind === 'other-cluster' && status !== null ? status.revision - 1 : 0;
+}
+
 /** The steps that make it the member again that the list has. */
 function stepsBack(outsider: OutsiderEvidence, evidence: ClusterEvidence): readonly PrintedStep[] {
   const { kind, listedAs, name } = outsider;
   const listed = evidence.members.find(({ id }) => id === listedAs);
-  if (listed === undefined || isNewer(outsider, evidence)) return [];
+  if (listed === undefined || isNewer(outsider, evidence) || ownWrites(outsider) > 0) return [];
   if (kind === 'own-list') return planReturn(evidence, outsider);
   if (kind !== 'other-cluster') return [];
   if (memberState(listed, evidence) === 'unstarted') return planJoin(evidence, listed, name === '' ? 'NAME' : name);
