@@ -27,6 +27,8 @@ export interface Facts {
   readonly name?: string;
   /** The size of the answer to a slow request. */
   readonly bytes?: number;
+  /** The mean round trip to a peer whose clock seems to differ. */
+  readonly tripSeconds?: number;
 }
 
 const rows = {
@@ -319,6 +321,8 @@ type Groups = Readonly<Record<string, string | undefined>> | undefined;
 function eventOf(kind: EventKind, message: string, groups: Groups, fields: Fields): LogEvent {
   if (kind === 'slow-request') return { kind, facts: requestFacts(message, groups, fields) };
   const facts = factsOf(groups, fields);
+  if (kind === 'clock-ahead' && typeof fields['rtt'] === 'string')
+    return { kind, facts: { ...facts, tripSeconds: (parseDurationMs(fields['rtt']) ?? 0) / 1e3 } };
   return { kind, facts: kind === 'ended' ? { ...facts, why: lastWordsOf(message, facts.why) } : facts };
 }
 
@@ -328,7 +332,7 @@ function lastWordsOf(message: string, error = message): string {
   return isVague ? `${message}: ${error}` : error;
 }
 
-const fieldNames: Readonly<Record<Exclude<keyof Facts, 'bytes'>, readonly string[]>> = {
+const fieldNames: Readonly<Record<Exclude<keyof Facts, 'bytes' | 'tripSeconds'>, readonly string[]>> = {
   self: ['local-member-id'],
   peer: [
     ...['remote-peer-id', 'peer-id', 'to', 'remote-peer-id-from', 'alarm-raised-by', 'follower-peer-id', 'peer-ids'],

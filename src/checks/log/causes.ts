@@ -5,9 +5,10 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { about, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory } from './cluster-story.ts';
+import { cutOffs } from './cut-offs.ts';
 import { damagedData, differentData } from './damage.ts';
 import { endings, leftStopped, stoppedFromOutside, lockedStarts } from './endings.ts';
-import { cutOffs, missingMajorities, namelessMembers, unreachedMembers, unseenMembers } from './reach.ts';
+import { missingMajorities, namelessMembers, unreachedMembers, unseenMembers } from './reach.ts';
 import { callersWithoutTls, foreignMembers, mistakenMembers, refusedCertificates, removedMembers } from './refusals.ts';
 import { withOwnWay } from './own-way.ts';
 import { fullQuota } from './quota.ts';
@@ -80,6 +81,8 @@ function scarcity(story: ClusterStory): readonly Seen[] {
 
 /** etcd takes half of a round trip off the difference, and waits 5 s for the answer. So a network that is slow one way makes up to this. */
 const delaySecondsMax = 2.5;
+/** The round trip in the same line is a mean, in which the last one has an eighth. So half of that was up to four times as long. */
+const tripsMax = 4;
 
 function wrongClocks({ entries, nameOf, toMs }: ClusterStory): readonly Seen[] {
   const ahead = entries.flatMap((entry) => {
@@ -90,7 +93,8 @@ function wrongClocks({ entries, nameOf, toMs }: ClusterStory): readonly Seen[] {
   if (worst === undefined) return [];
   const { by, facts, seconds, fromMs } = worst;
   const told = { time: formatDurationMs(seconds * 1e3), peer: nameOf(facts.peer) };
-  const [trouble, member] =
-    seconds < delaySecondsMax ? (['clock-or-network', told.peer] as const) : (['clocks', by.name] as const);
-  return [{ trouble, members: [member], facts: { ...told, who: by.name }, fromMs, toMs, holds: true }];
+  const seen = { facts: { ...told, who: by.name }, fromMs, toMs, holds: true };
+  const isSlow = tripsMax * (facts.tripSeconds ?? 0) >= seconds;
+  if (!isSlow && seconds >= delaySecondsMax) return [{ trouble: 'clocks', members: [by.name], ...seen }];
+  return [{ trouble: 'clock-or-network', members: [told.peer], ...seen, ...(isSlow && { effect: 'slow' }) }];
 }

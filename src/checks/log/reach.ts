@@ -4,11 +4,11 @@ import { formatList } from '../../base/figures.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
-import { about, countOf, endMs, longEndMs, type Seen, who } from './cause.ts';
+import { about, countOf, endMs, longEndMs, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
+import { probeMs, spansApart } from './cut-offs.ts';
 import { returnWords } from './endings.ts';
 import { between, indexFrom } from './sorted.ts';
-import { formatDurationMs } from '../../base/duration.ts';
 
 /** Why a member cannot be reached, by the error of those that try. The first that fits counts. */
 const reasons: readonly (readonly [pattern: RegExp, trouble: TroubleId])[] = [
@@ -26,8 +26,6 @@ function reasonFor(error = ''): Pick<Sighting, 'trouble' | 'facts'> {
 const campaignsMin = 3;
 /** Two lines for each question. */
 const silencesMin = 6;
-/** A probe that fails is told this long after it was sent, and the next one as much later. */
-const probeMs = 6_000;
 
 /** Members that ask for votes again and again, and have no leader up to the end. */
 export function missingMajorities(story: ClusterStory): readonly Seen[] {
@@ -104,7 +102,7 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
   const changes = new Map(
     story.members.map((by) => [by, about(by, ['started', 'lost-leader', 'has-leader'], entries)]),
   );
-  const apart = cutOffs(story);
+  const apart = spansApart(story);
   const isApart = ({ by, fromMs }: Told): boolean =>
     apart.some((each) => each.members.includes(by.name) && fromMs >= each.fromMs && fromMs <= each.toMs + probeMs);
   const led = all.filter(
@@ -128,6 +126,9 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
       return [{ trouble: 'few-descriptors', members: [by.name], ...span }];
     const reason = reasonFor(facts.why);
     const name = story.nameOf(id);
+    // Its own log says more than an error that says nothing.
+    if (reason.trouble === 'peer-away' && apart.some(({ members }) => members.includes(name)))
+      return [{ trouble: 'cut-off', members: [name], facts: { who: name }, ...span }];
     return [
       {
         ...{ ...reason, members: [name], facts: { ...reason.facts, who: by.name, peer: name } },
@@ -176,58 +177,4 @@ function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble:
     facts: { who: story.leadsAt(id, fromMs) ? `${name}, the leader,` : name },
     after: returnWords(fromMs, back?.fromMs ?? null, 'was back'),
   };
-}
-
-/** Members notice the loss after one to two election timeouts. */
-const noticedMs = 1_500;
-
-/**
- * Members that ran, and heard nothing of the others: the network between them was cut, or too slow for their timeouts.
- */
-export function cutOffs(story: ClusterStory): readonly Seen[] {
-  const losses = story.entries.filter(({ kind }) => kind === 'lost-leader');
-  return story.members.flatMap((member) => {
-    const heard = about(member, ['has-leader'], story.entries);
-    const backFrom = (atMs: number): Told | undefined => heard[indexFrom(heard, atMs + 1)];
-    const [lostQuorum] = about(member, ['lost-quorum'], story.entries);
-    const sign = lostQuorum ?? losses.find((loss) => loss.by === member && isLonely(loss, losses, backFrom, story));
-    if (sign === undefined || othersEnded(story, sign)) return [];
-    const fromMs = sign.fromMs - noticedMs;
-    const back = backFrom(sign.fromMs);
-    const leads = story.leadsAt(member.id, fromMs);
-    const time = back === undefined ? undefined : formatDurationMs(Math.round((back.fromMs - fromMs) / 1e3) * 1e3);
-    return [
-      {
-        ...{ trouble: 'cut-off', members: [member.name], facts: { who: who(story, member, fromMs), time } },
-        ...{
-          fromMs,
-          toMs: back?.fromMs ?? story.toMs,
-          holds: back === undefined,
-          ...(leads && { effect: 'no-writes' }),
-        },
-      },
-    ];
-  });
-}
-
-/** A follower that lost the leader for a while, and most of the others did not. */
-function isLonely(
-  { by, fromMs, facts }: Told,
-  losses: readonly Told[],
-  backFrom: (atMs: number) => Told | undefined,
-  { members }: ClusterStory,
-): boolean {
-  const near = between(losses, fromMs - 2 * noticedMs, fromMs + 2 * noticedMs).filter(
-    (other) => other.facts.peer === facts.peer,
-  );
-  const others = new Set(near.flatMap((other) => (other.by === by ? [] : [other.by]))).size;
-  const isShared = others > 0 && others + 1 >= members.length / 2;
-  return members.length > 1 && !isShared && (backFrom(fromMs)?.fromMs ?? Infinity) - fromMs > noticedMs;
-}
-
-/** A leader whose followers were stopped or killed reaches no majority either. */
-function othersEnded({ members }: ClusterStory, { by, fromMs }: Told): boolean {
-  const others = members.filter((member) => member !== by);
-  const ended = others.filter(({ lives }) => !lives.some((life) => life.fromMs <= fromMs && life.toMs >= fromMs));
-  return ended.length > 0 && ended.length >= others.length / 2;
 }

@@ -37,7 +37,8 @@ export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
   });
 }
 
-const certificateWords = /x509|tls:|certificate/i;
+/** A record that is damaged, as after a connection that stood still, has nothing to do with certificates. */
+const certificateWords = /x509|tls: (?!bad record MAC|use of closed connection|error decoding message)|certificate/i;
 /** How the other side refuses ours: a `bad certificate`, or newer, an `expired certificate`. */
 const refusal = /remote error: tls: .*(?:certificate|authority)/;
 

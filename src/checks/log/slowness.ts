@@ -175,15 +175,29 @@ function areSlowWrites({ facts, seconds, count }: Told): boolean {
   return facts.why === 'write' && (seconds ?? 0) >= 0.3 && count >= 3;
 }
 
+/** A member that starts may send its first request before it has a leader, and loses it. The second one goes through at once. */
+function isFirstRequest({ by, count, toMs }: Told, entries: readonly Told[]): boolean {
+  return count === 1 && between(about(by, ['published'], entries), toMs, toMs + 1_000).length > 0;
+}
+
+/** A read asks again each half second. So many in a row are no election. */
+const stuckCountMin = 3;
+
+/** Reads that waited in the last seconds of the log, without a change of the leader since they began. */
+function isUpToEnd({ count, fromMs, toMs }: Told, story: ClusterStory): boolean {
+  const isSettled = (story.reigns.at(-1)?.fromMs ?? Infinity) < fromMs - endMs;
+  return count >= stuckCountMin && isSettled && story.toMs - toMs < longEndMs;
+}
+
 /** What users felt, where nothing says why. */
 export function slowRequests(story: ClusterStory): readonly Seen[] {
   const { members, entries } = story;
   return members.flatMap((member) => {
     const stuck = about(member, ['stuck-read'], entries);
     const told = about(member, ['slow-request', 'request-timeout'], entries).filter(
-      (each) => each.kind === 'request-timeout' || (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
+      (each) => each.kind === 'request-timeout' ? !isFirstRequest(each, entries) : (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
     );
-    const isStuck = told.length === 0 && isPicked(stuck, member);
+    const isStuck = told.length === 0 && (isPicked(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
     const slow = isStuck ? stuck : told;
     if (slow.length === 0) return [];
     const worst = longestMs(slow);

@@ -6,7 +6,7 @@ export const stuckSync: Fault = {
   from: 'etcd: RaftAfterSaveSleep',
   silentSince: '3.4',
   is: ['slow-disk', 'standstill-in-sync', 'standstill'],
-  looks: { live: ['member-hangs', 'member-apart', 'member-silent'], log: ['slow-requests'] },
+  looks: { live: ['member-hangs', 'member-apart', 'member-silent'], log: ['slow-requests', 'stuck-reads'] },
   fits: ({ loaded }) => loaded,
   tool: 'strace',
   inflict: (victim) => victim.tamper('fdatasync', 'delay_exit=600s'),

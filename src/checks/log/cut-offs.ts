@@ -1,0 +1,99 @@
+/** Members that ran, and heard nothing of the others: the network between them was cut, or too slow for their timeouts. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { maxOf, minOf } from '../../base/extremes.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import { about, type Seen, who } from './cause.ts';
+import type { ClusterStory, Told } from './cluster-story.ts';
+import { between, indexFrom } from './sorted.ts';
+
+/** A probe that fails is told this long after it was sent, and the next one as much later. */
+export const probeMs = 6_000;
+/** Members notice the loss after one to two election timeouts. */
+const noticedMs = 1_500;
+
+export function cutOffs(story: ClusterStory): readonly Seen[] {
+  const losses = story.entries.filter(({ kind }) => kind === 'lost-leader');
+  const timeouts = timeoutsIn(story);
+  return story.members.flatMap((member) => byLeader(member, losses, story) ?? byLinks(member, timeouts, story) ?? []);
+}
+
+/** It lost its leader alone, or as the leader its majority. */
+function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStory): Seen | null {
+  const heard = about(member, ['has-leader'], story.entries);
+  // An election may end in the millisecond in which it begins. Raft's lines of 3.4 have whole seconds.
+  const backFrom = ({ fromMs, facts }: Told): Told | undefined =>
+    between(heard, fromMs, fromMs + 1).find((each) => (each.facts.term ?? 0) > (facts.term ?? Infinity)) ??
+    heard[indexFrom(heard, fromMs + 1)];
+  const [lostQuorum] = about(member, ['lost-quorum'], story.entries);
+  const sign = lostQuorum ?? losses.find((loss) => loss.by === member && isLonely(loss, losses, backFrom(loss), story));
+  if (sign === undefined || othersEnded(story, sign)) return null;
+  const fromMs = sign.fromMs - noticedMs;
+  const back = backFrom(sign);
+  const time = back === undefined ? undefined : formatDurationMs(Math.round((back.fromMs - fromMs) / 1e3) * 1e3);
+  return {
+    ...{ trouble: 'cut-off', members: [member.name], facts: { who: who(story, member, fromMs), time } },
+    ...{ fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
+    ...(story.leadsAt(member.id, fromMs) && { effect: 'no-writes' }),
+  };
+}
+
+/** A follower that lost the leader for a while, and most of the others did not. */
+function isLonely(
+  { by, fromMs, facts }: Told,
+  losses: readonly Told[],
+  back: Told | undefined,
+  { members }: ClusterStory,
+): boolean {
+  const near = between(losses, fromMs - 2 * noticedMs, fromMs + 2 * noticedMs).filter(
+    (other) => other.facts.peer === facts.peer,
+  );
+  const others = new Set(near.flatMap((other) => (other.by === by ? [] : [other.by]))).size;
+  const isShared = others > 0 && others + 1 >= members.length / 2;
+  return members.length > 1 && !isShared && (back?.fromMs ?? Infinity) - fromMs > noticedMs;
+}
+
+/** A leader whose followers were stopped or killed reaches no majority either. */
+function othersEnded({ members }: ClusterStory, { by, fromMs }: Told): boolean {
+  const others = members.filter((member) => member !== by);
+  const ended = others.filter((other) => !ranAt(other, fromMs));
+  return ended.length > 0 && ended.length >= others.length / 2;
+}
+
+function ranAt({ lives }: MemberLog, atMs: number): boolean {
+  return lives.some((life) => life.fromMs <= atMs && life.toMs >= atMs);
+}
+
+/** Questions to another member that got no answer in time. */
+function timeoutsIn({ entries }: ClusterStory): readonly Told[] {
+  return entries.filter(
+    ({ kind, facts: { peer, why = '' } }) =>
+      (kind === 'peer-unhealthy' || kind === 'peer-silent') && peer !== undefined && /timeout|deadline/.test(why),
+  );
+}
+
+/** Long logs have more, and the first ones tell as much. */
+const signsMax = 20;
+
+/**
+ * On a network that is only slow a member may keep its leader. But it and the others time out on each other, and no two others do. That
+ * even its attempts to connect time out tells it from a process that stood still.
+ */
+function byLinks(member: MemberLog, timeouts: readonly Told[], story: ClusterStory): Seen | null {
+  const isOfIt = ({ by, facts }: Told): boolean => by === member || facts.peer === member.id;
+  const signs = timeouts.filter(({ by, facts }) => by === member && facts.why!.includes('dial tcp'));
+  for (const { fromMs: atMs } of signs.slice(0, signsMax)) {
+    const near = between(timeouts, atMs - 2 * probeMs, atMs + 2 * probeMs);
+    const others = new Set(near.map(({ by, facts }) => (by === member ? facts.peer : by.id)));
+    if (others.size < 2 || !near.every(isOfIt) || near.every(({ by }) => by === member)) continue;
+    const [fromMs, toMs] = [minOf(near.map((each) => each.fromMs)) - probeMs, maxOf(near.map((each) => each.toMs))];
+    const facts = { who: who(story, member, fromMs) };
+    return { trouble: 'cut-off', members: [member.name], facts, fromMs, toMs, holds: story.toMs - toMs < probeMs };
+  }
+  return null;
+}
+
+/** When each member was cut off, so that what it says of the others then counts for nothing. */
+export function spansApart(story: ClusterStory): readonly Seen[] {
+  const timeouts = timeoutsIn(story);
+  return [...cutOffs(story), ...story.members.flatMap((member) => byLinks(member, timeouts, story) ?? [])];
+}
