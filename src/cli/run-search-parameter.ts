@@ -1,6 +1,6 @@
 /**
  * `--search PARAMETER`: the highest value of a parameter at which the workload keeps its own thresholds. Each try reads the
- * workload anew with another value.
+ * workload anew with another value, and gets new servers: one that has held a larger value keeps its size and its history.
  */
 import { formatDurationMs } from '../base/duration.ts';
 import { Failure, messageOf } from '../base/failure.ts';
@@ -8,11 +8,9 @@ import { nearestWords } from '../base/nearest-words.ts';
 import { achievedShareMin, busyParts, twoDigits } from '../bench/experiment/capacity.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { type Judged, searchHighest } from '../bench/experiment/search.ts';
-import { sharesKeys } from '../bench/guards/kept-keys.ts';
 import type { Probe } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
-import { KeptTarget } from '../bench/targets/kept-target.ts';
-import type { Log, Target } from '../bench/targets/target.ts';
+import type { Log } from '../bench/targets/target.ts';
 import { shortened } from '../bench/workload/shortened.ts';
 import type { Experiment, Workload } from '../bench/workload/workload.ts';
 import { unitWords, valueWords } from '../checks/compare/parameter.ts';
@@ -72,9 +70,7 @@ export async function searchParameter(
   log.info(
     `${valueWords(parameter, value)}, then twice as much until it is too much; ${formatDurationMs(tryMs)} each, then whole loads, which decide`,
   );
-  const [target] = run.targets;
-  const kept = target!.kind === 'endpoints' ? null : new KeptTarget(target!);
-  try {
+  const sendLoad = withinBytes(run, send);
     const { search, ...found } = await searchHighest({
       ...searchOn(run, log, (at) => valueWords(parameter, at!)),
       first: value,
@@ -82,7 +78,7 @@ export async function searchParameter(
       near: (wanted) => nearest(parameter, wanted),
       loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
       lengthAt: () => tryMs,
-      measure: sending(run, kept, send),
+      measure: (load) => sendLoad(load, run.targets),
       judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }),
       refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
       onProbe: (probe) => log.info(probeWords(parameter, probe)),
@@ -94,30 +90,6 @@ export async function searchParameter(
     };
     const unit = unitOf(parameter);
     return { ...found, search: { ...search, goal, parameter: { name, value, ...(unit !== null && { unit }) } } };
-  } finally {
-    await kept?.end();
-  }
-}
-
-/** Sends each load to the same servers, if its preload fits to the one before. */
-function sending(run: Run, kept: KeptTarget | null, send: Send): (load: Workload) => Promise<ExperimentOutcome> {
-  const within = withinBytes(run, send);
-  if (kept === null) return (load) => within(load, run.targets);
-  let before: Workload | null = null;
-  const targets: readonly Target[] = [kept];
-  return async (load) => {
-    if (before !== null && !sharesKeys(before, load)) await kept.end();
-    before = load;
-    const { hasKeys } = kept;
-    try {
-      return await within(load, targets);
-    } catch (thrown) {
-      // What the earlier loads have left may be the reason, such as a quota that is used up.
-      if (!hasKeys || !(thrown instanceof Failure) || thrown.code === 'INTERRUPTED') throw thrown;
-      await kept.end();
-      return within(load, targets);
-    }
-  };
 }
 
 /** Null if the workload takes no second value to compare with. */

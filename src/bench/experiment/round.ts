@@ -11,7 +11,6 @@ import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
 import { interrupted, targetFailure } from '../guards/control.ts';
-import { removeSurplus } from '../guards/kept-keys.ts';
 import type { User } from '../../client/token-source.ts';
 import { type Control, openControl } from '../guards/control-clients.ts';
 import { type LoadEvents, type LoadOutcome, loadPart, type LoadProgress, type LoadSpec } from '../load/load-spec.ts';
@@ -151,13 +150,11 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
       context.log.warn(`${url} is away (${why}): the load begins without it`);
     }),
   ]);
-  const { kept } = running;
-  const guards: Guards = { ...spec, disposable: running.disposable, runId: meeting?.runId, ...kept };
+  const guards: Guards = { ...spec, disposable: running.disposable, runId: meeting?.runId };
   const plan = await preflight(guards, control.cluster(signal), {
     members: members.filter((member) => member !== null),
     quotaBytes: watch.quotaBytes,
   });
-  if (kept?.hasKeys === true) await removeSurplus(control.cluster(signal), workload, plan.prefix);
   const target = {
     endpoints: running.endpoints,
     leader: leaderPlace(workload.spread, members),
@@ -272,12 +269,12 @@ function logEarlyEnd({ failure, outcome }: Sent, earlyEnd: EarlyEnd | null, { co
 async function sendLoad(
   spec: RoundSpec,
   events: RoundEvents,
-  { control, running }: Driven,
+  { control }: Driven,
   { target, plan, watch, drill, signal }: Prepared,
 ): Promise<Sent> {
   const { meeting, workload } = spec;
   const load: LoadSpec = {
-    workload: running.kept?.hasKeys === true ? { ...workload, isPreloaded: true } : workload,
+    workload,
     ...target,
     channel: spec.channel,
     prefix: utf8(plan.prefix),

@@ -39,10 +39,8 @@ export interface Guards {
   readonly maxBytes: number | null;
   /** The server was started for this round, so only its size needs a check. */
   readonly disposable: boolean;
-  /** The id that all parts of the load have, or all loads on one server; undefined if this process sends all. */
+  /** The id that all parts of the load have; undefined if this process sends all. */
   readonly runId?: string | undefined;
-  /** Keys of an earlier load with this id are there. */
-  readonly hasKeys?: boolean | undefined;
 }
 
 export interface TargetFacts {
@@ -104,7 +102,7 @@ export async function preflight(guards: Guards, cluster: Caller, facts: TargetFa
   ]);
   refuseAlarms(alarms);
   if (foreign !== null) throw notEmpty(parent, foreign);
-  if (ours !== null && guards.hasKeys !== true) throw notEmpty(prefix, ours);
+  if (ours !== null) throw notEmpty(prefix, ours);
   const dbSizeBytes = Math.max(...facts.members.map((member) => member.dbSizeBytes));
   const headroom = Math.max(0, (facts.quotaBytes ?? defaultQuotaBytes) - dbSizeBytes);
   const bound = boundOf(guards, utf8(prefix).length, headroom);

@@ -48,7 +48,6 @@ export class Plan {
     const seeds = { seed: mixSeed(workload.seed, phaseIndex + 1), shared: mixSeed(workload.seed, sharedSeedIndex) };
     this.stamp = workload.watchers === undefined ? null : new Stamp();
     const used = prefixesOf(workload).filter(({ name }) => phase.mix.some((entry) => entry.prefix === name));
-    const looksFirst = phaseIndex < 0 && workload.isPreloaded === true;
     const data = new Map(
       used.map((keys) => {
         const path = concatBytes([prefix, utf8(pathOf(keys.name))]);
@@ -58,7 +57,7 @@ export class Plan {
         const isUpdated = hasOperation(workload, keys, ({ op }) => op === 'update');
         const known = moves ? movingRevisionsMax : (keys.keys.count ?? 0);
         const revisions = isUpdated ? lane.revisionsOf(keys.name, known) : null;
-        return [keys.name, new PlannedData(numbered, path, seeds, this.stamp, revisions, moving, looksFirst)];
+        return [keys.name, new PlannedData(numbered, path, seeds, this.stamp, revisions, moving)];
       }),
     );
     this.#turns = phase.mix.some(takesTurns) ? new Turns(phase.mix) : null;

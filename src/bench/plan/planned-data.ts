@@ -23,8 +23,6 @@ export class PlannedData {
   readonly revisions: KeyRevisions | null;
   /** Null unless requests create keys, or delete the oldest. */
   readonly moving: MovingKeys | null;
-  /** Keys may be there: a put looks first. */
-  readonly looksFirst: boolean;
   readonly valueBytesMax: number;
   readonly plannedBytesPerPut: number;
   readonly #values: ValueSource;
@@ -40,9 +38,7 @@ export class PlannedData {
     stamp: Stamp | null,
     revisions: KeyRevisions | null,
     moving: MovingKeys | null,
-    looksFirst: boolean,
   ) {
-    this.looksFirst = looksFirst;
     this.prefix = prefix;
     this.revisions = revisions;
     this.moving = moving;

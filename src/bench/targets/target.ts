@@ -103,8 +103,6 @@ export interface RunningTarget {
   readonly network: PeerNetwork | null;
   /** True if `stop` removes all data of the target. */
   readonly disposable: boolean;
-  /** For servers that stay from one load to the next: below which id all of these put their keys. */
-  readonly kept?: { readonly runId: string; readonly hasKeys: boolean } | undefined;
   /** Only with `--to`. */
   readonly upgrade?: Upgrade | undefined;
   /** Ends in limited time, can be called again, and never rejects. */

@@ -25,8 +25,6 @@ interface Completed {
   readonly watchers?: Watchers | undefined;
   readonly phases: readonly Phase[];
   readonly events: readonly PlannedEvent[];
-  /** The keys of an earlier load are there: the preload looks at them, and puts only those that are missing. */
-  readonly isPreloaded?: true | undefined;
 }
 
 export type KeySpace = Workload['keys'];

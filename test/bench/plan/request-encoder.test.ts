@@ -275,26 +275,3 @@ it('creates new keys and deletes the oldest, and all else is sent to keys that e
   const [created, deleted] = [3.1, 3].map((weight) => (1500 * weight) / 35.1);
   expect(Math.abs(existing.length - preload - created! + deleted!)).toBeLessThan(4);
 });
-
-it('the preload after another load puts only what is missing, and learns the revisions of the others', () => {
-  const mix: MixEntry[] = [{ op: 'update', weight: 1 }];
-  const { keys } = workloadOf([]);
-  const workload = workloadOf(mix, { isPreloaded: true, preload: 2, keys: { ...keys, count: 2, order: 'sequential' } });
-  const lane = new LaneMemory(prefix);
-  const encoderAt = (index: number): RequestEncoder => {
-    const at = phaseAt(workload, index);
-    return new RequestEncoder(new Plan(at.workload, at.phase, index, prefix, lane));
-  };
-  const preload = encoderAt(-1);
-  const { key } = KV.Range.request.decode(preload.encode(0, 0));
-  expect(preload.read(0, KV.Range.response.encode({ kvs: [{ key, mod_revision: 77 }], count: 1 }))).toBe('done');
-  const missing = KV.Range.request.decode(preload.encode(1, 0)).key;
-  expect(preload.read(1, KV.Range.response.encode({}))).toBe('next');
-  expect(KV.Put.request.decode(preload.encode(1, 0)).key).toEqual(missing);
-  expect([preload.method, preload.read(1, KV.Put.response.encode({ header: { revision: 78 } }))]).toEqual([
-    KV.Put.path,
-    'done',
-  ]);
-  const compared = [0, 1].map((index) => KV.Txn.request.decode(encoderAt(0).encode(index, 0)).compare[0]!.target_union);
-  expect(compared).toEqual([77, 78].map((value) => ({ $case: 'mod_revision', value })));
-});

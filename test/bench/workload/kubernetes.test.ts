@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { sharesKeys } from '../../../src/bench/guards/kept-keys.ts';
 import { boundOf, checkGuards } from '../../../src/bench/guards/preflight.ts';
 import { Plan } from '../../../src/bench/plan/plan.ts';
 import { quotaBytes } from '../../../src/bench/targets/started-cluster.ts';
@@ -48,8 +47,7 @@ it("never compacts somebody's own cluster", () => {
   expect([rareOf(workload), leftOut]).toEqual([['list at 300'], [expect.stringContaining('compact')]]);
 });
 
-it('gives a try its share of the pages, and the keys of the one before', () => {
+it('gives a try its share of the pages', () => {
   const { workload } = at(12_000);
   expect(rareOf(shortened(workload, 20_000))).toEqual(['page at 8', 'page at 16']);
-  expect(sharesKeys(at(1_000).workload, workload)).toBe(true);
 });

@@ -7,14 +7,12 @@ import type { KeyNumbers, KeySource } from '../keys-and-values.ts';
 import type { KeyRevisions } from '../lane-memory.ts';
 import type { PlannedData } from '../planned-data.ts';
 import { LeasedPuts } from './leases.ts';
-import { MissingPuts } from './missing-puts.ts';
 import type { Operation, Outcome, Requests } from './operation.ts';
 
 export const put: Operation<EntryOf<'put'>> = {
   puts: ({ lease }) => (lease === undefined ? 1 : 1 + 1 / lease.keys),
   requests: ({ lease }, data, { leaseIds }) => {
     const puts = data.revisions === null ? new Puts(data) : new KnownPuts(data, data.revisions);
-    if (data.looksFirst) return new MissingPuts(data, puts);
     return lease === undefined ? puts : new LeasedPuts(puts, leaseIds, lease);
   },
 };
