@@ -71,25 +71,25 @@ export async function searchParameter(
     `${valueWords(parameter, value)}, then twice as much until it is too much; ${formatDurationMs(tryMs)} each, then whole loads, which decide`,
   );
   const sendLoad = withinBytes(run, send);
-    const { search, ...found } = await searchHighest({
-      ...searchOn(run, log, (at) => valueWords(parameter, at!)),
-      first: value,
-      triesMax,
-      near: (wanted) => nearest(parameter, wanted),
-      loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
-      lengthAt: () => tryMs,
-      measure: (load) => sendLoad(load, run.targets),
-      judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }),
-      refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
-      onProbe: (probe) => log.info(probeWords(parameter, probe)),
-    });
-    const goal = {
-      p99Ms: thresholds.maxP99Ms ?? thresholds.maxLatencyMs ?? requestTimeoutMs,
-      errorFraction: thresholds.maxErrorFraction ?? errorFractionMax,
-      probeMs: tryMs,
-    };
-    const unit = unitOf(parameter);
-    return { ...found, search: { ...search, goal, parameter: { name, value, ...(unit !== null && { unit }) } } };
+  const { search, ...found } = await searchHighest({
+    ...searchOn(run, log, (at) => valueWords(parameter, at!)),
+    first: value,
+    triesMax,
+    near: (wanted) => nearest(parameter, wanted),
+    loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
+    lengthAt: () => tryMs,
+    measure: (load) => sendLoad(load, run.targets),
+    judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }),
+    refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
+    onProbe: (probe) => log.info(probeWords(parameter, probe)),
+  });
+  const goal = {
+    p99Ms: thresholds.maxP99Ms ?? thresholds.maxLatencyMs ?? requestTimeoutMs,
+    errorFraction: thresholds.maxErrorFraction ?? errorFractionMax,
+    probeMs: tryMs,
+  };
+  const unit = unitOf(parameter);
+  return { ...found, search: { ...search, goal, parameter: { name, value, ...(unit !== null && { unit }) } } };
 }
 
 /** Null if the workload takes no second value to compare with. */

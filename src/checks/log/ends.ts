@@ -88,7 +88,9 @@ function silenceOf(life: Life, own: readonly Told[], others: readonly Told[]): n
   const known = own.findLast(({ kind }) => kind === 'has-leader')?.facts;
   // After a hand-over it may hear of the next leader before others do, and have nothing more to say.
   const isNews = ({ facts }: Told): boolean => known?.peer === facts.peer || (known?.term ?? 0) < (facts.term ?? 1);
-  const first = later.find((each) => (each.kind === 'lost-leader' ? isNews(each) : each.kind === 'peer-silent' && each.count > 1));
+  const first = later.find((each) =>
+    each.kind === 'lost-leader' ? isNews(each) : each.kind === 'peer-silent' && each.count > 1,
+  );
   const isWhole = own.some(({ kind }) => kind === 'started');
   if (first === undefined || !isWhole) return null;
   const isHeard = later.some((each) => each.fromMs > first.fromMs && answers.has(each.kind));
@@ -120,6 +122,8 @@ function isGone(lostMs: number | null, toMs: number, reached: readonly Told[]): 
 
 /** Who replaces a member gets its name, and an id of its own. Raft's lines of 3.4 have whole seconds. */
 function replacedAt({ name, id, toMs }: MemberLog, members: readonly MemberLog[]): number | null {
-  const heirs = members.filter((other) => other.name === name && other.id !== id && other.fromMs > toMs - 1_000 && other.toMs > toMs);
+  const heirs = members.filter(
+    (other) => other.name === name && other.id !== id && other.fromMs > toMs - 1_000 && other.toMs > toMs,
+  );
   return heirs.length === 0 ? null : Math.max(toMs, minOf(heirs.map(({ fromMs }) => fromMs)));
 }

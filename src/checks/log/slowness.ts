@@ -194,8 +194,10 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
   const { members, entries } = story;
   return members.flatMap((member) => {
     const stuck = about(member, ['stuck-read'], entries);
-    const told = about(member, ['slow-request', 'request-timeout'], entries).filter(
-      (each) => each.kind === 'request-timeout' ? !isFirstRequest(each, entries) : (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
+    const told = about(member, ['slow-request', 'request-timeout'], entries).filter((each) =>
+      each.kind === 'request-timeout'
+        ? !isFirstRequest(each, entries)
+        : (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
     );
     const isStuck = told.length === 0 && (isPicked(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
     const slow = isStuck ? stuck : told;
