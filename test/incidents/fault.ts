@@ -50,5 +50,6 @@ export const cutOff: readonly TroubleId[] = [
   'unreached-peer',
   'peer-url',
   'member-apart',
+  'no-way-between',
   'lost-heartbeats',
 ];

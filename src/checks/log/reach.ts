@@ -1,6 +1,7 @@
 /** Members that could not be reached, or found no majority, by what each of them saw of the others. */
 import { maxOf } from '../../base/extremes.ts';
 import { formatList } from '../../base/figures.ts';
+import type { MemberLog } from '../../logs/story.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
@@ -44,18 +45,34 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
   const led = own.findLast(({ kind }) => kind === 'has-leader')?.fromMs ?? -1;
   const signs = own.filter(({ kind }) => kind === 'campaigned' || kind === 'lost-leader');
   const fromMs = signs.find(({ fromMs: atMs }) => atMs >= led)?.fromMs ?? led;
+  const missed = own.filter(({ kind, toMs }) => kind === 'peer-unhealthy' && toMs >= led);
+  const isSeeking = ({ facts }: Told): boolean => seeking.some(({ id }) => id === facts.peer);
+  const links = missed.filter((each) => isSeeking(each) && isOfNetwork(each) && runAtEnd(each, story));
+  const apart = seeking.filter((member) => links.some(({ by, facts }) => by === member || facts.peer === member.id));
   const away = new Map(
-    own.flatMap(({ kind, facts, toMs }) =>
-      kind === 'peer-unhealthy' && toMs >= led
-        ? [[facts.peer, tell({ ...reasonFor(facts.why), members: [story.nameOf(facts.peer)] })]]
-        : [],
+    missed.flatMap(({ facts: { peer, why } }) =>
+      apart.some(({ id }) => id === peer) ? [] : [[peer, tell({ ...reasonFor(why), members: [story.nameOf(peer)] })]],
     ),
   );
+  const trouble = apart.length === 0 ? 'no-majority' : 'no-way-between';
   const told = [...away.values()].map(({ words }) => words);
   const remedies = new Set([...away.values()].map(({ remedy }) => remedy));
-  const facts = { who: formatList(seeking.map(({ name }) => name)), away: told.join('; ') };
-  const remedy = [...remedies, troubles['no-majority'].remedy].join(' ');
-  return [{ trouble: 'no-majority', members: [], facts, fromMs, toMs: story.toMs, holds: true, remedy }];
+  const namesOf = (members: readonly MemberLog[]): string => formatList(members.map(({ name }) => name));
+  const facts = { who: namesOf(seeking), apart: namesOf(apart), away: told.join('; ') };
+  const remedy = [...remedies, troubles[trouble].remedy].join(' ');
+  return [{ trouble, members: [], facts, fromMs, toMs: story.toMs, holds: true, remedy }];
+}
+
+function isOfNetwork({ facts }: Told): boolean {
+  return ['peer-down', 'peer-cut-off'].includes(reasonFor(facts.why).trouble);
+}
+
+/** Both sides of a failed probe still ask for votes, and it has failed up to the end. */
+function runAtEnd({ by, facts, toMs }: Told, story: ClusterStory): boolean {
+  const sides = story.members.filter((member) => member === by || member.id === facts.peer);
+  const hasRun = ({ lives }: MemberLog): boolean =>
+    lives.some((life) => life.fromMs < toMs - endMs && life.toMs > story.toMs - probeMs);
+  return story.toMs - toMs < probeMs && sides.every(hasRun);
 }
 
 /** A name may be unknown for a moment after a start. */

@@ -37,8 +37,9 @@ export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
   });
 }
 
-/** A record that is damaged, as after a connection that stood still, has nothing to do with certificates. */
-const certificateWords = /x509|tls: (?!bad record MAC|use of closed connection|error decoding message)|certificate/i;
+/** A damaged record, or another side that has no file descriptor left, is no fault of a certificate. */
+const certificateWords =
+  /x509|tls: (?!bad record MAC|internal error|use of closed connection|error decoding message)|certificate/i;
 /** How the other side refuses ours: a `bad certificate`, or newer, an `expired certificate`. */
 const refusal = /remote error: tls: .*(?:certificate|authority)/;
 
