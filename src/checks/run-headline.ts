@@ -7,7 +7,12 @@ import { hasHeld, type Outcome, type OutcomeWord, type Recommendation, type RunV
 type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets'>;
 type Headline = Pick<Answer, 'word' | 'meaning' | 'facts' | 'notes'>;
 
-const outcomeWords: Readonly<Record<Outcome, OutcomeWord>> = { better: 'BETTER', worse: 'WORSE', unclear: 'NOT SURE' };
+const outcomeWords: Readonly<Record<Outcome, OutcomeWord>> = {
+  better: 'BETTER',
+  same: 'SAME',
+  worse: 'WORSE',
+  unclear: 'NOT SURE',
+};
 
 export function runHeadline(result: RunResult, judged: Judged): Headline {
   const { recommendation, targets } = judged;
@@ -32,7 +37,8 @@ function measured({ workload }: RunResult, { verdict, meaning, comparison, targe
 function advised({ search }: RunResult, judged: Judged, recommendation: Recommendation): Headline {
   const { verdict, meaning, targets } = judged;
   const { advice, details, notes = [], outcome, noneHolds = false, regression } = recommendation;
-  if (regression !== undefined) return { meaning: regression.words, facts: [advice, ...details], notes };
+  if (regression !== undefined && regression.pairs === undefined)
+    return { meaning: regression.words, facts: [advice, ...details], notes };
   if (outcome !== undefined) return { word: outcomeWords[outcome], meaning: advice, facts: details, notes };
   const isAnswer = hasHeld(verdict) || noneHolds || search !== undefined;
   const reasons = targets

@@ -30,6 +30,7 @@ import { spoiltByOthers } from './run/other-programs.ts';
 import { judgeAll } from './check.ts';
 import { closeThresholds, judgeThresholds } from './run/thresholds.ts';
 import { capacityAdvice } from './compare/capacity.ts';
+import { gateAnswer } from './compare/gate.ts';
 import { parameterAdvice } from './compare/parameter.ts';
 import { comparePairedRounds } from './compare/paired-rounds.ts';
 import { compareSavedRuns, disturbanceOf, repeatWhenQuiet, type Side } from './compare/saved-runs.ts';
@@ -89,7 +90,7 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   // Of a run that says nothing about its targets, the difference says nothing either.
   const { remedy = null, rounds = null } = (hasHeld(word) || word === 'FAIL' ? paired : null) ?? {};
   const advice = recommendation?.remedy ?? remedy;
-  const hasNext = decisive !== -1 && result.tookTurns !== false;
+  const hasNext = decisive !== -1 && result.tookTurns !== false && result.pairs === undefined;
   return {
     ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets }),
     ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },
@@ -116,6 +117,7 @@ function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
 /** Saved runs side by side are compared with each other, even if each has a recommendation of its own. */
 function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
   if (result.tookTurns === false) return compareSavedRuns(result, sides);
+  if (result.pairs !== undefined) return gateAnswer({ ...result, pairs: result.pairs }, sides);
   const [summaries, targets] = [sides.map(({ summary }) => summary), sides.map(({ judged }) => judged)];
   if (result.search !== undefined) {
     const { parameter, ...search } = result.search;
@@ -153,6 +155,8 @@ function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSu
   const seen = { target, summary, rounds, workload, environment: result.environment };
   if (hadNoLoad(rounds)) return { ...seen, result, thresholds: [], checked: judgeAll(upgradeChecks, seen) };
   const thresholds = judgeThresholds(workload.thresholds, summary);
+  // The checks take a load for one that never rests, and look for what made it slow. A gate asks only for the difference.
+  if (result.pairs !== undefined) return { ...seen, result, thresholds, checked: [] };
   const checks = [
     ...(workload.events.some(isUpgrade) ? upgradeChecks : []),
     ...(rounds.some(({ parts }) => parts !== undefined) ? partsChecks : []),

@@ -54,18 +54,18 @@ export interface TargetVerdict extends Answer {
   readonly rehearsal?: { readonly stages: Table; readonly hadLoad: boolean };
 }
 
-/** What changed from one saved run to another. `unclear`: chance or the machine may explain it. */
-export type Outcome = 'better' | 'worse' | 'unclear';
+/** What changed from one to another. `unclear`: chance or the machine may explain it. `same`: within the limit of a gate. */
+export type Outcome = 'better' | 'same' | 'worse' | 'unclear';
 /** The same, in the place of a verdict. */
-export type OutcomeWord = 'BETTER' | 'WORSE' | 'NOT SURE';
+export type OutcomeWord = 'BETTER' | 'SAME' | 'WORSE' | 'NOT SURE';
 
 /** The recommended variant of a run, or the answer of saved runs that are compared. */
 export interface Recommendation {
   /** What to use, with the figures for it. */
   readonly advice: string;
-  /** Only for saved runs. */
+  /** Only for saved runs and a gate. */
   readonly outcome?: Outcome;
-  /** Only for saved runs with `--fail-if-worse`: it decides. */
+  /** Only with `--fail-if-worse`: it decides. */
   readonly regression?: Regression;
   /** No variant does what was asked for. The verdict is FAIL, or INCONCLUSIVE with `othersTook`. */
   readonly noneHolds?: boolean;
@@ -114,7 +114,7 @@ export interface Sizing {
   readonly wholeLoads: readonly { readonly name: string; readonly holds: boolean; readonly words: string }[];
 }
 
-/** Whether the second of two saved runs is worse than a limit allows. */
+/** Whether the second of two targets or saved runs is worse than a limit allows. */
 export interface Regression {
   /** A share: 0.1 for 10 %. */
   readonly limit: number;
@@ -127,6 +127,8 @@ export interface Regression {
   /** How many times as much it is after as before: the 95 % interval. Null with one round, or without an end. */
   readonly low: number | null;
   readonly high: number | null;
+  /** Only of a gate. Its interval is wider: it holds at every look, in 98 of 100 comparisons. */
+  readonly pairs?: number;
   readonly words: string;
 }
 

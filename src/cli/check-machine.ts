@@ -25,8 +25,8 @@ import { parseWords, type TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { whyNoTest } from './neighbours.ts';
 import { Progress, stderrSink } from './progress.ts';
-import { experiment, experimentEvents } from './run-command.ts';
 import { resultOf } from './run-finish.ts';
+import { experimentEvents, sendLoad } from './run-load.ts';
 import { readRunOptions, wholeNumber } from './run-options.ts';
 
 const windows = 3;
@@ -68,7 +68,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
     const writers = await writersSince();
     const load = flags.has('no-load')
       ? null
-      : await sendLoad({ loadClass, loadTime, directory, quiet }, progress, interrupts);
+      : await tryLoad({ loadClass, loadTime, directory, quiet }, progress, interrupts);
     const last = await host(); // because a CPU quota only shows under load
     return { checkedAt: new Date().toISOString(), loadClass, host: last, disk, writers, load };
   } finally {
@@ -117,7 +117,7 @@ interface LoadOptions {
 const loadsMax = 4;
 
 /** The result of `bench run CLASS --duration 30s`. */
-async function sendLoad(
+async function tryLoad(
   { loadClass, loadTime, directory, quiet }: LoadOptions,
   progress: Progress,
   interrupts: Interrupts,
@@ -132,7 +132,7 @@ async function sendLoad(
   const rest = { directory, words, variables: [], pool: new ThreadPool(), metrics: null };
   const events = experimentEvents(progress, quiet);
   for (let loads = 1; ; loads++) {
-    const outcome = await experiment({ ...run, ...rest }, undefined, events, interrupts);
+    const outcome = await sendLoad({ ...run, ...rest }, { meters: undefined, events, interrupts });
     refuseInterrupted(interrupts);
     const result = await resultOf({ ...run, ...rest }, outcome, null);
     const { evidence, why } = loadEvidence(result);

@@ -96,6 +96,13 @@ export const runFlags: readonly Flag[] = [
     help: 'repeat the load N times for each target or variant; several give an interval',
   },
   {
+    name: 'fail-if-worse',
+    value: 'SHARE',
+    group: results,
+    help: 'two targets take turns: end with 1 if the second one is surely worse by more than that, such as 10%, with 4 if that is not sure, else with 0',
+  },
+  { name: 'within', value: 'TIME', group: results, help: 'how long --fail-if-worse may take; default 10m' },
+  {
     name: 'out',
     value: 'DIR',
     group: results,

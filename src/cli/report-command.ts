@@ -17,6 +17,7 @@ import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
 import { holdsRuns, reportHistory } from './report-history.ts';
 import { judgeAndRender, showNew } from './run-finish.ts';
+import { worseMaxOf } from './run-options.ts';
 
 /** The exit code is 0 if the report was written, whatever the verdict is; with `--fail-if-worse` it is the answer. */
 export async function reportCommand({ positional, flags }: Typed): Promise<number> {
@@ -91,15 +92,6 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
   const out = flags.text('out') ?? dirname(folders[0]!);
   const answer = await showNew(result, { out, name: `compare-${result.workload.name}`, json: flags.has('json') });
   return worseMax === null ? 0 : answer;
-}
-
-/** The share of `--fail-if-worse 10%`; null without it. */
-function worseMaxOf(flags: Typed['flags']): number | null {
-  const text = flags.text('fail-if-worse');
-  if (text === null) return null;
-  const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1] ?? NaN);
-  if (percent >= 0 && percent < 100) return percent / 100;
-  throw new Failure('USAGE', `--fail-if-worse "${text}" is not a share below 100%`, { remedy: 'write 10%' });
 }
 
 function refuseSeveralTargets(result: RunResult, path: string): void {

@@ -23,7 +23,9 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
     const folder = join(path, name);
     if ((await stat(join(folder, 'result.json')).catch(() => null)) === null) continue;
     try {
-      runs.push(...keyedRuns(name, decidingPart(await readResult(folder)))); // one at a time: a result may have 100 MB
+      const result = await readResult(folder); // one at a time: a result may have 100 MB
+      if (result.pairs === undefined) runs.push(...keyedRuns(name, decidingPart(result)));
+      else printLine(`left out: ${name} is a gate, whose servers rested half of the time`);
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
       printLine(`left out: ${thrown.message}`);

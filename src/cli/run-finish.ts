@@ -14,7 +14,7 @@ import { environment } from '../metrics/fingerprint.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { wholeAnswerOf } from '../report/run-answer.ts';
 import { saved, saveFile, textWidth } from './output.ts';
-import type { Run } from './run-command.ts';
+import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
 import { toolName, toolVersion } from './flags.ts';
 
@@ -29,7 +29,7 @@ export async function finishRun(run: Run, outcome: ExperimentOutcome, interrupte
 }
 
 export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted: string | null): Promise<RunResult> {
-  const { targets, rounds, failure } = outcome;
+  const { targets, rounds, failure, pairs } = outcome;
   return {
     formatVersion,
     ...(run.options.name === null ? {} : { name: run.options.name }),
@@ -50,6 +50,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
       targets.flatMap(({ name, confirms }) => (confirms === undefined ? [name] : [])),
       rounds,
     ),
+    ...(pairs !== undefined && { pairs, worseMax: run.options.gate?.worseMax, ratios: [] }), // its pairs have the one ratio
     ...(run.search === undefined ? {} : { search: run.search }),
     interrupted,
   };

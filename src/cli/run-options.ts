@@ -1,5 +1,6 @@
 /** Reads and checks the flags of `bench run`. */
 import { assert } from '../base/assert.ts';
+import { parseDurationMs } from '../base/duration.ts';
 import { Failure } from '../base/failure.ts';
 import { partsMax } from '../bench/parts/parts-rules.ts';
 import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
@@ -29,6 +30,8 @@ export interface RunOptions {
   readonly json: boolean;
   /** The parameter of `--search`. */
   readonly search: string | null;
+  /** Null without `--fail-if-worse`. */
+  readonly gate: GateOptions | null;
   /** This process sends one part of the load; null if it sends all. */
   readonly part: PartOption | null;
   /** The values of `--to` and `--data`, and `--raft-snapshot`; null without `--to`. */
@@ -37,6 +40,12 @@ export interface RunOptions {
     readonly data: readonly string[];
     readonly forcesSnapshots: boolean;
   } | null;
+}
+
+export interface GateOptions {
+  /** A share: 0.1 for 10 %. */
+  readonly worseMax: number;
+  readonly withinMs: number;
 }
 
 export interface PartOption {
@@ -86,6 +95,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     metricsListen: metricsListen === null ? null : listenAddress('--metrics-listen', metricsListen),
     json: flags.has('json'),
     search: flags.text('search'),
+    gate: readGate(flags),
     part: readPart(flags, process.env),
     upgrade: flags.has('to')
       ? { to: flags.all('to'), data: flags.all('data'), forcesSnapshots: flags.has('raft-snapshot') }
@@ -113,6 +123,39 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
   if (part === undefined || parts === undefined || part < 1 || part > parts || parts > partsMax)
     throw badValue('--part', one, `a part of up to ${partsMax}, such as 3/8`);
   return { part, parts, runId };
+}
+
+/** One pair with its servers' start, and what a result has room for. */
+const withinMs = { min: 15_000, max: 2 * 3_600_000 };
+
+/** Null without `--fail-if-worse`. */
+export function readGate(flags: TypedFlags): GateOptions | null {
+  const [worseMax, within] = [worseMaxOf(flags), flags.text('within')];
+  if (worseMax === null) {
+    if (within === null) return null;
+    throw new Failure('USAGE', '--within is the time for --fail-if-worse', { remedy: 'add --fail-if-worse 10%' });
+  }
+  const other = ['rounds', 'duration', 'search', 'to', 'part', 'parts', 'manifest'].find((name) => flags.has(name));
+  if (other !== undefined) {
+    const isLength = other === 'rounds' || other === 'duration';
+    throw new Failure('USAGE', `--fail-if-worse and --${other} do not go together`, {
+      remedy: isLength
+        ? 'it goes on until it is sure, or for --within 10m'
+        : 'compare saved runs: see bench report --help',
+    });
+  }
+  const ms = parseDurationMs(within ?? '10m') ?? NaN;
+  if (!(ms >= withinMs.min && ms <= withinMs.max)) throw badValue('--within', within!, 'a time from 15s to 2h');
+  return { worseMax, withinMs: ms };
+}
+
+/** The share of `--fail-if-worse 10%`; null without it. */
+export function worseMaxOf(flags: TypedFlags): number | null {
+  const text = flags.text('fail-if-worse');
+  if (text === null) return null;
+  const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1] ?? NaN);
+  if (percent >= 0 && percent < 100) return percent / 100;
+  throw new Failure('USAGE', `--fail-if-worse "${text}" is not a share below 100%`, { remedy: 'write 10%' });
 }
 
 /** The value of `--parts`; null without it. */

@@ -16,7 +16,7 @@ import type { ChannelSettings } from '../client/channel.ts';
 import { Client } from '../client/client.ts';
 import type { User } from '../client/token-source.ts';
 import { printLine } from './output.ts';
-import type { Run } from './run-command.ts';
+import type { Run } from './run-load.ts';
 import { resultOf } from './run-finish.ts';
 import type { RunOptions } from './run-options.ts';
 

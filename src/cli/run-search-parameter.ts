@@ -16,7 +16,7 @@ import type { Experiment, Workload } from '../bench/workload/workload.ts';
 import { unitWords, valueWords } from '../checks/compare/parameter.ts';
 import { badMoment } from '../checks/decision/bad-moment.ts';
 import { judgeThresholds } from '../checks/run/thresholds.ts';
-import type { Run } from './run-command.ts';
+import type { Run } from './run-load.ts';
 import { type RateFound, searchOn, type Send, withinBytes } from './run-search.ts';
 
 const tryMs = 20_000;

@@ -13,7 +13,7 @@ import { plannedBytes } from '../bench/plan/planned-bytes.ts';
 import type { Probe } from '../bench/result/result.ts';
 import type { Goal, Workload } from '../bench/workload/workload.ts';
 import { slowedByOthers } from '../bench/result/other-users.ts';
-import type { Run } from './run-command.ts';
+import type { Run } from './run-load.ts';
 
 /** Sends one load, and says which one is the first. */
 export type Send = (run: Run, isFirst: boolean) => Promise<ExperimentOutcome>;

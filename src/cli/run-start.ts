@@ -7,7 +7,7 @@ import { ThreadPool } from '../bench/load/load-threads.ts';
 import { lanesOfPart } from '../bench/parts/parts-rules.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
-import { readPart } from './run-options.ts';
+import { readGate, readPart } from './run-options.ts';
 
 /** Returns the exit code. */
 export async function startRun(typed: Typed, interrupts: Interrupts): Promise<number> {
@@ -16,6 +16,7 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
     return ExitCode.usage;
   }
   const { flags } = typed;
+  readGate(flags); // it goes with none of the other ways below
   if (['to', 'data', 'raft-snapshot'].some((name) => flags.has(name))) {
     const { checkUpgradeFlags, leavesNetwork, runInOwnNetwork } = await import('./run-upgrade.ts');
     checkUpgradeFlags(flags);

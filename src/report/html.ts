@@ -111,6 +111,8 @@ function page(input: ReportInput): Markup {
 }
 
 function loadSections(input: ReportInput): Markup {
+  if (input.result.pairs !== undefined)
+    return html`${contextLine(input)} ${failuresSection(input)} ${percentileSection(input)}`;
   return html`${contextLine(input)} ${drillSection(input)} ${figuresSection(input)} ${thresholdsSection(input)}
   ${failuresSection(input)} ${timelineSection(input)} ${percentileSection(input)} ${partsSection(input)}
   ${generatorSection(input)} ${comparisonSection(input)} ${roundsSection(input)}`;

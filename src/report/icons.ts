@@ -20,6 +20,7 @@ export const tones: Readonly<Record<Word, string>> = {
   PASS: 'pass',
   READY: 'pass',
   BETTER: 'pass',
+  SAME: 'pass',
   MEASURED: 'unsure',
   INCONCLUSIVE: 'unsure',
   INTERRUPTED: 'unsure',
@@ -44,6 +45,7 @@ const ofVerdict: Readonly<Record<Word, string>> = {
   READY: check,
   'NOT READY': cross,
   BETTER: check,
+  SAME: check,
   WORSE: cross,
   'NOT SURE': question,
 };

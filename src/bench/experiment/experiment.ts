@@ -9,7 +9,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { Failure } from '../../base/failure.ts';
 import { interrupted } from '../guards/control.ts';
 import type { LoadProgress } from '../load/load-spec.ts';
-import type { RoundResult, RunFailure, TargetInfo } from '../result/result.ts';
+import type { Pair, RoundResult, RunFailure, TargetInfo } from '../result/result.ts';
 import { fileNameOf } from '../result/run-directory.ts';
 import type { Log, Target } from '../targets/target.ts';
 import { type RoundEvents, type RoundSpec, runRound } from './round.ts';
@@ -46,6 +46,8 @@ export interface ExperimentOutcome {
   readonly rounds: readonly RoundResult[];
   /** What ended the run early; null if nothing did. */
   readonly failure: (RunFailure & { readonly cause: Failure }) | null;
+  /** Only of two targets that took turns within their round (turns.ts). */
+  readonly pairs?: readonly Pair[];
 }
 
 /**
@@ -97,13 +99,13 @@ export async function runExperiment(
   return { targets, rounds, failure };
 }
 
-function failureOf(cause: Failure, { targets }: ExperimentSpec, turn: Turn): ExperimentOutcome['failure'] {
+export function failureOf(cause: Failure, { targets }: ExperimentSpec, turn: Turn): ExperimentOutcome['failure'] {
   const { message: words, exitCode } = cause;
   return { target: targets[turn.target]!.name, round: turn.round, words, exitCode, cause };
 }
 
 /** Describes a target without any round. */
-function unseen({ name, kind, variant }: Target, { channel }: ExperimentSpec): TargetInfo {
+export function unseen({ name, kind, variant }: Target, { channel }: ExperimentSpec): TargetInfo {
   const server = { endpoints: [], serverCommand: null, storage: null, sharesHost: true };
   return { name, kind, transport: channel.transport, ...server, ...(variant === null ? {} : { variant }) };
 }

@@ -53,6 +53,8 @@ export interface RoundSpec {
   readonly abandon: AbortSignal;
   /** This process sends one part of the load; undefined if it sends all. */
   readonly meeting?: Meeting | undefined;
+  /** The load takes turns with that of another round. */
+  readonly turns?: LoadEvents['turns'];
 }
 
 export interface RoundEvents {
@@ -291,6 +293,7 @@ async function sendLoad(
     },
     onPhaseEnd: (index) => watch.phaseEnd(index),
     enough: drill?.enough,
+    turns: spec.turns,
     findLeader: () => control.leader(),
     renewToken: () => control.renewToken(),
     ...(meeting && { together: (index) => meeting.together(index, patienceMs(workload, index - 1)) }),

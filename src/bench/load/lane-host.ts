@@ -5,7 +5,7 @@
 import { assert } from '../../base/assert.ts';
 import { FailoverChannel } from '../../client/failover-channel.ts';
 import { nowMs } from '../../base/clock.ts';
-import { createSchedule, type Schedule } from '../plan/arrival.ts';
+import { createSchedule, type Schedule, type Slice, sliceOf } from '../plan/arrival.ts';
 import { Credentials } from './clients.ts';
 import { ConnectionLog } from './outage-records.ts';
 import type { LaneCounters } from './load-progress.ts';
@@ -18,7 +18,7 @@ import { LaneMemory } from '../plan/lane-memory.ts';
 import { arrivalSeed, phaseAt, Plan } from '../plan/plan.ts';
 import { RequestEncoder } from '../plan/request-encoder.ts';
 import type { ConnectionEvent } from '../result/result.ts';
-import type { Phase, Workload } from '../workload/workload.ts';
+import type { Workload } from '../workload/workload.ts';
 
 /** How many connections a lane opens at a time. The listen queue of a server often has 128 places. */
 const connectingMax = 32;
@@ -38,6 +38,17 @@ export interface PhaseStart {
   readonly startUs: number;
   /** How much this lane may write in this phase (planned-bytes.ts). */
   readonly plannedBytesMax: number;
+  /** Sends only this part, which begins at `startUs`. It follows the one before. */
+  readonly slice?: Slice | undefined;
+}
+
+/** What stays from one slice of a phase to the next. */
+interface Planned {
+  readonly index: number;
+  readonly encoder: RequestEncoder;
+  /** The same one for each reader, because it is read in order. Null for a closed loop. */
+  readonly schedules: Readonly<Record<'due' | 'sent' | 'shown', Schedule>> | null;
+  nextIndex: number;
 }
 
 export interface LanePhaseReport {
@@ -58,6 +69,7 @@ export class LaneHost {
   readonly #idle = new IdleWatch();
   readonly #memory: LaneMemory;
   #run: LaneRun | null = null;
+  #planned: Planned | null = null;
 
   constructor(spec: LoadSpec, place: LanePlace, counters: LaneCounters, nowUs: () => number, askForToken: () => void) {
     this.#spec = spec;
@@ -85,12 +97,15 @@ export class LaneHost {
   runPhase(start: PhaseStart): Promise<LanePhaseReport> {
     assert(this.#run === null, 'one phase at a time');
     const monitor = new LoopMonitor();
+    const goesOn = start.slice !== undefined && this.#planned?.index === start.index;
+    const planned = (this.#planned = goesOn ? this.#planned! : this.#plan(start.index));
     return new Promise((resolve) => {
       const onEnd = (load: LaneReport): void => {
+        planned.nextIndex = this.#run!.nextIndex;
         this.#run = null;
         resolve({ load, loop: monitor.stop(), connections: this.#log.take(start.startUs / 1e3) });
       };
-      this.#run = new LaneRun(this.#setup(start), this.#phaseOf(start), onEnd);
+      this.#run = new LaneRun(this.#setup(start), this.#phaseOf(start, planned), onEnd);
     });
   }
 
@@ -164,39 +179,45 @@ export class LaneHost {
     };
   }
 
-  #phaseOf(start: PhaseStart): LanePhase {
-    const { workload, phase } = phaseAt(this.#spec.workload, start.index);
+  #plan(index: number): Planned {
+    const { workload, phase } = phaseAt(this.#spec.workload, index);
+    const { arrival, durationMs, count } = phase;
+    const bounds = { durationMs, count, seed: arrivalSeed(workload, index) };
+    const [due, sent, shown] = arrival.model === 'closed' ? [] : [0, 1, 2].map(() => createSchedule(arrival, bounds));
+    const plan = new Plan(workload, phase, index, this.#spec.prefix, this.#memory);
     return {
-      encoder: new RequestEncoder(
-        new Plan(workload, phase, start.index, this.#spec.prefix, this.#memory),
-        this.#spec.part?.stampOffsetUs,
-      ),
-      schedules: schedulesOf(phase, arrivalSeed(workload, start.index)),
-      durationUs: phase.durationMs === null ? null : phase.durationMs * 1e3,
-      count: phase.count,
-      startUs: start.startUs,
-      repeatsWrites: workload.repeatsWrites === true,
-      watchers: start.index < 0 ? undefined : workload.watchers,
-      isDrill: workload.events.length > 0 && start.index >= 0,
-      meters: this.#metersOf(phase, start.index),
+      index,
+      encoder: new RequestEncoder(plan, this.#spec.part?.stampOffsetUs),
+      schedules: due && sent && shown ? { due, sent, shown } : null,
+      nextIndex: this.#place.index,
     };
   }
 
-  #metersOf(phase: Phase, phaseIndex: number): PhaseMeters | null {
+  #phaseOf({ index, startUs, slice }: PhaseStart, { encoder, schedules, nextIndex }: Planned): LanePhase {
+    const { workload, phase } = phaseAt(this.#spec.workload, index);
+    const wholeUs = phase.durationMs === null ? null : phase.durationMs * 1e3;
+    return {
+      encoder,
+      schedules: schedules && { due: sliceOf(schedules.due, slice), sent: sliceOf(schedules.sent, slice) },
+      durationUs: slice === undefined ? wholeUs : slice.toUs - slice.fromUs,
+      count: phase.count,
+      startUs,
+      firstIndex: nextIndex,
+      repeatsWrites: workload.repeatsWrites === true,
+      watchers: index < 0 ? undefined : workload.watchers,
+      isDrill: workload.events.length > 0 && index >= 0,
+      meters: phase.warmUp ? null : this.#metersOf(schedules && sliceOf(schedules.shown, slice), nextIndex),
+    };
+  }
+
+  #metersOf(schedule: Schedule | null, firstIndex: number): PhaseMeters | null {
     const { part, meters } = this.#spec;
     const { index, lanes } = this.#place;
     const buffer = meters?.[index % (lanes / (part?.parts ?? 1))]; // its place in this process
-    if (buffer === undefined || phase.warmUp) return null;
-    const schedules = schedulesOf(phase, arrivalSeed(this.#spec.workload, phaseIndex));
-    return new PhaseMeters(new LoadMeters(buffer), schedules?.due ?? null, this.#place);
+    return buffer === undefined
+      ? null
+      : new PhaseMeters(new LoadMeters(buffer), schedule, { index: firstIndex, lanes });
   }
-}
-
-function schedulesOf(phase: Phase, seed: number): { due: Schedule; sent: Schedule } | null {
-  const { arrival, durationMs, count } = phase;
-  if (arrival.model === 'closed') return null;
-  const bounds = { durationMs, count, seed };
-  return { due: createSchedule(arrival, bounds), sent: createSchedule(arrival, bounds) };
 }
 
 /** The member that a connection normally goes to. */

@@ -47,6 +47,8 @@ export interface LanePhase {
   readonly durationUs: number | null;
   readonly count: number | null;
   readonly startUs: number;
+  /** The first request of this lane, if the phase goes on after a slice. */
+  readonly firstIndex?: number;
   /** Records the acknowledged puts. */
   readonly isDrill?: boolean;
   readonly repeatsWrites?: boolean;
@@ -152,10 +154,14 @@ export class LaneRun {
       putRevisions,
       onFree,
     });
-    this.#dueIndex = setup.index;
-    this.#sendIndex = setup.index;
+    this.#dueIndex = this.#sendIndex = phase.firstIndex ?? setup.index;
     this.#latestEndUs = startUs + (phase.schedules?.due.latestUs ?? Infinity);
-    if (phase.schedules !== null) this.#dueUs = startUs + phase.schedules.due.timeUs(setup.index);
+    if (phase.schedules !== null) this.#dueUs = startUs + phase.schedules.due.timeUs(this.#dueIndex);
+  }
+
+  /** The request with which another slice goes on. */
+  get nextIndex(): number {
+    return Math.max(this.#dueIndex, this.#sendIndex);
   }
 
   /** A request may be due. Called when the pacer has woken the lane. */

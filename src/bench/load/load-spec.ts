@@ -80,10 +80,23 @@ export interface LoadEvents {
   readonly enough?: AbortSignal | undefined;
   /** Resolves when the other parts begin this phase too. Only for a part of a load. */
   together?(index: number): Promise<void>;
+  /** The measured phase is sent in turns with another load. */
+  readonly turns?: TurnTaker | undefined;
   /** Returns the place of the current leader's endpoint; null if there is none. */
   findLeader(): Promise<number | null>;
   /** Returns a new token, after a server has refused the last one. */
   renewToken(): Promise<string | null>;
+}
+
+/** One of two loads that take turns. */
+export interface TurnTaker {
+  /** For how long a turn sends. */
+  readonly turnMs: number;
+  /** Resolves when it is the turn of this load; with false if no more come. */
+  next(): Promise<boolean>;
+  done(turn: PhaseResult): void;
+  /** This load takes no more turns. */
+  leave(): void;
 }
 
 export interface LoadOutcome {

@@ -11,14 +11,6 @@ import { LaneCounters } from './load-progress.ts';
 import type { LoadSpec } from './load-spec.ts';
 import type { PacerPhase, ToPacer, FromLane, ToLane } from './thread-messages.ts';
 
-/** The part of a phase that all lanes share. */
-export interface PhaseOrder {
-  readonly index: number;
-  readonly startUs: number;
-  /** The limit for all lanes together. */
-  readonly plannedBytesMax: number;
-}
-
 export class LoadThreads {
   readonly counters: readonly LaneCounters[];
   closed = false;
@@ -51,10 +43,10 @@ export class LoadThreads {
     await Promise.all(this.#lanes.map((lane) => lane.connected()));
   }
 
-  /** Runs one phase on all lanes. When one lane has reached its limit of bytes, all stop sending. */
-  async runPhase({ index, startUs, plannedBytesMax }: PhaseOrder): Promise<LanePhaseReport[]> {
-    const phase: PacerPhase = { number: ++this.#phaseNumber, index, startUs };
-    const start = { index, startUs, plannedBytesMax: plannedBytesMax / this.#lanes.length };
+  /** Runs one phase on all lanes. They share the limit of bytes, and when one has reached its share, all stop sending. */
+  async runPhase({ plannedBytesMax, ...order }: PhaseStart): Promise<LanePhaseReport[]> {
+    const phase: PacerPhase = { number: ++this.#phaseNumber, ...order };
+    const start = { ...order, plannedBytesMax: plannedBytesMax / this.#lanes.length };
     const reports = this.#lanes.map(async (lane) => {
       const report = await lane.runPhase(start);
       // The replies keep their full time-out, because reaching the limit is a normal end.

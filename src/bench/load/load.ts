@@ -8,15 +8,17 @@ import { assert } from '../../base/assert.ts';
 import { nowMs, orAborted, sleep } from '../../base/clock.ts';
 import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.ts';
 import type { AcknowledgedPuts } from './recorder.ts';
+import { joinedTurns } from './joined-turns.ts';
 import type { LanePhaseReport } from './lane-host.ts';
 import { phaseEvents } from './watchers/event-times.ts';
 import { LoadWatchers } from './watchers/load-watchers.ts';
 import type { RevisionBits } from './watchers/revision-set.ts';
 import type { WatchReport } from './watchers/watch-host.ts';
 import { LoadProgressMeter } from './load-progress.ts';
-import { quotaBound, type LoadEvents, type LoadOutcome, type LoadSpec } from './load-spec.ts';
+import { quotaBound, type LoadEvents, type LoadOutcome, type LoadSpec, type TurnTaker } from './load-spec.ts';
 import { LoadThreads, ThreadPool } from './load-threads.ts';
 import { phaseResult, type PhaseReports } from './phase-result.ts';
+import type { Slice } from '../plan/arrival.ts';
 import { firstPhase, phaseAt } from '../plan/plan.ts';
 import type { EarlyEnd, PhaseResult } from '../result/result.ts';
 
@@ -116,7 +118,9 @@ class Load {
     }
     const phases = this.#results.map((phase, i) => {
       const seen = watched?.phases[i];
-      return seen === undefined ? phase : { ...phase, events: phaseEvents([seen]) };
+      if (seen === undefined) return phase;
+      const tookTurns = this.#events.turns !== undefined && !phase.warmUp;
+      return { ...phase, events: phaseEvents([tookTurns ? { ...seen, elapsedMs: phase.elapsedMs } : seen]) };
     });
     const reports = this.#reports.map((each, i) => ({ ...each, events: watched?.phases[i] ?? null }));
     const outcome = {
@@ -135,20 +139,46 @@ class Load {
 
   async #phase(index: number): Promise<void> {
     const { phase } = phaseAt(this.#spec.workload, index);
+    const { turns } = this.#events;
     await this.#events.together?.(index);
+    const result = await (turns === undefined || phase.warmUp ? this.#send(index) : this.#sendInTurns(index, turns));
+    if (result === null) return;
+    this.#results.push(result);
+    this.#events.onPhaseEnd(index, nowMs());
+  }
+
+  async #sendInTurns(index: number, turns: TurnTaker): Promise<PhaseResult | null> {
+    const sent: PhaseResult[] = [];
+    const lengthUs = turns.turnMs * 1e3;
+    const endUs = (phaseAt(this.#spec.workload, index).phase.durationMs ?? 0) * 1e3;
+    for (let toUs = lengthUs; toUs <= endUs && (await turns.next()); toUs += lengthUs) {
+      const turn = await this.#send(index, { fromUs: toUs - lengthUs, toUs });
+      if (turn !== null) sent.push(turn);
+      if (turn === null || this.#earlyEnd !== null) break; // a turn that was cut short is in no pair
+      turns.done(turn);
+    }
+    turns.leave();
+    return sent.length === 0 ? null : joinedTurns(sent);
+  }
+
+  /** Null for a preload, and if the load was stopped before the lanes had begun. */
+  async #send(index: number, slice?: Slice): Promise<PhaseResult | null> {
+    const { phase } = phaseAt(this.#spec.workload, index);
     await this.#host.sample(nowMs());
-    if (this.#earlyEnd !== null || this.#events.enough?.aborted === true) return; // stopped before the lanes had begun
+    if (this.#earlyEnd !== null || this.#events.enough?.aborted === true) return null;
     const startMs = nowMs() + startDelayMs;
     this.#meter.startPhase(index, startMs);
-    if (index >= 0) this.#events.onPhaseStart(index, startMs);
-    if (index >= 0) this.#watchers?.phase(index, startMs);
+    if (index >= 0 && (slice?.fromUs ?? 0) === 0) {
+      this.#events.onPhaseStart(index, startMs);
+      this.#watchers?.phase(index, startMs);
+    }
     const before = process.cpuUsage();
-    const order = { index, startUs: startMs * 1e3, plannedBytesMax: this.#plannedBytesLeft };
+    const order = { index, startUs: startMs * 1e3, plannedBytesMax: this.#plannedBytesLeft, slice };
     const reports = await this.#threads.runPhase(order);
     const { user, system } = process.cpuUsage(before);
     const { stealFraction, cpuFraction } = await this.#host.sample(nowMs());
     this.#account(index, reports);
-    if (index < 0) return;
+    if (index < 0) return null;
     for (const { load } of reports) load.revisions?.forEach((bits, i) => (this.#revisions[i] ??= []).push(bits));
     const context = {
       offsetMs: startMs - this.#startMs,
@@ -156,10 +186,9 @@ class Load {
       stealFraction,
       hostCpuFraction: cpuFraction,
     };
-    this.#results.push(phaseResult(phase, reports, context));
     if (this.#spec.part !== undefined) this.#reports.push({ lanes: reports.map(withoutPuts), context });
     this.#acknowledged.push(reports.flatMap(({ load }) => load.acknowledged ?? []));
-    this.#events.onPhaseEnd(index, nowMs());
+    return phaseResult(phase, reports, context);
   }
 
   #account(index: number, reports: readonly LanePhaseReport[]): void {

@@ -5,7 +5,7 @@
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
 import { nowMs } from '../../base/clock.ts';
-import { createSchedule } from '../plan/arrival.ts';
+import { createSchedule, type Schedule, sliceOf } from '../plan/arrival.ts';
 import { LaneCounters } from './load-progress.ts';
 import { arrivalSeed, phaseAt } from '../plan/plan.ts';
 import { pace, type PacerClock } from './pacer.ts';
@@ -13,19 +13,22 @@ import type { PacerData, PacerPhase, ToPacer } from './thread-messages.ts';
 
 assert(parentPort !== null, 'this file runs in a worker');
 let data: PacerData | null = null;
+/** The phase that was paced last, which may go on with another slice. */
+let last: { readonly index: number; readonly schedule: Schedule; next: number } | null = null;
 
 parentPort.on('message', (message: ToPacer) => {
   if (message.kind === 'begin') data = message.data;
   else paceFor(data, message.phase);
 });
 
-function paceFor(data: PacerData | null, { number, index, startUs }: PacerPhase): void {
+function paceFor(data: PacerData | null, { number, index, startUs, slice }: PacerPhase): void {
   assert(data !== null, 'a pacer begins before it paces');
   const { phase } = phaseAt(data.workload, index);
   if (phase.arrival.model === 'closed') return;
   const bounds = { durationMs: phase.durationMs, count: phase.count, seed: arrivalSeed(data.workload, index) };
-  const world = worldOf(data, number);
-  pace({ schedule: createSchedule(phase.arrival, bounds), startUs, lanes: data.lanes }, world);
+  if (last?.index !== index) last = { index, schedule: createSchedule(phase.arrival, bounds), next: 0 };
+  const schedule = sliceOf(last.schedule, slice);
+  last.next = pace({ schedule, startUs, lanes: data.lanes, firstIndex: last.next }, worldOf(data, number));
 }
 
 function worldOf({ own, first, stopped: word }: PacerData, phaseNumber: number): PacerClock {

@@ -19,6 +19,8 @@ export interface Pace {
   readonly schedule: Schedule;
   readonly startUs: number;
   readonly lanes: number;
+  /** The first request. Default: 0. */
+  readonly firstIndex?: number;
 }
 
 /** The clock of the pacer, which tests replace. */
@@ -29,16 +31,16 @@ export interface PacerClock {
   wake(lane: number): void;
 }
 
-/** Paces one phase. Returns at the end of its schedule, or when it is stopped. */
-export function pace({ schedule, startUs, lanes }: Pace, world: PacerClock): void {
-  let index = 0;
-  let dueUs = startUs + schedule.timeUs(0);
+/** Paces one phase. Returns at the end of its schedule, or when it is stopped, with the next request. */
+export function pace({ schedule, startUs, lanes, firstIndex = 0 }: Pace, world: PacerClock): number {
+  let index = firstIndex;
+  let dueUs = startUs + schedule.timeUs(index);
   let lastWakeUs = -Infinity;
   while (dueUs !== Infinity) {
     const nowUs = world.nowUs();
     const wakeUs = Math.max(dueUs, lastWakeUs + wakeIntervalUs);
     if (nowUs < wakeUs) {
-      if (world.sleep(wakeUs - nowUs)) return;
+      if (world.sleep(wakeUs - nowUs)) break;
       continue;
     }
     const first = index;
@@ -46,4 +48,5 @@ export function pace({ schedule, startUs, lanes }: Pace, world: PacerClock): voi
     for (let i = first; i < Math.min(index, first + lanes); i++) world.wake(i % lanes);
     lastWakeUs = nowUs;
   }
+  return index;
 }

@@ -70,7 +70,7 @@ function scheduledMsOf(loads: readonly LaneReport[]): number {
   return largest(loads, ({ stop, scheduleUs, lastIntendedUs }) => stop?.atUs ?? scheduleUs ?? lastIntendedUs) / 1e3;
 }
 
-function mergeErrors(loads: readonly LaneReport[]): Record<string, number> {
+export function mergeErrors(loads: readonly Pick<LaneReport, 'errors'>[]): Record<string, number> {
   const errors: Record<string, number> = {};
   for (const load of loads) {
     for (const [code, count] of Object.entries(load.errors)) errors[code] = (errors[code] ?? 0) + count;
@@ -79,7 +79,7 @@ function mergeErrors(loads: readonly LaneReport[]): Record<string, number> {
 }
 
 /** All lanes have the same rows. */
-function mergeOperations(loads: readonly LaneReport[]): OperationResult[] {
+export function mergeOperations(loads: readonly Pick<LaneReport, 'operations'>[]): OperationResult[] {
   return (loads[0]?.operations ?? []).map(({ op, prefix }, row) => {
     const parts = loads.map(({ operations }) => operations[row]!);
     return {
@@ -123,7 +123,7 @@ function healthOf(
   };
 }
 
-function worstSeconds(lanes: readonly GeneratorHealth['seconds'][]): GeneratorHealth['seconds'] {
+export function worstSeconds(lanes: readonly GeneratorHealth['seconds'][]): GeneratorHealth['seconds'] {
   const slips = mergeSeconds(
     lanes.map((seconds) => seconds.map((second) => second.slipMsMax)),
     Math.max,

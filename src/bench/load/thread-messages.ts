@@ -2,6 +2,7 @@
 import type { FailureDetails } from '../../base/failure.ts';
 import type { LanePhaseReport, LanePlace, PhaseStart } from './lane-host.ts';
 import type { LoadSpec } from './load-spec.ts';
+import type { Slice } from '../plan/arrival.ts';
 import type { Workload } from '../workload/workload.ts';
 
 export interface LaneData {
@@ -54,4 +55,5 @@ export interface PacerPhase {
   /** Index into the workload's phases. */
   readonly index: number;
   readonly startUs: number;
+  readonly slice?: Slice | undefined;
 }

@@ -51,7 +51,7 @@ export function geometricMean(values: readonly number[]): number | null {
   return pairedRatio(values.map((value) => [value, 1]))?.value ?? null;
 }
 
-function logMoments(values: readonly number[]): { readonly mean: number; readonly variance: number } {
+export function logMoments(values: readonly number[]): { readonly mean: number; readonly variance: number } {
   const logs = values.map(Math.log);
   const mean = sum(logs) / logs.length;
   return { mean, variance: sum(logs.map((x) => (x - mean) ** 2)) / Math.max(1, logs.length - 1) };

@@ -22,7 +22,7 @@ export interface TimeBucket {
   readonly maxMs: number | null;
 }
 
-const bucketsMax = 600;
+export const bucketsMax = 600;
 export const firstBucketUs = 100_000;
 
 /** The timeline of one lane. Only the first `used` buckets have values. */

@@ -53,6 +53,23 @@ export function createSchedule(arrival: OpenArrival, bounds: ScheduleBounds): Sc
   return new ConstantSchedule(curve, durationUs, bounds.count ?? Infinity);
 }
 
+/** A part of a phase that is sent by itself, in µs of its plan. */
+export interface Slice {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** Times count from the start of the slice, and requests keep their numbers. Without a slice it is the whole schedule. */
+export function sliceOf(schedule: Schedule, slice: Slice | undefined): Schedule {
+  if (slice === undefined) return schedule;
+  const { fromUs, toUs } = slice;
+  const timeUs = (index: number): number => {
+    const atUs = schedule.timeUs(index);
+    return atUs < toUs ? atUs - fromUs : Infinity;
+  };
+  return { timeUs, lengthUs: toUs - fromUs, latestUs: toUs - fromUs };
+}
+
 interface Curve {
   /** The time at which `amount` requests are due, in µs; Infinity if the rate never adds up to that. */
   timeOf(amount: number): number;

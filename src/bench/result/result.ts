@@ -653,6 +653,14 @@ const rateSearch = z.object({
 });
 export type RateSearch = Frozen<typeof rateSearch>;
 
+/** What one server did in its turns of a pair. */
+const pairSide = z.object({ ...each(numberOrNull, 'perSec', 'p99Ms'), ...each(number, 'completed', 'errors') });
+export type PairSide = Frozen<typeof pairSide>;
+
+/** Ten seconds of load, which changed sides between the first target and the second one. `tookMs` has the time between turns too. */
+const pair = z.object({ before: pairSide, after: pairSide, tookMs: number });
+export type Pair = Frozen<typeof pair>;
+
 export const runResult = z.object({
   formatVersion: number,
   /** From `--name`. Without it the folder names the run. */
@@ -682,8 +690,10 @@ export const runResult = z.object({
   searches: z.array(z.object({ target: text, search: rateSearch, workload })).optional(),
   /** False for saved runs that `bench report` compares. */
   tookTurns: z.literal(false).optional(),
-  /** From `bench report --fail-if-worse 10%`: 0.1. */
+  /** From `--fail-if-worse 10%`: 0.1. */
   worseMax: z.number().optional(),
+  /** Only of `bench run --fail-if-worse`. Each target has one round, with all its turns. */
+  pairs: z.array(pair).optional(),
   /** The signal that ended the run early, or null. */
   interrupted: textOrNull,
 });

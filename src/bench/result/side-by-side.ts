@@ -43,7 +43,8 @@ export function sideBySide(runs: readonly SavedRun[], worseMax: number | null = 
     ratios,
     interrupted: runs.map(({ result }) => result.interrupted).find((signal) => signal !== null) ?? null,
     tookTurns: false,
-    ...(worseMax === null ? {} : { worseMax }),
+    worseMax: worseMax ?? undefined,
+    pairs: undefined,
   };
 }
 

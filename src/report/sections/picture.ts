@@ -8,12 +8,15 @@ import { dotChart } from '../charts/rounds-chart.ts';
 import { tradeOffChart } from '../charts/trade-off-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
+import { pairsPicture } from './pairs.ts';
 import { percentileFigure, targetColor } from './percentiles.ts';
 import type { StripId } from './strip.ts';
 import { timelinePicture } from './timeline.ts';
 
 export function picture(input: ReportInput): Markup | null {
   const { result, verdict, summaries } = input;
+  const { pairs, worseMax = 0 } = result;
+  if (pairs !== undefined) return pairsPicture({ ...result, pairs, worseMax });
   const tradeOff = verdict.recommendation?.tradeOff ?? null;
   if (tradeOff !== null) return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
   if (result.search !== undefined && summaries.length === 1) {

@@ -33,8 +33,11 @@ export class RevisionSet {
     return bit >= 0 && (this.#words[Math.floor(bit / 32)]! & (1 << (bit % 32))) !== 0;
   }
 
+  /** Without the room at both ends, because a load in turns has a set for each turn. */
   bits(): RevisionBits {
-    return { first: this.#first, words: this.#words };
+    const isUsed = (word: number): boolean => word !== 0;
+    const from = Math.max(0, this.#words.findIndex(isUsed));
+    return { first: this.#first + 32 * from, words: this.#words.slice(from, this.#words.findLastIndex(isUsed) + 1) };
   }
 
   #grow(words: number): void {

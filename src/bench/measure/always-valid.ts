@@ -1,0 +1,47 @@
+/**
+ * The ratio of pairs, with an interval that may be looked at after each pair.
+ *
+ * A 95 % interval is wrong in 5 of 100 single looks. Who looks after each pair, and stops when it seems sure, is wrong far more
+ * often. This one holds at all looks together. It has the means that the t-test with a normal mixture does not reject (T. L. Lai,
+ * "On confidence sequences", Annals of Statistics 4, 1976; H. Wang and A. Ramdas, "Anytime-valid t-tests and confidence sequences
+ * for Gaussian means with unknown variance", 2023).
+ */
+import { logMoments, type RatioInterval } from './statistics.ts';
+
+/** The chance that any look misses the true ratio. Half of it is on each side. */
+export const missChance = 0.02;
+/** The precision of the mixture. Any value is valid; with this one differences of about the size of the noise are found soonest. */
+const precision = 1.5;
+
+export interface RatioSoFar extends RatioInterval {
+  readonly pairs: number;
+  /** The standard deviation of the logarithm of the ratio. */
+  readonly noise: number;
+}
+
+/** `ratios` are above 0. Null without any. The first few have no interval. */
+export function ratioSoFar(ratios: readonly number[]): RatioSoFar | null {
+  if (ratios.length === 0) return null;
+  const { mean, variance } = logMoments(ratios);
+  const known = { value: Math.exp(mean), pairs: ratios.length, noise: Math.sqrt(variance) };
+  const width = halfWidth(ratios.length);
+  if (width === Infinity) return { ...known, low: null, high: null };
+  return { ...known, low: Math.exp(mean - width * known.noise), high: Math.exp(mean + width * known.noise) };
+}
+
+/** After how many pairs in all the interval no longer has `edge`, if ratio and noise stay. Null if that is more than `most`. */
+export function pairsToTell({ value, noise, pairs }: RatioSoFar, edge: number, most: number): number | null {
+  const distance = Math.abs(Math.log(value / edge));
+  for (let count = pairs + 1; count <= most; count++) if (halfWidth(count) * noise < distance) return count;
+  return null;
+}
+
+/**
+ * In standard deviations. With r = c / (c + n) and x = t² / (n - 1), the Bayes factor is √r ((1 + x) / (1 + r x))^(n/2). This
+ * solves for the t at which it reaches 1 / missChance.
+ */
+function halfWidth(count: number): number {
+  const r = precision / (precision + count);
+  const k = (missChance * Math.sqrt(r)) ** (-2 / count);
+  return r * k >= 1 ? Infinity : Math.sqrt((((k - 1) / (1 - r * k)) * (count - 1)) / count);
+}

@@ -1,0 +1,45 @@
+/** A workload for two servers that take turns: it stays the same for as long as they do. */
+import { Failure } from '../../base/failure.ts';
+import { formatPerSecond } from '../../base/figures.ts';
+import type { Arrival, Experiment } from './workload.ts';
+
+/** Its measured phase lasts `durationMs`. Throws a Failure if the workload is not one load that may end at any time. */
+export function steadyLoad(experiment: Experiment, durationMs: number): Experiment {
+  const { workload, variants, goal } = experiment;
+  const [measured, ...more] = workload.phases.filter(({ warmUp }) => !warmUp);
+  if (goal !== null) throw unfit('searches for a rate');
+  if (variants.length > 0) throw unfit('compares variants', 'leave them out');
+  if (workload.events.length > 0) throw unfit('is a drill');
+  if (measured === undefined || more.length > 0) throw unfit(`has ${more.length + 1} phases beside its warm-up`);
+  const arrival = evenArrival(measured.arrival);
+  const { maxErrorFraction, ...ofSpeed } = workload.thresholds;
+  const leftOut = [
+    ...(arrival.model === 'open' && arrival !== measured.arrival
+      ? [`the ups and downs of the rate, because each pair needs the same load: ${formatPerSecond(arrival.toPerSec)}`]
+      : []),
+    ...(Object.keys(ofSpeed).length > 0 ? ['the thresholds of speed, because each server rests half of the time'] : []),
+  ];
+  return {
+    ...experiment,
+    leftOut: [...experiment.leftOut, ...leftOut],
+    workload: {
+      ...workload,
+      thresholds: maxErrorFraction === undefined ? {} : { maxErrorFraction },
+      phases: [
+        ...workload.phases.slice(0, workload.phases.indexOf(measured)),
+        { ...measured, arrival, durationMs, count: null },
+      ],
+    },
+  };
+}
+
+function evenArrival(arrival: Arrival): Arrival {
+  if (arrival.model === 'closed' || (arrival.shape === undefined && arrival.fromPerSec === arrival.toPerSec))
+    return arrival;
+  const perSec = (arrival.fromPerSec + arrival.toPerSec) / 2;
+  return { model: 'open', spacing: arrival.spacing, fromPerSec: perSec, toPerSec: perSec };
+}
+
+function unfit(why: string, remedy = 'run it once for each, and ask bench report OLD NEW --fail-if-worse'): Failure {
+  return new Failure('TURNS', `--fail-if-worse takes one steady load, and this workload ${why}`, { remedy });
+}

@@ -1,0 +1,104 @@
+/**
+ * What the pairs of a gate say so far. The run asks after each pair, and the verdict at the end, so both have one rule:
+ *
+ *   worse     the whole interval is worse than the limit
+ *   same      none of it is, and the ratio is within the limit on both sides
+ *   better    the whole interval is better than the old one, and the ratio by more than the limit
+ *   unclear   else
+ *
+ * Two processes of one program may differ by a few percent for as long as they live. So "better" needs more than the limit too.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatNumber, formatPerSecond } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
+import { type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
+import type { Pair, PairSide } from '../../bench/result/result.ts';
+import type { Workload } from '../../bench/workload/workload.ts';
+import type { Outcome } from '../verdict.ts';
+
+export interface Paired {
+  readonly pairs: readonly Pair[];
+  readonly workload: Pick<Workload, 'phases' | 'thresholds'>;
+  /** A share: 0.1 for 10 %. */
+  readonly worseMax: number;
+}
+
+/** What decides. At a fixed rate that is the latency, because the rate says nothing. */
+export interface PairFigure {
+  readonly name: 'rate' | 'p99';
+  readonly moreIsBetter: boolean;
+  readonly format: (value: number) => string;
+  readonly of: (side: PairSide) => number | null;
+}
+
+const rate: PairFigure = { name: 'rate', moreIsBetter: true, format: formatPerSecond, of: (side) => side.perSec };
+const p99: PairFigure = { name: 'p99', moreIsBetter: false, format: formatDurationMs, of: (side) => side.p99Ms };
+
+export function figureOf({ phases }: Paired['workload']): PairFigure {
+  return phases.at(-1)?.arrival.model === 'open' ? p99 : rate;
+}
+
+/** The ratio of the new one to the old one at the limit. */
+export function edgeOf({ workload, worseMax }: Paired): number {
+  return figureOf(workload).moreIsBetter ? 1 - worseMax : 1 + worseMax;
+}
+
+/** The values of the old one and of the new one. A pair in which one of them served nothing has none. */
+export function valuesOf({ pairs, workload }: Paired): readonly (readonly [before: number, after: number])[] {
+  const { of } = figureOf(workload);
+  return pairs.flatMap((pair) => {
+    const [before, after] = [of(pair.before), of(pair.after)];
+    return before && after ? [[before, after] as const] : [];
+  });
+}
+
+export function ratioOf(paired: Paired): RatioSoFar | null {
+  return ratioSoFar(valuesOf(paired).map(([before, after]) => after / before));
+}
+
+export function outcomeOf(ratio: RatioSoFar | null, paired: Paired): Outcome {
+  if (ratio === null || ratio.low === null || ratio.high === null) return 'unclear';
+  const sign = figureOf(paired.workload).moreIsBetter ? -1 : 1;
+  const loss = (times: number): number => sign * Math.log(times);
+  const ends = [loss(ratio.low), loss(ratio.high)];
+  const [least, most, limit] = [Math.min(...ends), Math.max(...ends), loss(edgeOf(paired))];
+  if (least > limit) return 'worse';
+  if (most > limit) return 'unclear';
+  if (loss(ratio.value) >= -limit) return 'same';
+  return most < 0 ? 'better' : 'unclear';
+}
+
+/** Whether it is surely not worse than the limit, even if it is not yet sure whether it is better. */
+export function isWithinLimit({ low, high }: RatioSoFar, paired: Paired): boolean {
+  if (low === null || high === null) return false;
+  return figureOf(paired.workload).moreIsBetter ? low >= edgeOf(paired) : high <= edgeOf(paired);
+}
+
+/** With more failed requests a run is a FAIL (docs/exit-codes.md). */
+const failedMax = 0.01;
+
+/** Whether more pairs would change nothing. Failed requests are no matter of chance. */
+export function isSettled(paired: Paired): boolean {
+  const allowed = paired.workload.thresholds.maxErrorFraction ?? failedMax;
+  const fails = (side: 'before' | 'after'): boolean => {
+    const errors = sum(paired.pairs, (pair) => pair[side].errors);
+    return errors > allowed * (errors + sum(paired.pairs, (pair) => pair[side].completed));
+  };
+  return fails('before') || fails('after') || outcomeOf(ratioOf(paired), paired) !== 'unclear';
+}
+
+/** `pair 9: p99 12 ms, then 14.1 ms; so far 1.02 to 1.31 times` */
+export function pairWords(paired: Paired): string {
+  const { name, format, of } = figureOf(paired.workload);
+  const { before, after } = paired.pairs.at(-1)!;
+  const [was, is] = [of(before), of(after)].map((value) => (value === null ? 'none' : format(value)));
+  const ratio = ratioOf(paired);
+  const soFar = ratio === null ? '' : `; so far ${timesWords(ratio)}`;
+  return `pair ${paired.pairs.length}: ${name} ${was} of the old one, ${is} of the new one${soFar}`;
+}
+
+/** `0.74 to 0.83 times`, or `about 0.8 times` while there is no interval, or one too wide to read. */
+export function timesWords({ value, low, high }: RatioSoFar): string {
+  if (low === null || high === null || high / low > 100) return `about ${formatNumber(value)} times`;
+  return `${formatNumber(low)} to ${formatNumber(high)} times`;
+}

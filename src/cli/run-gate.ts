@@ -1,0 +1,52 @@
+/** `bench run --fail-if-worse`: two targets take turns at one load, until the answer is sure or the time is up. */
+import { nowMs } from '../base/clock.ts';
+import { formatDurationMs } from '../base/duration.ts';
+import { Failure } from '../base/failure.ts';
+import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
+import { runInTurns } from '../bench/experiment/turns.ts';
+import type { Pair } from '../bench/result/result.ts';
+import type { Target } from '../bench/targets/target.ts';
+import { steadyLoad } from '../bench/workload/steady.ts';
+import type { Experiment } from '../bench/workload/workload.ts';
+import { isSettled, pairWords } from '../checks/compare/pairs.ts';
+import { type Run, specOf, type Watchers } from './run-load.ts';
+import type { GateOptions } from './run-options.ts';
+
+/** The old target first. Throws a Failure. */
+export function plannedGate(
+  read: Experiment,
+  { withinMs }: GateOptions,
+  words: readonly string[],
+  targetsOf: (asked: Experiment) => readonly Target[],
+): { readonly asked: Experiment; readonly targets: readonly Target[] } {
+  const asked = steadyLoad(read, withinMs / 2);
+  const targets = targetsOf(asked);
+  const [first, second, third] = targets;
+  if (first === undefined || second === undefined || third !== undefined)
+    throw new Failure('USAGE', `--fail-if-worse takes two targets, not ${targets.length}`, {
+      remedy: 'name the old one, then the new one: --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd',
+    });
+  // Clusters come first among targets, wherever they were typed.
+  const isStartedFirst = words.find((word) => /^--(target|endpoints)(=|$)/.test(word))?.startsWith('--target');
+  const isMixed = first.kind === 'endpoints' && second.kind !== 'endpoints';
+  return { asked, targets: isMixed && isStartedFirst === true ? [second, first] : targets };
+}
+
+export async function sendInTurns(
+  run: Run,
+  { worseMax, withinMs }: GateOptions,
+  { meters, events, interrupts }: Watchers,
+): Promise<ExperimentOutcome> {
+  const { workload } = run;
+  events.log.info(`the load changes sides every half second, for ${formatDurationMs(withinMs)} at most`);
+  const isEnough = (pairs: readonly Pair[]): boolean => {
+    events.log.info(pairWords({ pairs, workload, worseMax }));
+    return isSettled({ pairs, workload, worseMax });
+  };
+  try {
+    return await runInTurns({ ...specOf(run, meters), deadlineMs: nowMs() + withinMs, isEnough }, events, interrupts);
+  } catch (thrown) {
+    if (!(thrown instanceof Failure) || thrown.code !== 'HEADROOM') throw thrown;
+    throw new Failure(thrown.code, thrown.message, { remedy: 'give a shorter --within, or raise the quota' });
+  }
+}

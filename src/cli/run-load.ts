@@ -1,0 +1,109 @@
+/** A run with all its settings, and how it sends one load. */
+import {
+  type ExperimentEvents,
+  type ExperimentOutcome,
+  type ExperimentSpec,
+  runExperiment,
+} from '../bench/experiment/experiment.ts';
+import type { RunMeters } from '../bench/load/live-meters.ts';
+import type { ThreadPool } from '../bench/load/load-threads.ts';
+import type { RateSearch } from '../bench/result/result.ts';
+import type { Log, Target } from '../bench/targets/target.ts';
+import type { Experiment, Workload } from '../bench/workload/workload.ts';
+import type { ChannelSettings } from '../client/channel.ts';
+import type { User } from '../client/token-source.ts';
+import type { Interrupts } from './interrupts.ts';
+import type { MetricsListener } from './metrics-listener.ts';
+import { quietLog } from './output.ts';
+import type { Progress } from './progress.ts';
+import type { RunOptions } from './run-options.ts';
+import type { PartOfRun } from './run-part.ts';
+import type { SearchedParameter } from './run-search-parameter.ts';
+
+/** The limit for connecting. */
+const connectTimeoutMs = 5_000;
+/** A member that stops answering is noticed after a second, and given up two and a half seconds later. */
+const keepAliveMs = 1_000;
+const keepAliveTimeoutMs = 2_500;
+/** Short pauses between attempts to connect, because a tested cluster has few clients. */
+const reconnect = { baseMs: 100, maxMs: 2_000 };
+/** An API server reads pages of 10,000 pods, with up to 20 kB each. */
+const replyBytesMax = 256 * 1024 * 1024;
+
+/** All settings of a run. */
+export interface Run {
+  readonly options: RunOptions;
+  readonly user: User | null;
+  readonly workload: Workload;
+  /** How the rate was found, if the experiment has a goal. */
+  readonly search?: RateSearch | undefined;
+  /** What `--search` looks for. */
+  readonly parameter?: SearchedParameter | undefined;
+  readonly targets: readonly Target[];
+  /** The other settings of the workload file. */
+  readonly experiment?: Experiment | undefined;
+  /** The rounds for each target. */
+  readonly rounds: number;
+  readonly startedAt: Date;
+  readonly directory: string;
+  /** The arguments for the command that repeats the run, with flags from variables. */
+  readonly words: readonly string[];
+  /** The names of these variables. */
+  readonly variables: readonly string[];
+  readonly pool: ThreadPool;
+  /** The listener of `--metrics-listen`. */
+  readonly metrics: MetricsListener | null;
+  /** This process sends one part of the load; undefined if it sends all. */
+  readonly part?: PartOfRun | undefined;
+}
+
+/** Who looks on while a load is sent, and who may end it. */
+export interface Watchers {
+  readonly meters: RunMeters | undefined;
+  readonly events: ExperimentEvents;
+  readonly interrupts: Interrupts;
+}
+
+/** Runs all rounds, without output about the result. */
+export function sendLoad(run: Run, { meters, events, interrupts }: Watchers): Promise<ExperimentOutcome> {
+  return runExperiment(specOf(run, meters), events, interrupts);
+}
+
+export function specOf(run: Run, meters: RunMeters | undefined): ExperimentSpec {
+  const { options, workload, targets, rounds, user, directory, part } = run;
+  const loading = import('../bench/load/load.ts'); // loads while the target is checked
+  return {
+    ...{ workload, targets, rounds, user, directory, meters },
+    channel: channelOf(options),
+    parent: options.prefix,
+    maxBytes: options.maxBytes,
+    meeting: part?.meeting,
+    load: async (spec, loadEvents, signal) => {
+      const sent = await (await loading).runLoad(spec, loadEvents, signal, run.pool);
+      part?.reports.push(...(sent.reports ?? []));
+      return sent;
+    },
+  };
+}
+
+export function channelOf({ transport, cluster }: Pick<RunOptions, 'transport' | 'cluster'>): ChannelSettings {
+  return {
+    ...{ transport, tls: cluster?.tls ?? null, connectTimeoutMs, keepAliveMs, keepAliveTimeoutMs, reconnect },
+    maxReceiveBytes: replyBytesMax,
+    heldBytesMax: 2 * replyBytesMax,
+  };
+}
+
+/** The callbacks for progress and log lines. */
+export function experimentEvents(progress: Progress, quiet: boolean): ExperimentEvents {
+  if (quiet) return { log: quietLog, onProgress: () => {}, onCleanup: () => {} };
+  const log: Log = {
+    info: (line) => progress.line(line),
+    warn: (line) => progress.line(`warning: ${line}`),
+  };
+  return {
+    log,
+    onProgress: (title, load) => progress.update(title, load),
+    onCleanup: (title, keys) => progress.status(`${title}  removing keys: ${keys} gone`),
+  };
+}

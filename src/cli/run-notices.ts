@@ -1,0 +1,48 @@
+/** What a run says beside its answer: before the load what it takes and leaves out, and after it what is left. */
+import { formatCount } from '../base/figures.ts';
+import { shellLine } from '../base/shell-line.ts';
+import { localEtcds } from '../bench/evidence/local-etcds.ts';
+import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
+import { removalCommand } from '../bench/guards/cleanup.ts';
+import type { RoundResult, TargetInfo } from '../bench/result/result.ts';
+import type { Log } from '../bench/targets/target.ts';
+import type { Interrupts } from './interrupts.ts';
+import { neighbourWords } from './neighbours.ts';
+import { printLine } from './output.ts';
+import type { Run } from './run-load.ts';
+
+export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts): Promise<void> {
+  const { variables, options, experiment, metrics } = run;
+  interrupts.stop.addEventListener('abort', () => {
+    log.info(`${interrupts.reason}: stopping the load and removing its keys; interrupt again to leave them`);
+  });
+  if (variables.length > 0) log.info(`from the environment: ${variables.join(', ')}`);
+  if (options.cluster === null && options.targets.length === 0 && process.env['ETCDCTL_ENDPOINTS'] !== undefined)
+    log.info('ETCDCTL_ENDPOINTS is not used: to load that cluster, add --endpoints env');
+  for (const line of experiment?.leftOut ?? []) log.info(`left out: ${line}`);
+  const neighbours = options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds()) : null;
+  if (neighbours !== null) log.info(`${neighbours}, and is slower meanwhile`);
+  if (metrics !== null) log.info(`metrics at ${metrics.url}`);
+}
+
+/** Reports each round that may have left keys. */
+export function tellLeftovers({ rounds, targets }: ExperimentOutcome, words: readonly string[]): void {
+  for (const round of rounds) {
+    const target = targets.find((each) => each.name === round.target);
+    const line = target === undefined ? null : leftoverLine(round, target, words);
+    if (line !== null) printLine(line);
+  }
+}
+
+/** Which keys are left, and how to remove them; null if there are none. `command` is the command that ran. */
+function leftoverLine(round: RoundResult, target: TargetInfo, command: readonly string[]): string | null {
+  const { error, keysLeft, leasesLeft = 0 } = round.cleanup;
+  if (error === null) {
+    if (leasesLeft === 0) return null;
+    const leases = leasesLeft === null ? 'leases may be' : `${formatCount(leasesLeft, 'lease')}`;
+    return `${leases} left: without keys, and they end by themselves, ten minutes after the load at most`;
+  }
+  const what = keysLeft === null ? 'keys may be left' : `${formatCount(keysLeft, 'key')} left`;
+  const removal = shellLine(removalCommand(round.prefix, target.endpoints, command));
+  return `${what} under "${round.prefix}" (${error}); remove them with: ${removal}`;
+}

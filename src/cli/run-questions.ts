@@ -1,0 +1,71 @@
+/** Sends the loads that answer the question of a run: one load, a comparison, a search, or a gate. */
+import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
+import type { LoadProgress } from '../bench/load/load-spec.ts';
+import { chooseTargets } from '../bench/targets/targets.ts';
+import type { Variant } from '../bench/workload/workload.ts';
+import { type Run, sendLoad, type Watchers } from './run-load.ts';
+import { tellLeftovers } from './run-notices.ts';
+import type { Send } from './run-search.ts';
+
+/** A search also has the load that it has found. */
+export type Measured = { readonly outcome: ExperimentOutcome } & Partial<Pick<Run, 'workload' | 'search'>>;
+
+export async function ask(run: Run, watchers: Watchers): Promise<Measured> {
+  const { parameter, experiment } = run;
+  const { log } = watchers.events;
+  if (experiment?.goal) return (await import('./run-search.ts')).search(run, experiment.goal, log, tries(watchers));
+  if (parameter !== undefined)
+    return (await import('./run-search-parameter.ts')).searchParameter(run, parameter, log, tries(watchers));
+  const outcome = await sendPlanned(run, watchers);
+  tellLeftovers(outcome, run.words);
+  return { outcome };
+}
+
+async function sendPlanned(run: Run, watchers: Watchers): Promise<ExperimentOutcome> {
+  const { gate } = run.options;
+  if (gate !== null) return (await import('./run-gate.ts')).sendInTurns(run, gate, watchers);
+  const outcome = await sendLoad(run, watchers);
+  if (watchers.interrupts.stop.aborted) return outcome;
+  if (!isSingleLoad(run)) return confirmation(run, outcome, watchers);
+  const { repeated } = await import('./run-repeat.ts');
+  return repeated(outcome, run.workload, watchers.events.log, () => sendLoad(run, withoutNews(watchers)));
+}
+
+function tries(watchers: Watchers): Send {
+  return async (run, isFirst) => {
+    const outcome = await sendLoad(run, isFirst ? watchers : withoutNews(watchers));
+    tellLeftovers(outcome, run.words);
+    return outcome;
+  };
+}
+
+/** A later load would log the same start of the servers. */
+function withoutNews({ events, ...others }: Watchers): Watchers {
+  return { ...others, events: { ...events, log: { ...events.log, info: () => {} } } };
+}
+
+/** One round against a server that bench starts. Somebody's own cluster gets no more load than was asked for. */
+function isSingleLoad({ options, targets, rounds }: Run): boolean {
+  const { kind, variant } = targets[0]!;
+  return options.rounds === null && rounds === 1 && targets.length === 1 && kind !== 'endpoints' && variant === null;
+}
+
+/** The confirmation of the recommended variant, if the workload asks for one. */
+async function confirmation(
+  run: Run,
+  outcome: ExperimentOutcome,
+  { events, interrupts }: Watchers,
+): Promise<ExperimentOutcome> {
+  const { confirmMs = null, variants = [] } = run.experiment ?? {};
+  if (confirmMs === null) return outcome;
+  const { confirmed } = await import('./run-confirm.ts');
+  const measure = (variant: Variant, slice: string): Promise<ExperimentOutcome> => {
+    const title = `${variant.name} ${slice}`;
+    events.log.info(`${title}: no events`);
+    const choice = { targets: run.options.targets, clusters: [], isDrill: false, random: Math.random };
+    const targets = chooseTargets({ ...choice, variants: [variant] });
+    const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };
+    return sendLoad({ ...run, targets, rounds: 1 }, { meters: undefined, events: titled, interrupts });
+  };
+  return confirmed(outcome, { lengthMs: confirmMs, variants, roundsAsked: run.rounds, measure });
+}

@@ -1,0 +1,60 @@
+/** The ratio of each pair of a gate as a dot, and the interval as it was after each. */
+import { formatNumber } from '../../base/figures.ts';
+import type { RatioInterval } from '../../bench/measure/statistics.ts';
+import type { Markup } from '../markup.ts';
+import { bottomAxis, grid, linearAxis, niceStep } from './axes.ts';
+import { endLabels, type Limit, limitLine, type Line, lineSeries, markSeries } from './line.ts';
+import { chart, layoutsFor } from './svg.ts';
+
+export interface PairsPlot {
+  readonly label: string;
+  readonly ratios: readonly number[];
+  /** One for each ratio. */
+  readonly soFar: readonly RatioInterval[];
+  readonly limit: Limit;
+}
+
+const heightPx = 260;
+const marginsPx = 34;
+
+export function pairsChart({ label, ratios, soFar, limit }: PairsPlot): Markup {
+  const line = (name: string, of: (ratio: RatioInterval) => number | null): Line => ({
+    ...{ name, color: '--c2', dash: true },
+    points: soFar.map((ratio, i) => [i + 1, of(ratio)]),
+  });
+  const { low, high } = soFar.at(-1)!;
+  // The first intervals are far wider than all dots, and leave the plot.
+  const shown = [...ratios, 1, limit.value, ...(low !== null && high !== null && high < 4 * low ? [low, high] : [])];
+  const [least, most] = [Math.min(...shown) * 0.95, Math.max(...shown) * 1.05];
+  const step = niceStep((most - least) / 3);
+  const yAxis = linearAxis({ min: Math.floor(least / step) * step, max: most, format: (y) => `${formatNumber(y)} ×` });
+  const lines = [
+    { ...line('mean', ({ value }) => value), dash: false, width: 2.5 },
+    line(shown.includes(high!) ? 'at most' : '', ({ high }) => high),
+    line(shown.includes(low!) ? 'at least' : '', ({ low }) => low),
+  ];
+  const max = ratios.length + 0.5;
+  return chart({
+    ...{ id: 'pairs', label, layouts: layoutsFor(lines.map(({ name }) => name)) },
+    height: () => heightPx,
+    option: (layout) => {
+      const every = Math.ceil(niceStep(ratios.length / (layout.narrow ? 4 : 10)));
+      const values = ratios.flatMap((_, i) => ((i + 1) % every === 0 ? [i + 1] : []));
+      return {
+        grid: grid(layout),
+        xAxis: bottomAxis({ max, values, format: String }),
+        yAxis,
+        series: [
+          markSeries({ markLine: { silent: true, symbol: 'none', data: [limitLine(limit)] } }),
+          ...lines.map(lineSeries),
+          {
+            ...{ type: 'scatter', silent: true, symbolSize: 8, emphasis: { disabled: true } },
+            data: ratios.map((ratio, i) => [i + 1, ratio]),
+            itemStyle: { color: 'var(--c1)', opacity: 0.75 },
+          },
+          endLabels(lines, { x: max, yAxis, heightPx: heightPx - marginsPx }),
+        ],
+      };
+    },
+  });
+}
