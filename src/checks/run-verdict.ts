@@ -30,7 +30,7 @@ import { spoiltByOthers } from './run/other-programs.ts';
 import { judgeAll } from './check.ts';
 import { closeThresholds, judgeThresholds } from './run/thresholds.ts';
 import { capacityAdvice } from './compare/capacity.ts';
-import { gateAnswer } from './compare/gate.ts';
+import { gateAnswer, narrowingOf } from './compare/gate.ts';
 import { parameterAdvice } from './compare/parameter.ts';
 import { comparePairedRounds } from './compare/paired-rounds.ts';
 import { compareSavedRuns, disturbanceOf, repeatWhenQuiet, type Side } from './compare/saved-runs.ts';
@@ -98,6 +98,7 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
     names: targets.flatMap(({ target, causes }) => [target, ...causes.flatMap(({ members }) => members)]),
     blocks: targets.length > 1 && recommendation === null ? [{ kind: 'targets', targets }] : [],
     dots: pictureOf(result, sides),
+    narrowing: narrowingOf(result),
     ...(advice !== null && { remedy: advice }),
     next: hasNext ? nextCommand(word, evidence[decisive]!, targets[decisive]!.causes, rounds) : null,
   };
@@ -117,7 +118,7 @@ function pictureOf(result: RunResult, sides: readonly Side[]): Dots | null {
 /** Saved runs side by side are compared with each other, even if each has a recommendation of its own. */
 function recommendationOf(result: RunResult, sides: readonly Side[]): Recommendation | null {
   if (result.tookTurns === false) return compareSavedRuns(result, sides);
-  if (result.pairs !== undefined) return gateAnswer({ ...result, pairs: result.pairs }, sides);
+  if (result.pairs !== undefined) return gateAnswer(result, sides);
   const [summaries, targets] = [sides.map(({ summary }) => summary), sides.map(({ judged }) => judged)];
   if (result.search !== undefined) {
     const { parameter, ...search } = result.search;

@@ -1,4 +1,5 @@
 /** The verdict of a run. `verdict.json` has it with facts joined to sentences: verdict-document.ts. */
+import type { RatioInterval } from '../bench/measure/statistics.ts';
 import type { Answer, Cause, Table } from './answer.ts';
 import type { Finding } from './check.ts';
 
@@ -165,6 +166,20 @@ export interface RunVerdict extends Answer {
   readonly targets: readonly TargetVerdict[];
   /** What the comparison rests on; null if there is none, or if another picture says more. */
   readonly dots: Dots | null;
+  /** Only of a gate that has a pair. */
+  readonly narrowing: Narrowing | null;
+}
+
+/** How the pairs of a gate have narrowed its answer. */
+export interface Narrowing {
+  readonly title: string;
+  readonly legend: string;
+  /** The last interval, in words. */
+  readonly times: string;
+  /** Of each pair, and what was known after it. */
+  readonly ratios: readonly number[];
+  readonly soFar: readonly RatioInterval[];
+  readonly limit: { readonly value: number; readonly name: string };
 }
 
 /** A row for each target that is compared, with the figure that decides. */

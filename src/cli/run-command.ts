@@ -49,8 +49,11 @@ async function open(plan: RunPlan, pool: ThreadPool, ends: End[], signal: AbortS
 
 /** The last one first, and each whatever became of the others. */
 async function endAll(ends: End[]): Promise<void> {
-  const last = ends.pop();
-  await last?.().finally(() => endAll(ends));
+  try {
+    await ends.pop()?.();
+  } finally {
+    if (ends.length > 0) await endAll(ends);
+  }
 }
 
 async function measureAndTell(run: Run, interrupts: Interrupts): Promise<number> {

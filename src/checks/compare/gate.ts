@@ -2,11 +2,11 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
-import { missChance, pairsToTell, type RatioSoFar } from '../../bench/measure/always-valid.ts';
+import { missChance, pairsToTell, type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
 import { geometricMean } from '../../bench/measure/statistics.ts';
 import type { Pair, RunResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
-import type { Outcome, Recommendation, Regression } from '../verdict.ts';
+import type { Narrowing, Outcome, Recommendation, Regression } from '../verdict.ts';
 import { changesOf, remedyFor } from './differences.ts';
 import { edgeOf, figureOf, isWithinLimit, outcomeOf, type Paired, ratioOf, timesWords, valuesOf } from './pairs.ts';
 import type { Side as Judged } from './saved-runs.ts';
@@ -24,11 +24,9 @@ interface Told {
   readonly failed?: Pick<Regression, 'figure' | 'before' | 'after' | 'low' | 'high'>;
 }
 
-export function gateAnswer(
-  result: RunResult & { readonly pairs: readonly Pair[] },
-  sides: readonly Judged[],
-): Recommendation {
-  const paired = { ...result, worseMax: result.worseMax ?? 0 };
+export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recommendation {
+  const paired = pairedOf(result);
+  const { pairs } = paired;
   const [before, after] = sides.map((side, i): Side => {
     return { ...side, value: geometricMean(valuesOf(paired).map((values) => values[i]!)) };
   }) as [Side, Side];
@@ -38,7 +36,7 @@ export function gateAnswer(
   const known = { figure: figure.name, before: before.value, after: after.value, low: null, high: null, ...ratio };
   const { figure: name, before: was, after: is, low, high } = failed ?? known;
   const regression: Regression = {
-    ...{ limit: paired.worseMax, figure: name, before: was, after: is, low, high, words, pairs: result.pairs.length },
+    ...{ limit: paired.worseMax, figure: name, before: was, after: is, low, high, words, pairs: pairs.length },
     outcome: outcome === 'same' || outcome === 'better' ? 'held' : outcome,
   };
   const isUnclean = sides.some(({ judged }) => judged.verdict === 'CLEANUP FAILED');
@@ -48,7 +46,7 @@ export function gateAnswer(
     ...(result.interrupted === null && result.failure === null && !isUnclean && { outcome, regression }),
     ...((outcome === 'worse' || outcome === 'better') && { remedy: remedyFor(before, after, outcome) }),
     details: [...facts, ...changesOf(before, after)],
-    notes: result.pairs.length === 0 ? [] : [turnsWords(result.pairs)],
+    notes: pairs.length === 0 ? [] : [turnsWords(pairs)],
     title: 'Both sides',
     of: 'target',
     columns: ['', `${figure.name} of a pair`, 'requests', 'failed'],
@@ -63,6 +61,24 @@ export function gateAnswer(
       ],
     })),
     tradeOff: null,
+  };
+}
+
+function pairedOf(result: RunResult): Paired & RunResult {
+  return { ...result, pairs: result.pairs ?? [], worseMax: result.worseMax ?? 0 };
+}
+
+export function narrowingOf(result: RunResult): Narrowing | null {
+  const paired = pairedOf(result);
+  const ratios = valuesOf(paired).map(([before, after]) => after / before);
+  if (ratios.length === 0) return null;
+  const soFar = ratios.map((_, i) => ratioSoFar(ratios.slice(0, i + 1))!);
+  const { name, moreIsBetter } = figureOf(paired.workload);
+  return {
+    title: `The ${name} of the new one, as a multiple of the old one's`,
+    legend: `a dot for each pair, and what was sure after it; ${moreIsBetter ? 'higher' : 'lower'} is better`,
+    ...{ ratios, soFar, times: timesWords(soFar.at(-1)!) },
+    limit: { value: edgeOf(paired), name: `${formatShare(paired.worseMax)} worse` },
   };
 }
 

@@ -1,23 +1,16 @@
 /** The ratio of each pair of a gate as a dot, and the interval as it was after each. */
 import { formatNumber } from '../../base/figures.ts';
 import type { RatioInterval } from '../../bench/measure/statistics.ts';
+import type { Narrowing } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
 import { bottomAxis, grid, linearAxis, niceStep } from './axes.ts';
-import { endLabels, type Limit, limitLine, type Line, lineSeries, markSeries } from './line.ts';
+import { endLabels, limitLine, type Line, lineSeries, markSeries } from './line.ts';
 import { chart, layoutsFor } from './svg.ts';
-
-export interface PairsPlot {
-  readonly label: string;
-  readonly ratios: readonly number[];
-  /** One for each ratio. */
-  readonly soFar: readonly RatioInterval[];
-  readonly limit: Limit;
-}
 
 const heightPx = 260;
 const marginsPx = 34;
 
-export function pairsChart({ label, ratios, soFar, limit }: PairsPlot): Markup {
+export function pairsChart({ title, times, ratios, soFar, limit }: Narrowing): Markup {
   const line = (name: string, of: (ratio: RatioInterval) => number | null): Line => ({
     ...{ name, color: '--c2', dash: true },
     points: soFar.map((ratio, i) => [i + 1, of(ratio)]),
@@ -35,7 +28,7 @@ export function pairsChart({ label, ratios, soFar, limit }: PairsPlot): Markup {
   ];
   const max = ratios.length + 0.5;
   return chart({
-    ...{ id: 'pairs', label, layouts: layoutsFor(lines.map(({ name }) => name)) },
+    ...{ id: 'pairs', label: `${title}: ${times}`, layouts: layoutsFor(lines.map(({ name }) => name)) },
     height: () => heightPx,
     option: (layout) => {
       const every = Math.ceil(niceStep(ratios.length / (layout.narrow ? 4 : 10)));

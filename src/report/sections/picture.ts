@@ -4,19 +4,19 @@ import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import type { RateSearch } from '../../bench/result/result.ts';
 import type { Dots, TradeOff } from '../../checks/verdict.ts';
 import { latencyLabel } from '../charts/axes.ts';
+import { pairsChart } from '../charts/pairs-chart.ts';
 import { dotChart } from '../charts/rounds-chart.ts';
 import { tradeOffChart } from '../charts/trade-off-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
-import { pairsPicture } from './pairs.ts';
 import { percentileFigure, targetColor } from './percentiles.ts';
 import type { StripId } from './strip.ts';
 import { timelinePicture } from './timeline.ts';
 
 export function picture(input: ReportInput): Markup | null {
   const { result, verdict, summaries } = input;
-  const { pairs, worseMax = 0 } = result;
-  if (pairs !== undefined) return pairsPicture({ ...result, pairs, worseMax });
+  const { narrowing } = verdict;
+  if (result.pairs !== undefined) return narrowing && titled(narrowing.title, narrowing.legend, pairsChart(narrowing));
   const tradeOff = verdict.recommendation?.tradeOff ?? null;
   if (tradeOff !== null) return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
   if (result.search !== undefined && summaries.length === 1) {
