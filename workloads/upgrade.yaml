@@ -4,7 +4,8 @@
 # --data the members begin with copies of your data directories, in a network of their own (docs/upgrade.md).
 #
 #   bench run upgrade --target etcd@/opt/etcd-3.5.21/etcd --to /opt/etcd-3.6.14/etcd
-#   bench run upgrade --target etcd@OLD --to NEW --data infra1=/copy/infra1 --data infra2=/copy/infra2 --data infra3=/copy/infra3
+#   bench run upgrade --target etcd@/opt/old/etcd --to /opt/new/etcd \
+#     --data infra1=/copy/infra1 --data infra2=/copy/infra2 --data infra3=/copy/infra3
 #
 name: upgrade
 description: 200 puts and reads per second, with watchers and leases, while each member gets the program of --to.

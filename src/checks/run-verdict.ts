@@ -21,7 +21,7 @@ import {
   whereOf,
 } from './decision/meaning.ts';
 import { nextCommand } from './decision/next-command.ts';
-import { bothTimes, decidingLoad, passedAgain, wasRepeated, withSteadyAdvice } from './decision/bad-moment.ts';
+import { bothTimes, decidingLoad, secondDecides, wasRepeated, withSteadyAdvice } from './decision/bad-moment.ts';
 import { stageTable } from './decision/upgrade-stages.ts';
 import { decide, type TargetEvidence } from './decision/decision.ts';
 import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from './run/index.ts';
@@ -70,7 +70,7 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   );
   const judged = evidence.map(judgeTarget);
   const again = wasRepeated(result);
-  const wasMoment = again && passedAgain(judged);
+  const wasMoment = again && secondDecides(judged, result);
   const targets = again ? [withSteadyAdvice(judged), ...judged.slice(1)] : judged;
   const sides = evidence.map(({ target: info, summary, rounds }, i): Side => {
     const search = result.searches?.find(({ target }) => target === info.name)?.search;

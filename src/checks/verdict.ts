@@ -49,6 +49,8 @@ export interface TargetVerdict extends Answer {
   /** The disk of the data, and whether server and generator were on the same host; empty if both are unknown. */
   readonly where: readonly string[];
   readonly thresholds: readonly ThresholdFinding[];
+  /** Of a FAIL: the ids of thresholds that do not hold either, but perhaps only because the load was hindered. */
+  readonly excused?: readonly string[];
   /** What etcdctl's `check perf` would have printed for the same run. Empty for another load than one of its own. */
   readonly oldTool: readonly string[];
   /** Only of the rehearsal of an upgrade. Without a load if copies were only started. */

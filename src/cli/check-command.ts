@@ -13,7 +13,7 @@ import {
 import { type Profile, profileNamed } from '../checks/profiles.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
-import { renderJunit } from '../report/check-junit.ts';
+import { checkJunit } from '../report/junit.ts';
 import { writeBundle } from './check-bundle.ts';
 import { examineCluster } from './check-cluster.ts';
 import { examineBackup, openBundle, readConfig } from './check-files.ts';
@@ -84,5 +84,5 @@ async function saveReports(of: Evidence, answer: Answer, profile: Profile, flags
   const shown = (): Evidence => (of.kind === 'log' ? shared() : withoutHotKeys(of));
   if (bundle !== null) await saveFile(bundle, writeBundle(shared(), judged(shared())));
   if (page !== null) await saveFile(page, renderAnswerPage(judged(shown()), `${toolName} ${toolVersion()}`));
-  if (xml !== null) await saveFile(xml, renderJunit(judged(withoutHotKeys(of))));
+  if (xml !== null) await saveFile(xml, checkJunit(judged(withoutHotKeys(of))));
 }

@@ -9,6 +9,13 @@ const results = 'Results';
 const upgrade = 'Rehearsal of an upgrade (docs/upgrade.md)';
 const machines = 'Several machines (docs/parts.md)';
 
+const junit: Flag = {
+  name: 'junit',
+  value: 'FILE',
+  group: results,
+  help: 'write JUnit XML there too, for build servers',
+};
+
 export const runFlags: readonly Flag[] = [
   {
     name: 'target',
@@ -115,6 +122,7 @@ export const runFlags: readonly Flag[] = [
     help: 'what reports call this run, such as before-upgrade; bench report A B uses it',
   },
   { name: 'json', value: null, group: results, help: 'print one summary object on stdout, and no progress' },
+  junit,
   {
     name: 'metrics-listen',
     value: 'HOST:PORT',
@@ -182,6 +190,7 @@ export const reportFlags: readonly Flag[] = [
     help: 'of two runs: end with 1 if the second one is surely worse by more than that, such as 10%, with 4 if that is not sure, else with 0',
   },
   { name: 'json', value: null, group: results, help: 'print the summary object on stdout' },
+  junit,
   {
     name: 'openmetrics',
     value: null,
@@ -310,7 +319,7 @@ export const checkFlags: readonly Flag[] = [
     group: results,
     help: 'with --log: show keys and addresses in --html and --bundle too',
   },
-  { name: 'junit', value: 'FILE', group: results, help: 'write JUnit XML there too, for build servers' },
+  junit,
   {
     name: 'bundle',
     value: 'FILE',

@@ -1,6 +1,7 @@
 /** Finds the command for the arguments, reads its flags, and loads only its module. */
 import { ExitCode, Failure } from '../base/failure.ts';
 import { nearestWords } from '../base/nearest-words.ts';
+import { refusePasted } from '../base/pasted-words.ts';
 import {
   checkFlags,
   clusterFlags,
@@ -10,7 +11,7 @@ import {
   reportFlags,
   runFlags,
 } from './command-flags.ts';
-import { type Command, parseWords, toolName, toolVersion } from './flags.ts';
+import { type Command, commonFlags, parseWords, toolName, toolVersion } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
 const commands: readonly Command[] = [
@@ -30,7 +31,7 @@ const commands: readonly Command[] = [
         'bench run leader-loss',
         'a drill, in which members fail; also partition, slow-member, slow-disk, list-storm, rolling-restart',
       ],
-      ['bench run upgrade --target etcd@OLD --to NEW', 'rehearse an upgrade, and the way back'],
+      ['bench run upgrade --target etcd@/opt/old/etcd --to /opt/new/etcd', 'rehearse an upgrade, and the way back'],
       ['bench run my-load.yaml', 'a workload of your own: copy one of these'],
       ['bench run - < my-load.yaml', 'a workload from standard input'],
     ],
@@ -162,6 +163,7 @@ export async function dispatch(typed: readonly string[], interrupts: Interrupts)
   const words = asFlags(typed);
   const [first] = words;
   const command = commands.find((each) => each.name === first);
+  refusePastedIn(command, words);
   if (command !== undefined) return dispatchTo(command, words, interrupts);
   if (first !== undefined && !first.startsWith('-') && first !== 'help') throw unknownCommand(first);
   const { flags } = parseWords(words, []);
@@ -170,6 +172,16 @@ export async function dispatch(typed: readonly string[], interrupts: Interrupts)
   if (first !== undefined) return print(help);
   process.stderr.write(`${help}\n`);
   return ExitCode.usage;
+}
+
+/** Keys, values and messages may be any text. `bench ctl` knows its flags only when it has found its own command. */
+function refusePastedIn(command: Command | undefined, words: readonly string[]): void {
+  if (command?.name === 'ctl') return;
+  const flags = command?.takesText === true ? [...command.flags, ...commonFlags] : undefined;
+  refusePasted(
+    words,
+    flags?.map(({ name, value }) => ({ name, takesValue: value !== null })),
+  );
 }
 
 /** Accepts `help run` for `run --help`, and `version` for `--version`. */

@@ -5,8 +5,9 @@
 import { closeSync } from 'node:fs';
 import { basename } from 'node:path';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
-import { writeFileWhole } from '../bench/result/run-directory.ts';
+import { checkFolderOf, writeFileWhole } from '../bench/result/run-directory.ts';
 import type { Log } from '../bench/targets/target.ts';
+import type { TypedFlags } from './flags.ts';
 
 /** Why the write to stdout has failed; null if it has not, or if the reader has left. */
 let stdoutFailure: string | null = null;
@@ -31,6 +32,20 @@ interface Unsaved {
 }
 
 const unsaved: Unsaved[] = [];
+
+/** What scripts and build servers ask for of a run. */
+export interface Outputs {
+  readonly json: boolean;
+  /** The file for JUnit XML. */
+  readonly junit: string | null;
+}
+
+/** Throws a Failure OUT if a file cannot be written, before a load would be in vain. */
+export async function readOutputs(flags: TypedFlags): Promise<Outputs> {
+  const junit = flags.text('junit');
+  if (junit !== null) await checkFolderOf(junit);
+  return { json: flags.has('json'), junit };
+}
 
 /** Writes a file about the answer. The answer is shown all the same if that fails: see `unsavedFailure`. */
 export function saveFile(path: string, content: string | Uint8Array): Promise<boolean> {

@@ -14,7 +14,7 @@ import { readResult } from '../bench/result/result-file.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import { decidingPart } from '../checks/run-verdict.ts';
 import type { Typed } from './flags.ts';
-import { tellWaiting } from './output.ts';
+import { readOutputs, tellWaiting } from './output.ts';
 import { holdsRuns, reportHistory } from './report-history.ts';
 import { judgeAndRender, showNew } from './run-finish.ts';
 import { worseMaxOf } from './run-options.ts';
@@ -26,6 +26,9 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
     throw new Failure('USAGE', 'bench report needs a run folder', { remedy: 'try bench report results/NAME' });
   if (flags.has('openmetrics') && flags.has('json'))
     throw new Failure('USAGE', 'give --openmetrics or --json, not both');
+  if (flags.has('openmetrics') && flags.has('junit'))
+    throw new Failure('USAGE', 'give --openmetrics or --junit, not both');
+  const outputs = await readOutputs(flags);
   const worseMax = worseMaxOf(flags);
   if (worseMax !== null && others.length !== 1)
     throw new Failure('USAGE', '--fail-if-worse takes two runs', { remedy: 'name the old one, then the new one' });
@@ -34,11 +37,13 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   if (log !== null) {
     refuseOpenmetrics(flags);
     const result = mergeParts(readParts(log, path === '-' ? 'standard input' : path));
-    await showNew(result, { out: flags.text('out') ?? 'results', name: result.workload.name, json: flags.has('json') });
+    await showNew(result, { out: flags.text('out') ?? 'results', name: result.workload.name, ...outputs });
     return 0;
   }
   if (await holdsRuns(path)) {
     refuseOpenmetrics(flags);
+    if (outputs.junit !== null)
+      throw new Failure('USAGE', 'a folder of runs has no verdict for --junit', { remedy: 'name one run, or two' });
     return reportHistory(path, flags);
   }
   if (flags.has('out'))
@@ -50,7 +55,7 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
     process.stdout.write(await savedMetrics(decidingPart(result), basename(resolve(directory))));
     return 0;
   }
-  await judgeAndRender(result, directory, flags.has('json'));
+  await judgeAndRender(result, directory, outputs);
   return 0;
 }
 
@@ -90,7 +95,7 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
   const runs = results.map((result, i): SavedRun => ({ name: names[i]!, result }));
   const result = sideBySide(runs, worseMax);
   const out = flags.text('out') ?? dirname(folders[0]!);
-  const answer = await showNew(result, { out, name: `compare-${result.workload.name}`, json: flags.has('json') });
+  const answer = await showNew(result, { out, name: `compare-${result.workload.name}`, ...(await readOutputs(flags)) });
   return worseMax === null ? 0 : answer;
 }
 

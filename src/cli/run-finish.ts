@@ -7,13 +7,15 @@ import { makeRunDirectory } from '../bench/result/run-directory.ts';
 import { formatVersion, type RunFailure, type RunResult } from '../bench/result/result.ts';
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { outagesOf } from '../checks/run/outages.ts';
+import { decidingLoad } from '../checks/decision/bad-moment.ts';
 import { jsonSummary } from '../checks/json-summary.ts';
 import { judgeRun } from '../checks/run-verdict.ts';
 import { verdictDocument } from '../checks/verdict-document.ts';
 import { environment } from '../metrics/fingerprint.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { wholeAnswerOf } from '../report/run-answer.ts';
-import { saved, saveFile, textWidth } from './output.ts';
+import { runJunit } from '../report/junit.ts';
+import { type Outputs, saved, saveFile, textWidth } from './output.ts';
 import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
 import { toolName, toolVersion } from './flags.ts';
@@ -25,7 +27,7 @@ const fingerprintMs = 3_000;
 export async function finishRun(run: Run, outcome: ExperimentOutcome, interrupted: string | null): Promise<number> {
   const result = await resultOf(run, outcome, interrupted);
   await saved('result.json', writeResult(run.directory, result));
-  return judgeAndRender(result, run.directory, run.options.json);
+  return judgeAndRender(result, run.directory, run.options);
 }
 
 export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted: string | null): Promise<RunResult> {
@@ -63,15 +65,15 @@ function withoutCause({ target, round, words, exitCode }: RunFailure): RunFailur
 /** In a folder of its own, which `bench report` can read again. Returns the exit code of the verdict. */
 export async function showNew(
   result: RunResult,
-  { out, name, json }: { readonly out: string; readonly name: string; readonly json: boolean },
+  { out, name, ...outputs }: Outputs & { readonly out: string; readonly name: string },
 ): Promise<number> {
   const directory = await makeRunDirectory(out, name, new Date());
   await saved('result.json', writeResult(directory, result));
-  return judgeAndRender(result, directory, json);
+  return judgeAndRender(result, directory, outputs);
 }
 
 /** Writes verdict.json and report.html. Prints the verdict, or with `json` the summary object. */
-export async function judgeAndRender(result: RunResult, directory: string, json: boolean): Promise<number> {
+export async function judgeAndRender(result: RunResult, directory: string, { json, junit }: Outputs): Promise<number> {
   const summaries = summarizeRun(result);
   const verdict = judgeRun(result, summaries);
   const input = {
@@ -83,6 +85,7 @@ export async function judgeAndRender(result: RunResult, directory: string, json:
   };
   const document = verdictDocument(verdict);
   await saveFile(join(directory, 'verdict.json'), `${JSON.stringify(document, null, 2)}\n`);
+  if (junit !== null) await saveFile(junit, runJunit(result, verdict, decidingLoad(result, verdict)));
   if (!json) process.stdout.write(renderAnswer(wholeAnswerOf(input), { width: textWidth(), all: false }));
   const report = join(directory, 'report.html');
   const { renderHtml } = await import('../report/html.ts'); // takes half a second to load, after the verdict is printed

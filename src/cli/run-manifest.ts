@@ -29,6 +29,7 @@ const refused: Readonly<Record<string, string>> = {
   part: 'each pod knows its own',
   out: 'give it to "bench report -", which writes the result',
   json: 'give it to "bench report -", which prints the result',
+  junit: 'give it to "bench report -", which writes the result',
   'metrics-listen': 'leave it out',
 };
 

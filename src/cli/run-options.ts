@@ -7,8 +7,9 @@ import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../client/channel.ts';
 import { type ClusterAccess, readClusterAccess } from './connection-options.ts';
 import type { TypedFlags } from './flags.ts';
+import { type Outputs, readOutputs } from './output.ts';
 
-export interface RunOptions {
+export interface RunOptions extends Outputs {
   /** As typed: a file, `-`, or the name of a workload that comes with bench. */
   readonly workloadFile: string;
   readonly targets: readonly string[];
@@ -27,7 +28,6 @@ export interface RunOptions {
   readonly name: string | null;
   /** Null without `--metrics-listen`. */
   readonly metricsListen: ListenAddress | null;
-  readonly json: boolean;
   /** The parameter of `--search`. */
   readonly search: string | null;
   /** Null without `--fail-if-worse`. */
@@ -93,7 +93,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     out: flags.text('out') ?? 'results',
     name: runName(flags.text('name')),
     metricsListen: metricsListen === null ? null : listenAddress('--metrics-listen', metricsListen),
-    json: flags.has('json'),
+    ...(await readOutputs(flags)),
     search: flags.text('search'),
     gate: readGate(flags),
     part: readPart(flags, process.env),

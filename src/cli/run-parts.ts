@@ -11,6 +11,7 @@ import { readWorkloadText } from '../bench/workload/workload-file.ts';
 import { readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
+import { readOutputs } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { showNew } from './run-finish.ts';
 import { partsOf } from './run-options.ts';
@@ -24,10 +25,13 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
       remedy: 'leave --metrics-listen out, or start the parts with --part',
     });
   }
+  const outputs = await readOutputs(flags);
   const input = positional[0] === '-' ? (await readWorkloadText('-')).text : '';
   const user = await readUser(flags, process.env); // asks for the password once
   const env = user === null ? process.env : { ...process.env, ETCDCTL_PASSWORD: user.password };
-  const load = ['--parts', '--out', '--run-id'].reduce(withoutFlag, typed.words).filter((word) => word !== '--json');
+  const load = ['--parts', '--out', '--junit', '--run-id']
+    .reduce(withoutFlag, typed.words)
+    .filter((word) => word !== '--json');
   const words = [...load, '--run-id', randomBytes(6).toString('hex')];
   interrupts.watch();
   const progress = new Progress(stderrSink(), nowMs);
@@ -43,7 +47,7 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
     if (texts === '') return ended.find(({ code }) => code !== 0)?.code ?? ExitCode.inconclusive;
     const result = mergeParts(readParts(texts, 'what the parts have printed'));
     const out = flags.text('out') ?? 'results';
-    return await showNew(result, { out, name: result.workload.name, json: flags.has('json') });
+    return await showNew(result, { out, name: result.workload.name, ...outputs });
   } finally {
     clearInterval(timer);
     progress.clear();

@@ -44,10 +44,10 @@ function withoutNews({ events, ...others }: Watchers): Watchers {
   return { ...others, events: { ...events, log: { ...events.log, info: () => {} } } };
 }
 
-/** One round against a server that bench starts. Somebody's own cluster gets no more load than was asked for. */
-function isSingleLoad({ options, targets, rounds }: Run): boolean {
+/** A load on one server that bench starts, unless `--rounds 1` says once. Somebody's own cluster gets no more load than was asked for. */
+function isSingleLoad({ options, targets }: Run): boolean {
   const { kind, variant } = targets[0]!;
-  return options.rounds === null && rounds === 1 && targets.length === 1 && kind !== 'endpoints' && variant === null;
+  return options.rounds !== 1 && targets.length === 1 && kind !== 'endpoints' && variant === null;
 }
 
 /** The confirmation of the recommended variant, if the workload asks for one. */

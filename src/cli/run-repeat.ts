@@ -1,4 +1,4 @@
-/** Sends a load once more if it failed in a few of its seconds, or beside others. */
+/** Sends a load once more if it failed in a few of its seconds, while the generator stood still, or beside others. */
 import { cpus } from 'node:os';
 import { Failure } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
@@ -15,7 +15,7 @@ export async function repeated(
   send: () => Promise<ExperimentOutcome>,
 ): Promise<ExperimentOutcome> {
   const [target] = first.targets;
-  const [summary] = summarizeRun({ ...first, roundsAsked: 1 });
+  const [summary] = summarizeRun({ ...first, roundsAsked: first.rounds.length });
   if (first.failure !== null || target === undefined || summary === undefined) return first;
   const why = whyAgain({ rounds: first.rounds, summary, workload, target, environment: { cpuCount: cpus().length } });
   if (why === null) return first;

@@ -2,6 +2,7 @@
  * `--search PARAMETER`: the highest value of a parameter at which the workload keeps its own thresholds. Each try reads the
  * workload anew with another value, and gets new servers: one that has held a larger value keeps its size and its history.
  */
+import { cpus } from 'node:os';
 import { formatDurationMs } from '../base/duration.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { nearestWords } from '../base/nearest-words.ts';
@@ -14,15 +15,15 @@ import type { Log } from '../bench/targets/target.ts';
 import { shortened } from '../bench/workload/shortened.ts';
 import type { Experiment, Workload } from '../bench/workload/workload.ts';
 import { unitWords, valueWords } from '../checks/compare/parameter.ts';
-import { badMoment } from '../checks/decision/bad-moment.ts';
-import { judgeThresholds } from '../checks/run/thresholds.ts';
+import { isExcused } from '../checks/cause/excuse.ts';
+import { generatorStops } from '../checks/cause/hindrances.ts';
+import { badMoment, hinderedWords } from '../checks/decision/bad-moment.ts';
+import { brokenLimits, errorFractionMax } from '../checks/run/thresholds.ts';
 import type { Run } from './run-load.ts';
 import { type RateFound, searchOn, type Send, withinBytes } from './run-search.ts';
 
 const tryMs = 20_000;
 const triesMax = 12;
-/** More may not fail in any load without maxErrors. */
-const errorFractionMax = 0.01;
 
 export interface SearchedParameter {
   readonly name: string;
@@ -132,9 +133,11 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged |
     minRateFraction: achievedShareMin,
     ...workload.thresholds,
   };
-  const broken = judgeThresholds(thresholds, summary).filter(({ holds }) => holds === false);
+  const broken = brokenLimits(thresholds, summary);
+  const load = { rounds: outcome.rounds, summary, workload: { ...workload, thresholds } };
+  const stops = generatorStops(load);
   const why = earlyEnd?.words ?? broken[0]?.words;
-  const wasOnlyLate = earlyEnd === null && why !== undefined && broken.every((each) => each.holdsWithoutSlip === true);
+  const wasOnlyLate = earlyEnd === null && why !== undefined && broken.every((each) => isExcused(each, load, stops));
   const probe: Probe = {
     ratePerSec: summary.offeredPerSec,
     value,
@@ -146,7 +149,8 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged |
     ...(wasOnlyLate && { wasOnlyLate }),
     busy: busyParts(outcome.rounds),
   };
-  const hadBadMoment = !probe.holds && badMoment({ rounds: outcome.rounds, summary, workload }) !== null;
+  const onHost = { ...load, target: outcome.targets[0]!, environment: { cpuCount: cpus().length } };
+  const hadBadMoment = !probe.holds && (badMoment({ ...load, workload }) ?? hinderedWords(onHost)) !== null;
   return { probe, hadBadMoment };
 }
 

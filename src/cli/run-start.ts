@@ -2,7 +2,7 @@
  * Starts `bench run`. The threads of the load start first, so that they load their modules at the same time as the
  * command.
  */
-import { ExitCode } from '../base/failure.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
 import { ThreadPool } from '../bench/load/load-threads.ts';
 import { lanesOfPart } from '../bench/parts/parts-rules.ts';
 import type { Typed } from './flags.ts';
@@ -24,6 +24,8 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
   }
   if (flags.has('manifest')) return (await import('./run-manifest.ts')).manifestCommand(typed);
   const part = readPart(flags, process.env);
+  if (part !== null && flags.has('junit'))
+    throw new Failure('USAGE', 'a part has no verdict for --junit', { remedy: 'give it to "bench report -"' });
   if (part === null && flags.has('parts')) return (await import('./run-parts.ts')).runAllParts(typed, interrupts);
   const pool = part === null ? new ThreadPool() : new ThreadPool(lanesOfPart);
   pool.start();

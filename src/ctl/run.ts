@@ -1,8 +1,9 @@
 /** `bench ctl`, and the program when it is called `etcdctl`: reads the words, runs the command, and prints its error. */
 import { etcdErrors } from '../api/errors.ts';
 import { nearestWords } from '../base/nearest-words.ts';
+import { refusePasted } from '../base/pasted-words.ts';
 import type { Client } from '../client/client.ts';
-import { type Call, ctlCodes, type CtlCommand, CtlError } from './command.ts';
+import { type Call, ctlCodes, type CtlCommand, CtlError, type CtlFlag } from './command.ts';
 import { allCommands, findCommand, firstWords, isCommand } from './commands.ts';
 import { endpointsFrom, type FoundEndpoints } from './discovery.ts';
 import { errorWords } from './error-words.ts';
@@ -25,6 +26,7 @@ export async function runCtl(words: readonly string[], settings: CtlSettings): P
   const typed = words[0] === 'help' ? [...words.slice(1), '--help'] : words;
   const names = wordsWithoutFlags(typed);
   const found = await findCommand(names);
+  refusePasted(typed, [...(found?.command?.flags ?? []), ...globalFlags].map(pastedFlag));
   if (found === null) {
     if (names.length === 0) return print(programHelp(program, await allCommands()));
     return unknownCommand(names[0]!, program);
@@ -92,6 +94,10 @@ function formatOf(flags: CtlFlags): Format {
   const format = formats.find((each) => each === flags.text('write-out'));
   if (format === undefined) throw new CtlError('unsupported output format', ctlCodes.feature);
   return format;
+}
+
+function pastedFlag({ name, kind }: CtlFlag): { readonly name: string; readonly takesValue: boolean } {
+  return { name, takesValue: kind !== 'bool' };
 }
 
 const isHelp = (word: string): boolean => word === '--help' || word === '-h';

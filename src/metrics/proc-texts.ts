@@ -12,6 +12,8 @@ const sectorBytes = 512;
 export interface CpuTimes {
   /** Used by processes or by the kernel. */
   readonly busy: number;
+  /** The part of `busy` in which the kernel served interrupts, such as those of the network. */
+  readonly interrupts: number;
   /** Idle while a task waited for a disk. The kernel's documentation warns that it can decrease. */
   readonly ioWait: number;
   /** Needed, but the hypervisor gave it to another guest. */
@@ -30,7 +32,7 @@ export function parseCpuTimes(stat: string): CpuTimes | null {
     number,
   ];
   const busy = user + nice + system + irq + softIrq;
-  return { busy, ioWait, steal, total: busy + idle + ioWait + steal };
+  return { busy, interrupts: irq + softIrq, ioWait, steal, total: busy + idle + ioWait + steal };
 }
 
 /** Reads from /proc/meminfo how many bytes are available without swapping. */

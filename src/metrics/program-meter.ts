@@ -6,8 +6,10 @@
  * new. In doubt nothing counts, because what others wrote can excuse a failure.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import type { CpuReading } from './other-cpu.ts';
 import {
   parseChildFaults,
+  parseCpuTimes,
   parseParentPid,
   parseProcessCpuSeconds,
   parseProcessName,
@@ -74,6 +76,7 @@ export class ProgramMeter {
   /** Threads of the kernel. They are many, and live long. */
   readonly #ofKernel = new Set<string>();
   readonly #running = new Map<string, Process>();
+  readonly #children = new Set<number>();
   #hasTooMany = false;
 
   /** `ownPid`: this process, or the one that has started others like it. */
@@ -81,6 +84,11 @@ export class ProgramMeter {
     this.#startMs = startMs;
     this.#ownPid = ownPid;
     this.#read('first');
+  }
+
+  /** This process, and all that it was seen to have started. */
+  get ownPids(): readonly number[] {
+    return [this.#ownPid, ...this.#children];
   }
 
   /** Call it once a second, to see processes that live for a few seconds only, such as those of a compiler. */
@@ -116,6 +124,7 @@ export class ProgramMeter {
     this.#hasTooMany ||= pids.size > processesMax;
     if (this.#hasTooMany) return;
     for (const pid of this.#running.keys()) if (!pids.has(pid)) this.#end(pid);
+    for (const pid of this.#children) if (!pids.has(String(pid))) this.#children.delete(pid);
     for (const pid of pids) {
       const known = this.#running.get(pid);
       if (known !== undefined && ++known.looks > looksOfNew && which === 'some' && known.looks % looksOfNew !== 0)
@@ -146,6 +155,7 @@ export class ProgramMeter {
     const stat = read(`/proc/${pid}/stat`);
     const [name, seconds, parentPid] = [parseProcessName(stat), parseProcessCpuSeconds(stat), parseParentPid(stat)];
     if (parentPid === kernelPid) this.#ofKernel.add(pid);
+    if (parentPid === this.#ownPid) this.#children.add(Number(pid));
     if (name === null || seconds === null || parentPid === kernelPid || parentPid === this.#ownPid) return null;
     return {
       name,
@@ -192,6 +202,15 @@ export class ProgramMeter {
 function add(sum: Used, { seconds, writtenBytes }: Used): void {
   sum.seconds += seconds;
   if (writtenBytes !== null) sum.writtenBytes = (sum.writtenBytes ?? 0) + writtenBytes;
+}
+
+/** For `OtherCpuMeter`. */
+export function readCpu(ownPids: readonly number[]): CpuReading {
+  const own = ownPids.flatMap((pid) => {
+    const seconds = parseProcessCpuSeconds(read(`/proc/${pid}/stat`));
+    return seconds === null ? [] : [[pid, seconds] as const];
+  });
+  return { host: parseCpuTimes(read('/proc/stat')), own: new Map(own) };
 }
 
 function processIds(): readonly string[] {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import { savedMetrics } from '../../src/bench/result/saved-metrics.ts';
-import { badMoment } from '../../src/checks/decision/bad-moment.ts';
+import { badMoment, decidingLoad } from '../../src/checks/decision/bad-moment.ts';
 import { jsonSummary } from '../../src/checks/json-summary.ts';
 import { decidingPart } from '../../src/checks/run-verdict.ts';
 import { histogram, run } from './run-cases.ts';
@@ -12,6 +12,7 @@ import { documentOf } from '../tools/sample-report.ts';
 const thresholds = { maxLatencyMs: 500 };
 const slow = histogram(6000, 2, 900);
 const once = run({ thresholds, phase: { latency: slow, fromRelease: slow, service: slow } });
+const stopped = run({ thresholds, phase: { latency: slow } });
 const well = run({ thresholds });
 
 function twice(first: RunResult, second: RunResult): RunResult {
@@ -55,6 +56,17 @@ it.each([
   expect(loads.map(({ latencyMs }) => latencyMs.max)).toEqual([decided, other]);
   const metrics = await savedMetrics(decidingPart(result), 'x');
   expect(metrics).not.toContain('once more');
+});
+
+it.each([
+  { first: stopped, second: once, verdict: 'FAIL', exitCode: 1 },
+  { first: stopped, second: well, verdict: 'PASS', exitCode: 0 },
+  { first: stopped, second: stopped, verdict: 'INVALID', exitCode: 3 },
+  { first: once, second: stopped, verdict: 'INVALID', exitCode: 3 },
+])('is judged by the second time if the generator spoilt one: $verdict', ({ first, second, ...expected }) => {
+  const result = twice(first, second);
+  expect(documentOf(result)).toMatchObject(expected);
+  expect(decidingLoad(result, documentOf(result))).toBe(1);
 });
 
 it('decides when it comes again', () => {

@@ -10,7 +10,8 @@ describe('the cause', () => {
   const late = [8, 10] as const;
   it.each(lateCases)('of late requests with $what: $cause', ({ scene, cause }) => {
     const { verdict, causes } = judged(scene);
-    expect(verdict).toBe(cause === 'cpu-steal' ? 'INCONCLUSIVE' : 'FAIL'); // it may pass without the others
+    // It may pass without these.
+    expect(verdict).toBe({ 'cpu-steal': 'INCONCLUSIVE', 'generator-stopped': 'INVALID' }[cause ?? ''] ?? 'FAIL');
     expect(causes.map(({ id }) => id)).toEqual(cause === null ? [] : [cause]);
   });
 

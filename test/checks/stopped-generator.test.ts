@@ -62,7 +62,8 @@ describe('stops of the generator', () => {
     const result = run({ stoodStillMs: 2510 }, { model, planned: completed, released: completed, completed });
     const judged = judgedRate(result, 2000);
     expect(judged.verdict).toBe(verdict);
-    expect(judged.cause).toContain('the generator stood still for 2.51 s');
+    // The generator is never the reason for a FAIL.
+    expect(judged.cause.includes('the generator stood still for 2.51 s')).toBe(verdict === 'INVALID');
   });
 
   it('count in all, however short each was', () => {

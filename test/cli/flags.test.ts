@@ -84,6 +84,7 @@ describe('run options', () => {
       rounds: null,
       out: 'results',
       json: false,
+      junit: null,
     });
   });
 

@@ -62,6 +62,9 @@ export const mistakes: readonly (readonly string[])[] = [
   ['report'],
   ['report', 'no-such-folder'],
   ['run', 'putmax'],
+  ['run', 'a', '—endpoints', 'h:1'],
+  ['check', '--endpoints', '“h:1”'],
+  ['check', '--endpoints\u00a0h:1'],
   ['run', 'workloads/s.yaml.bak'],
   ['run', 'nothing-like-it.yaml'],
 ];

@@ -5,14 +5,14 @@ import { PortableSampler } from '../../src/metrics/systeminformation.ts';
 import { processCpuSeconds } from '../../src/bench/experiment/round-watch.ts';
 
 const first: HostReading = {
-  cpu: { busy: 100, ioWait: 10, steal: 5, total: 1000 },
+  cpu: { busy: 100, interrupts: 0, ioWait: 10, steal: 5, total: 1000 },
   disk: { writes: 50, writtenBytes: 4096, busyMs: 100 },
   memoryAvailableBytes: 7,
   cpuPressureUs: 1_000,
   ioPressureUs: 0,
 };
 const second: HostReading = {
-  cpu: { busy: 150, ioWait: 9, steal: 25, total: 1200 },
+  cpu: { busy: 150, interrupts: 0, ioWait: 9, steal: 25, total: 1200 },
   disk: { writes: 150, writtenBytes: 4096 + 1_000_000, busyMs: 600 },
   memoryAvailableBytes: 8,
   cpuPressureUs: 501_000,

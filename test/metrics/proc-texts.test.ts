@@ -33,11 +33,17 @@ const processStat = (name: string) =>
 describe('/proc/stat', () => {
   it('adds up the cores, and counts guests once', () => {
     const busy = 41706 + 10 + 8591 + 3 + 146;
-    expect(parseCpuTimes(stat)).toEqual({ busy, ioWait: 999, steal: 28, total: busy + 325711 + 999 + 28 });
+    expect(parseCpuTimes(stat)).toEqual({
+      busy,
+      interrupts: 3 + 146,
+      ioWait: 999,
+      steal: 28,
+      total: busy + 325711 + 999 + 28,
+    });
   });
 
   it('takes the columns of old kernels', () => {
-    expect(parseCpuTimes('cpu 1 2 3 4\n')).toEqual({ busy: 6, ioWait: 0, steal: 0, total: 10 });
+    expect(parseCpuTimes('cpu 1 2 3 4\n')).toEqual({ busy: 6, interrupts: 0, ioWait: 0, steal: 0, total: 10 });
   });
 
   it.each(['', 'cpu0 1 2 3 4\n', 'cpu 1 2 3\n', 'cpu 1 2 x 4\n', 'cpu 1 -2 3 4\n'])('%j says nothing', (text) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
 import { renderAnswerPage } from '../../src/report/answer-html.ts';
-import { renderJunit } from '../../src/report/check-junit.ts';
+import { checkJunit } from '../../src/report/junit.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
 
@@ -22,7 +22,7 @@ describe('the page of a check', () => {
     const hostile = judgeCluster({ ...healthy, members: [named, ...healthy.members.slice(1)] });
     for (const each of [page, renderAnswerPage(hostile, 'x')]) expect(each).not.toContain('<script');
     expect(page).toContain("script-src 'none'");
-    expect(renderJunit(hostile)).not.toContain('<script');
+    expect(checkJunit(hostile)).not.toContain('<script');
   });
 });
 
@@ -40,7 +40,7 @@ it('the name of a member keeps its case at the start of a sentence', () => {
 });
 
 it('JUnit XML counts what failed, and has a case for each check', () => {
-  const xml = renderJunit(full);
+  const xml = checkJunit(full);
   const { length } = full.findings;
   expect(xml).toContain(`tests="${length}" failures="2" errors="0" skipped="0"`);
   expect(xml.match(/<testcase /g)).toHaveLength(length);

@@ -3,11 +3,14 @@
  * of the round.
  */
 import { readFile } from 'node:fs/promises';
+import { cpus } from 'node:os';
 import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
+import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
 import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.ts';
+import { lookMs, OtherCpuMeter } from '../../metrics/other-cpu.ts';
 import { parseProcessCpuSeconds } from '../../metrics/proc-texts.ts';
-import { ProgramMeter } from '../../metrics/program-meter.ts';
+import { ProgramMeter, readCpu } from '../../metrics/program-meter.ts';
 import { largestKnown } from '../measure/statistics.ts';
 import type { HostSample, HostSeries, PhaseResult, ServerResult, ServerSeries } from '../result/result.ts';
 import type { Meeting } from '../parts/meeting.ts';
@@ -31,6 +34,8 @@ interface Watching {
   readonly running: RunningTarget;
   readonly disks: DiskGuard;
   readonly quota: number | null;
+  /** The CPU limit of bench and its servers; null without one. */
+  readonly limitCores: number | null;
   /** Whether the servers' CPU time is read in a phase. */
   readonly measured: readonly boolean[];
   readonly scrapes: boolean;
@@ -45,10 +50,12 @@ export class RoundWatch {
   readonly #host: HostSampler;
   readonly #hostSamples: HostSample[] = [];
   readonly #programs: ProgramMeter;
+  readonly #otherCpu: OtherCpuMeter;
+  readonly #serverPids: readonly number[];
   readonly #disks: DiskGuard;
   readonly #measured: readonly boolean[];
   readonly #scrapes: boolean;
-  #hostTimer: NodeJS.Timeout | null = null;
+  #timers: readonly NodeJS.Timeout[] = [];
   #startMs = 0;
   #zeroMs: number | null = null;
 
@@ -71,16 +78,18 @@ export class RoundWatch {
   ): Promise<RoundWatch> {
     const scrapes = meeting === undefined || meeting.part === 1;
     const scraper = new ServerScraper(running.endpoints, tls);
-    const [first, host, disks] = await Promise.all([
+    const [first, host, disks, cpuQuota] = await Promise.all([
       scraper.scrapeAll(),
       createHostSampler(directory),
       DiskGuard.open(running.directories),
+      cpuQuotaOf('self'),
     ]);
     const quotas = first.flatMap((exposition) => (exposition === null ? [] : (quotaBytes(exposition) ?? [])));
     return new RoundWatch(scraper, host, {
       running,
       disks,
       quota: quotas.length === 0 ? null : Math.min(...quotas),
+      limitCores: cpuQuota?.cores ?? null,
       measured: workload.phases.map((phase) => scrapes && !phase.warmUp),
       scrapes,
       isPart: meeting !== undefined,
@@ -96,6 +105,8 @@ export class RoundWatch {
     this.#scrapes = about.scrapes;
     // Parts that one command has started on this machine are the load, and not other programs.
     this.#programs = new ProgramMeter(nowMs(), about.isPart ? process.ppid : process.pid);
+    this.#otherCpu = new OtherCpuMeter(about.limitCores, cpus().length);
+    this.#serverPids = about.running.pids;
     this.quotaBytes = about.quota;
   }
 
@@ -109,7 +120,10 @@ export class RoundWatch {
     this.#startMs = nowMs();
     if (this.#scrapes) this.#scraper.start();
     this.#sampleHost();
-    this.#hostTimer = setInterval(() => this.#sampleHost(), this.#host.intervalMs);
+    this.#timers = [
+      setInterval(() => this.#sampleHost(), this.#host.intervalMs),
+      setInterval(() => this.#otherCpu.look(readCpu([])), lookMs),
+    ];
   }
 
   phaseStart(index: number, startMs: number): void {
@@ -123,7 +137,7 @@ export class RoundWatch {
 
   /** Call it after the load, with the measured phases. */
   async finish(phases: readonly PhaseResult[]): Promise<Watched> {
-    if (this.#hostTimer !== null) clearInterval(this.#hostTimer);
+    for (const timer of this.#timers) clearInterval(timer);
     // The offset of the first phase counts from the load's own start.
     const zeroMs = this.#zeroMs === null ? this.#startMs : this.#zeroMs - (phases[0]?.offsetMs ?? 0);
     const cpu = await this.#cpu.perOperation(phases.filter((phase) => !phase.warmUp));
@@ -147,7 +161,8 @@ export class RoundWatch {
     void this.#disks.look();
     this.#programs.look();
     if (this.#hostSamples.length >= hostSamplesMax) return;
-    void this.#host.sample(nowMs()).then((sample) => this.#hostSamples.push(sample));
+    const others = this.#otherCpu.sample(readCpu([process.pid, ...this.#serverPids, ...this.#programs.ownPids]));
+    void this.#host.sample(nowMs()).then((sample) => this.#hostSamples.push({ ...sample, ...others }));
   }
 }
 

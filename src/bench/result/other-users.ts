@@ -6,11 +6,12 @@
  * search for a rate, comparisons and the check of a machine all judge so, by the limits here.
  */
 import { formatBytes, formatNumber, formatShare } from '../../base/figures.ts';
+import { kernelShare } from '../../metrics/other-cpu.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { known, largestKnown } from '../measure/statistics.ts';
-import type { ProgramUse, RoundResult, TargetInfo } from './result.ts';
+import type { HostSample, ProgramUse, RoundResult, TargetInfo } from './result.ts';
 import { measuredPhases } from './run-summary.ts';
-import { summarizeMembers } from './server-summary.ts';
+import { increments, summarizeMembers } from './server-summary.ts';
 
 export interface OtherUsers {
   readonly cpuCores: number;
@@ -33,10 +34,61 @@ export function otherUsers(
   const ownCores = isAmong ? sumOf(summarizeMembers({ host, ...round }).map((member) => member.cpuCores)) : 0;
   const written = (writtenBytesPerSec ?? 0) - sumOf(servers.map((program) => program.writtenBytesPerSec));
   return {
-    cpuCores: Math.max(0, cpuCores - ownCores),
+    cpuCores: Math.max(0, cpuCores - ownCores, unnamedCores({ host, ...round }, { kind, sharesHost })),
     writtenBytesPerSec: writtenBytesPerSec === null ? null : writtenToDisk(Math.max(0, written), host),
     programs: host.programs.filter((program) => !servers.includes(program)),
   };
+}
+
+/** The mean of what others had in the measured phases, also where they have no names. */
+function unnamedCores(round: RoundResult, target: Pick<TargetInfo, 'kind' | 'sharesHost'>): number {
+  const phases = measuredPhases(round);
+  const times = otherTimes(round, target).filter(({ fromMs, toMs }) =>
+    phases.some(({ offsetMs, elapsedMs }) => toMs > offsetMs && fromMs < offsetMs + elapsedMs),
+  );
+  return sumOf(times.map(({ cores }) => cores)) / Math.max(1, times.length);
+}
+
+interface Time {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/**
+ * The CPU that neither bench nor the servers had, for each sample. None unless the servers' share is known: a server with another
+ * address may run on this machine too, in the next container.
+ */
+function otherTimes(
+  { host: { samples }, server }: RoundResult,
+  { kind, sharesHost }: Pick<TargetInfo, 'kind' | 'sharesHost'>,
+): readonly (Time & { readonly cores: number; readonly fullFraction: number })[] {
+  // Servers that bench has started are left out already.
+  const servers = kind === 'endpoints' ? server.series.map((each) => increments(each.samples, 'cpuSecondsTotal')) : [];
+  if (!sharesHost || (kind === 'endpoints' && servers.length === 0) || servers.some(({ length }) => length === 0))
+    return [];
+  const serverCores = servers.map(coresBySecond);
+  return samples.flatMap(({ atMs: toMs, otherCores, fullFraction }, i) => {
+    if (otherCores === undefined || fullFraction === undefined) return [];
+    const fromMs = samples[i - 1]?.atMs ?? 0;
+    const ours = serverCores.map((cores) =>
+      Math.max(...[fromMs, toMs].map((ms) => cores.get(secondOf(ms)) ?? Infinity)),
+    );
+    return { fromMs, toMs, fullFraction, cores: Math.max(0, otherCores - (1 + kernelShare) * sumOf(ours)) };
+  });
+}
+
+/** The most that a server may have used in each second. `by` is in CPU seconds. */
+function coresBySecond(steps: readonly (Time & { readonly by: number })[]): ReadonlyMap<number, number> {
+  const cores = new Map<number, number>();
+  for (const { fromMs, toMs, by } of steps) {
+    for (let second = secondOf(fromMs); second <= secondOf(toMs); second++)
+      cores.set(second, Math.max(cores.get(second) ?? 0, (by * 1e3) / Math.max(1, toMs - fromMs)));
+  }
+  return cores;
+}
+
+function secondOf(ms: number): number {
+  return Math.floor(ms / 1e3);
 }
 
 function sumOf(values: readonly (number | null | undefined)[]): number {
@@ -94,34 +146,47 @@ export function decidedByOthers(
   return others !== null && target.sharesHost && takeDisk(others, round) ? diskTakenWords(others) : null;
 }
 
+/**
+ * Whether programs on this machine filled it. A virtual machine that wants all of its CPU is always denied a part: only more than a
+ * quarter of what it had counts as stolen then.
+ */
+export function isFull({ cpuFraction, stealFraction }: HostSample): boolean {
+  const [busy, stolen] = [cpuFraction ?? 0, stealFraction ?? 0];
+  return busy + stolen >= cpuFractionFull && stolen < busy / 4;
+}
+
 /** Less than `cpuShareMax`: it is a mean, also over the time in which they rest. */
 const burstShareMin = 0.15;
+
+/** The samples in which other programs filled the machine, with the share of all CPU time that they took meanwhile. */
+export function crowdedTimes(
+  round: RoundResult,
+  target: Pick<TargetInfo, 'kind' | 'sharesHost'>,
+  cpuCount: number,
+): readonly (Time & { readonly share: number })[] {
+  return otherTimes(round, target).flatMap(({ fromMs, toMs, cores, fullFraction }) => {
+    const share = cores / cpuCount;
+    const isCrowded = fullFraction > 0 && share >= Math.max(burstShareMin, cpuShareMax * fullFraction);
+    return isCrowded ? { fromMs, toMs, share: Math.min(share, fullFraction) } : [];
+  });
+}
+
 /** So many seconds of a load decide its p99. */
 const fullSecondsShareMin = 0.05;
 
-/** As `decidedByOthers`, and also if they filled the machine only for a part of the time, or cannot be seen from a container. */
+/** As `decidedByOthers`, and also if they filled the machine only for a part of the time. */
 export function slowedByOthers(
   round: RoundResult,
   target: Pick<TargetInfo, 'kind' | 'sharesHost'>,
   cpuCount: number,
 ): string | null {
   const decided = decidedByOthers(round, target, cpuCount);
-  const busy = known(round.host.samples.map(({ cpuFraction }) => cpuFraction));
-  const full = busy.filter((fraction) => fraction >= cpuFractionFull);
-  if (decided !== null || full.length <= fullSecondsShareMin * busy.length) return decided;
   const others = otherUsers(round, target);
-  if (others !== null && others.cpuCores >= burstShareMin * cpuCount) return cpuTakenWords(others, cpuCount);
-  // The kernel's own work is in it too, hence the higher limit.
-  const cpuCores = target.sharesHost ? unexplainedCores(round, cpuCount) : 0;
-  if (cpuCores < cpuShareMax * cpuCount) return null;
-  return cpuTakenWords({ cpuCores, writtenBytesPerSec: null, programs: [] }, cpuCount);
-}
-
-/** What was busy, and neither the servers nor bench. 0 if one of them is unknown. */
-function unexplainedCores(round: RoundResult, cpuCount: number): number {
-  const generator = measuredPhases(round).at(-1)?.generator;
-  const ours = [generator?.cpuCores ?? null, ...summarizeMembers(round).map(({ cpuCores }) => cpuCores)];
-  return ours.length < 2 || ours.includes(null) ? 0 : (generator?.hostCpuFraction ?? 0) * cpuCount - sumOf(ours);
+  if (decided !== null || others === null) return decided;
+  const busy = known(round.host.samples.map(({ cpuFraction }) => cpuFraction));
+  const full = others.cpuCores >= burstShareMin * cpuCount ? busy.filter((share) => share >= cpuFractionFull) : [];
+  const seconds = Math.max(full.length, crowdedTimes(round, target, cpuCount).length);
+  return seconds > fullSecondsShareMin * busy.length ? cpuTakenWords(others, cpuCount) : null;
 }
 
 /** The machine during some seconds in which a single slow sync counts. Null: unknown. */
@@ -153,7 +218,9 @@ export function cpuTakenWords({ cpuCores, programs }: OtherUsers, cpuCount: numb
   const named = programs
     .filter((program) => program.cpuCores >= coresShown)
     .map((program) => `${program.name} ${formatNumber(program.cpuCores)}`);
-  return `other programs used ${formatNumber(cpuCores)} of ${cpuCount} cores${inBrackets(named)}`;
+  const isUnseen = cpuCores >= burstShareMin * cpuCount && sumOf(programs.map((each) => each.cpuCores)) < cpuCores / 4;
+  const who = isUnseen ? [...named, 'their names cannot be seen from here'] : named;
+  return `other programs used ${formatNumber(cpuCores)} of ${cpuCount} cores${inBrackets(who)}`;
 }
 
 /** `other programs wrote 310 MiB a second to the disk (dd, rsync)` */

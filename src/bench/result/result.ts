@@ -373,6 +373,12 @@ const hostSample = z.object({
   ...each(numberOrNull, 'memoryAvailableBytes', 'diskWriteBytesPerSec', 'diskWritesPerSec'),
   /** The share of the time in which the device had a request. */
   diskBusyFraction: numberOrNull,
+  /**
+   * The cores that were busy, and neither for bench nor for the servers that it has started, and the share of the time in which no core
+   * was idle. Missing without /proc, and in results of older releases.
+   */
+  otherCores: number.optional(),
+  fullFraction: number.optional(),
 });
 export type HostSample = Frozen<typeof hostSample>;
 

@@ -190,15 +190,17 @@ export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
 
 export const shippedWorkloads: readonly string[] = Object.values(workloadGroups).flat();
 
-/** The path of the workload `s` or `s.yaml`; null if there is none. */
+/** The path of the workload `s`, `S` or `s.yaml`; null if there is none. */
 function shippedWorkloadFile(word: string): string | null {
-  const name = word.replace(/\.yaml$/, '');
+  const name = word.toLowerCase().replace(/\.yaml$/, '');
   return shippedWorkloads.includes(name) ? fileURLToPath(packageFile(`workloads/${name}.yaml`)) : null;
 }
 
 /** The workload that was probably meant by an unknown name. */
 export function nearestWorkload(word: string): string | null {
-  const name = basename(word).replace(/\.ya?ml$/, '');
+  const name = basename(word)
+    .toLowerCase()
+    .replace(/\.ya?ml$/, '');
   if (shippedWorkloads.includes(name)) return name;
   const long = shippedWorkloads.filter((each) => each.length > 2); // single letters are similar to almost any word
   return nearestWords(name, long, 1)[0] ?? null;

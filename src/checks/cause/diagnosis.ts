@@ -11,7 +11,9 @@ import { increments } from '../../bench/result/server-summary.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { diskFigures } from '../run/server-checks.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
+import { heldUpBy } from './excuse.ts';
 import { faultSuspects } from './fault-suspects.ts';
+import { generatorStops } from './hindrances.ts';
 import {
   fewClients,
   isWayKnown,
@@ -24,7 +26,7 @@ import {
 } from './load-suspects.ts';
 import { memberSuspects, networkStalls } from './member-suspects.ts';
 import { refusalSuspects } from './refusals.ts';
-import { fullHost, slowDisk, standstill } from './resource-suspects.ts';
+import { fullHost, slowDisk, standstill, stolenCpu } from './resource-suspects.ts';
 import { joined, sharedMs, whenWords } from '../run/span.ts';
 import type { CauseContext, Suspect } from './suspect.ts';
 import { type Breach, clientsWereBusy, countOf, lateSeconds, type Trouble, troubleOf } from './trouble.ts';
@@ -42,7 +44,6 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   faultSuspects,
   shortTimeout,
   (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
-  standstill,
   networkStalls,
   memberSuspects,
   slowNetwork,
@@ -70,9 +71,12 @@ const eventSuspectsOf: typeof suspectsOf = [
 const explainedMin = 0.5;
 const aboutAsMuch = 0.1;
 
-/** Explains why these thresholds do not hold. */
+/** Explains why the server does not keep these thresholds. Requests that the generator itself held up say nothing about that. */
 export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Diagnosis {
-  const trouble = troubleOf(evidence, breaches);
+  const all = troubleOf(evidence, breaches);
+  const wasHeldUp = heldUpBy(evidence, generatorStops(evidence));
+  const others = all.filter((each) => !wasHeldUp(each));
+  const trouble = others.length > 0 ? others : all;
   const context = { ...evidence, trouble, queued: clientsWereBusy(evidence, trouble) };
   const finders = breaches.every(({ id }) => id.startsWith('event-')) ? eventSuspectsOf : suspectsOf;
   const causes = causesOf(
@@ -86,7 +90,7 @@ export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Di
 export function diagnoseGenerator(evidence: RunEvidence): Diagnosis {
   const context = { ...evidence, trouble: lateSeconds(evidence.rounds), queued: false };
   // On a full host a generator that needs most of a core may get none.
-  const causes = causesOf(context, [...standstill(context), ...fullHost(context, 1_000)]);
+  const causes = causesOf(context, [...standstill(context), ...stolenCpu(context), ...fullHost(context, 1_000)]);
   return {
     causes,
     why: [`because ${causes[0]?.words ?? 'this is more than bench can send from here'}`],

@@ -2,7 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf } from '../../base/extremes.ts';
 import { formatShare } from '../../base/figures.ts';
-import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
+import { cpuFractionFull, isFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { HostSample, PhaseResult, ServerSample } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { whileMeasured } from '../../bench/result/server-summary.ts';
@@ -11,6 +11,7 @@ import { sum } from '../../base/sum.ts';
 import { cpuRemedy, cpuWords } from '../run/generator-checks.ts';
 import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
+import { stoppedRemedy } from './hindrances.ts';
 import { shortage, type Shortage, type CauseContext, type Suspect } from './suspect.ts';
 import { sharedMs, type Span } from '../run/span.ts';
 
@@ -25,14 +26,14 @@ export function standstill(context: CauseContext): readonly Suspect[] {
   // Many short stops on a full machine come from the machine.
   const longestMs = context.summary.generator.eventLoopLagMsMax ?? 0;
   if ((context.summary.generator.hostCpuFraction ?? 0) >= cpuFractionFull && longestMs < totalMs / 2) return [];
-  return shortage(context, stops.filter(takesTime(context)), {
+  return shortage(context, stops, {
     id: 'generator-stopped',
     member: null,
     led: true,
     ofGenerator: true,
     words: (_, when) =>
       `the generator stood still for ${formatDurationMs(totalMs)}${when === 'throughout' ? '' : ` ${when}`}`,
-    remedy: 'Repeat the run. If it happens again, run bench on a machine with idle cores.',
+    remedy: stoppedRemedy,
   });
 }
 
@@ -45,64 +46,45 @@ function stopsOf(round: number, { generator, offsetMs, elapsedMs }: PhaseResult)
   });
 }
 
-/**
- * If requests wait for a client, or the rate is missed, a pause costs as much of the load as its share of the time. To be the cause it must be
- * close to the share that was not served.
- */
-function takesTime({ queued, summary, trouble }: CauseContext): (shortage: Shortage) => boolean {
-  const { offeredPerSec, achievedPerSec } = summary;
-  const unserved = offeredPerSec === null ? 0.2 : 1 - (achievedPerSec ?? 0) / offeredPerSec;
-  const isShort = queued || trouble.some(({ kind }) => kind === 'missing');
-  return ({ waitMs, fromMs, toMs }) => !isShort || waitMs > (unserved / 2) * (toMs - fromMs);
-}
-
 /** On a full machine each step of a request waits for a core. In total that takes tens of milliseconds, not seconds. */
 const fullHostWaitMs = 150;
 
-/**
- * Whether programs on this machine filled it. A virtual machine that wants all of its CPU is always denied a part: only more than a
- * quarter of what it had counts as stolen then.
- */
-function isFull({ cpuFraction, stealFraction }: HostSample): boolean {
-  const [busy, stolen] = [cpuFraction ?? 0, stealFraction ?? 0];
-  return busy + stolen >= cpuFractionFull && stolen < busy / 4;
+/** Other virtual machines. */
+export function stolenCpu(context: CauseContext): readonly Suspect[] {
+  const { cpuCount } = context.environment;
+  const stolen = hostShortages(context, (sample) => {
+    const share = sample.stealFraction ?? 0;
+    return share > stealFractionMax && !isFull(sample) ? share * cpuCount * secondMs : 0;
+  });
+  return shortage(context, stolen, {
+    id: 'cpu-steal',
+    member: null,
+    led: true,
+    words: (mostMs, when) =>
+      `other virtual machines took up to ${formatShare(mostMs / cpuCount / secondMs)} of the CPU ${when} (steal)`,
+    remedy: runRules['cpu-steal'].remedy,
+  });
 }
 
 /** `waitMs`: how long requests may wait in a second of a full machine. */
 export function fullHost(context: CauseContext, waitMs = fullHostWaitMs): readonly Suspect[] {
-  const { environment, summary, target } = context;
+  const { summary, target } = context;
   const busy = summary.generator.hostCpuFraction ?? 0;
-  const stolen = hostShortages(context, (sample) => {
-    const share = sample.stealFraction ?? 0;
-    return share > stealFractionMax && !isFull(sample) ? share * environment.cpuCount * secondMs : 0;
-  });
   const full = hostShortages(context, (sample) => (isFull(sample) ? waitMs : 0));
   // While bench was stopped, the server may have been stopped too.
   const worse = full.map((span) =>
     span.waitMs === 0 ? span : { ...span, waitMs: Math.max(waitMs, stoodStillMs(context, span)) },
   );
-  return [
-    ...shortage(context, stolen.filter(takesTime(context)), {
-      id: 'cpu-steal',
-      member: null,
-      led: true,
-      words: (mostMs, when) => {
-        const share = formatShare(mostMs / environment.cpuCount / secondMs);
-        return `other virtual machines took up to ${share} of the CPU ${when} (steal)`;
-      },
-      remedy: runRules['cpu-steal'].remedy,
-    }),
-    ...shortage(context, worse, {
-      id: 'host-cpu',
-      member: null,
-      led: true,
-      words: (_, when) => {
-        const users = busy < cpuFractionFull ? '' : ` (${cpuWords(context, busy)})`;
-        return `the CPUs of ${target.sharesHost ? 'this machine' : "bench's machine"} were full ${when}${users}`;
-      },
-      remedy: cpuRemedy(context),
-    }),
-  ];
+  return shortage(context, worse, {
+    id: 'host-cpu',
+    member: null,
+    led: true,
+    words: (_, when) => {
+      const users = busy < cpuFractionFull ? '' : ` (${cpuWords(context, busy)})`;
+      return `the CPUs of ${target.sharesHost ? 'this machine' : "bench's machine"} were full ${when}${users}`;
+    },
+    remedy: cpuRemedy(context),
+  });
 }
 
 function stoodStillMs({ rounds }: CauseContext, span: Span): number {

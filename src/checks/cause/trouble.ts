@@ -173,7 +173,7 @@ function lateRequests({ round, phase }: Phase, limitMs: number): Trouble[] {
 /**
  * How many requests were above the limit, interpolated on a logarithmic scale between the percentiles of the bucket.
  */
-function countAbove({ p50Ms, p90Ms, p99Ms, maxMs, completed, errors }: TimeBucket, limitMs: number): number {
+export function countAbove({ p50Ms, p90Ms, p99Ms, maxMs, completed, errors }: TimeBucket, limitMs: number): number {
   const known = [0, p50Ms ?? 0, p90Ms ?? 0, p99Ms ?? 0, maxMs ?? 0].map((ms) => Math.log(Math.max(1, ms)));
   const shares = [0, 0.5, 0.9, 0.99, 1];
   const limit = Math.log(Math.max(1, limitMs));

@@ -1,14 +1,16 @@
 /**
- * A few bad seconds do not tell what a machine does all day, nor do seconds in which others took it. If all that breaks the
- * thresholds lies in such a time, the load is sent once more, and the machine is judged by both.
+ * A few bad seconds do not tell what a machine does all day, nor do seconds in which the generator stood still or others took the
+ * machine. If all that breaks the thresholds lies in such a time, the load is sent once more, and the second time decides.
  */
 import { formatNumber } from '../../base/figures.ts';
 import { decidedByOthers } from '../../bench/result/other-users.ts';
 import type { RunResult } from '../../bench/result/result.ts';
-import type { RunEvidence } from '../run/run-check.ts';
+import { isExcused } from '../cause/excuse.ts';
+import { generatorStops, hindranceCause, type LoadOnHost, neighbours } from '../cause/hindrances.ts';
 import { troubleOf, type Load } from '../cause/trouble.ts';
 import type { TargetVerdict } from '../verdict.ts';
-import { judgeThresholds } from '../run/thresholds.ts';
+import { fellBehind, ranLate } from '../run/generator-checks.ts';
+import { brokenLimits, judgeThresholds } from '../run/thresholds.ts';
 
 export interface BadMoment {
   readonly badSeconds: number;
@@ -44,17 +46,37 @@ function momentWords({ badSeconds, allSeconds }: BadMoment): string {
   return `${formatNumber(badSeconds)} of ${formatNumber(allSeconds)} seconds`;
 }
 
-type LoadOnHost = Load & Pick<RunEvidence, 'target'> & { readonly environment: { readonly cpuCount: number } };
-
 /** Why a load that failed says little, for a sentence; null if it did not fail, or if it says enough. */
 export function whyAgain(load: LoadOnHost): string | null {
   const { rounds, summary, workload, target, environment } = load;
+  if (workload.events.length > 0 || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
+  const hindered = hinderedWords(load);
+  if (hindered !== null) return hindered;
   const moment = badMoment(load);
   if (moment !== null) return `all that was too slow or failed lies in ${momentWords(moment)}`;
-  const holds = judgeThresholds(workload.thresholds, summary).every((outcome) => outcome.holds !== false);
-  if (holds || workload.events.length > 0 || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
+  if (brokenLimits(workload.thresholds, summary).length === 0) return null;
   const [taken] = rounds.flatMap((round) => decidedByOthers(round, target, environment.cpuCount) ?? []);
   return taken === undefined ? null : `it was too slow while ${taken}`;
+}
+
+/** What may have spoilt the load, or broken all thresholds that do not hold; null for nothing. */
+export function hinderedWords(load: LoadOnHost): string | null {
+  const { summary, workload } = load;
+  const failed = brokenLimits(workload.thresholds, summary);
+  const stops = generatorStops(load);
+  const hasLimits = Object.keys(workload.thresholds).length > 0;
+  if ((fellBehind(summary) && hasLimits) || (ranLate(summary) && failed.length > 0)) {
+    // A generator that cannot send so much falls behind without a stop, and will again.
+    const { stoodStillMs, scheduleSlip } = summary.generator;
+    const wasStopped = stops.length > 0 && stoodStillMs >= (scheduleSlip?.max ?? 0) / 2;
+    return wasStopped ? hindranceCause(stops, load).words : null;
+  }
+  if (failed.length === 0) return null;
+  for (const hindrances of [stops, [...stops, ...neighbours(load)]]) {
+    if (!failed.every((each) => isExcused(each, load, hindrances))) continue;
+    return hindrances.length === 0 ? 'the generator was late' : hindranceCause(hindrances, load).words;
+  }
+  return null;
 }
 
 /** Whether the second target is the first one with the same load once more. */
@@ -68,21 +90,36 @@ export function decidingLoad(
   { verdict, targets }: { readonly verdict: string; readonly targets: readonly { readonly verdict: string }[] },
 ): number | null {
   if (!wasRepeated(result)) return null;
+  if (verdict === 'INVALID' || verdict === 'INCONCLUSIVE') return targets[1]?.verdict === verdict ? 1 : 0;
   return Math.max(
     0,
     targets.findIndex((each) => each.verdict === verdict),
   );
 }
 
+/**
+ * Whether the first time decides nothing. It does if the server failed both times, if it has left keys, or if the second load did
+ * not come about.
+ */
+export function secondDecides(
+  [first, second]: readonly TargetVerdict[],
+  { failure }: Pick<RunResult, 'failure'>,
+): boolean {
+  const failedTwice = first?.verdict === 'FAIL' && second?.verdict === 'FAIL';
+  return failure === null && !failedTwice && first?.verdict !== 'CLEANUP FAILED';
+}
+
 /** Whether the load passed the second time. */
-export function passedAgain([, second]: readonly TargetVerdict[]): boolean {
+function passedAgain([, second]: readonly TargetVerdict[]): boolean {
   return second?.verdict === 'PASS';
 }
 
 /** What both times say together. */
 export function bothTimes(first: LoadOnHost, targets: readonly TargetVerdict[]): readonly string[] {
   const why = whyAgain(first) ?? 'all that was too slow or failed lies in a few seconds';
-  const again = passedAgain(targets) ? 'all thresholds held' : 'it did not pass either';
+  const verdict = targets[1]?.verdict;
+  const otherwise = verdict === 'MEASURED' ? 'nothing disturbed it' : 'it did not pass either';
+  const again = passedAgain(targets) ? 'all thresholds held' : otherwise;
   return [`the first time, ${why}`, `the same load was sent once more, and ${again}`];
 }
 

@@ -8,35 +8,33 @@
  *   5. a write or an event is lost, or out of order   FAIL
  *   6. nothing measured, token expired, a search that did not end   INCONCLUSIVE
  *   7. planned requests never sent       INVALID
- *   8. a threshold fails, or events do not come   FAIL, or INVALID when only the generator's delay made it fail,
- *                                        or INCONCLUSIVE when others took what the server lacked
+ *   8. a threshold fails, or events do not come   FAIL, or INVALID when the generator was late or stood still,
+ *                                        or INCONCLUSIVE when others took what the server lacked (blame.ts)
  *   9. ended early, rounds or parts missing, too few samples, a drill that went wrong   INCONCLUSIVE
  *  10. thresholds hold                   PASS, or MEASURED when the workload has none
  *
  * Latency does not include requests that were refused at once, so without maxErrors at most one request in a hundred may
  * fail. A late generator can cause time-outs, but no other errors.
- *
- * Longer than most files, because these rules are read together, in their order.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatPerSecond, formatShare, formatNumber } from '../../base/figures.ts';
+import { formatCount, formatPerSecond, formatNumber } from '../../base/figures.ts';
 import type { CleanupResult, EarlyEnd, RunResult } from '../../bench/result/result.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
-import { diagnose, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
+import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { faultCause } from '../cause/fault-suspects.ts';
-import type { Breach } from '../cause/trouble.ts';
 import type { Finding } from '../check.ts';
 import { lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
+import { blameFor } from './blame.ts';
 import { drillWords } from './drill-answer.ts';
 import { outlastedWords, upgradeDecision, upgradeWords } from './upgrade-answer.ts';
 import { disorderWords, failedEvent, lostWords } from '../run/drill-checks.ts';
-import { fellBehind, lateWords, ranLate, unsentWords } from '../run/generator-checks.ts';
+import { fellBehind, unsentWords } from '../run/generator-checks.ts';
 import { lacksParts, missingPartsWords } from '../run/parts-check.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
 import { spoiltByOthers } from '../run/other-programs.ts';
 import { failedWords } from '../run/request-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { closeThresholds, type ThresholdOutcome } from '../run/thresholds.ts';
+import { type Broken, brokenLimits, closeThresholds, type ThresholdOutcome } from '../run/thresholds.ts';
 import { eventFaultCause, eventFaultWords, outstandingWords, readLate } from '../run/watch-checks.ts';
 
 /** The evidence for the verdict of a target. */
@@ -46,22 +44,19 @@ export interface TargetEvidence extends RunEvidence {
   readonly checked: readonly Finding[];
 }
 
-type Broken = Breach & Pick<ThresholdOutcome, 'words' | 'holdsWithoutSlip'>;
-
-/** The limit if the workload has no maxErrors. */
-const errorFractionMax = 0.01;
-
 /** `about` is what it tells, so that nothing is told twice: an id, or the reason of an early end. */
 interface Fact {
   readonly about: string | null;
   readonly words: string;
 }
 
-interface Decision extends Pick<TargetVerdict, 'verdict' | 'why' | 'causes'> {
+type Decided = Pick<TargetVerdict, 'verdict' | 'why' | 'causes' | 'excused'>;
+
+interface Decision extends Decided {
   readonly found: readonly Fact[];
 }
 
-export function decide(evidence: TargetEvidence): Pick<TargetVerdict, 'verdict' | 'found' | 'why' | 'causes'> {
+export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 'found'> {
   const decided = interrupted(evidence) ?? uncleaned(evidence) ?? judged(evidence);
   const told = new Set(decided.found.map(({ about }) => about));
   const others = [
@@ -238,40 +233,31 @@ function notThePlannedLoad(evidence: TargetEvidence): Decision | null {
 }
 
 function failedThresholds(evidence: TargetEvidence): Decision | null {
-  const failed = [...tooManyErrors(evidence), ...broken(evidence.thresholds)];
+  const failed = brokenLimits(evidence.workload.thresholds, evidence.summary);
   if (failed.length === 0) return null;
-  if (failed.every((threshold) => threshold.holdsWithoutSlip === true)) {
-    const areEvents = failed.every(({ id }) => id.startsWith('event-'));
-    const found = areEvents
-      ? [
-          plain('bench had no CPU time to read events at once, so the target may not be to blame'),
-          ...failed.map(factOf),
-        ]
-      : [...failed.map(factOf), plain(`only because requests left late: ${withoutSlip(failed)}`)];
-    return decision('INVALID', found, diagnoseGenerator(evidence));
-  }
-  const refused = tooManyRefused(evidence);
-  if (ranLate(evidence.summary) && refused.length === 0) {
-    const late = plain(`requests left ${lateWords(evidence.summary)}, so the target may not be to blame`);
-    return decision('INVALID', [late, ...failed.map(factOf)], diagnoseGenerator(evidence));
-  }
-  const blamed = ranLate(evidence.summary) ? refused : failed;
-  const found = startingWith(rateHeld(evidence), blamed.map(factOf));
-  // In a drill the events are the cause. What they did answers the question, so it comes first.
-  if (evidence.workload.events.length > 0) return decision('FAIL', [...drillFacts(evidence), ...found]);
-  const diagnosis = diagnose(evidence, blamed);
-  const others = refused.length > 0 ? null : spoiltByOthers(evidence, diagnosis.causes);
-  if (others === null) return decision('FAIL', found, diagnosis);
-  const why = diagnosis.causes.length > 0 ? diagnosis : { why: [`while ${others}`] };
-  return decision('INCONCLUSIVE', found, why);
+  const { verdict, blamed, before, after, ...diagnosis } = blameFor(failed, evidence);
+  const told = (words: string | undefined): readonly Fact[] => (words === undefined ? [] : [plain(words)]);
+  if (verdict !== 'FAIL') return decision(verdict, [...told(before), ...failed.map(factOf), ...told(after)], diagnosis);
+  const excused = failed.filter((each) => !blamed.includes(each));
+  const found = [
+    // What the events of a drill did answers the question, so it comes first.
+    ...(evidence.workload.events.length > 0 ? drillFacts(evidence) : []),
+    ...startingWith(rateHeld(evidence), blamed.map(factOf)),
+    ...excused.map(({ id, words }) =>
+      factOf({ id, words: `${words}, but the generator or its machine may have caused that` }),
+    ),
+  ];
+  return { ...decision('FAIL', found, diagnosis), ...(excused.length > 0 && { excused: excused.map(({ id }) => id) }) };
 }
 
 /** Events that had not come long after the load. */
 function missingEvents(evidence: TargetEvidence): Decision | null {
   const what = outstandingWords(evidence.rounds);
   if (what === null) return null;
-  if (!readLate(evidence)) return decision('FAIL', what);
-  return decision('INVALID', `${what}, but bench had no CPU time to read them`, diagnoseGenerator(evidence));
+  if (readLate(evidence))
+    return decision('INVALID', `${what}, but bench had no CPU time to read them`, diagnoseGenerator(evidence));
+  const others = spoiltByOthers(evidence, []);
+  return others === null ? decision('FAIL', what) : decision('INCONCLUSIVE', what, { why: [`while ${others}`] });
 }
 
 /** The achieved rate, for a drill that failed for another reason. */
@@ -280,23 +266,6 @@ function rateHeld({ thresholds, summary }: TargetEvidence): string {
   return held && summary.achievedPerSec !== null
     ? `the rate held (${formatPerSecond(summary.achievedPerSec)}), but `
     : '';
-}
-
-function tooManyErrors({ summary, workload }: TargetEvidence): readonly Broken[] {
-  const failures = failedWords(summary);
-  if (failures === null || workload.thresholds.maxErrorFraction !== undefined) return [];
-  if ((summary.errorFraction ?? 0) <= errorFractionMax) return [];
-  const allowed = `up to ${formatShare(errorFractionMax)} allowed without maxErrors`;
-  return [{ id: 'error-rate', limit: errorFractionMax, words: `${failures}, ${allowed}`, holdsWithoutSlip: false }];
-}
-
-/** Whether there are too many errors without time-outs, which a late generator can cause. */
-function tooManyRefused(evidence: TargetEvidence): readonly Broken[] {
-  const { summary, workload, thresholds } = evidence;
-  const refused = summary.errors - (summary.errorsByCode['DeadlineExceeded'] ?? 0);
-  const allowed = workload.thresholds.maxErrorFraction ?? errorFractionMax;
-  if (refused <= allowed * (summary.completed + summary.errors)) return [];
-  return [...tooManyErrors(evidence), ...broken(thresholds).filter(({ id }) => id === 'error-rate')];
 }
 
 function brokenOff(evidence: TargetEvidence): Decision | null {
@@ -375,18 +344,6 @@ function earlyEnds(rounds: TargetEvidence['rounds']): readonly Fact[] {
     const who = rounds.length === 1 ? 'the load' : `${count} of ${formatCount(rounds.length, 'round')}`;
     return { about: words, words: `${who} ended early: ${words}` };
   });
-}
-
-function withoutSlip(failed: readonly Broken[]): string {
-  return failed.length === 1
-    ? 'without that delay the threshold holds'
-    : `without that delay all ${failed.length} hold`;
-}
-
-function broken(thresholds: readonly ThresholdOutcome[]): readonly Broken[] {
-  return thresholds
-    .filter(({ holds }) => holds === false)
-    .map(({ finding: { id, figure }, ...outcome }) => ({ id, limit: figure?.limit ?? 0, ...outcome }));
 }
 
 function allHold(count: number): string {

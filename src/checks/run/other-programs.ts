@@ -60,17 +60,21 @@ const shortages: readonly string[] = [
   'leader-changes',
   'member-slow',
   'overload',
+  'clients',
+  'slow-watchers',
 ];
 
-/** What others took, if a load that failed for these causes might hold without them; null if not. */
+/** Whether a load may not have had these causes on a free machine. Others here slow no server on another one. */
+export function areShortages(causes: readonly Pick<RunCause, 'id'>[], { sharesHost }: RunEvidence['target']): boolean {
+  return causes.every(({ id }) => (sharesHost ? shortages.includes(id) : id === 'host-cpu'));
+}
+
+/** What others took all the time, if a load that failed for these causes might hold without them; null if not. */
 export function spoiltByOthers(
   { rounds, target, environment }: Pick<RunEvidence, 'rounds' | 'target' | 'environment'>,
-  causes: readonly Pick<RunCause, 'id' | 'words'>[],
+  causes: readonly Pick<RunCause, 'id'>[],
 ): string | null {
-  const stolen = causes.find(({ id }) => id === 'cpu-steal');
-  if (stolen !== undefined) return stolen.words;
-  const excused = target.sharesHost ? shortages : ['host-cpu'];
-  if (!causes.every(({ id }) => excused.includes(id))) return null;
+  if (!areShortages(causes, target)) return null;
   const taken = rounds.flatMap((round) => decidedByOthers(round, target, environment.cpuCount) ?? []);
   return taken[0] ?? null;
 }

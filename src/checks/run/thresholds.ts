@@ -70,6 +70,36 @@ export function judgeThresholds(thresholds: Thresholds, summary: TargetSummary):
   return outcomes;
 }
 
+/** A limit that does not hold, with the id of its finding. */
+export interface Broken extends Pick<ThresholdOutcome, 'words' | 'holdsWithoutSlip'> {
+  readonly id: string;
+  readonly limit: number;
+}
+
+/** The limit if the workload has no maxErrors. */
+export const errorFractionMax = 0.01;
+
+/** The thresholds that do not hold, and too many errors if there is no threshold for them. */
+export function brokenLimits(thresholds: Thresholds, summary: TargetSummary): readonly Broken[] {
+  const broken = judgeThresholds(thresholds, summary)
+    .filter(({ holds }) => holds === false)
+    .map(({ finding: { id, figure }, words, holdsWithoutSlip }) => ({
+      id,
+      limit: figure.limit,
+      words,
+      holdsWithoutSlip,
+    }));
+  if (thresholds.maxErrorFraction !== undefined || (summary.errorFraction ?? 0) <= errorFractionMax) return broken;
+  const words = `${failedWords(summary)}, up to ${formatShare(errorFractionMax)} allowed without maxErrors`;
+  return [{ id: 'error-rate', limit: errorFractionMax, words, holdsWithoutSlip: false }, ...broken];
+}
+
+/** The share of the values that may be above the limit of a percentile, or of the slowest request. */
+export function shareAboveLimit(id: string): number {
+  const rule = [...latencyRules, eventRule].find((each) => each.id === id);
+  return rule?.field.startsWith('p') === true ? 1 / rule.samplesMin : 0;
+}
+
 /** A threshold that holds has little room if this share of what it allows is used up. */
 const closeShare = 0.9;
 

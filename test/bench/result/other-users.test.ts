@@ -12,17 +12,29 @@ it.each([
     says: 'other programs used 0.4 of 2 cores',
   },
   { what: 'the same beside a free core', seen: 0.4, fullSeconds: 0, busy: 0.3, says: null },
-  { what: 'programs outside of the container', seen: 0, fullSeconds: 60, busy: 1, says: 'other programs used 1.' },
-  { what: 'bench itself', seen: 0, fullSeconds: 60, busy: 1, own: 1.7, says: null },
-])('$what: $says', ({ seen, fullSeconds, busy, own = 0.1, says }) => {
+  {
+    what: 'programs outside of the container',
+    unseen: 1.5,
+    fullSeconds: 60,
+    busy: 1,
+    says: 'cannot be seen from here',
+  },
+  { what: 'the same in bursts', unseen: 1.5, fullSeconds: 6, busy: 0.3, says: 'other programs used 0.1' },
+  { what: 'bench itself', fullSeconds: 60, busy: 1, says: null },
+  { what: 'a server in the next container', unseen: 1.5, fullSeconds: 60, busy: 1, sharesHost: false, says: null },
+])('$what: $says', ({ seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says }) => {
   const { host } = healthy.rounds[0]!;
   const samples = Array.from({ length: 60 }, (_, i) => ({
     ...host.samples[0]!,
-    cpuFraction: i < fullSeconds ? 1 : 0.3,
+    atMs: (i + 1) * 1e3,
+    ...(i < fullSeconds
+      ? { cpuFraction: 1, fullFraction: 1, otherCores: unseen }
+      : { cpuFraction: 0.3, fullFraction: 0, otherCores: 0 }),
   }));
   const others = { cpuCores: seen, writtenBytesPerSec: 0 };
   const { rounds, targets } = run({
-    generator: { hostCpuFraction: busy, cpuCores: own, stealFraction: 0 },
+    target: { sharesHost },
+    generator: { hostCpuFraction: busy, stealFraction: 0 },
     round: { host: { ...host, samples, programs: [], others } },
   });
   expect(slowedByOthers(rounds[0]!, targets[0]!, 2)).toEqual(says === null ? null : expect.stringContaining(says));

@@ -258,6 +258,7 @@ describe('the shipped workloads', () => {
     expect([...shippedWorkloads].sort()).toEqual(shipped.map((name) => name.replace('.yaml', '')).sort());
     for (const name of shippedWorkloads) expect((await readWorkload(name)).name).toBe(name);
     expect((await readWorkload('xl.yaml')).name).toBe('xl');
+    expect((await readWorkload('S')).name).toBe('s');
   });
 
   it.each([

@@ -1,0 +1,46 @@
+/**
+ * Web pages, chats and word processors turn two dashes into a long one, and quotes into curly ones. A shell passes these on as
+ * they are, so a flag becomes an argument: `del a —prefix` would delete all keys from `a` on.
+ */
+import { Failure, shortened } from './failure.ts';
+
+/** `—name`, `–name=value`, `-–name`. */
+const longDash = /^(-?[\u2010-\u2015\u2212]+-?)([a-z][\w-]*)(?=$|[=\u00a0])/i;
+const noBreakSpace = /^(--[a-z][\w-]*)[\u00a0\u2007\u202f]/;
+const flagBeforeValue = /^(--?[a-z][\w-]*)=/;
+const opening = /^[“”„‘’‚]/;
+const closing = /[“”‘’]$/;
+
+/**
+ * Throws a Failure FLAG for the first of these signs. It shows no value, which may be a password. A command that takes any text as
+ * an argument gives its `flags`: other words are left alone then.
+ */
+export function refusePasted(words: readonly string[], flags?: readonly PastedFlag[]): void {
+  const flagOf = (name: string): PastedFlag | undefined => flags?.find((flag) => flag.name === name);
+  for (const [i, word] of words.entries()) {
+    if (word === '--' && flags !== undefined) return;
+    const [, dash, name = ''] = longDash.exec(word) ?? [];
+    if (dash !== undefined && (flags === undefined || flagOf(name) !== undefined)) {
+      const short = name.length === 1 ? '-' : '--';
+      throw pasted(`${dash}${shortened(name)} begins with a long dash`, `type ${short}${shortened(name)}`);
+    }
+    const [, joined] = noBreakSpace.exec(word) ?? [];
+    if (joined !== undefined)
+      throw pasted(`${shortened(joined)} is followed by a no-break space`, 'type the space again');
+    const [start = '', own] = flagBeforeValue.exec(word) ?? [];
+    if (!opening.test(word.slice(start.length)) || !words.slice(i).some((each) => closing.test(each))) continue;
+    const flag = own ?? /^--[a-z][\w-]*$/.exec(words[i - 1] ?? '')?.[0];
+    if (flags !== undefined && flagOf(flag?.slice(2) ?? '')?.takesValue !== true) continue;
+    const what = flag === undefined ? 'an argument' : `what follows ${shortened(flag)}`;
+    throw pasted(`${what} is in curly quotes`, `type straight ones: ' or "`);
+  }
+}
+
+export interface PastedFlag {
+  readonly name: string;
+  readonly takesValue: boolean;
+}
+
+function pasted(what: string, remedy: string): Failure {
+  return new Failure('FLAG', `${what}, as in text that is pasted from a web page`, { remedy });
+}

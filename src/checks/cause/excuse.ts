@@ -1,0 +1,186 @@
+/**
+ * Whether a threshold that failed might have held without what hindered the load (hindrances.ts).
+ *
+ * A hindrance excuses only what it can do: requests of its own time, late by about as much as it took, and no more of them than
+ * were due meanwhile. So a server that is too slow at other times too, or by far more, still fails.
+ */
+import { minOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import { recordedValues } from '../../bench/measure/histogram.ts';
+import { meanRate } from '../../bench/measure/statistics.ts';
+import type { EncodedHistogram, PhaseResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
+import type { Span } from '../run/span.ts';
+import { type Broken, shareAboveLimit } from '../run/thresholds.ts';
+import { behindMs, type Hindrance, lostMs, mostBetween } from './hindrances.ts';
+import { countAbove, countOf, isTimeout, type Load, type Trouble, troubleOf } from './trouble.ts';
+
+const secondMs = 1_000;
+/** A request waits for the hindrance, and then for those that were due before it. */
+const delayFactor = 2;
+/** Requests are late for so many times as long as the hindrance lasted. */
+const reachFactor = 3;
+
+/** Whether the threshold might have held without these hindrances, or without the delay of the generator. */
+export function isExcused(broken: Broken, load: Load, hindrances: readonly Hindrance[]): boolean {
+  const { id, limit } = broken;
+  if (broken.holdsWithoutSlip === true) return true;
+  if (hindrances.length === 0) return false;
+  if (id === 'rate') return unhinderedPerSec(load, hindrances) > limit;
+  if (id === 'error-rate') return unhinderedErrors(load, hindrances) <= limit * requestsOf(load);
+  const areEvents = id.startsWith('event-');
+  const latency = areEvents ? load.summary.watch?.latency : load.summary.latency;
+  if (latency === undefined) return false;
+  const phases = hinderedPhases(load, hindrances, (phase) => (areEvents ? phase.events?.timeline : phase.timeline));
+  if (id === 'latency-stddev') return unhinderedStddevMs(latency, phases) <= limit;
+  return unhinderedAbove(limit, latency, phases) <= shareAboveLimit(id) * latency.count;
+}
+
+/** Tells requests that the hindrances may have held up for as long as they waited. */
+export function heldUpBy(load: Load, hindrances: readonly Hindrance[]): (trouble: Trouble) => boolean {
+  const delayIn = delayOf(load, hindrances);
+  return (trouble) =>
+    trouble.kind === 'failed'
+      ? mayBeGivenUp(trouble, delayIn(trouble), load)
+      : delayIn({ ...trouble, fromMs: trouble.toMs - 1 }) >= Math.max(1, trouble.waitedMs);
+}
+
+function requestsOf({ summary }: Load): number {
+  return summary.completed + summary.errors;
+}
+
+interface HinderedPhase {
+  readonly round: number;
+  readonly offsetMs: number;
+  readonly timeline: Timeline;
+  /** For each second. */
+  readonly behind: readonly number[];
+  /** Of requests or events. */
+  readonly perSec: number;
+}
+
+function hinderedPhases(
+  { rounds }: Load,
+  hindrances: readonly Hindrance[],
+  timelineOf: (phase: PhaseResult) => Timeline | undefined,
+): readonly HinderedPhase[] {
+  return rounds.flatMap((round) => {
+    const own = hindrances.filter((each) => each.round === round.round);
+    return measuredPhases(round).flatMap((phase) => {
+      const timeline = timelineOf(phase);
+      if (timeline === undefined) return [];
+      const perSec = (sum(timeline.buckets, endedIn) * secondMs) / Math.max(1, phase.elapsedMs);
+      return { round: round.round, offsetMs: phase.offsetMs, timeline, perSec, behind: behindMs(own, phase, timeline) };
+    });
+  });
+}
+
+function endedIn({ completed, errors }: TimeBucket): number {
+  return completed + errors;
+}
+
+/** Each with the delay that hindrances may have added to its requests. */
+function bucketsOf(phases: readonly HinderedPhase[]): readonly (TimeBucket & { readonly delayMs: number })[] {
+  return phases.flatMap(({ timeline: { bucketMs, buckets }, behind }) =>
+    buckets.map((bucket, i) => ({
+      ...bucket,
+      delayMs: delayFactor * mostBetween(behind, i * bucketMs, (i + 1) * bucketMs),
+    })),
+  );
+}
+
+/** The sum of `of` over all requests that a hindrance can reach: those in flight, and those that were due during and after it. */
+function overReached(
+  { summary }: EncodedHistogram,
+  phases: readonly HinderedPhase[],
+  of: (delayMs: number) => number,
+): number {
+  const reachOf = (ms: number): number => Math.min(1, (reachFactor * ms + (summary.p50 ?? 0)) / secondMs);
+  return sum(phases, ({ behind, perSec }) =>
+    sum(behind, (ms) => (ms === 0 ? 0 : Math.ceil(perSec * reachOf(ms)) * of(delayFactor * ms))),
+  );
+}
+
+/** Hindrances come and go. If this share of the requests is too slow, the server is so without them too. */
+const nearlyAll = 0.99;
+
+/** How many requests would have been above the limit all the same. */
+function unhinderedAbove(limitMs: number, latency: EncodedHistogram, phases: readonly HinderedPhase[]): number {
+  const counted = sum([...recordedValues(latency)], ({ us, count }) => (us > limitMs * 1e3 ? count : 0));
+  const above = Math.max(1, counted); // the histogram rounds down
+  const buckets = bucketsOf(phases);
+  const beyond = (bucket: TimeBucket, ms: number): number => ((bucket.maxMs ?? 0) > ms ? countAbove(bucket, ms) : 0);
+  // The timeline has only estimates, so it gives the share, and the histogram the number.
+  const estimated = sum(buckets, (bucket) => beyond(bucket, limitMs));
+  if (estimated === 0 || above >= nearlyAll * latency.count) return Infinity;
+  const tooLate = sum(buckets, (bucket) => beyond(bucket, limitMs + bucket.delayMs));
+  return Math.max((above * tooLate) / estimated, above - overReached(latency, phases, () => 1));
+}
+
+/** The share of the requests of a bucket for which each of its figures stands. */
+const weights = [
+  ['p50Ms', 0.7],
+  ['p90Ms', 0.25],
+  ['p99Ms', 0.04],
+  ['maxMs', 0.01],
+] as const;
+
+function unhinderedStddevMs(latency: EncodedHistogram, phases: readonly HinderedPhase[]): number {
+  const points = bucketsOf(phases).flatMap((bucket) =>
+    weights.flatMap(([field, weight]) => {
+      const ms = bucket[field];
+      return ms === null ? [] : { ms, count: weight * endedIn(bucket), delayMs: bucket.delayMs };
+    }),
+  );
+  const fastestMs = minOf(points.map(({ ms }) => ms));
+  const estimated = varianceOf(points);
+  if (!(estimated > 0)) return Infinity;
+  const left = varianceOf(points.map(({ ms, count, delayMs }) => ({ count, ms: Math.max(fastestMs, ms - delayMs) })));
+  const variance = (latency.summary.stddev ?? 0) ** 2;
+  // Delays that are spread evenly from 0 to d have a mean square of d² / 3.
+  const added = overReached(latency, phases, (delayMs) => delayMs ** 2 / 3) / latency.count;
+  return Math.sqrt(Math.max((variance * left) / estimated, variance - added));
+}
+
+function varianceOf(points: readonly { readonly ms: number; readonly count: number }[]): number {
+  const all = sum(points, ({ count }) => count);
+  const mean = sum(points, ({ ms, count }) => ms * count) / all;
+  return sum(points, ({ ms, count }) => (ms - mean) ** 2 * count) / all;
+}
+
+/** The rate in the time that was left to the load; no more than was offered. */
+function unhinderedPerSec({ rounds, summary }: Load, hindrances: readonly Hindrance[]): number {
+  const rates = rounds.map((round) => {
+    const phases = measuredPhases(round);
+    const leftMs = sum(phases, ({ elapsedMs }) => elapsedMs) - lostMs(hindrances, round);
+    return phases.length === 0 ? null : (sum(phases, ({ completed }) => completed) * secondMs) / Math.max(1, leftMs);
+  });
+  return Math.min(meanRate(rates) ?? 0, summary.offeredPerSec ?? Infinity);
+}
+
+function unhinderedErrors(load: Load, hindrances: readonly Hindrance[]): number {
+  const failed = troubleOf(load, [{ id: 'error-rate', limit: 0 }]);
+  return Math.round(load.summary.errors - countOf(failed.filter(heldUpBy(load, hindrances))));
+}
+
+/** After so long members elect a leader, connections count as lost, and bench gives up what waits for a client. */
+const givenUpMs = 2_000;
+
+/** No hindrance makes a server refuse a request. */
+function mayBeGivenUp(trouble: Trouble, delayMs: number, { workload }: Load): boolean {
+  if (delayMs >= givenUpMs) return isTimeout(trouble) || trouble.code === 'Unavailable' || trouble.code === 'Canceled';
+  return trouble.code === 'DeadlineExceeded' && delayMs >= workload.requestTimeoutMs;
+}
+
+/** The most that hindrances may have added to a request in a span. */
+function delayOf(load: Load, hindrances: readonly Hindrance[]): (span: Span) => number {
+  const phases = hinderedPhases(load, hindrances, ({ timeline }) => timeline);
+  return ({ round, fromMs, toMs }) =>
+    phases
+      .filter((phase) => phase.round === round)
+      .reduce(
+        (most, { behind, offsetMs }) =>
+          Math.max(most, delayFactor * mostBetween(behind, fromMs - offsetMs, toMs - offsetMs)),
+        0,
+      );
+}

@@ -1,0 +1,135 @@
+/**
+ * What held up a load and is not the server: stops of the generator, other virtual machines, other programs. Each costs time.
+ * Requests pile up meanwhile, so they are late until the server has caught up.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { maxOf } from '../../base/extremes.ts';
+import { formatNumber, formatShare } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
+import { crowdedTimes, isFull, stealFractionMax } from '../../bench/result/other-users.ts';
+import type { PhaseResult, RoundResult, Timeline } from '../../bench/result/result.ts';
+import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { runRules } from '../../troubles/rules.gen.ts';
+import type { RunEvidence } from '../run/run-check.ts';
+import { joined, type Span, whenWords } from '../run/span.ts';
+import { lastingCause, type RunCause } from '../verdict.ts';
+import type { Load } from './trouble.ts';
+
+export type LoadOnHost = Load & Pick<RunEvidence, 'target'> & { readonly environment: { readonly cpuCount: number } };
+
+export interface Hindrance extends Span {
+  readonly id: 'generator-stopped' | 'cpu-steal' | 'other-programs';
+  /** The share of this time that the load has lost, at most. */
+  readonly share: number;
+  /** It lowers the rate, and makes no pauses. */
+  readonly isEven?: boolean;
+}
+
+const secondMs = 1_000;
+
+export const stoppedRemedy = 'Repeat the run. If it happens again, run bench on a machine with idle cores.';
+
+export function generatorStops({ rounds }: Load): readonly Hindrance[] {
+  return rounds.flatMap((round) =>
+    measuredPhases(round).flatMap(({ generator, offsetMs }) =>
+      generator.seconds.flatMap(({ stoodStillMs }, second): Hindrance[] => {
+        const fromMs = offsetMs + second * secondMs;
+        const span = { round: round.round, fromMs, toMs: fromMs + secondMs };
+        return stoodStillMs === 0 ? [] : [{ ...span, id: 'generator-stopped', share: stoodStillMs / secondMs }];
+      }),
+    ),
+  );
+}
+
+/** Other virtual machines, and other programs while no core was idle. */
+export function neighbours({ rounds, target, environment }: LoadOnHost): readonly Hindrance[] {
+  return rounds.flatMap((round) => [
+    ...steal(round),
+    ...crowdedTimes(round, target, environment.cpuCount).map((time): Hindrance => {
+      return { ...time, round: round.round, id: 'other-programs' };
+    }),
+  ]);
+}
+
+function steal({ round, host: { samples } }: RoundResult): readonly Hindrance[] {
+  return samples.flatMap((sample, i): Hindrance[] => {
+    const share = sample.stealFraction ?? 0;
+    const span = { round, fromMs: samples[i - 1]?.atMs ?? 0, toMs: sample.atMs };
+    return share > stealFractionMax ? [{ ...span, id: 'cpu-steal', share, isEven: isFull(sample) }] : [];
+  });
+}
+
+/** A server with a fifth of its time to spare catches up by so much in a second. */
+const caughtUpMs = 200;
+
+/**
+ * By how many ms the load may have been behind in each second of a phase, because of these hindrances of its round. `timeline` is
+ * that of its requests or events: once they are quick again, the server has caught up.
+ */
+export function behindMs(
+  hindrances: readonly Hindrance[],
+  { offsetMs, generator }: PhaseResult,
+  { bucketMs, buckets }: Timeline,
+): readonly number[] {
+  const length = Math.max(generator.seconds.length, Math.ceil((buckets.length * bucketMs) / secondMs));
+  const lost = new Array<number>(length).fill(0);
+  for (const { fromMs, toMs, share } of hindrances.filter(({ isEven }) => isEven !== true)) {
+    const end = Math.min(length, Math.ceil((toMs - offsetMs) / secondMs - 1e-9));
+    const first = Math.max(0, Math.floor((fromMs - offsetMs) / secondMs + 1e-9));
+    // They do not add up: a generator stands still because others run.
+    for (let at = first; at < end; at++) lost[at] = Math.max(lost[at]!, share * secondMs);
+  }
+  let leftMs = 0;
+  return lost.map((lostMs, second) => {
+    const [beforeMs, nowMs] = [leftMs, Math.max(0, leftMs - caughtUpMs) + lostMs];
+    const lastWaitMs = buckets[Math.ceil(((second + 1) * secondMs) / bucketMs) - 1]?.maxMs ?? Infinity;
+    leftMs = Math.min(nowMs, lastWaitMs + Math.min(bucketMs, lostMs));
+    return Math.max(beforeMs, nowMs);
+  });
+}
+
+/** The largest of `behindMs` between two times, which count from the start of the phase. */
+export function mostBetween(behind: readonly number[], fromMs: number, toMs: number): number {
+  return maxOf(behind.slice(Math.max(0, Math.floor(fromMs / secondMs)), Math.max(0, Math.ceil(toMs / secondMs))), 0);
+}
+
+/** The time that the measured phases of a round have lost, by the kind of hindrance that took the most. */
+export function lostMs(hindrances: readonly Hindrance[], round: RoundResult): number {
+  const within = ({ fromMs, toMs }: Span): number =>
+    sum(measuredPhases(round), ({ offsetMs, elapsedMs }) =>
+      Math.max(0, Math.min(toMs, offsetMs + elapsedMs) - Math.max(fromMs, offsetMs)),
+    );
+  // A stop is counted in full, also in a last second that is not whole.
+  const lostTo = (each: Hindrance): number => each.share * (each.id === 'generator-stopped' ? secondMs : within(each));
+  const own = hindrances.filter((each) => each.round === round.round);
+  return maxOf(
+    byKind(own).map((kind) => sum(kind, lostTo)),
+    0,
+  );
+}
+
+function byKind(hindrances: readonly Hindrance[]): readonly (readonly Hindrance[])[] {
+  return [...new Set(hindrances.map(({ id }) => id))].map((kind) => hindrances.filter(({ id }) => id === kind));
+}
+
+function totalMs(hindrances: readonly Hindrance[]): number {
+  return sum(hindrances, ({ fromMs, toMs, share }) => share * (toMs - fromMs));
+}
+
+/** The kind that took the most time, of at least one hindrance. */
+export function hindranceCause(hindrances: readonly Hindrance[], { rounds, environment }: LoadOnHost): RunCause {
+  const worst = byKind(hindrances).toSorted((a, b) => totalMs(b) - totalMs(a))[0]!;
+  const most = maxOf(worst.map(({ share }) => share));
+  const large = worst.filter(({ share }) => share >= most / 4);
+  const when = whenWords(large, rounds);
+  const { id } = worst[0]!;
+  const { cpuCount } = environment;
+  const words = {
+    'generator-stopped': `the generator stood still for ${formatDurationMs(totalMs(worst))}${when === 'throughout' ? ' in all' : ` ${when}`}`,
+    'cpu-steal': `other virtual machines took up to ${formatShare(most)} of the CPU ${when} (steal)`,
+    'other-programs': `other programs used up to ${formatNumber(most * cpuCount)} of ${cpuCount} cores ${when}, and none was idle`,
+  }[id];
+  const remedy = id === 'generator-stopped' ? stoppedRemedy : runRules[id].remedy;
+  const { fromMs, toMs } = joined(large)[0]!;
+  return { ...lastingCause(id, null, { words, remedy }), fromMs, toMs };
+}

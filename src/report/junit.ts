@@ -1,0 +1,88 @@
+/** JUnit XML for build servers: of a check with a test case for each check, of a run with one for each threshold and the verdict. */
+import { ExitCode } from '../base/failure.ts';
+import type { RunResult } from '../bench/result/result.ts';
+import type { Answer } from '../checks/answer.ts';
+import type { FindingStatus } from '../checks/check.ts';
+import type { RunVerdict, TargetVerdict } from '../checks/verdict.ts';
+import { escapeHtml } from './markup.ts';
+
+interface TestCase {
+  /** Build servers follow a case from build to build by its name, so it has nothing that was measured. */
+  readonly name: string;
+  readonly status: FindingStatus;
+  readonly message: string;
+  /** More about it, unless it passes. */
+  readonly details: readonly string[];
+}
+
+export function checkJunit({ findings, checkedAt }: Answer): string {
+  const cases = findings.map(({ id, title, status, evidence, why, remedy }) => {
+    return { name: `${id}: ${title}`, status, message: evidence, details: [why, ...(remedy === null ? [] : [remedy])] };
+  });
+  return document('check', checkedAt ?? '', cases);
+}
+
+/**
+ * A case fails only if the server has failed. A run that does not decide is an error of the case `verdict`. `deciding` is the place of
+ * the target that decides if the load was sent once more, or else null.
+ */
+export function runJunit(result: RunResult, verdict: RunVerdict, deciding: number | null): string {
+  const load = result.workload.name;
+  const targets =
+    deciding === null ? verdict.targets : [{ ...verdict.targets[deciding]!, target: verdict.targets[0]!.target }];
+  const thresholdsDecide = verdict.exitCode !== ExitCode.pass && verdict.recommendation?.regression === undefined;
+  const cases = targets.flatMap((target) => thresholdCases(`${load} on ${target.target}`, target, thresholdsDecide));
+  return document('run', result.startedAt, [...cases, verdictCase(load, verdict, targets)]);
+}
+
+function thresholdCases(name: string, target: TargetVerdict, thresholdsDecide: boolean): readonly TestCase[] {
+  return target.thresholds.map(({ id, status, evidence, threshold }) => {
+    const judged = { name: `${name}: ${id}`, status, message: `${evidence}; needs ${threshold}`, details: target.why };
+    if (status !== 'fail') return judged;
+    if (target.verdict !== 'FAIL' || target.excused?.includes(id) === true)
+      return { ...judged, status: 'skip', message: `${judged.message}; the server may not be to blame` };
+    return thresholdsDecide ? judged : { ...judged, status: 'skip', message: `${judged.message}; it does not decide` };
+  });
+}
+
+function verdictCase(load: string, verdict: RunVerdict, targets: readonly TargetVerdict[]): TestCase {
+  const { exitCode, recommendation, comparison } = verdict;
+  const facts = targets.flatMap(({ target, facts }) =>
+    facts.map((fact) => (targets.length === 1 ? fact : `${target}: ${fact}`)),
+  );
+  return {
+    name: `${load}: verdict`,
+    status: exitCode === ExitCode.pass ? 'pass' : exitCode === ExitCode.fail ? 'fail' : 'error',
+    message: `${verdict.verdict}: ${verdict.meaning}`,
+    details: [...(recommendation?.details ?? []), ...comparison, ...facts],
+  };
+}
+
+function document(command: string, at: string, cases: readonly TestCase[]): string {
+  const count = (wanted: FindingStatus): number => cases.filter(({ status }) => status === wanted).length;
+  const counts = `tests="${cases.length}" failures="${count('fail')}" errors="${count('error')}" skipped="${count('skip')}"`;
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<testsuites>
+<testsuite name="bench ${command}" timestamp="${escapeXml(at.replace(/\.\d+Z$/, ''))}" ${counts}>
+${cases.map((each) => `<testcase classname="bench.${command}" name="${escapeXml(each.name)}">${body(each)}</testcase>`).join('\n')}
+</testsuite>
+</testsuites>
+`;
+}
+
+/** JUnit has no warnings: they pass, with their words as output. GitLab does not show `message`, so the text has it again. */
+function body({ status, message, details }: TestCase): string {
+  const [short, long] = [escapeXml(message), escapeXml([message, ...details].join('\n'))];
+  return {
+    pass: `<system-out>${short}</system-out>`,
+    warn: `<system-out>warning: ${long}</system-out>`,
+    skip: `<skipped message="${short}"/>`,
+    fail: `<failure message="${short}">${long}</failure>`,
+    error: `<error message="${short}">${long}</error>`,
+  }[status];
+}
+
+/** XML also forbids the last two code points of the first plane. */
+function escapeXml(text: string): string {
+  return escapeHtml(text).replace(/[\uFFFE\uFFFF]/g, '\uFFFD');
+}

@@ -1,0 +1,153 @@
+/** A queue in front of a server, and pauses of the generator, the machine or the server: who is blamed for each threshold? */
+import { describe, expect, it } from 'vitest';
+import { LatencyRecorder } from '../../src/bench/measure/histogram.ts';
+import { mergeTimelines, TimelineRecorder } from '../../src/bench/measure/timeline.ts';
+import type { RunResult } from '../../src/bench/result/result.ts';
+import { summarizeRun } from '../../src/bench/result/run-summary.ts';
+import type { Thresholds } from '../../src/bench/workload/workload.ts';
+import { whyAgain } from '../../src/checks/decision/bad-moment.ts';
+import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { runWith } from './cause-cases.ts';
+
+type Who = 'generator' | 'steal' | 'program' | 'server';
+type Pause = readonly [who: Who, atMs: number, ms: number];
+
+interface Day {
+  readonly pauses: readonly Pause[];
+  /** What each request takes beside its time in the queue. */
+  readonly replyMs?: number;
+  readonly timeoutMs?: number;
+  /** The server can do no more. */
+  readonly mostPerSec?: number;
+}
+
+const [seconds, perSec] = [20, 100];
+
+function loadOn({ pauses, replyMs = 2, timeoutMs = 10_000, mostPerSec = 400 }: Day, thresholds: Thresholds): RunResult {
+  const pausedMs = (who: Who, fromMs: number, toMs: number): number =>
+    pauses
+      .filter(([whose]) => whose === who)
+      .reduce((sum, [, atMs, ms]) => sum + Math.max(0, Math.min(toMs, atMs + ms) - Math.max(fromMs, atMs)), 0);
+  const [all, released, timeline] = [new LatencyRecorder(), new LatencyRecorder(), new TimelineRecorder()];
+  const timedOut: number[] = [];
+  let freeMs = 0;
+  for (let dueMs = 0; dueMs < seconds * 1e3; dueMs += 1e3 / perSec) {
+    freeMs = Math.max(freeMs, dueMs);
+    for (const [, atMs, ms] of pauses) if (freeMs >= atMs && freeMs < atMs + ms) freeMs = atMs + ms;
+    freeMs += 1e3 / mostPerSec;
+    const endMs = freeMs + replyMs;
+    const us = (endMs - dueMs) * 1e3;
+    all.record(us);
+    released.record(us - pausedMs('generator', dueMs, endMs) * 1e3);
+    if (us <= timeoutMs * 1e3) timeline.completed(endMs * 1e3, us);
+    else {
+      timeline.failed(endMs * 1e3, us);
+      timedOut.push(Math.floor(endMs / 1e3));
+    }
+  }
+  const [latency, fromRelease] = [all.encode(), released.encode()];
+  for (const recorder of [all, released]) recorder.free();
+  const shareOf = (who: Who, second: number): number => pausedMs(who, second * 1e3, (second + 1) * 1e3) / 1e3;
+  return runWith({
+    thresholds,
+    workload: { requestTimeoutMs: timeoutMs },
+    failures: timedOut.map((second) => ({ code: 'DeadlineExceeded', seconds: [{ second, count: 1 }] })),
+    phase: {
+      ...{ latency, fromRelease, timeline: mergeTimelines([timeline.data()]) },
+      ...{ planned: seconds * perSec, released: seconds * perSec, completed: seconds * perSec - timedOut.length },
+      elapsedMs: Math.max(seconds * 1e3, freeMs),
+    },
+    generator: (second) => ({ stoodStillMs: shareOf('generator', second) * 1e3 }),
+    member: (second) => ({ cpuSecondsTotal: second / 100 }),
+    host: (second) => ({
+      stealFraction: shareOf('steal', second),
+      otherCores: 2 * shareOf('program', second),
+      fullFraction: shareOf('program', second),
+    }),
+  });
+}
+
+function verdictOf(day: Day, thresholds: Thresholds) {
+  return judgeRun(loadOn(day, thresholds)).targets[0]!;
+}
+
+function again(day: Day, thresholds: Thresholds): string | null {
+  const result = loadOn(day, thresholds);
+  return whyAgain({ ...result, target: result.targets[0]!, summary: summarizeRun(result)[0]! });
+}
+
+const everySecond = (who: Who, ms: number): Pause[] =>
+  Array.from({ length: seconds }, (_, i) => [who, i * 1e3 + 300, ms]);
+const blames = [
+  { who: 'generator', verdict: 'INVALID', cause: 'generator-stopped' },
+  { who: 'steal', verdict: 'INCONCLUSIVE', cause: 'cpu-steal' },
+  { who: 'program', verdict: 'INCONCLUSIVE', cause: 'other-programs' },
+] as const;
+
+describe.each(blames)('a pause of $who', ({ who, verdict, cause }) => {
+  const pause: Pause = [who, 8_400, 1_500];
+
+  it.each<Thresholds>([{ maxLatencyMs: 100 }, { maxP99Ms: 50 }, { maxStddevMs: 20 }])(
+    `breaks %j: ${verdict}, and the load is sent again`,
+    (thresholds) => {
+      expect(verdictOf({ pauses: [pause] }, thresholds)).toMatchObject({ verdict, causes: [{ id: cause }] });
+      expect(again({ pauses: [pause] }, thresholds)).not.toBeNull();
+    },
+  );
+
+  it('makes requests time out, and lowers the rate', () => {
+    const thresholds = { maxErrorFraction: 0, minRatePerSec: 98 };
+    const judged = verdictOf({ pauses: [pause], timeoutMs: 500 }, thresholds);
+    expect(judged.thresholds.map(({ status }) => status)).toEqual(['fail', 'fail']);
+    expect(judged.verdict).toBe(verdict);
+  });
+
+  it.each<{ what: string; day: Partial<Day>; thresholds: Thresholds }>([
+    { what: 'is always too slow', day: { replyMs: 30 }, thresholds: { maxP99Ms: 20 } },
+    { what: 'does half the rate', day: { mostPerSec: 50, timeoutMs: 60_000 }, thresholds: { minRatePerSec: 90 } },
+    { what: 'pauses too', day: { pauses: [pause, ['server', 15_000, 800]] }, thresholds: { maxLatencyMs: 500 } },
+    { what: 'pauses too', day: { pauses: [pause, ['server', 15_000, 800]] }, thresholds: { maxP99Ms: 100 } },
+    { what: 'pauses too', day: { pauses: [pause, ['server', 15_000, 800]] }, thresholds: { maxStddevMs: 20 } },
+    {
+      what: 'pauses too',
+      day: { pauses: [pause, ['server', 15_000, 800]], timeoutMs: 500 },
+      thresholds: { maxErrorFraction: 0 },
+    },
+    {
+      what: 'pauses for much longer at the same time',
+      day: {
+        pauses: [
+          [who, 8_000, 100],
+          ['server', 8_100, 2_000],
+        ],
+      },
+      thresholds: { maxLatencyMs: 500 },
+    },
+  ])('does not excuse a server that $what: $thresholds', ({ day, thresholds }) => {
+    const { verdict, causes } = verdictOf({ pauses: [pause], ...day }, thresholds);
+    expect(verdict).toBe('FAIL');
+    expect(causes.map(({ id }) => id)).not.toContain(cause);
+  });
+});
+
+describe('4 % of steal all the time', () => {
+  const pauses = everySecond('steal', 40);
+
+  it('may break a close p99', () => expect(verdictOf({ pauses }, { maxP99Ms: 20 }).verdict).toBe('INCONCLUSIVE'));
+
+  it.each<[Partial<Day>, Thresholds]>([
+    [{ replyMs: 30 }, { maxP99Ms: 20 }],
+    [{ mostPerSec: 80 }, { minRatePerSec: 90 }],
+    [{ pauses: [...pauses, ...everySecond('server', 300)] }, { maxP99Ms: 100 }],
+    [{ pauses: [...pauses, ...everySecond('server', 300)] }, { maxStddevMs: 20 }],
+  ])('does not excuse a slow server: %#', (day, thresholds) => {
+    expect(verdictOf({ pauses, ...day }, thresholds).verdict).toBe('FAIL');
+    expect(again({ pauses, ...day }, thresholds)).toBeNull();
+  });
+});
+
+it('of two thresholds blames the server only for its own', () => {
+  const judged = verdictOf({ pauses: [['generator', 8_400, 1_500]], replyMs: 30 }, { maxP50Ms: 20, maxLatencyMs: 100 });
+  expect(judged).toMatchObject({ verdict: 'FAIL', excused: ['latency-max'] });
+  expect(judged.found[0]).toContain('p50');
+});

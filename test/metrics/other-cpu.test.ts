@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { type CpuReading, OtherCpuMeter } from '../../src/metrics/other-cpu.ts';
+import { readCpu } from '../../src/metrics/program-meter.ts';
+
+/** Of two cores, after so many seconds; `busy`, `interrupts` and `own` are CPU seconds. */
+function after(seconds: number, { busy = 0, interrupts = 0, own = 0, pid = 7 } = {}): CpuReading {
+  const host = { busy: busy * 100, interrupts: interrupts * 100, ioWait: 0, steal: 0, total: seconds * 200 };
+  return { host, own: new Map([[pid, own]]) };
+}
+
+it.each([
+  { what: 'a program beside a small load', used: { busy: 2, own: 0.2 }, cores: 1.75 },
+  { what: "the kernel's work for a large one", used: { busy: 2, own: 1.4, interrupts: 0.3 }, cores: 0 },
+  { what: 'a program beside a load at its CPU limit', used: { busy: 2, own: 0.5 }, limit: 0.5, cores: 0 },
+  { what: 'the same below the limit', used: { busy: 2, own: 0.2 }, limit: 0.5, cores: 1.75 },
+  { what: 'a server that was started again', used: { busy: 2, own: 0.1, pid: 8 }, cores: 0 },
+])('$what is $cores cores of others', ({ used, limit = null, cores }) => {
+  const meter = new OtherCpuMeter(limit, 2);
+  expect(meter.sample(after(0))).toBeNull();
+  expect(meter.sample(after(1, used))!.otherCores).toBeCloseTo(cores);
+});
+
+it('sees a burst that the mean of a second hides', () => {
+  const meter = new OtherCpuMeter(null, 2);
+  meter.sample(after(0));
+  for (const seconds of [0.2, 0.4, 0.6, 0.8]) meter.look(after(seconds, { busy: Math.min(0.8, 2 * seconds) }));
+  expect(meter.sample(after(1, { busy: 0.8 }))).toEqual({ otherCores: 0.8, fullFraction: 0.4 });
+});
+
+it('reads this process, and leaves out one that does not exist', () => {
+  expect([...readCpu([process.pid, 2 ** 30]).own.keys()]).toEqual([process.pid]);
+});

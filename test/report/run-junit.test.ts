@@ -1,0 +1,72 @@
+/** What a build server reads of a run: a case fails only if the server has failed. */
+import { expect, it } from 'vitest';
+import type { RunResult } from '../../src/bench/result/result.ts';
+import { sideBySide } from '../../src/bench/result/side-by-side.ts';
+import { decidingLoad } from '../../src/checks/decision/bad-moment.ts';
+import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { runJunit } from '../../src/report/junit.ts';
+import { histogram, late, run, slow } from '../checks/run-cases.ts';
+import { junitCases } from '../tools/junit.ts';
+import { hostileResult } from '../tools/sample-report.ts';
+
+const thresholds = { minRatePerSec: 90, maxLatencyMs: 500 };
+
+function xmlOf(result: RunResult): string {
+  const verdict = judgeRun(result);
+  return runJunit(result, verdict, decidingLoad(result, verdict));
+}
+
+it.each([
+  { what: 'PASS', changes: {}, rate: 'pass', max: 'pass', verdict: 'pass' },
+  { what: 'FAIL', changes: { phase: slow }, rate: 'pass', max: 'failure', verdict: 'failure' },
+  { what: 'INVALID', changes: { phase: late }, rate: 'pass', max: 'skipped', verdict: 'error' },
+  {
+    what: 'a FAIL beside a late generator',
+    changes: { phase: { ...late, completed: 3_000 } },
+    ...{ rate: 'failure', max: 'skipped', verdict: 'failure' },
+  },
+])('of $what', ({ changes, rate, max, verdict }) => {
+  expect(junitCases(xmlOf(run({ thresholds, ...changes })))).toEqual({
+    's on etcd: rate': rate,
+    's on etcd: latency-max': max,
+    's: verdict': verdict,
+  });
+});
+
+it('has the figures in the text of a failure too, which is all that some servers show', () => {
+  const xml = xmlOf(run({ thresholds, phase: slow }));
+  expect(xml).toContain('tests="3" failures="2" errors="0" skipped="0"');
+  expect(xml).toContain('">900 ms; needs up to 500 ms (maxLatency)');
+});
+
+it('has the same cases if the load was sent once more', () => {
+  const [first, second] = [run({ thresholds, phase: late }), run({ thresholds })];
+  const name = 'etcd, once more';
+  const targets = [first.targets[0]!, { ...first.targets[0]!, name, confirms: 'etcd' }];
+  const rounds = [...first.rounds, { ...second.rounds[0]!, target: name }];
+  expect(junitCases(xmlOf({ ...first, targets, rounds }))).toEqual(junitCases(xmlOf(second)));
+});
+
+it.each([
+  { afterMs: 20, verdict: 'failure' },
+  { afterMs: 2, verdict: 'pass' },
+])('with --fail-if-worse the comparison decides, and no threshold: $verdict', ({ afterMs, verdict }) => {
+  const saved = (name: string, ms: number) => {
+    const rounds = [1, 1.01, 0.99, 1.02, 0.98].map((factor, round) => {
+      const latency = histogram(100, ms * factor);
+      return { ...run({ phase: { latency, fromRelease: latency } }).rounds[0]!, round };
+    });
+    return { name, result: run({ thresholds: { maxP99Ms: 1 }, run: { rounds, roundsAsked: 5 } }) };
+  };
+  expect(junitCases(xmlOf(sideBySide([saved('old', 2), saved('new', afterMs)], 0.1)))).toEqual({
+    's on old: latency-p99': 'skipped',
+    's on new: latency-p99': 'skipped',
+    's: verdict': verdict,
+  });
+});
+
+it('takes no markup from a name', () => {
+  const hostile = hostileResult();
+  const xml = xmlOf({ ...hostile, workload: { ...hostile.workload, thresholds } });
+  expect(xml).not.toMatch(/<script|<img|[^\P{Cc}\n]/u);
+});
