@@ -103,7 +103,8 @@ function page(input: ReportInput): Markup {
       <main>
         ${sizing === null ? verdictSection(answer) : sizingSection(sizing, input)} ${hasLoad && picture(input)}
         ${tables.map((each) => answerTable(each, 'tight wraps'))} ${nextSteps(input)} ${hasLoad && loadSections(input)}
-        ${findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)} ${commandSection(input)}
+        ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)}
+        ${commandSection(input)}
       </main>
       ${colophon(input)} ${script}
     </body>

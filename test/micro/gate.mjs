@@ -14,14 +14,14 @@ const folder = mkdtempSync('/dev/shm/bench-gate-');
 const isFirstVersion = existsSync('/sys/fs/cgroup/cpu/cpu.cfs_quota_us');
 const periodUs = 20_000;
 
-/** A program that is etcd with this share of a core. */
+/** A program that is etcd with this share of a core. Its weight lets it have that beside the neighbour, or the ratio would not be known. */
 function etcdWith(name, cores) {
   const group = join('/sys/fs/cgroup', isFirstVersion ? 'cpu' : '', `bench-gate-${process.pid}-${name}`);
   mkdirSync(group);
   const quotaUs = Math.round(cores * periodUs);
   const limits = isFirstVersion
-    ? { 'cpu.cfs_period_us': periodUs, 'cpu.cfs_quota_us': quotaUs }
-    : { 'cpu.max': `${quotaUs} ${periodUs}` };
+    ? { 'cpu.cfs_period_us': periodUs, 'cpu.cfs_quota_us': quotaUs, 'cpu.shares': 4_096 }
+    : { 'cpu.max': `${quotaUs} ${periodUs}`, 'cpu.weight': 400 };
   for (const [file, value] of Object.entries(limits)) writeFileSync(join(group, file), String(value));
   const path = join(folder, name);
   writeFileSync(path, `#!/bin/sh\necho $$ > ${group}/cgroup.procs\nexec etcd "$@"\n`, { mode: 0o755 });

@@ -49,7 +49,7 @@ export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recomme
     notes: pairs.length === 0 ? [] : [turnsWords(pairs)],
     title: 'Both sides',
     of: 'target',
-    columns: ['', `${figure.name} of a pair`, 'requests', 'failed'],
+    columns: ['side', `${figure.name} of a pair`, 'requests', 'failed'],
     rows: [before, after].map((side) => ({
       name: side.summary.label,
       chosen: false,

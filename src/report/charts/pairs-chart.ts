@@ -19,8 +19,9 @@ export function pairsChart({ title, times, ratios, soFar, limit }: Narrowing): M
   // The first intervals are far wider than all dots, and leave the plot.
   const shown = [...ratios, 1, limit.value, ...(low !== null && high !== null && high < 4 * low ? [low, high] : [])];
   const [least, most] = [Math.min(...shown) * 0.95, Math.max(...shown) * 1.05];
-  const step = niceStep((most - least) / 3);
-  const yAxis = linearAxis({ min: Math.floor(least / step) * step, max: most, format: (y) => `${formatNumber(y)} ×` });
+  const interval = niceStep((most - least) / 6);
+  const [min, top] = [Math.floor(least / interval) * interval, Math.ceil(most / interval) * interval];
+  const yAxis = { ...linearAxis({ min, max: top, format: (y) => `${formatNumber(y)} ×` }), max: top, interval };
   const lines = [
     { ...line('mean', ({ value }) => value), dash: false, width: 2.5 },
     line(shown.includes(high!) ? 'at most' : '', ({ high }) => high),
