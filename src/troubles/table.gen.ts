@@ -2211,6 +2211,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "says": "{who} speaks plain HTTP to a port with TLS",
     "error": [
       "first record does not look like a TLS handshake",
+      "tls: oversized record received",
       "client sent an HTTP request to an HTTPS server",
       "server gave HTTP response"
     ]

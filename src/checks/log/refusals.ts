@@ -37,9 +37,8 @@ export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
   });
 }
 
-/** A damaged record, or another side that has no file descriptor left, is no fault of a certificate. */
-const certificateWords =
-  /x509|tls: (?!bad record MAC|internal error|use of closed connection|error decoding message)|certificate/i;
+/** Other errors of TLS, such as a damaged record or a cipher that is missing, are no fault of a certificate. */
+const certificateWords = /x509|certificate|does not match any of|tls: (?:error decrypting|.*signature)/i;
 /** How the other side refuses ours: a `bad certificate`, or newer, an `expired certificate`. */
 const refusal = /remote error: tls: .*(?:certificate|authority)/;
 
