@@ -7,7 +7,7 @@ import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { Thresholds } from '../../src/bench/workload/workload.ts';
 import { whyAgain } from '../../src/checks/decision/bad-moment.ts';
 import { judgeRun } from '../../src/checks/run-verdict.ts';
-import { runWith } from './cause-cases.ts';
+import { during, runWith } from './cause-cases.ts';
 
 type Who = 'generator' | 'steal' | 'program' | 'server';
 type Pause = readonly [who: Who, atMs: number, ms: number];
@@ -150,4 +150,14 @@ it('of two thresholds blames the server only for its own', () => {
   const judged = verdictOf({ pauses: [['generator', 8_400, 1_500]], replyMs: 30 }, { maxP50Ms: 20, maxLatencyMs: 100 });
   expect(judged).toMatchObject({ verdict: 'FAIL', excused: ['latency-max'] });
   expect(judged.found[0]).toContain('p50');
+});
+
+it('advises no faster disk for one that was slow while other programs filled the machine', () => {
+  const burst = during(7, 10)({ cpuFraction: 1, otherCores: 1.8, fullFraction: 1 });
+  const disk = during(7, 10)({ walFsyncP99Ms: 600 });
+  const member = (second: number) => ({ cpuSecondsTotal: second / 100, ...disk(second) });
+  expect(judgeRun(runWith({ late: [8, 10], host: burst, member })).targets[0]).toMatchObject({
+    verdict: 'INCONCLUSIVE',
+    causes: [{ id: 'wal-fsync-latency', remedy: 'Stop other programs on this machine, and repeat.' }],
+  });
 });

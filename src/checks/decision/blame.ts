@@ -65,7 +65,9 @@ function besideOthers(failed: readonly Broken[], evidence: RunEvidence, stops: r
     if (diagnosis.causes.length === 0 || cause!.id === 'cpu-steal') {
       return { ...undecided, after: mayHold(failed), ...found };
     }
-    return { ...undecided, ...diagnosis, after: `meanwhile ${cause!.words}` };
+    // On a full machine a good disk is slow too: nobody should buy one because of this run.
+    const causes = diagnosis.causes.map((each) => ({ ...each, remedy: cause!.remedy }));
+    return { ...undecided, ...diagnosis, causes, after: `meanwhile ${cause!.words}` };
   }
   if (throughout !== null) {
     return {
