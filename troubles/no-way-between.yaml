@@ -3,6 +3,6 @@ says: '{who} found no majority for a leader: {apart} run, and do not reach each 
 cause: no-majority
 why: More than half of all members must run and reach each other. Without that nothing is written.
 check: 'On each of them, "nc -vz HOST 2380" to the others fails.'
-remedy: Look at the network and the firewalls between them, and compare their --listen-peer-urls with the peer URLs in --initial-cluster. Their data are sound, so restore nothing.
+remedy: Look at the network and the firewalls between them, and whether each listens at its peer URL. Their data are sound, so restore nothing.
 effect: no-writes
 examples: []

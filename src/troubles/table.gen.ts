@@ -2238,7 +2238,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "no-way-between": {
     "told": "members run, and find no majority because they do not reach each other",
     "why": "More than half of all members must run and reach each other. Without that nothing is written.",
-    "remedy": "Look at the network and the firewalls between them, and compare their --listen-peer-urls with the peer URLs in --initial-cluster. Their data are sound, so restore nothing.",
+    "remedy": "Look at the network and the firewalls between them, and whether each listens at its peer URL. Their data are sound, so restore nothing.",
     "effect": "no-writes",
     "check": "On each of them, \"nc -vz HOST 2380\" to the others fails.",
     "says": "{who} found no majority for a leader: {apart} run, and do not reach each other[; {away}]",
