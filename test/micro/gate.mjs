@@ -46,6 +46,7 @@ try {
     const load = ['put-max', '--clients', '100', '--connections', '10', '--set', 'values.size=100B'];
     const words = ['run', ...load, ...targets, '--fail-if-worse', '10%', '--within', within, '--json', '--out', folder];
     const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...words], { encoding: 'utf8' });
+    if (status === 130) break;
     if (![0, 1, 4].includes(status)) throw new Error(`bench ended with ${status}: ${stderr}`);
     const { outcome, regression } = JSON.parse(stdout).recommendation;
     const { pairs, before, after, low, high } = regression;

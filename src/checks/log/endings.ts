@@ -132,6 +132,7 @@ const loopQuietMs = 10_000;
 
 export function returnWords(fromMs: number, backMs: number | null, how: string): string {
   if (backMs === null) return ', and did not come back';
+  if (backMs <= fromMs) return `, and ${how.replace(' at most', '')} at once`; // the others may tell of the end after the start
   return `, and ${how} ${formatDurationMs(backMs - fromMs)} later`;
 }
 
