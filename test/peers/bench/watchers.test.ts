@@ -39,11 +39,11 @@ it('takes none of 8,000 keys that end with their lease, in one revision, for ano
   const { round } = await run(
     'etcd',
     `keys: {size: 40B}, values: {size: 8B}, watchers: {count: 1}, thresholds: {},
-     phases: [{name: begin, arrival: {model: closed}, count: 8000, mix: [{op: put, lease: {ttl: 8s, keys: 8000}}]},
-       {name: end, arrival: {model: open, rate: 10}, duration: 10s, mix: [{op: range}]}]`,
+     phases: [{name: begin, arrival: {model: closed}, count: 8000, mix: [{op: put, lease: {ttl: 12s, keys: 8000}}]},
+       {name: end, arrival: {model: open, rate: 10}, duration: 14s, mix: [{op: put}]}]`,
   );
   expect(round.watch).toMatchObject(whole);
-  expect(round.watch!.events).toBeGreaterThan(8_000);
+  expect(round.watch!.events).toBeGreaterThan(round.phases[0]!.completed + 1_000); // the puts, and their ends
 });
 
 it.each(['etcd:3', 'embedded:3'])(
