@@ -3,6 +3,7 @@ import { assert } from '../base/assert.ts';
 import { parseDurationMs } from '../base/duration.ts';
 import { Failure } from '../base/failure.ts';
 import { partsMax } from '../bench/parts/parts-rules.ts';
+import { turnsMsMax } from '../bench/workload/steady.ts';
 import type { OverrideTexts } from '../bench/workload/workload-overrides.ts';
 import type { TransportName } from '../client/channel.ts';
 import { type ClusterAccess, readClusterAccess } from './connection-options.ts';
@@ -126,7 +127,7 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
 }
 
 /** One pair with its servers' start, and what a result has room for. */
-const withinMs = { min: 15_000, max: 2 * 3_600_000 };
+const withinMs = { min: 15_000, max: turnsMsMax };
 
 /** Null without `--fail-if-worse`. */
 export function readGate(flags: TypedFlags): GateOptions | null {

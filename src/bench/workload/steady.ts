@@ -3,6 +3,9 @@ import { Failure } from '../../base/failure.ts';
 import { formatPerSecond } from '../../base/figures.ts';
 import type { Arrival, Experiment } from './workload.ts';
 
+/** The longest `--within`. */
+export const turnsMsMax = 2 * 3_600_000;
+
 /** Its measured phase lasts `durationMs`. Throws a Failure if the workload is not one load that may end at any time. */
 export function steadyLoad(experiment: Experiment, durationMs: number): Experiment {
   const { workload, variants, goal } = experiment;

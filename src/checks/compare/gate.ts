@@ -6,6 +6,7 @@ import { missChance, pairsToTell, type RatioSoFar, ratioSoFar } from '../../benc
 import { geometricMean } from '../../bench/measure/statistics.ts';
 import type { Pair, RunResult } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
+import { turnsMsMax } from '../../bench/workload/steady.ts';
 import type { Narrowing, Outcome, Recommendation, Regression } from '../verdict.ts';
 import { changesOf, remedyFor } from './differences.ts';
 import { edgeOf, figureOf, isWithinLimit, outcomeOf, type Paired, ratioOf, timesWords, valuesOf } from './pairs.ts';
@@ -153,7 +154,9 @@ function longerWords(paired: Paired, ratio: RatioSoFar): string {
   const minutes = (pairs: number): number => Math.ceil((pairs * pairMs) / 60_000);
   const longer = formatCount(minutes(needed - ratio.pairs), 'minute');
   // Half of all comparisons take longer than the estimate.
-  return `${noise}: at this ratio it takes about ${longer} longer; give --within ${minutes(1.5 * needed) + 1}m`;
+  const within = Math.min(minutes(1.5 * needed) + 1, turnsMsMax / 60_000);
+  const advice = minutes(needed) > within ? 'that is more than a gate can run' : `give --within ${within}m`;
+  return `${noise}: at this ratio it takes about ${longer} longer; ${advice}`;
 }
 
 function turnsWords(pairs: readonly Pair[]): string {

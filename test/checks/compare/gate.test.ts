@@ -57,6 +57,10 @@ describe('is not sure', () => {
     expect(answerOf(gateOf(0.8, 0.3, 20)).text).toMatch(/takes about \d+ minutes longer; give --within \d+m/);
   });
 
+  it('and names no --within that would be refused', () => {
+    expect(answerOf(gateOf(0.89, 0.1, 20)).text).toMatch(/minutes longer; that is more than a gate can run/);
+  });
+
   it('of two servers that are both faster than bench', () => {
     const spent = withPhases(gateOf(1, 0.01, 10), null, ({ generator }) => ({
       generator: { ...generator, cpuCores: generator.lanes },
