@@ -47,7 +47,9 @@ function thresholdCases(name: string, target: TargetVerdict, thresholdsDecide: b
 
 function verdictCase(load: string, verdict: RunVerdict, targets: readonly TargetVerdict[]): TestCase {
   const { exitCode, recommendation, comparison } = verdict;
-  const facts = targets.flatMap(({ target, facts }) =>
+  // A gate has the figures of its pairs. Those of all requests differ a little from them.
+  const told = recommendation?.regression?.pairs === undefined ? targets : [];
+  const facts = told.flatMap(({ target, facts }) =>
     facts.map((fact) => (targets.length === 1 ? fact : `${target}: ${fact}`)),
   );
   return {
