@@ -185,7 +185,7 @@ export function keyDigits(count: number): number {
 /** Enough for any number of keys. */
 const digitsMax = 8;
 
-/** How many digits a numbered key begins with. They do not depend on the number of keys, so that loads of any size share them. */
+/** How many digits a numbered key begins with. They do not depend on the number of keys. */
 export function numberDigits(keys: KeySpace): number {
   return Math.min(digitsMax, leastBytes(keys.sizeBytes));
 }

@@ -3,6 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
 import type { TargetInfo } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
+import { errorFractionMax } from '../run/thresholds.ts';
 
 export interface Compared {
   readonly info: TargetInfo;
@@ -43,12 +44,11 @@ function rose(to: number | null, from: number | null): boolean {
   return to !== null && from !== null && from > 0 && to / from >= changedMin;
 }
 
-/** With more failed requests a run is a FAIL (docs/exit-codes.md). Those that are refused at once are in no latency. */
-const failedMax = 0.01;
-
 /** Whether too many requests failed after, and not before. */
 export function beganToFail(before: Compared, after: Compared): boolean {
-  return (after.summary.errorFraction ?? 0) > failedMax && (before.summary.errorFraction ?? 0) <= failedMax;
+  return (
+    (after.summary.errorFraction ?? 0) > errorFractionMax && (before.summary.errorFraction ?? 0) <= errorFractionMax
+  );
 }
 
 /** What to do when the second one is surely better or worse. */

@@ -14,6 +14,7 @@ import { sum } from '../../base/sum.ts';
 import { type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
 import type { Pair, PairSide } from '../../bench/result/result.ts';
 import type { Workload } from '../../bench/workload/workload.ts';
+import { errorFractionMax } from '../run/thresholds.ts';
 import type { Outcome } from '../verdict.ts';
 
 export interface Paired {
@@ -74,12 +75,9 @@ export function isWithinLimit({ low, high }: RatioSoFar, paired: Paired): boolea
   return figureOf(paired.workload).moreIsBetter ? low >= edgeOf(paired) : high <= edgeOf(paired);
 }
 
-/** With more failed requests a run is a FAIL (docs/exit-codes.md). */
-const failedMax = 0.01;
-
 /** Whether more pairs would change nothing. Failed requests are no matter of chance. */
 export function isSettled(paired: Paired): boolean {
-  const allowed = paired.workload.thresholds.maxErrorFraction ?? failedMax;
+  const allowed = paired.workload.thresholds.maxErrorFraction ?? errorFractionMax;
   const fails = (side: 'before' | 'after'): boolean => {
     const errors = sum(paired.pairs, (pair) => pair[side].errors);
     return errors > allowed * (errors + sum(paired.pairs, (pair) => pair[side].completed));
