@@ -38,6 +38,11 @@ interface Load {
   readonly prevKv: boolean;
 }
 
+interface Pace {
+  readonly afterRound?: () => Promise<void>;
+  readonly before?: () => Promise<void>;
+}
+
 /** An etcd with pods in it, and a client that sends the known load. */
 class Original {
   readonly url: string;
@@ -58,8 +63,8 @@ class Original {
     await Promise.all(Array.from({ length: podKeys }, (_, i) => this.#client.unary(KV.Put, this.#pod(i))));
   }
 
-  /** `afterRound` follows each round, and `before` each request. */
-  async send(pace: { afterRound?: () => Promise<void>; before?: () => Promise<void> } = {}): Promise<void> {
+  /** `afterRound` follows each round, and `before` each request. The load is sent `times` in a row. */
+  async send(pace: Pace = {}, times = 1): Promise<void> {
     const [client, end, all] = [this.#client, new AbortController(), this.#range('')];
     const watching = await Promise.all(
       Array.from({ length: watches }, async () => {
@@ -76,7 +81,7 @@ class Original {
     for (const answers of watching) void this.#count(answers).catch(() => null); // it ends by the signal
     const renewals = await client.duplex(Lease.LeaseKeepAlive, { signal: end.signal });
     const renewed = renewals[Symbol.asyncIterator]();
-    for (let round = 0; round < rounds; round++) {
+    for (let round = 0; round < times * rounds; round++) {
       const { ID } = await client.unary(Lease.LeaseGrant, { TTL: 600 });
       const pod = (i: number) => this.#pod(this.#oldest + perRound.deletes + ((round * 97 + i * 11) % 400));
       const calls: Record<keyof typeof perRound, (i: number) => Promise<unknown>> = {
@@ -94,7 +99,7 @@ class Original {
       };
       const requests = Object.entries(perRound)
         .flatMap(([name, count]) => Array.from({ length: count }, (_, i) => ({ name, i, at: (i + 0.5) / count })))
-        .filter(({ name }) => name !== 'lists' || round < listRounds)
+        .filter(({ name }) => name !== 'lists' || round % rounds < listRounds)
         .sort((a, b) => a.at - b.at);
       const sent: Promise<unknown>[] = [];
       for (const { name, i } of requests) {
@@ -107,7 +112,7 @@ class Original {
       await pace.afterRound?.();
     }
     const { updates, creates, deletes, leased } = perRound;
-    const events = watches * rounds * (updates + creates + deletes + leased);
+    const events = watches * times * rounds * (updates + creates + deletes + leased);
     await vi.waitUntil(() => this.#events === events, patiently);
     end.abort();
   }
@@ -273,19 +278,24 @@ it.concurrent.for([
 if (turns > 0)
   it('a replay costs the CPU and the syncs of the original', { timeout: 900_000 }, async (context) => {
     const { original, record, replay } = await setUp({ release: etcd36, root: '/registry', prevKv: true }, context);
-    /** 200 requests a second, with random gaps. */
+    /** 200 requests a second, with random gaps. For 24 s, because the preload and the clean-up of a run cost CPU too. */
     const send = (): Promise<void> => {
       let dueMs = nowMs();
       const before = async (): Promise<void> => {
         dueMs -= 5 * Math.log(1 - Math.random());
         if (dueMs > nowMs()) await sleep(dueMs - nowMs());
       };
-      return original.send({ before });
+      return original.send({ before }, 4);
+    };
+    /** A run reads the metrics once a second, which is a tenth of so small a load. */
+    const sendWatched = (): Promise<void> => {
+      const looks = setInterval(() => void original.page(), 1_000);
+      return send().finally(() => clearInterval(looks));
     };
     await record(send, '--prometheus', await startPrometheus(context));
     const ratios: Figures[] = [];
     for (let turn = 0; turn < turns; turn++)
-      ratios.push(combined(await replay(), await original.during(send), (a, b) => a / b));
+      ratios.push(combined(await replay(), await original.during(sendWatched), (a, b) => a / b));
     console.table(ratios);
     const medianOf = (name: keyof Figures): number | null => median(ratios.map((each) => each[name]));
     expect([medianOf('cpuSeconds'), medianOf('syncs')]).toEqual([within10Percent, within10Percent]);
