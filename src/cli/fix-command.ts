@@ -1,5 +1,4 @@
 /** `bench fix`: shows what it would do to a cluster, and does it one step at a time once somebody has agreed. */
-import { createInterface } from 'node:readline/promises';
 import { nowMs, orAborted } from '../base/clock.ts';
 import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
@@ -13,13 +12,13 @@ import { restoreInstructions } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { stepWords } from '../fix/step-words.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
-import { printable, wrapText } from '../report/text.ts';
+import { printable } from '../report/text.ts';
 import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
+import { isAgreed, print, showLines } from './fix-dialog.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
-import { columnsOf } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 
 const procedures = ['space', 'defrag', 'replace', 'restore', 'upgrade'];
@@ -82,13 +81,6 @@ function peerUrlsIn(flags: TypedFlags): readonly string[] {
   return (flags.text('peer-urls') ?? '').split(',').filter((url) => url !== '');
 }
 
-const textWidthMax = 120;
-
-function print(prefix: string, text: string): void {
-  const width = Math.min(columnsOf(process.stdout, 100), textWidthMax);
-  process.stdout.write(printable(`${wrapText(prefix, text, width).join('\n')}\n`));
-}
-
 function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): void {
   print('', words);
   if (steps.length === 0) return;
@@ -97,23 +89,6 @@ function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): vo
     showLines(`${i + 1}. `, stepWords(step, evidence), step.do === 'by-hand' ? step.lines : []);
   process.stdout.write('\n');
   for (const note of notes) print('', note);
-}
-
-/** Lines to type are not wrapped, so that they can be pasted. */
-function showLines(prefix: string, words: string, lines: readonly string[]): void {
-  print(prefix, words);
-  for (const line of lines) process.stdout.write(printable(`   ${line}\n`));
-}
-
-async function isAgreed(flags: TypedFlags): Promise<boolean> {
-  if (flags.has('yes')) return true;
-  if (process.stdin.isTTY && process.stdout.isTTY) {
-    const lines = createInterface({ input: process.stdin, output: process.stdout });
-    const answer = await lines.question('\nDo it now? [y/N] ').finally(() => lines.close());
-    if (/^y(es)?$/i.test(answer.trim())) return true;
-  }
-  print('', 'Nothing was changed. Add --yes to do it.');
-  return false;
 }
 
 /** Ctrl-C lets the step end that is under way, because etcd goes on with it anyway. */
