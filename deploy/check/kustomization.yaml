@@ -1,8 +1,9 @@
-# Checks etcd every hour, and watches it meanwhile: kubectl apply -k deploy/check. docs/install.md says what to set before.
+# Checks etcd every hour, watches it meanwhile, and tries a snapshot every week: kubectl apply -k deploy/check.
+# docs/install.md says what to set before.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: etcd-check
-resources: [namespace.yaml, cronjob.yaml, deployment.yaml] # and podmonitor.yaml for Prometheus' operator
+resources: [namespace.yaml, cronjob.yaml, cronjob-try.yaml, deployment.yaml] # and podmonitor.yaml for Prometheus' operator
 images:
   - name: quorumbench
     newName: registry.example.com/quorumbench # yours

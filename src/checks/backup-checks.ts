@@ -141,7 +141,7 @@ const origin: BackupCheck = check({
 });
 
 /** Members keep their id or their peer URL through a restore. */
-function isOfOthers({ memberIds, peerUrls }: BackupEvidence, members: BackupSubject['members']): boolean {
+export function isOfOthers({ memberIds, peerUrls }: BackupEvidence, members: BackupSubject['members']): boolean {
   if (memberIds === null || peerUrls === null || memberIds.length === 0 || members.length === 0) return false;
   return !members.some(
     (member) => memberIds.includes(member.id) || member.peerUrls.some((url) => peerUrls.includes(url)),

@@ -7,6 +7,7 @@ import type { ContentsEvidence } from '../bench/evidence/contents.ts';
 import type { Seen } from '../bench/evidence/seen.ts';
 import type { Answer } from './answer.ts';
 import { saveWords, snapshotChecks } from './backup-checks.ts';
+import { restoreFindings, restoreWords } from './backup-restore.ts';
 import { judgeAll } from './check.ts';
 import { checkAnswer, explain, severityOf } from './check-verdict.ts';
 import { judgeContents } from './cluster/contents.ts';
@@ -26,7 +27,7 @@ export function judgeBackup({ checkedAt, backup, contents: read }: SnapshotEvide
     members: [],
     saveCommand: shellLine(['etcdctl', ...saveWords(checkedAt)]),
   };
-  const findings = judgeAll(snapshotChecks, subject);
+  const findings = [...judgeAll(snapshotChecks, subject), ...restoreFindings(backup)];
   const {
     file = null,
     bytes = 0,
@@ -35,9 +36,11 @@ export function judgeBackup({ checkedAt, backup, contents: read }: SnapshotEvide
     keys = null,
     packing = null,
     unread = null,
+    tried,
   } = backup.value ?? {};
   const severity = severityOf(findings);
-  const verdict = unread !== null && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
+  const isUnknown = unread !== null || tried?.outcome === 'untried';
+  const verdict = isUnknown && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
   const about = [
     file,
     formatBytes(bytes),
@@ -46,9 +49,11 @@ export function judgeBackup({ checkedAt, backup, contents: read }: SnapshotEvide
     ...(keys === null ? [] : [formatCount(keys, 'key')]),
     ...(packing === null ? [] : [packedWords(packing)]),
   ].join(', ');
+  const restored = restoreWords(backup.value);
+  const meaning = restored === null || verdict === 'FAIL' ? `${meanings[verdict]}: ${about}` : `${file} ${restored}`;
   return checkAnswer({
     verdict,
-    meaning: file === null ? meanings[verdict] : `${meanings[verdict]}: ${about}`,
+    meaning: file === null ? meanings[verdict] : meaning,
     checkedAt,
     causes: explain(subject, findings, []),
     findings,

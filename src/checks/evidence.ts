@@ -1,5 +1,6 @@
 /** The evidence of `bench check` of any kind, as plain JSON, which can be judged again. */
 import { unreachable } from '../base/assert.ts';
+import type { BackupEvidence } from '../bench/evidence/backup.ts';
 import type { ClientsEvidence } from '../bench/evidence/client-tallies.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
 import type { HostEvidence } from '../bench/evidence/host-facts.ts';
@@ -67,6 +68,15 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
 
 /** What `--json` prints. */
 export function documentOf(of: Evidence, answer: Answer): CheckVerdict | LogDocument {
+  const restore = backupIn(of)?.tried;
+  return { ...verdictOf(of, answer), ...(restore && { restore }) };
+}
+
+function backupIn(of: Evidence): BackupEvidence | null {
+  return of.kind === 'cluster' || of.kind === 'backup' ? (of.evidence.backup?.value ?? null) : null;
+}
+
+function verdictOf(of: Evidence, answer: Answer): CheckVerdict | LogDocument {
   if (of.kind === 'cluster' || of.kind === 'silence') return joinedDocument(answer, of);
   return of.kind === 'log' ? logDocument(answer) : checkDocument(answer);
 }
@@ -136,7 +146,10 @@ export function forOthers(of: Evidence): Evidence {
   const named = <Row extends { readonly prefix: string }>(row: Row): Row => {
     return { ...row, prefix: names.get(row.prefix) ?? '' };
   };
+  const backup = backupIn(of);
   const shared = {
+    ...(backup?.tried &&
+      'words' in backup.tried && { backup: found({ ...backup, tried: { ...backup.tried, words: null } }) }),
     ...(contents && {
       contents: found({
         ...contents,

@@ -27,13 +27,16 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
   const given = await withNamedCluster(typed, process.env);
   const { flags, positional } = given;
   demandOneSubject(given);
+  const trying = flags.has('try') ? await import('./check-try.ts') : null;
+  trying?.demandBackup(flags);
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
   const [bundle] = positional;
   if (bundle === undefined && flags.has('every'))
     return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
 
-  const evidence = bundle === undefined ? withoutSecrets(await gather(given, interrupts)) : await openBundle(bundle);
+  const seen = bundle === undefined ? withoutSecrets(await gather(given, interrupts)) : await openBundle(bundle);
+  const evidence = trying === null ? seen : await trying.withTry(seen, interrupts);
   const answer = judgeEvidence(evidence, profile);
   print(evidence, answer, flags);
   await saveReports(evidence, answer, profile, flags);

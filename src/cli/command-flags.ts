@@ -287,6 +287,12 @@ export const checkFlags: readonly Flag[] = [
     help: 'whether the newest snapshot in this file or folder is whole and new; with --endpoints also how far behind it is',
   },
   {
+    name: 'try',
+    value: null,
+    group: target,
+    help: 'with --backup: restore it in TMPDIR, start the etcd in PATH or bench node, compare all keys, and remove it again',
+  },
+  {
     name: 'upgrade-to',
     value: 'VERSION',
     group: target,

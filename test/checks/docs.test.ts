@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { backupChecks } from '../../src/checks/backup-checks.ts';
+import { restoreCheck } from '../../src/checks/backup-restore.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
 import { objectSize } from '../../src/checks/cluster/contents.ts';
@@ -30,7 +31,15 @@ it('docs/check.md has a row for each check', async () => {
   const checks = [
     ...clusterChecks(profiles.etcd),
     ...historyChecks(profiles.etcd),
-    ...[cpu, objectSize, heavyWriter([]), heavyClient([]), ...backupChecks, ...machineChecks(profiles.etcd)],
+    ...[
+      cpu,
+      objectSize,
+      heavyWriter([]),
+      heavyClient([]),
+      ...backupChecks,
+      restoreCheck,
+      ...machineChecks(profiles.etcd),
+    ],
     ...[route, storedMembers, replayedLog, v2Keys, newSettings, users, freshBackup],
     ...[...configChecks, ...comparisonChecks],
   ];

@@ -32,10 +32,13 @@ interface Workload {
   readonly spec: { readonly template?: Pod; readonly jobTemplate?: { readonly spec: { readonly template: Pod } } };
 }
 
-it('runs the check as the user of the image, without rights, and once', () => {
+it.each(['cronjob', 'cronjob-try'])('%s runs as the user of the image, without rights, and once', (name) => {
   const template = { spec: { ...restricted, restartPolicy: 'Never' } };
-  expect(parse(deployed('check/cronjob.yaml'))).toMatchObject({
+  expect(parse(deployed(`check/${name}.yaml`))).toMatchObject({
     spec: { jobTemplate: { spec: { backoffLimit: 0, template } } },
+  });
+  expect(parse(deployed('check/kustomization.yaml'))).toMatchObject({
+    resources: expect.arrayContaining([`${name}.yaml`]) as unknown,
   });
 });
 

@@ -22,3 +22,14 @@ backup-revision:
   threshold: a member in common, and not ahead of the cluster
   warns: of another cluster, or ahead of this one
   trouble: other-backup
+
+backup-restore:
+  title: The newest backup restores
+  threshold: a server starts from it without an alarm, and returns every key as the file has it
+  warns: 'with `--try`: etcd refuses it, keys differ, an alarm, or no try'
+  source: etcd, disaster recovery
+  why: A backup that does not restore is noticed when the cluster is lost.
+  remedy: Save one from another member and try that. Keep the backups before it.
+  remedies:
+    noSpace: Free space in the cluster, disarm the alarm, and save a new backup. After a restore of this one, do the same there.
+    corrupt: It may be of the member whose data differ. Repair the cluster, save a new backup, and keep those before the alarm.

@@ -5,6 +5,7 @@ import { Failure, messageOf, systemReason } from '../../base/failure.ts';
 import { type Packing, packingOf } from '../../base/packing.ts';
 import { BoltFile, type BoltSource } from '../../bolt/bolt-file.ts';
 import { found, type Seen, unseen } from './seen.ts';
+import type { TriedRestore } from './tried-restore.ts';
 import { readSnapshot, type SnapshotContent, unknownContent } from '../../bolt/snapshot.ts';
 import { PassThrough, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -21,6 +22,8 @@ export interface BackupEvidence extends SnapshotContent {
   readonly packing: Packing | null;
   /** Why nobody looked into it; null if it was read. */
   readonly unread: string | null;
+  /** From `--try`. */
+  readonly tried?: TriedRestore;
 }
 
 /** Enough to tell what a file is. */
@@ -107,7 +110,7 @@ function examine(path: string): Promise<BackupEvidence> {
 /** Reads the database in a file, which may be packed. */
 export function databaseOf<T>(
   { file: path, packing }: Pick<BackupEvidence, 'file' | 'packing'>,
-  read: (source: BoltSource) => T,
+  read: (source: BoltSource) => T | Promise<T>,
 ): Promise<T> {
   return opened(path, async (file) => {
     if (packing === null) return read(file.fd);

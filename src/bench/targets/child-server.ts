@@ -126,6 +126,11 @@ export class ChildServer {
   }
 }
 
+/** Removes ETCD_* variables. etcd also reads its flags from them, so the user's shell would change the measurement. */
+export function cleanEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^ETCD(CTL)?_/i.test(name)));
+}
+
 /** The full path of a program. Looks in PATH unless `name` has a slash. Null if there is no executable file. */
 export async function findProgram(name: string): Promise<string | null> {
   const folders = name.includes('/')

@@ -22,14 +22,11 @@ import {
   faultOfStart,
   type MemberPlace,
   quotaBytes,
-  readyTimeoutMs,
+  readyTimeoutFor,
   StartedCluster,
 } from './started-cluster.ts';
 import { runningCluster } from './started-target.ts';
 import type { Release, RunningTarget, StartContext, Target } from './target.ts';
-
-/** At its start etcd reads its whole database and its log: a slow disk does 10 MB/s of that. */
-const startBytesPerMs = 10_000;
 
 interface CopiedTargetSpec extends Copies {
   readonly name: string;
@@ -125,7 +122,7 @@ export class CopiedTarget implements Target {
           ...(2 * bytes > quotaBytes ? [`--quota-backend-bytes=${2 * bytes}`] : []),
           ...(isAlone ? [`--listen-metrics-urls=${metrics}`] : []),
         ],
-        readyTimeoutMs: readyTimeoutMs + Math.round(bytes / startBytesPerMs / 1e3) * 1e3,
+        readyTimeoutMs: readyTimeoutFor(bytes),
         isReady: isAlone ? () => hasApplied(metrics, copies[0]!.commitIndex) : undefined,
       };
       return { plan, remove };

@@ -2,13 +2,13 @@
  * Lets the members of a new cluster begin with a backup. `bench node` takes it by itself; for etcd its own tool writes the
  * data directories first.
  */
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Failure, messageOf, systemReason } from '../../base/failure.ts';
 import { readSnapshot } from '../../bolt/snapshot.ts';
-import { findProgram } from './child-server.ts';
+import { cleanEnvironment, findProgram } from './child-server.ts';
 import type { ServerKind } from './server-kind.ts';
 
 /** Throws a Failure BACKUP if the file cannot be restored. */
@@ -26,19 +26,34 @@ export async function checkBackup(path: string): Promise<void> {
   }
 }
 
-/** The program that writes data directories: beside that of the server, or in PATH. */
-async function restoringTool({ program }: ServerKind): Promise<string> {
-  const server = await minorReleaseOf(program, '--version');
+/** The program that writes data directories. */
+async function restoringTool(kind: ServerKind): Promise<string> {
+  const { minor: server } = await versionOf(kind.program, '--version');
+  const tool = await firstTool(kind, (name, release) => restoresFor(server, name, release));
+  if (tool !== null) return tool;
+  const release = Number.isNaN(server) ? 'etcd' : `etcd 3.${server}`;
+  throw new Failure('ETCD_MISSING', `there is no etcdutl in PATH that restores backups for ${release}`, {
+    remedy: `put that of its release beside ${kind.program}, or leave out --etcd`,
+  });
+}
+
+/** The same, of the server's own minor release; null if there is none. */
+export function toolOfRelease(kind: ServerKind, minor: number): Promise<string | null> {
+  return firstTool(kind, (name, release) => release === minor && restoresFor(minor, name, release));
+}
+
+/** Looks beside the server, and in PATH. */
+async function firstTool(
+  { program }: ServerKind,
+  fits: (name: string, minor: number) => boolean,
+): Promise<string | null> {
   for (const name of ['etcdutl', 'etcdctl']) {
     for (const place of [join(dirname(program), name), name]) {
       const tool = await findProgram(place);
-      if (tool !== null && restoresFor(server, name, await minorReleaseOf(tool, 'version'))) return tool;
+      if (tool !== null && fits(name, (await versionOf(tool, 'version')).minor)) return tool;
     }
   }
-  const release = Number.isNaN(server) ? 'etcd' : `etcd 3.${server}`;
-  throw new Failure('ETCD_MISSING', `there is no etcdutl in PATH that restores backups for ${release}`, {
-    remedy: `put that of its release beside ${program}, or leave out --etcd`,
-  });
+  return null;
 }
 
 /**
@@ -50,26 +65,53 @@ function restoresFor(server: number, tool: string, release: number): boolean {
   return !(release < 5 && server > 5);
 }
 
-/** The 7 of 3.7.1; NaN if the program does not say it. */
-async function minorReleaseOf(program: string, flag: string): Promise<number> {
-  const told = await runTool(program, [flag]).catch(() => null);
-  return Number(/version: 3\.(\d+)/i.exec(told?.stdout ?? '')?.[1]);
+const versionTimeoutMs = 30_000;
+
+/** `3.7.1` and its 7; null and NaN if the program does not say it. */
+export async function versionOf(
+  program: string,
+  flag: string,
+): Promise<{ readonly version: string | null; readonly minor: number }> {
+  const told = await runTool(program, [flag], AbortSignal.timeout(versionTimeoutMs)).catch(() => null);
+  const [, version = null, minor] = /version: (3\.(\d+)[\w.-]{0,30})/i.exec(told?.stdout ?? '') ?? [];
+  return { version, minor: Number(minor) };
 }
 
-function runTool(program: string, words: readonly string[]): Promise<{ readonly stdout: string }> {
-  return promisify(execFile)(program, words, { env: { ...process.env, ETCDCTL_API: '3' } });
+/** Without the user's ETCDCTL_* variables: etcdctl refuses a flag that one of them sets too. */
+function runTool(
+  program: string,
+  words: readonly string[],
+  signal?: AbortSignal,
+): Promise<{ readonly stdout: string }> {
+  const env = { ...cleanEnvironment(process.env), ETCDCTL_API: '3' };
+  return promisify(execFile)(program, words, { env, signal, killSignal: 'SIGKILL' });
 }
 
 /** Writes the data directory that `memberFlags`, the flags of a member, name. */
 export async function restoreForEtcd(kind: ServerKind, backup: string, memberFlags: readonly string[]): Promise<void> {
+  await restoreWith(await restoringTool(kind), backup, memberFlags);
+}
+
+/** The same with this program. Throws a Failure BACKUP. */
+export async function restoreWith(
+  tool: string,
+  backup: string,
+  memberFlags: readonly string[],
+  { hasHash = true, signal }: { readonly hasHash?: boolean; readonly signal?: AbortSignal } = {},
+): Promise<void> {
   const flags = memberFlags.filter((flag) =>
     /^--(name|data-dir|wal-dir|initial-cluster|initial-advertise-peer-urls)=/.test(flag),
   );
-  const tool = await restoringTool(kind);
   try {
-    await runTool(tool, ['snapshot', 'restore', backup, ...flags]);
+    await runTool(tool, ['snapshot', 'restore', backup, ...flags, ...(hasHash ? [] : ['--skip-hash-check'])], signal);
   } catch (thrown) {
-    const [line = messageOf(thrown)] = /^Error: .*$/m.exec(messageOf(thrown)) ?? [];
-    throw new Failure('BACKUP', `${tool} cannot restore ${backup}: ${line.replace('Error: ', '')}`);
+    throw new Failure('BACKUP', `${tool} cannot restore ${backup}: ${whyEnded(thrown)}`);
   }
+}
+
+function whyEnded(thrown: unknown): string {
+  const { signal } = thrown as ExecFileException;
+  if (typeof signal === 'string') return `signal ${signal}`;
+  const lines = messageOf(thrown).trim();
+  return /^(?:Error|panic|fatal error): (.*)$/m.exec(lines)?.[1] ?? lines.split('\n').at(-1)!;
 }

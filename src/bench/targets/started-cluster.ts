@@ -12,7 +12,7 @@ import { sleep } from '../../base/clock.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { interrupted } from '../guards/control.ts';
 import type { UpgradeFault } from '../result/upgrade-result.ts';
-import { ChildServer } from './child-server.ts';
+import { ChildServer, cleanEnvironment } from './child-server.ts';
 import type { ClusterTls } from './cluster-certificates.ts';
 import { restoreForEtcd } from './restore-backup.ts';
 import { faultIn, type ServerEnd } from './server-faults.ts';
@@ -31,6 +31,14 @@ export const quotaBytes = 8_589_934_592;
 
 /** New members elect a leader within two election timeouts (2 s). The rest is for a slow disk. */
 export const readyTimeoutMs = 30_000;
+/** At its start etcd reads its whole database and its log: a slow disk does 10 MB/s of that. */
+const startBytesPerMs = 10_000;
+
+/** For a member with so much data. */
+export function readyTimeoutFor(bytes: number): number {
+  return readyTimeoutMs + Math.round(bytes / startBytesPerMs / 1e3) * 1e3;
+}
+
 /** etcd waits 7 s for clients that keep a stream open, and only then hands over as the leader. */
 const politeStopMs = 30_000;
 
@@ -349,11 +357,6 @@ export function memberNames(count: number): readonly string[] {
 
 function urlOf(port: number, isSecure: boolean): string {
   return `${isSecure ? 'https' : 'http'}://127.0.0.1:${port}`;
-}
-
-/** Removes ETCD_* variables. etcd also reads its flags from them, so the user's shell would change the measurement. */
-export function cleanEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^ETCD(CTL)?_/i.test(name)));
 }
 
 /** `ended` is null if the server still runs. `tail` is the end of its log. */

@@ -7,7 +7,7 @@ import { CopiedTarget } from './copied-target.ts';
 import type { Copies } from './copies.ts';
 import type { OwnNetwork } from './own-network.ts';
 import { embeddedKind, etcdKind, type ServerKind } from './server-kind.ts';
-import { cleanEnvironment } from './started-cluster.ts';
+import { cleanEnvironment } from './child-server.ts';
 import type { Release, RunningTarget, StartContext, Target, Upgrade } from './target.ts';
 import { chooseTargets, serverOf } from './targets.ts';
 

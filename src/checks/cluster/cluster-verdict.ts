@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatCount, formatNumber } from '../../base/figures.ts';
 import { backupChecks, saveWords } from '../backup-checks.ts';
+import { restoreFindings, restoreWords } from '../backup-restore.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
 import { checkAnswer, type CheckWord, explain, severityOf } from '../check-verdict.ts';
@@ -53,9 +54,10 @@ export function judgeCluster(
     ...backupFindings(evidence),
   ].map((finding) => withPasswordHint(finding, evidence));
   const verdict = severityOf(findings);
+  const restored = restoreWords(evidence.backup?.value ?? null);
   return checkAnswer({
     verdict,
-    meaning: `${meanings[verdict]}: ${clusterWords(evidence)}`,
+    meaning: `${meanings[verdict]}: ${clusterWords(evidence)}${restored === null ? '' : `; its backup ${restored}`}`,
     checkedAt: evidence.checkedAt,
     causes: explain(settled, findings, clusterExplanations),
     findings,
@@ -76,7 +78,8 @@ function backupFindings(evidence: ClusterEvidence): Finding[] {
   // etcdctl saves a snapshot of one member.
   const endpoints = members.flatMap(({ endpoint, status }) => (status.value === null ? [] : (endpoint ?? [])));
   const saveCommand = etcdctl(evidence, saveWords(checkedAt), endpoints.slice(0, 1));
-  return judgeAll(backupChecks, { checkedAt, backup, clusterRevision, members, saveCommand });
+  const subject = { checkedAt, backup, clusterRevision, members, saveCommand };
+  return [...judgeAll(backupChecks, subject), ...restoreFindings(backup)];
 }
 
 const meanings = {

@@ -1,0 +1,152 @@
+/**
+ * Restores a backup into a temporary folder, starts a server on it, and compares all its keys with those of the file.
+ *
+ * Promises: nothing is written unless there is room, and all is removed on every way out. The backup is blamed only for what cannot
+ * be a fault of this machine or its programs.
+ */
+import { rmSync } from 'node:fs';
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { nowMs } from '../../base/clock.ts';
+import { messageOf, systemCodeOf, systemReason } from '../../base/failure.ts';
+import { formatShare } from '../../base/figures.ts';
+import { BoltFile, type BoltSource } from '../../bolt/bolt-file.ts';
+import { type BackupEvidence, databaseOf } from '../evidence/backup.ts';
+import { type SavedKeys, savedKeys, servedKeys } from '../evidence/key-digest.ts';
+import { type Restored, type TriedRestore, untried } from '../evidence/tried-restore.ts';
+import { activeAlarms, interrupted } from '../guards/control.ts';
+import { TryRoom } from './try-room.ts';
+import { programFor, type TriedFile, type TryProgram, TryServer } from './try-server.ts';
+
+export interface TryOptions {
+  /** Ends the try with a Failure INTERRUPTED. */
+  readonly signal: AbortSignal;
+  /** From here on there is something to remove. */
+  readonly onFirstWrite: () => void;
+  readonly onStep: (words: string) => void;
+}
+
+/** What is known before anything is written. */
+interface Plan extends TryOptions {
+  readonly program: TryProgram;
+  readonly saved: SavedKeys;
+  readonly file: TriedFile;
+  /** Of a packed file. */
+  readonly unpacked: Buffer | null;
+}
+
+/** `backup` is whole. */
+export async function tryBackup(backup: BackupEvidence, options: TryOptions): Promise<TriedRestore> {
+  const tried = await databaseOf(backup, (source) => tryDatabase(backup, source, options)).catch(unfinished);
+  if (options.signal.aborted) throw interrupted();
+  if (tried.outcome === 'restored' && tried.isSame) return tried;
+  const now = await stat(backup.file).catch(() => null);
+  if (now?.mtime.toISOString() === backup.savedAt && now.size === backup.bytes) return tried;
+  return untried('the file has changed meanwhile', 'Try a snapshot that nobody writes to.');
+}
+
+function unfinished(thrown: unknown): TriedRestore {
+  if (systemCodeOf(thrown) === null) return untried('the try has broken off', 'Try it again.', messageOf(thrown));
+  return untried(`cannot write to ${tmpdir()}: ${systemReason(thrown)}`, 'Name another folder in TMPDIR.');
+}
+
+async function tryDatabase(backup: BackupEvidence, source: BoltSource, options: TryOptions): Promise<TriedRestore> {
+  const database = BoltFile.open(source)!;
+  const unpacked = typeof source === 'number' ? null : source;
+  const file = { path: resolve(backup.file), bytes: unpacked?.length ?? backup.bytes, hasHash: backup.hasHash };
+  const program = await programFor(minorReleaseOf(database));
+  // The node writes all records anew, and its pages may be half empty.
+  const copies = (program.tool === null ? 2 : 1) + (unpacked === null ? 0 : 1);
+  const room = await TryRoom.under(tmpdir());
+  const lack = await room.lackFor({ bytes: copies * file.bytes, keys: backup.keys ?? 0 });
+  if (lack !== null) return lack;
+  options.onStep('reading the keys of the backup');
+  const saved = savedKeys(database, Date.parse(backup.savedAt));
+  options.onFirstWrite();
+  return whileRoom(room, (full) => {
+    const plan = { ...options, signal: AbortSignal.any([options.signal, full]), program, saved, file, unpacked };
+    return inOwnFolder((folder) => tryIn(folder, plan));
+  });
+}
+
+/** The 6 of a cluster of etcd 3.6; NaN if the database does not say it. */
+function minorReleaseOf(database: BoltFile): number {
+  const record = [...database.records('cluster')].find(({ key }) => key.toString() === 'clusterVersion');
+  return Number(/^3\.(\d+)/.exec(record?.value.toString() ?? '')?.[1]);
+}
+
+const roomPollMs = 100;
+
+/** `full` aborts if the disk gets full after all. */
+async function whileRoom(room: TryRoom, work: (full: AbortSignal) => Promise<TriedRestore>): Promise<TriedRestore> {
+  const full = new AbortController();
+  const look = async (): Promise<void> => {
+    const lack = await room.lackNow().catch(() => null);
+    if (lack !== null) full.abort(lack);
+  };
+  const poll = setInterval(() => void look(), roomPollMs);
+  const tried = await work(full.signal).catch(unfinished);
+  clearInterval(poll);
+  return full.signal.aborted && tried.outcome !== 'restored' ? (full.signal.reason as TriedRestore) : tried;
+}
+
+/** Only this user may enter the folder. */
+async function inOwnFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await mkdtemp(join(resolve(tmpdir()), 'bench-try-'));
+  const all = { recursive: true, force: true, maxRetries: 5 };
+  const removeNow = (): void => rmSync(folder, all);
+  process.once('exit', removeNow); // after an uncaught error
+  try {
+    return await use(folder);
+  } finally {
+    await rm(folder, all);
+    process.off('exit', removeNow);
+  }
+}
+
+const wordsCharsMax = 400;
+
+async function tryIn(folder: string, plan: Plan): Promise<TriedRestore> {
+  const { program, unpacked, signal } = plan;
+  const file = unpacked === null ? plan.file : { ...plan.file, path: join(folder, 'unpacked.db') };
+  if (unpacked !== null) await writeFile(file.path, unpacked, { signal });
+  const server = await TryServer.in(folder, program);
+  try {
+    return await restoreAndRead(server, { ...plan, file });
+  } catch (thrown) {
+    const words = messageOf(thrown).replace(` ${file.path}:`, ' it:').replaceAll(`${folder}/`, '');
+    return whoseFault(words.slice(0, wordsCharsMax), server, plan);
+  }
+}
+
+function restoreAndRead(server: TryServer, { program, saved, file, signal, onStep }: Plan): Promise<Restored> {
+  onStep(`restoring it with ${program.name}`);
+  const startMs = nowMs();
+  return server.run(file, signal, async (client) => {
+    const restoreMs = Math.round(nowMs() - startMs);
+    const alarms = await activeAlarms(client);
+    const onPage = (share: number): void => onStep(`comparing the keys: ${formatShare(share)}`);
+    const served = await servedKeys(client, saved, { signal, onPage });
+    return {
+      ...{ outcome: 'restored', server: program.name, whyNoEtcd: program.whyNoEtcd, restoreMs },
+      ...{ keys: served.keys, keysInFile: saved.digest.keys, isSame: served.equals(saved.digest) },
+      newestAt: saved.newestMs === null ? null : new Date(saved.newestMs).toISOString(),
+      alarms: [...new Set(alarms.map(({ name }) => name))],
+    };
+  });
+}
+
+/** A limit of this machine, a signal from outside, or no answer in time. */
+const ofMachine =
+  /no space left|quota exceeded|file too large|input\/output error|out of memory|cannot allocate|too many open files|temporarily unavailable|permission denied|not permitted|address already in use|signal SIG(KILL|TERM|XFSZ|XCPU)|not ready within|deadline/i;
+
+async function whoseFault(words: string, server: TryServer, { program, signal }: Plan): Promise<TriedRestore> {
+  const { name, isOfBackup } = program;
+  const ownRelease = "Put etcd and etcdutl of the cluster's release first in PATH, and try it again.";
+  if (signal.aborted || ofMachine.test(words))
+    return untried(`${name} has not finished on this machine`, 'Try it again, or on another machine.', words);
+  if (!isOfBackup) return untried(`${name} does not restore it, but did not save it either`, ownRelease, words);
+  if (await server.restoresOwn(signal)) return { outcome: 'refused', server: name, words };
+  return untried(`${name} does not work here, even without the backup`, ownRelease, words);
+}

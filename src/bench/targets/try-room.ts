@@ -1,0 +1,74 @@
+/** Whether this machine has room to try a backup, so that an etcd beside it keeps its disk and its memory. */
+import { stat, statfs } from 'node:fs/promises';
+import { freemem } from 'node:os';
+import { formatBytes } from '../../base/figures.ts';
+import { localEtcds } from '../evidence/local-etcds.ts';
+import { type Untried, untried } from '../evidence/tried-restore.ts';
+
+const MiB = 2 ** 20;
+/** A server allocates the file of its log, and the next one. */
+const logBytes = 128 * MiB;
+const keptBytes = 128 * MiB;
+/** For its log to grow. The size of its database is added, which a defragmentation or a snapshot writes once more. */
+const keptForEtcdBytes = 1024 * MiB;
+/** A server with the index of its keys. The system pages its database in and out. */
+const serverMemory = { bytes: 128 * MiB, bytesPerKey: 400 };
+/** TMPFS_MAGIC in statfs(2). */
+const tmpfs = 0x0102_1994;
+
+const otherDisk = 'Make room there, or name a folder on another disk in TMPDIR.';
+
+export class TryRoom {
+  readonly #folder: string;
+  readonly #keptBytes: number;
+  readonly #isShared: boolean;
+
+  /** An etcd whose files this user does not see may be on any disk. */
+  static async under(folder: string): Promise<TryRoom> {
+    const { dev } = await stat(folder);
+    const neighbours = (await localEtcds()).map(async ({ files }) => {
+      if (files === null) return [0];
+      const [database, log] = await Promise.all(
+        [files.database, files.log].map((path) => stat(path).catch(() => null)),
+      );
+      return database?.dev === dev || log?.dev === dev ? [database?.size ?? 0] : [];
+    });
+    return new TryRoom(folder, (await Promise.all(neighbours)).flat());
+  }
+
+  private constructor(folder: string, databaseBytes: readonly number[]) {
+    this.#folder = folder;
+    this.#isShared = databaseBytes.length > 0;
+    this.#keptBytes = this.#isShared ? keptForEtcdBytes + Math.max(...databaseBytes) : keptBytes;
+  }
+
+  /** Null if there is room for a server with so much data. */
+  async lackFor({ bytes, keys }: { readonly bytes: number; readonly keys: number }): Promise<Untried | null> {
+    const { freeBytes, isMemory } = await this.#disk();
+    const written = bytes + logBytes;
+    if (freeBytes < written + this.#keptBytes) {
+      const kept = `${formatBytes(this.#keptBytes)} stay free${this.#isShared ? ' for the etcd that runs here' : ''}`;
+      const has = `the disk of ${this.#folder} has ${formatBytes(freeBytes)} left`;
+      return untried(`${has}; the try needs ${formatBytes(written)}, and ${kept}`, otherDisk);
+    }
+    const needed = serverMemory.bytes + keys * serverMemory.bytesPerKey + (isMemory ? written : 0);
+    const memory = Math.min(freemem(), (process.constrainedMemory() || Infinity) - process.memoryUsage.rss());
+    if (memory >= needed) return null;
+    const lack = `${formatBytes(Math.max(0, memory))} of memory are left, and the try needs ${formatBytes(needed)}`;
+    if (isMemory) return untried(`${lack}, because ${this.#folder} is in memory`, 'Name a folder on a disk in TMPDIR.');
+    return untried(lack, 'Raise the limit of memory, or try it on another machine.');
+  }
+
+  /** For the time of the try: others write too. Null while half of what shall stay free is there. */
+  async lackNow(): Promise<Untried | null> {
+    const { freeBytes } = await this.#disk();
+    if (freeBytes >= this.#keptBytes / 2) return null;
+    return untried(`the disk of ${this.#folder} had only ${formatBytes(freeBytes)} left meanwhile`, otherDisk);
+  }
+
+  /** Without the blocks that are reserved for root: an etcd may run as another user. */
+  async #disk(): Promise<{ readonly freeBytes: number; readonly isMemory: boolean }> {
+    const { bavail, bsize, blocks, type } = await statfs(this.#folder);
+    return { freeBytes: blocks === 0 ? Infinity : bavail * bsize, isMemory: type === tmpfs };
+  }
+}
