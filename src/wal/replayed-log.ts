@@ -72,7 +72,7 @@ async function logAfter(
 }
 
 /** From the segment on that has this index. The last one may end inside a record, which is just being written. */
-export async function* recordsFrom(index: number, folder: string): AsyncGenerator<readonly [RecordFields, Uint8Array]> {
+async function* recordsFrom(index: number, folder: string): AsyncGenerator<readonly [RecordFields, Uint8Array]> {
   const all = segmentsAmong(await readdir(folder));
   const first = all.findLastIndex(({ firstIndex }) => firstIndex <= index);
   const record = new RecordFields();

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Batch, WalEncoder } from '../../src/wal/wal-encoder.ts';
-import { SegmentReader } from '../../src/node/disk/segment-reader.ts';
+import { SegmentReader } from '../../src/wal/segment-reader.ts';
 import { readWalSnapshot, RecordType } from '../../src/wal/wal-format.ts';
 import { readEntry, readHardState, type Entry, type HardState, type SnapshotMetadata } from '../../src/wal/raftpb.ts';
 import { MemoryFiles } from '../node/disk/memory-files.ts';

@@ -17,7 +17,7 @@ import { Scraper } from '../../metrics/scrape.ts';
 import { Code, StatusError } from '../../wire/status.ts';
 import { type Caller, targetFailure, unanswered } from '../guards/control.ts';
 import type { UpgradeFault, UpgradeResult, UpgradeStage } from '../result/upgrade-result.ts';
-import { newestSnapshot, storedMembers } from '../targets/data-directory.ts';
+import { newestSnapshot, storedMembers } from '../evidence/data-directory.ts';
 import { faultOfStart } from '../targets/started-cluster.ts';
 import type { Release, Upgrade } from '../targets/target.ts';
 import type { MemberRole, PlannedEvent } from '../workload/workload.ts';

@@ -1,17 +1,16 @@
 /**
  * The data directories of `--data`: whether they make a cluster, and the copies of them on which it runs.
  *
- * Promises: what is given is only read. The copies have no links, through which a member could write to it.
+ * Promises: what is given is only read.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { constants, existsSync } from 'node:fs';
-import { chmod, copyFile, mkdir, open, readdir, realpath, stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Failure, systemReason } from '../../base/failure.ts';
 import { formatCount, formatList, formatNumber } from '../../base/figures.ts';
 import type { StoredMember } from '../../bolt/stored-members.ts';
-import { type DataDirectory, readDataDirectory } from './data-directory.ts';
+import { type DataDirectory, readDataDirectory } from '../evidence/data-directory.ts';
+import { copyFiles, type DataFile, filesOf, isHeld } from '../evidence/data-files.ts';
 import { membersMax } from './started-cluster.ts';
 
 export interface Copy extends DataDirectory {
@@ -20,13 +19,6 @@ export interface Copy extends DataDirectory {
   readonly directory: string;
   readonly files: readonly DataFile[];
   readonly peerUrls: readonly URL[];
-}
-
-interface DataFile {
-  /** Below the directory. */
-  readonly path: string;
-  readonly bytes: number;
-  readonly changedMs: number;
 }
 
 export interface Copies {
@@ -74,8 +66,13 @@ async function readCopy(text: string, out: string): Promise<Omit<Copy, 'peerUrls
     if (`${await realPathOf(resolve(out))}${sep}`.startsWith(`${await realpath(directory)}${sep}`))
       throw refused('the results would be written into it', 'name another folder with --out');
     const files = await filesOf(directory);
-    if (await isLocked(join(directory, 'member/snap/db')))
-      throw refused('a running etcd holds it', `give copies: ${sameMoment}`);
+    const isRunning = await isHeld(directory);
+    if (isRunning === null)
+      throw refused(
+        'cannot find out whether an etcd holds it',
+        'install flock (Debian: util-linux), and keep the copies on a local disk',
+      );
+    if (isRunning) throw refused('a running etcd holds it', `give copies: ${sameMoment}`);
     return { name, directory, files, ...(await readDataDirectory(directory)) };
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
@@ -86,36 +83,6 @@ async function readCopy(text: string, out: string): Promise<Omit<Copy, 'peerUrls
 /** Also of a path whose end does not exist yet. */
 async function realPathOf(path: string): Promise<string> {
   return existsSync(path) ? realpath(path) : join(await realPathOf(dirname(path)), basename(path));
-}
-
-/** Without those that etcd has not finished, or has set aside. */
-async function filesOf(directory: string): Promise<readonly DataFile[]> {
-  const files: DataFile[] = [];
-  for (const folder of ['member/snap', 'member/wal']) {
-    for (const name of (await readdir(join(directory, folder))).filter((each) =>
-      /^db$|\.(snap|snap\.db|wal)$/.test(each),
-    )) {
-      const file = await stat(join(directory, folder, name));
-      if (!file.isFile()) throw new Error(`${folder}/${name} is no file`);
-      files.push({ path: join(folder, name), bytes: file.size, changedMs: file.mtimeMs });
-    }
-  }
-  return files;
-}
-
-/** etcd holds flock(2) on its database, which Node cannot ask for. It is seen from other containers too. */
-async function isLocked(path: string): Promise<boolean> {
-  const file = await open(path, 'r');
-  try {
-    const flock = spawn('flock', ['--shared', '--nonblock', '0'], { stdio: [file.fd, 'ignore', 'ignore'] });
-    const [code] = (await once(flock, 'exit').catch(() => [null])) as [number | null];
-    if (code === 0 || code === 1) return code === 1;
-    throw new Failure('DATA', `cannot find out whether an etcd holds ${path}`, {
-      remedy: 'install flock (Debian: util-linux), and keep the copies on a local disk',
-    });
-  } finally {
-    await file.close();
-  }
 }
 
 function refuseStrangers(copies: readonly Omit<Copy, 'peerUrls'>[]): void {
@@ -163,20 +130,10 @@ function behindWords(copies: readonly Copy[], newest: Pick<Copy, 'name' | 'commi
   });
 }
 
-export function bytesOf({ files }: Copy): number {
-  return files.reduce((sum, { bytes }) => sum + bytes, 0);
-}
-
 /** Throws a Failure DATA. The caller removes `to`. */
 export async function makeCopy({ name, directory, files }: Copy, to: string, signal: AbortSignal): Promise<void> {
   try {
-    for (const { path } of files) {
-      if (signal.aborted) return;
-      await mkdir(dirname(join(to, path)), { recursive: true, mode: 0o700 });
-      await copyFile(join(directory, path), join(to, path), constants.COPYFILE_FICLONE);
-      await chmod(join(to, path), 0o600);
-    }
-    if (JSON.stringify(await filesOf(directory)) === JSON.stringify(files)) return;
+    if (await copyFiles({ directory, files }, to, signal)) return;
   } catch (thrown) {
     throw new Failure('DATA', `--data ${name}: cannot copy ${directory} to ${to}: ${systemReason(thrown)}`, {
       remedy: 'name a folder with more room with --out',

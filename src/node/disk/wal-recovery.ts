@@ -11,7 +11,7 @@ import type { RestoredLog } from '../log-store.ts';
 import type { Done, Files, Logger, OpenFile } from '../ports.ts';
 import type { SnapshotMetadata } from '../../wal/raftpb.ts';
 import { LogAssembly, type SnapLoader } from './log-assembly.ts';
-import { committedBehind, SegmentReader, type Outcome } from './segment-reader.ts';
+import { committedBehind, SegmentReader, type Outcome } from '../../wal/segment-reader.ts';
 import { readSnapFile } from './snap-file.ts';
 import { snapFileName, snapsAmong } from '../../wal/snap-format.ts';
 import type { LogEnd } from '../../wal/wal-encoder.ts';

@@ -1,7 +1,7 @@
 /** Compares a log of etcd with what our encoder writes. */
 import { join } from 'node:path';
 import { realFiles } from '../../../src/node/disk/real-files.ts';
-import { SegmentReader } from '../../../src/node/disk/segment-reader.ts';
+import { SegmentReader } from '../../../src/wal/segment-reader.ts';
 import { Batch, WalEncoder } from '../../../src/wal/wal-encoder.ts';
 import {
   segmentFileName,

@@ -1,14 +1,20 @@
 /**
  * Reads one segment of the log record by record, through a window of bounded size. Says what it found, or why there is
- * no record; wal-recovery.ts knows what the records mean.
+ * no record; the caller knows what the records mean.
  *
  * Promises: never throws on what it reads; never skips anything, so the damage is where it stopped.
  */
-import { equalBytes } from '../../base/bytes.ts';
-import type { Files } from '../ports.ts';
-import { readHardState } from '../../wal/raftpb.ts';
-import { crc32cOfRange } from '../../base/crc32c.ts';
-import { RecordFields, RecordType, frameBytes, paddingOf, readFrame, sectorBytes } from '../../wal/wal-format.ts';
+import { equalBytes } from '../base/bytes.ts';
+import { readHardState } from './raftpb.ts';
+import { crc32cOfRange } from '../base/crc32c.ts';
+import { RecordFields, RecordType, frameBytes, paddingOf, readFrame, sectorBytes } from './wal-format.ts';
+
+export interface SegmentFiles {
+  /** Null when there is no such file. */
+  sizeOf(path: string): number | null;
+  /** Reads into `into` from `position` on. Returns how many bytes there were. */
+  read(path: string, position: number, into: Uint8Array): number;
+}
 
 const windowBytesMin = 1024 * 1024;
 /** A record in front of its data: three tags, a type of one byte, a checksum and a length of five bytes at most. */
@@ -34,14 +40,14 @@ export class SegmentReader {
   offset = 0;
   /** What is wrong at `offset`, after `cut`, `lost` and `damaged`. */
   problem = '';
-  readonly #files: Files;
+  readonly #files: SegmentFiles;
   /** Where the next record begins. */
   #next = 0;
   /** The window: `#held` bytes of the file from `#base` on. */
   #base = 0;
   #held = 0;
 
-  constructor(files: Files, path: string) {
+  constructor(files: SegmentFiles, path: string) {
     this.#files = files;
     this.path = path;
     this.sizeBytes = files.sizeOf(path) ?? 0;
@@ -150,7 +156,7 @@ function checksumOf(bytes: Uint8Array, { dataFrom, dataTo }: RecordFields, runni
  * Finds a state by its neighbour: two records that follow each other and whose checksums continue each other. `running`
  * is the checksum in front of the torn place, for the case that only the checksum of the record there is damaged.
  */
-export function committedBehind(files: Files, reader: SegmentReader, running: number): number {
+export function committedBehind(files: SegmentFiles, reader: SegmentReader, running: number): number {
   const { path, offset, sizeBytes } = reader;
   const bytes = new Uint8Array(sizeBytes - offset); // a segment at most
   files.read(path, offset, bytes);

@@ -11,10 +11,10 @@ import { utf8Text } from '../../base/bytes.ts';
 import { readWhole } from '../../base/files.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { type StoredMember, storedMembersIn } from '../../bolt/stored-members.ts';
-import { ConfChangeType, EntryType, readConfChange, readHardState, viewEntry } from '../../wal/raftpb.ts';
-import { fileBytesMax, recordsFrom } from '../../wal/replayed-log.ts';
+import { ConfChangeType, readConfChange } from '../../wal/raftpb.ts';
+import { fileBytesMax } from '../../wal/replayed-log.ts';
 import { snapFileName, snapsAmong, storeInSnap } from '../../wal/snap-format.ts';
-import { readMetadata, RecordType, segmentsAmong, type WalMetadata } from '../../wal/wal-format.ts';
+import { readWholeLog, type WholeLog } from '../../wal/whole-log.ts';
 
 export interface DataDirectory {
   readonly memberId: string;
@@ -38,16 +38,29 @@ function memberOf(id: string, json: string): StoredMember {
 
 /** Throws if a file cannot be read, or is not what its name says. */
 export async function readDataDirectory(directory: string): Promise<DataDirectory> {
-  const { members: stored, hasUsers } = await readDatabase(directory);
+  const { hasUsers } = await readDatabase(directory);
+  const log = await readWholeLog(join(directory, 'member/wal'));
+  const { metadata, hardState, terms } = log;
+  return {
+    ...{ memberId: metadata.memberId.toString(16), clusterId: metadata.clusterId.toString(16) },
+    members: await membersUpTo(directory, log, hardState.commit),
+    ...{ lastIndex: terms.at(-1)!.to, commitIndex: hardState.commit, hasUsers },
+  };
+}
+
+/** The members once the entry at `lastIndex` is applied. Throws like readDataDirectory. */
+export async function membersUpTo(
+  directory: string,
+  { changes }: WholeLog,
+  lastIndex: number,
+): Promise<readonly StoredMember[]> {
   const snapshot = await readSnapshot(directory);
-  const log = await readLog(join(directory, 'member/wal'));
-  const members = new Map((snapshot === null ? [] : (snapshot.members ?? stored)).map((each) => [each.id, each]));
-  for (const { index, data } of log.changes) {
-    if (index > (snapshot?.index ?? 0) && index <= log.commitIndex) applyChange(members, data);
+  const first = snapshot === null ? [] : (snapshot.members ?? (await readDatabase(directory)).members);
+  const members = new Map(first.map((each) => [each.id, each]));
+  for (const { index, data } of changes) {
+    if (index > (snapshot?.index ?? 0) && index <= lastIndex) applyChange(members, data);
   }
-  const { memberId, clusterId, commitIndex } = log;
-  const lastIndex = Math.max(log.lastIndex, snapshot?.index ?? 0);
-  return { memberId, clusterId, members: [...members.values()], lastIndex, commitIndex, hasUsers };
+  return [...members.values()];
 }
 
 /** The list in the database, which etcd 3.6 and later begin with; null if it cannot be read. */
@@ -95,30 +108,6 @@ async function readSnapshot(
     memberOf(id, node.Children?.['raftAttributes']?.Value ?? '{}'),
   );
   return { index: snapsAmong([name])[0]!.index, members: members.length === 0 ? null : members };
-}
-
-interface LogContent extends Pick<DataDirectory, 'memberId' | 'clusterId' | 'lastIndex' | 'commitIndex'> {
-  readonly changes: readonly { readonly index: number; readonly data: Uint8Array }[];
-}
-
-async function readLog(folder: string): Promise<LogContent> {
-  let metadata: WalMetadata | null = null;
-  let [lastIndex, commitIndex] = [0, 0];
-  let changes: LogContent['changes'] = [];
-  const [first] = segmentsAmong(await readdir(folder));
-  for await (const [{ type, dataFrom, dataTo }, bytes] of recordsFrom(first?.firstIndex ?? 0, folder)) {
-    if (type === RecordType.metadata) metadata = readMetadata(bytes, dataFrom, dataTo);
-    if (type === RecordType.state) commitIndex = readHardState(bytes, dataFrom, dataTo)?.commit ?? commitIndex;
-    const entry = type === RecordType.entry ? viewEntry(bytes, dataFrom, dataTo) : null;
-    if (entry === null) continue;
-    if (entry.index <= lastIndex) changes = changes.filter(({ index }) => index < entry.index); // a new leader's
-    lastIndex = entry.index;
-    if (entry.type === EntryType.confChange)
-      changes = [...changes, { index: lastIndex, data: Buffer.from(entry.data) }];
-  }
-  if (metadata === null) throw new Error('member/wal has no log of etcd');
-  const [memberId, clusterId] = [metadata.memberId.toString(16), metadata.clusterId.toString(16)];
-  return { memberId, clusterId, lastIndex, commitIndex, changes };
 }
 
 /** The log also has the changes that etcd has refused, such as a second member at the same URL. */

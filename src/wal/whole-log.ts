@@ -1,0 +1,198 @@
+/**
+ * Reads all of the log of a member that is down, with every checksum: how far it goes, in which terms, and where clients have written.
+ * Keeps no request in memory. A record that a crash has torn is the end of the log, as it is for etcd.
+ */
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { open, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { FieldReader } from '../base/protobuf.ts';
+import { type Entry, EntryType, type HardState, readHardState, viewEntry } from './raftpb.ts';
+import { committedBehind, type SegmentFiles, SegmentReader } from './segment-reader.ts';
+import type { SnapName } from './snap-format.ts';
+import { v2RequestIn } from './v2-content.ts';
+import { Batch, WalEncoder } from './wal-encoder.ts';
+import {
+  readMetadata,
+  readWalSnapshot,
+  type RecordFields,
+  RecordType,
+  segmentFileName,
+  segmentsAmong,
+  type WalMetadata,
+} from './wal-format.ts';
+
+/** Entries from one index to another, both included. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface TermSpan extends Span {
+  readonly term: number;
+}
+
+export interface WholeLog {
+  readonly metadata: WalMetadata;
+  readonly hardState: HardState;
+  /** All entries, without a gap. A snapshot from the leader stands for its last entry. Never empty. */
+  readonly terms: readonly TermSpan[];
+  /** The entries that change keys, leases, users or roles. */
+  readonly writes: readonly Span[];
+  /** The entries that change the members. */
+  readonly changes: readonly Pick<Entry, 'index' | 'data'>[];
+  /** The raft snapshots that it names, oldest first. */
+  readonly snapshots: readonly SnapName[];
+  /** Where the next record belongs, and the running checksum there. */
+  readonly end: { readonly path: string; readonly position: number; readonly crc: number };
+}
+
+/** Throws an Error that says what is wrong with the log, and where. */
+export async function readWholeLog(folder: string): Promise<WholeLog> {
+  const names = segmentsAmong(await readdir(folder)).map(segmentFileName);
+  const log = new GrowingLog();
+  let end: WholeLog['end'] | null = null;
+  for (const name of names) {
+    await nextTurn(); // Ctrl-C is heard between segments
+    end = readSegment(join(folder, name), log, name === names.at(-1));
+  }
+  const { metadata, hardState, terms, writes, changes, snapshots, lastIndex } = log;
+  if (end === null || metadata === null) throw new Error('there is no log of etcd');
+  if (terms.length === 0) throw new Error('it has no entries');
+  if (hardState.commit > lastIndex)
+    throw new Error(`it ends at entry ${lastIndex}, though all up to ${hardState.commit} were committed`);
+  return { metadata, hardState, terms, writes, changes, snapshots, end };
+}
+
+function readSegment(path: string, log: GrowingLog, isLast: boolean): WholeLog['end'] {
+  const file = openSync(path, 'r');
+  try {
+    const files: SegmentFiles = {
+      sizeOf: () => statSync(path).size,
+      read: (_path, position, into) => readSync(file, into, 0, into.length, position),
+    };
+    const reader = new SegmentReader(files, path);
+    const damaged = (problem: string): Error => new Error(`${problem}, at byte ${reader.offset} of ${path}`);
+    let outcome = reader.next(log.crc);
+    for (; outcome === 'record'; outcome = reader.next(log.crc)) {
+      const problem = log.take(reader.record, reader.bytes);
+      if (problem !== null) throw damaged(problem);
+    }
+    const isTorn = (): boolean =>
+      isLast && outcome !== 'damaged' && committedBehind(files, reader, log.crc) <= log.lastIndex;
+    if (outcome !== 'end' && !isTorn()) throw damaged(reader.problem);
+    return { path, position: reader.offset, crc: log.crc };
+  } finally {
+    closeSync(file);
+  }
+}
+
+type Growing<S extends Span> = Omit<S, 'to'> & { to: number };
+
+class GrowingLog {
+  metadata: WalMetadata | null = null;
+  hardState: HardState = { term: 0, vote: 0n, commit: 0 };
+  crc = 0;
+  readonly terms: Growing<TermSpan>[] = [];
+  readonly writes: Growing<Span>[] = [];
+  readonly changes: Pick<Entry, 'index' | 'data'>[] = [];
+  readonly snapshots: SnapName[] = [];
+
+  get lastIndex(): number {
+    return this.terms.at(-1)?.to ?? 0;
+  }
+
+  /** Returns what is wrong with the record, or null. */
+  take({ type, crc, dataFrom, dataTo }: RecordFields, bytes: Uint8Array): string | null {
+    if (type === RecordType.crc && this.metadata !== null && crc !== this.crc)
+      return 'a segment does not continue the one before it';
+    this.crc = crc;
+    if (type === RecordType.metadata) this.metadata = readMetadata(bytes, dataFrom, dataTo);
+    else if (type === RecordType.state) {
+      const state = readHardState(bytes, dataFrom, dataTo);
+      if (state === null) return 'a state is malformed';
+      this.hardState = state;
+      this.#followSnapshot(state.commit);
+    } else if (type === RecordType.snapshot) {
+      const snapshot = readWalSnapshot(bytes, dataFrom, dataTo);
+      if (snapshot === null) return 'a snapshot is malformed';
+      this.snapshots.push({ index: snapshot.index, term: snapshot.term });
+    } else if (type === RecordType.entry) {
+      const entry = viewEntry(bytes, dataFrom, dataTo);
+      if (entry === null) return 'an entry is malformed';
+      this.#followSnapshot(entry.index - 1);
+      this.#add(entry);
+    } else if (type !== RecordType.crc) return 'there is no such type of record';
+    return null;
+  }
+
+  /** A snapshot from the leader replaces the log. It counts once the member has gone on from it: a crash can come before that. */
+  #followSnapshot(reached: number): void {
+    const { index = 0, term = 0 } = this.snapshots.at(-1) ?? {};
+    if (index === 0 || index > reached || index < (this.terms[0]?.from ?? 0)) return;
+    if (this.terms.findLast(({ from, to }) => from <= index && index <= to)?.term === term) return;
+    this.#cutFrom(0);
+    this.terms.push({ term, from: index, to: index });
+  }
+
+  #add({ index, term, type, data }: Entry): void {
+    // An entry of a new leader replaces those from its index on. What stands before a gap is of no use.
+    if (index !== this.lastIndex + 1) this.#cutFrom(index > this.lastIndex ? 0 : index);
+    const [ofTerm, written] = [this.terms.at(-1), this.writes.at(-1)];
+    if (ofTerm?.term === term) ofTerm.to = index;
+    else this.terms.push({ term, from: index, to: index });
+    if (type === EntryType.confChange) this.changes.push({ index, data: Buffer.from(data) });
+    if (type !== EntryType.normal || !isWrite(data)) return;
+    if (written?.to === index - 1) written.to = index;
+    else this.writes.push({ from: index, to: index });
+  }
+
+  #cutFrom(index: number): void {
+    while ((this.changes.at(-1)?.index ?? -1) >= index) this.changes.pop();
+    for (const spans of [this.terms, this.writes]) {
+      while ((spans.at(-1)?.from ?? -1) >= index) spans.pop();
+      const last = spans.at(-1);
+      if (last !== undefined) last.to = Math.min(last.to, index - 1);
+    }
+  }
+}
+
+/**
+ * Fields of an InternalRaftRequest: put, delete, transaction, the grant and the end of a lease, and changes of users and roles. Not
+ * compactions, logins, alarms, and what members tell each other.
+ */
+const writeFields: ReadonlySet<number> = new Set([
+  ...[4, 5, 6, 8, 9],
+  ...[1000, 1011, 1100, 1101, 1103, 1104, 1105, 1200, 1201, 1203, 1204],
+]);
+
+function isWrite(data: Uint8Array): boolean {
+  const reader = new FieldReader(data);
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (writeFields.has(tag >>> 3)) return v2RequestIn(data) === null; // which has these numbers too
+    reader.skip(tag);
+  }
+  return false;
+}
+
+/**
+ * Says in the log that all of its entries are committed, and cuts off a torn record. `--force-new-cluster` drops what lies behind the
+ * recorded commit index, and after a crash the newest acknowledged writes are there.
+ *
+ * Only for a copy that starts alone: beside its old peers it would apply entries that they have replaced.
+ */
+export async function commitWholeLog({ metadata, hardState, terms, end }: WholeLog): Promise<void> {
+  const { to: lastIndex, term } = terms.at(-1)!;
+  const batch = new Batch();
+  const encoder = new WalEncoder(batch, Infinity, { metadata, hardState, lastIndex, ...end });
+  // etcd writes entries before the state with their term.
+  encoder.state({ ...(term > hardState.term ? { term, vote: 0n } : hardState), commit: lastIndex });
+  const file = await open(end.path, 'r+');
+  try {
+    await file.truncate(end.position);
+    await file.write(batch.bytes, 0, batch.length, end.position);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
