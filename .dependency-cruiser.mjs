@@ -123,7 +123,7 @@ export default {
     only(
       'fix-changes',
       under('fix'),
-      ['base', 'api', 'bolt', 'client', 'bench', 'checks'].map(under),
+      ['base', 'api', 'bolt', 'wal', 'metrics', 'client', 'bench', 'checks'].map(under),
       'It changes clusters by what the checks see. Only cli shows it and asks.',
     ),
     {

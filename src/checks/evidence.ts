@@ -3,6 +3,7 @@ import { unreachable } from '../base/assert.ts';
 import type { BackupEvidence } from '../bench/evidence/backup.ts';
 import type { ClientsEvidence } from '../bench/evidence/client-tallies.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { DirectoryEvidence } from '../bench/evidence/directories.ts';
 import type { HostEvidence } from '../bench/evidence/host-facts.ts';
 import { etcdFlags } from '../flags/flag-table.ts';
 import { found } from '../bench/evidence/seen.ts';
@@ -14,6 +15,7 @@ import { checkDocument, type CheckVerdict } from './check-verdict.ts';
 import { judgeCluster } from './cluster/cluster-verdict.ts';
 import { type ConfigEvidence, judgeSettings } from './config/config-verdict.ts';
 import type { Setting } from './config/settings.ts';
+import { type DirectoriesEvidence, judgeDirectories, withLog } from './directories/directories-verdict.ts';
 import type { Beside, SilenceEvidence } from './joined/beside.ts';
 import { joinedDocument } from './joined/joined-document.ts';
 import { joinCluster } from './joined/joined-verdict.ts';
@@ -38,7 +40,13 @@ export type Evidence =
   | (Beside & { readonly kind: 'silence'; readonly evidence: SilenceEvidence })
   | { readonly kind: 'machine'; readonly evidence: MachineEvidence }
   | { readonly kind: 'config'; readonly evidence: ConfigEvidence }
-  | { readonly kind: 'backup'; readonly evidence: SnapshotEvidence }
+  | {
+      readonly kind: 'backup';
+      readonly evidence: SnapshotEvidence;
+      /** If the backup is a data directory with a log. */
+      readonly directory?: DirectoryEvidence;
+    }
+  | { readonly kind: 'directories'; readonly evidence: DirectoriesEvidence }
   | { readonly kind: 'log'; readonly story: LogStory };
 
 export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): Answer {
@@ -58,7 +66,9 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     case 'config':
       return judgeSettings(of.evidence);
     case 'backup':
-      return judgeBackup(of.evidence);
+      return of.directory === undefined ? judgeBackup(of.evidence) : withLog(judgeBackup(of.evidence), of.directory);
+    case 'directories':
+      return judgeDirectories(of.evidence);
     case 'log':
       return judgeLogs(of.story);
     default:

@@ -16,6 +16,7 @@ import { renderAnswer } from '../report/answer-text.ts';
 import { checkJunit } from '../report/junit.ts';
 import { writeBundle } from './check-bundle.ts';
 import { examineCluster } from './check-cluster.ts';
+import { examineDirectories, logBeside } from './check-directories.ts';
 import { examineBackup, openBundle, readConfig } from './check-files.ts';
 import { type NamedCluster, readClusterAccess, withNamedCluster } from './connection-options.ts';
 import { toolName, toolVersion, type Typed, type TypedFlags } from './flags.ts';
@@ -59,12 +60,18 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   const [config, backup] = [flags.text('config'), flags.text('backup')];
   if (flags.has('metrics-listen'))
     throw new Failure('USAGE', '--metrics-listen needs --every', { remedy: 'add --every 30s' });
+  if (flags.all('backup').length > 1) return examineDirectories(flags);
   if (flags.has('upgrade-to')) return (await import('./check-upgrade.ts')).gatherForUpgrade(typed);
   if (flags.has('endpoints')) return examineCluster(typed);
   if (flags.has('log')) return (await import('./check-log.ts')).gatherLogs(flags);
   if (config !== null) return { kind: 'config', evidence: await readConfig(config) };
   await readClusterAccess(flags); // refuses the flags of a connection
-  if (backup !== null) return { kind: 'backup', evidence: await examineBackup(backup, flags.has('contents')) };
+  if (backup !== null)
+    return {
+      kind: 'backup',
+      evidence: await examineBackup(backup, flags.has('contents')),
+      ...(await logBeside(backup)),
+    };
   const lost = clusterFlags.find((name) => flags.has(name));
   if (lost !== undefined) throw new Failure('USAGE', `--${lost} needs --endpoints`, { remedy: 'name the cluster' });
   const { examineMachine } = await import('./check-machine.ts');

@@ -284,7 +284,8 @@ export const checkFlags: readonly Flag[] = [
     name: 'backup',
     value: 'PATH',
     group: target,
-    help: 'whether the newest snapshot in this file or folder is whole and new; with --endpoints also how far behind it is',
+    repeatable: true,
+    help: 'whether the newest snapshot in this file or folder is whole and new; with --endpoints also how far behind it is; of data directories, one --backup for each, whose data to start from',
   },
   {
     name: 'try',

@@ -86,6 +86,7 @@ const commands: readonly Command[] = [
       ['bench fix defrag --endpoints https://10.0.0.5:2379', 'give unused space back, the leader last'],
       ['bench fix replace infra2 --endpoints https://10.0.0.5:2379', 'a member has lost its data or its machine'],
       ['bench fix restore backup.db', 'what to type on each machine to start anew from a snapshot'],
+      ['bench fix restore /var/lib/etcd', 'the majority is lost: start anew from a member, with all of its log'],
       [
         'bench fix upgrade --to 3.6.14 --endpoints https://10.0.0.5:2379',
         'one member after the other, with the way back',

@@ -8,15 +8,14 @@ import { carryOut } from '../fix/carry-out.ts';
 import { defragProcedure } from '../fix/defragment.ts';
 import { afterChange, demandAccess, type Procedure, type StepContext } from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
-import { restoreInstructions } from '../fix/restore.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { stepWords } from '../fix/step-words.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
-import { printable } from '../report/text.ts';
 import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
+import { fixRestore } from './fix-restore.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress, stderrSink } from './progress.ts';
@@ -31,19 +30,15 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   const [procedure, ...subjects] = given.positional;
   if (procedure === undefined || !procedures.includes(procedure))
     throw usage(`which procedure? ${procedures.join(', ')}`, 'see bench fix --help');
-  const [subject] = subjects;
-  const takes = procedure === 'replace' ? 'names' : procedure === 'restore' ? 'one name' : 'no name';
-  if ((subject === undefined) !== (takes === 'no name') || (subjects.length > 1 && takes !== 'names'))
+  const takes =
+    procedure === 'replace' ? 'names' : procedure === 'restore' ? 'a snapshot, or data directories' : 'no name';
+  if ((subjects.length === 0) !== (takes === 'no name'))
     throw usage(`bench fix ${procedure} takes ${takes}`, 'see bench fix --help');
   const lost = ['to', 'wait'].find((name) => given.flags.has(name) && procedure !== 'upgrade');
   if (lost !== undefined) throw usage(`--${lost} is for bench fix upgrade`, 'leave it out');
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
-  if (procedure === 'restore') {
-    const request = { path: subject!, members: given.flags.text('initial-cluster'), now: new Date() };
-    process.stdout.write(printable(await restoreInstructions(request)));
-    return ExitCode.pass;
-  }
+  if (procedure === 'restore') return fixRestore(subjects, given.flags, interrupts);
   const cluster = await clusterFrom(given);
   const evidence = await cluster.look();
   demandAccess(evidence);

@@ -54,7 +54,11 @@ export function serviceLines(saved: Saved, what: 'stop' | 'start'): readonly str
   ];
 }
 
-function wayWords({ name, danger, source }: Kubernetes, steps: readonly HandStep[], isDoubtful: boolean): string[] {
+export function wayWords(
+  { name, danger, source }: Kubernetes,
+  steps: readonly HandStep[],
+  isDoubtful: boolean,
+): string[] {
   return [
     isDoubtful ? `If ${name} runs this etcd:` : `${name} runs this etcd, and restores it in its own way. ${danger}`,
     `See ${source}`,

@@ -56,24 +56,31 @@ function minorOf(release: string | null): number {
   return Number(release?.split('.')[1]);
 }
 
+/** The first step of every restore. */
+export const stopWords = [
+  '1. Stop etcd on all machines that ever had a member, also those that are not named here. One that runs on, or starts',
+  '   later with its old data, makes a second cluster. For a static pod of Kubernetes, move etcd.yaml out of',
+  '   /etc/kubernetes/manifests.',
+];
+
 /** Where most machines have their data. The next lines change nothing if one of the two is wrong. */
 export const usualPlaces = ['DATA=/var/lib/etcd', 'WAL=$DATA/member/wal'];
 
 /**
- * Puts what is in DIR into the place of the old data, which are kept in a folder `kept` beside them. A log that stayed would
+ * Puts what is in the folder `from` into the place of the old data, which are kept in a folder `kept` beside them. A log that stayed would
  * replay its writes over the new data. Each part runs only if the one before it worked.
  */
-export function exchangeParts(kept: string): readonly string[] {
+export function exchangeParts(kept: string, from = 'DIR'): readonly string[] {
   const keepLog = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv {} "$WAL/${kept}" ";"`;
   return [
-    'ls -d "$DATA/member" "$WAL" DIR/member',
+    `ls -d "$DATA/member" "$WAL" ${from}/member`,
     `mkdir "$DATA/${kept}"`,
     `mv "$DATA/member" "$DATA/${kept}"`,
     `if [ -d "$WAL" ]; then ${keepLog}; fi`,
     'mkdir -p -m 700 "$DATA/member" "$WAL"',
-    'mv DIR/member/snap "$DATA/member"',
-    'mv DIR/member/wal/* "$WAL"',
+    `mv ${from}/member/snap "$DATA/member"`,
+    `mv ${from}/member/wal/* "$WAL"`,
     'chown -R --reference="$DATA" "$DATA/member" "$WAL"',
-    'rmdir DIR/member/wal DIR/member DIR',
+    `rmdir ${from}/member/wal ${from}/member ${from}`,
   ];
 }

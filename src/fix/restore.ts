@@ -14,6 +14,7 @@ import {
   type RestoredMember,
   restoreLine,
   restoreTool,
+  stopWords,
   takesNewRevisions,
   usualPlaces,
 } from './restore-lines.ts';
@@ -44,7 +45,12 @@ export async function restoreInstructions({ path, members, now }: RestoreRequest
   const { words, isPlainToo } = ownRestore(backup, { ...saved, voters: listed });
   if (!isPlainToo) return words;
   const chosen = members === null ? knownMembers(backup.file, saved) : listed;
-  return words + linesFor(backup, saved, chosen, now.toISOString().replace(/\D/g, '').slice(0, 14));
+  return words + linesFor(backup, saved, chosen, timeOf(now));
+}
+
+/** For names of folders and clusters. */
+export function timeOf(now: Date): string {
+  return now.toISOString().replace(/\D/g, '').slice(0, 14);
 }
 
 /** Stands for a name that nobody has given yet. */
@@ -105,9 +111,7 @@ function linesFor(
       ({ name, peerUrls }) => `${name || peerUrls.join()} was a learner. Stop it too, and add it again later.`,
     ),
     '',
-    '1. Stop etcd on all machines that ever had a member, also those that are not named here. One that runs on, or starts',
-    '   later with its old data, makes a second cluster. For a static pod of Kubernetes, move etcd.yaml out of',
-    '   /etc/kubernetes/manifests.',
+    ...stopWords,
     ...serviceLines({ voters: members, keyMarks }, 'stop'),
     '',
     '2. Copy the snapshot to each machine of the new cluster. There, as root and in the folder of the copy, run its line.',

@@ -650,6 +650,48 @@ export const configRules = {
   }
 } as const satisfies Record<string, Rule>;
 
+export const directoriesRules = {
+  "directory-majority": {
+    "id": "directory-majority",
+    "why": "An acknowledged write is in the logs of a majority, and need not be in any other.",
+    "remedy": "If a majority of all members still has its data, start them, and do nothing else. Otherwise make a new cluster of the best one.",
+    "title": "A majority of the members can start",
+    "threshold": "more than half of the voters, and they have all that any has committed",
+    "warns": "fewer than a majority can start, or they are older copies",
+    "source": "Raft",
+    "trouble": "no-majority",
+    "remedies": {
+      "outdated": "Do not start them together, because the older ones can elect a leader that drops the newer writes. Take the data that these members have now, or make a new cluster of the best one."
+    },
+    "effect": "no-writes"
+  },
+  "directory-history": {
+    "id": "directory-history",
+    "why": "Terms and indexes of two histories say nothing about which is newer.",
+    "remedy": "Keep all, and do not start them together. Find out which one your clients have used last, and leave the others out.",
+    "title": "The directories have one history",
+    "threshold": "one cluster, and the newest log has all that the others have committed",
+    "warns": "of two clusters, or with committed entries that differ",
+    "source": "Raft",
+    "trouble": "unequal-clusters",
+    "effect": "wrong-data"
+  },
+  "directory-whole": {
+    "id": "directory-whole",
+    "why": "etcd does not start on it, or starts without some of its data.",
+    "remedy": "Keep it as it is. What is whole in it still counts.",
+    "title": "etcd can start on each directory",
+    "threshold": "the checksums of the log fit, the pages of the database are sound, and the two fit together",
+    "warns": "a log or a database is damaged or missing; fails if no database is left",
+    "trouble": "broken-data",
+    "remedies": {
+      "replace": "Leave it stopped, and keep its data. When the others run, \"bench fix replace\" gives it theirs.",
+      "backup": "Keep them as they are. Restore the newest snapshot with \"bench fix restore\"."
+    },
+    "effect": "thin-margin"
+  }
+} as const satisfies Record<string, Rule>;
+
 export const historyRules = {
   "worst-hour-disk": {
     "id": "worst-hour-disk",
@@ -1157,6 +1199,7 @@ export const rules: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   backup: backupRules,
   cluster: clusterRules,
   config: configRules,
+  directories: directoriesRules,
   history: historyRules,
   machine: machineRules,
   run: runRules,

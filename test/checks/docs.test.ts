@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { directoryChecks } from '../../src/checks/directories/directories-verdict.ts';
 import { backupChecks } from '../../src/checks/backup-checks.ts';
 import { restoreCheck } from '../../src/checks/backup-restore.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
@@ -41,7 +42,7 @@ it('docs/check.md has a row for each check', async () => {
       ...machineChecks(profiles.etcd),
     ],
     ...[route, storedMembers, replayedLog, v2Keys, newSettings, users, freshBackup],
-    ...[...configChecks, ...comparisonChecks],
+    ...[...configChecks, ...comparisonChecks, ...directoryChecks],
   ];
   expect(told.toSorted()).toEqual(checks.map(({ id }) => id).toSorted());
 });

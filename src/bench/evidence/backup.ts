@@ -1,9 +1,10 @@
 /** Finds the newest backup in a file or a folder, and reads it: its age, its revision, whose it is, and whether it is damaged. */
 import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { Failure, messageOf, systemReason } from '../../base/failure.ts';
 import { type Packing, packingOf } from '../../base/packing.ts';
 import { BoltFile, type BoltSource } from '../../bolt/bolt-file.ts';
+import { dataDirectoryAt } from './directories.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import type { TriedRestore } from './tried-restore.ts';
 import { readSnapshot, type SnapshotContent, unknownContent } from '../../bolt/snapshot.ts';
@@ -40,6 +41,14 @@ export async function gatherBackup(path: string): Promise<Seen<BackupEvidence>> 
     const remedy = 'give a snapshot, or a folder with snapshots';
     throw new Failure('BACKUP', `--backup ${path} cannot be read: ${systemReason(thrown)}`, { remedy });
   }
+}
+
+/** Whether it is a data directory, and no snapshot lies in it that would count instead. */
+export async function isBareDirectory(path: string): Promise<boolean> {
+  const directory = dataDirectoryAt(path);
+  if (directory === null) return false;
+  const newest = await newestIn(path).catch(() => null);
+  return newest === null || resolve(newest).startsWith(resolve(directory, 'member', 'snap'));
 }
 
 /** Some tools make a folder for each backup, so those in the folder are searched too. */

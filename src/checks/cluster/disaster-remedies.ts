@@ -37,6 +37,7 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
       const compared = others.filter((other) => hasFiles && mayHaveData(other, evidence));
       return (
         steps && [
+          ...(distribution.force === undefined ? [] : [keepNewest]),
           ...compared.map((other) => compareStep(other, survivor, 'take these steps with this one in the place of')),
           ...steps,
         ]
@@ -46,6 +47,11 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
   );
 }
 
+/** A follower learns that a write is committed after the client does, and a forced start drops what it does not know to be. */
+const keepNewest = byHand('the steps below can drop the newest acknowledged writes', [
+  '# to keep them, stop etcd, give all data directories that are left to bench fix restore, and take its steps instead',
+]);
+
 function forcedStart(
   evidence: ClusterEvidence,
   survivor: MemberEvidence,
@@ -53,6 +59,7 @@ function forcedStart(
 ): readonly PrintedStep[] {
   const learners = evidence.members.filter(({ isLearner }) => isLearner);
   return [
+    keepNewest,
     onMachine(evidence.members, `stop etcd, and copy ${itsData}`),
     ...others.flatMap((other) => (mayHaveData(other, evidence) ? [compareStep(other, survivor)] : [])),
     onMachine([survivor], 'start etcd with --force-new-cluster'),

@@ -9,6 +9,15 @@ import type { HandStep, NamedMember, RepairStep } from './repair.ts';
 /** The members that are in the list. */
 export type Listing = Pick<ClusterEvidence, 'members'>;
 
+type Named = Pick<MemberEvidence, 'name' | 'ownName'>;
+
+/** Makes a cluster of the survivor alone. `prepare` has lines for its data directory, by the path of that, while etcd is stopped. */
+export type Force = (
+  members: readonly Named[],
+  survivor: Named,
+  prepare: (dataDirectory: string) => readonly string[],
+) => readonly HandStep[];
+
 export interface Distribution {
   /** `k3s`, `kubeadm`; `plain` for an etcd that somebody runs himself. */
   readonly id: string;
@@ -30,6 +39,8 @@ export interface Kubernetes extends Distribution, About {
    * documented.
    */
   revive(evidence: Listing, survivor: MemberEvidence): readonly RepairStep[] | null;
+  /** The first steps of `revive`. Absent if the distribution takes a database alone, without its log. */
+  readonly force?: Force;
   /** All steps that give all members the data of one backup. Null if the way of any etcd is right, with `stop` and `start`. */
   restore(backup: SavedBackup): readonly HandStep[] | null;
   /** Gives unused space back, to one member after the other. `plain` has the steps for any etcd. */

@@ -5,7 +5,7 @@
 import { shellLine } from '../../../base/shell-line.ts';
 import type { MemberEvidence } from '../../../bench/evidence/cluster-evidence.ts';
 import { about } from '../about.ts';
-import type { Kubernetes } from '../distribution.ts';
+import type { Force, Kubernetes } from '../distribution.ts';
 import { byHand, on, until } from '../plain.ts';
 import type { HandStep } from '../repair.ts';
 import { defragmentOneByOne, helperOf, hostOf, nameOf, othersOf } from './lines.ts';
@@ -39,6 +39,11 @@ function rancher(id: 'k3s' | 'rke2', service: string, port: number): Kubernetes 
     start,
   ];
 
+  const force: Force = (members, survivor, prepare) => [
+    byHand(on(...members.map(nodeOf)), [stop]),
+    byHand(on(nodeOf(survivor)), [`cp -a ${data} ${data}-before`, ...prepare(`${data}/etcd`), ...reset([])]),
+  ];
+
   return {
     ...about[id],
     replace: (evidence, member) => [
@@ -50,9 +55,9 @@ function rancher(id: 'k3s' | 'rke2', service: string, port: number): Kubernetes 
       ),
       rejoin(member, hostOf(helperOf(evidence, member))),
     ],
+    force,
     revive: (evidence, survivor) => [
-      byHand(on(...evidence.members.map(nodeOf)), [stop]),
-      byHand(on(nodeOf(survivor)), [`cp -a ${data} ${data}-before`, ...reset([])]),
+      ...force(evidence.members, survivor, () => []),
       ...othersOf(evidence, survivor).map((other) => rejoin(other, hostOf(survivor))),
     ],
     restore: ({ file, members }) => [

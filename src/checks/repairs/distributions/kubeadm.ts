@@ -5,7 +5,7 @@
 import { shellLine } from '../../../base/shell-line.ts';
 import type { MemberEvidence } from '../../../bench/evidence/cluster-evidence.ts';
 import { about } from '../about.ts';
-import type { Kubernetes } from '../distribution.ts';
+import type { Force, Kubernetes } from '../distribution.ts';
 import { byHand, on, until } from '../plain.ts';
 import type { HandStep } from '../repair.ts';
 import { helperOf, nameOf, othersOf } from './lines.ts';
@@ -29,6 +29,20 @@ function joinAgain(member: MemberEvidence, helper: string): readonly HandStep[] 
   ];
 }
 
+const force: Force = (_members, survivor, prepare) => [
+  byHand(on(nameOf(survivor)), [
+    ...stop,
+    `cp -a /var/lib/etcd ${away}`,
+    ...prepare('/var/lib/etcd'),
+    `cp ${away}/etcd.yaml /var/lib/forced-etcd.yaml`,
+    String.raw`sed -i 's/^    - etcd$/&\n    - --force-new-cluster/' /var/lib/forced-etcd.yaml`,
+    `mv /var/lib/forced-etcd.yaml ${manifests}/etcd.yaml`,
+    'until curl -s http://127.0.0.1:2381/health | grep -q \'"true"\'; do sleep 1; done',
+    '# now without that flag, which would remove the others again:',
+    `cp ${away}/etcd.yaml ${away}/kube-apiserver.yaml ${manifests}`,
+  ]),
+];
+
 export const kubeadm: Kubernetes = {
   ...about.kubeadm,
   replace: (evidence, member) => [
@@ -36,17 +50,9 @@ export const kubeadm: Kubernetes = {
     { do: 'remove', member },
     ...joinAgain(member, nameOf(helperOf(evidence, member))),
   ],
+  force,
   revive: (evidence, survivor) => [
-    byHand(on(nameOf(survivor)), [
-      ...stop,
-      `cp -a /var/lib/etcd ${away}`,
-      `cp ${away}/etcd.yaml /var/lib/forced-etcd.yaml`,
-      String.raw`sed -i 's/^    - etcd$/&\n    - --force-new-cluster/' /var/lib/forced-etcd.yaml`,
-      `mv /var/lib/forced-etcd.yaml ${manifests}/etcd.yaml`,
-      'until curl -s http://127.0.0.1:2381/health | grep -q \'"true"\'; do sleep 1; done',
-      '# now without that flag, which would remove the others again:',
-      `cp ${away}/etcd.yaml ${away}/kube-apiserver.yaml ${manifests}`,
-    ]),
+    ...force(evidence.members, survivor, () => []),
     ...othersOf(evidence, survivor).flatMap((other) => [
       byHand(on(nameOf(other)), keepData),
       ...joinAgain(other, nameOf(survivor)),

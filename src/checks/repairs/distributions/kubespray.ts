@@ -4,7 +4,7 @@
  */
 import { shellLine } from '../../../base/shell-line.ts';
 import { about } from '../about.ts';
-import type { Kubernetes } from '../distribution.ts';
+import type { Force, Kubernetes } from '../distribution.ts';
 import { byHand, on, until } from '../plain.ts';
 import { helperOf, nameOf, othersOf } from './lines.ts';
 import { startPods, stopPods } from './static-pods.ts';
@@ -12,6 +12,19 @@ import { startPods, stopPods } from './static-pods.ts';
 const settings = '/etc/etcd.env';
 const stop = [...stopPods('kube-apiserver'), 'systemctl stop etcd'];
 const start = ['systemctl start etcd', ...startPods('kube-apiserver')];
+
+const force: Force = (members, survivor, prepare) => [
+  byHand(on(...members.map(nameOf)), [...stop, 'cp -a /var/lib/etcd /var/lib/etcd-before']),
+  byHand(on(nameOf(survivor)), [
+    ...prepare('/var/lib/etcd'),
+    `sed -i '$a ETCD_FORCE_NEW_CLUSTER=true' ${settings}`,
+    'systemctl start etcd',
+    '# now without that setting, which would remove the others again:',
+    `sed -i /ETCD_FORCE_NEW_CLUSTER/d ${settings}`,
+    'systemctl restart etcd',
+    ...startPods('kube-apiserver'),
+  ]),
+];
 
 export const kubespray: Kubernetes = {
   ...about.kubespray,
@@ -30,16 +43,9 @@ export const kubespray: Kubernetes = {
       ),
     ];
   },
+  force,
   revive: (evidence, survivor) => [
-    byHand(on(...evidence.members.map(nameOf)), [...stop, 'cp -a /var/lib/etcd /var/lib/etcd-before']),
-    byHand(on(nameOf(survivor)), [
-      `sed -i '$a ETCD_FORCE_NEW_CLUSTER=true' ${settings}`,
-      'systemctl start etcd',
-      '# now without that setting, which would remove the others again:',
-      `sed -i /ETCD_FORCE_NEW_CLUSTER/d ${settings}`,
-      'systemctl restart etcd',
-      ...startPods('kube-apiserver'),
-    ]),
+    ...force(evidence.members, survivor, () => []),
     ...othersOf(evidence, survivor).flatMap((other) =>
       kubespray.replace({ ...evidence, members: [survivor, other] }, other)!,
     ),

@@ -1,0 +1,133 @@
+/**
+ * Whose data a cluster starts from when all members are down. `bench check` tells the choice, and `bench fix restore` acts on it.
+ *
+ * An acknowledged write is in the logs of a majority. So the newest log of any majority has all of them, and fewer logs prove nothing.
+ */
+import type { DatabaseEvidence, DirectoryEvidence, LogEvidence } from '../../bench/evidence/directories.ts';
+import { commonIndex, firstIndexOf, hasOwnHistory, lastOf, newestFirst, writesAfter } from './logs.ts';
+
+export type Logged = DirectoryEvidence & { readonly log: { readonly value: LogEvidence } };
+export type Stored = DirectoryEvidence & { readonly database: { readonly value: DatabaseEvidence } };
+export type Whole = Logged & Stored;
+
+export type Way =
+  /** A majority can start as it is. */
+  | { readonly is: 'start'; readonly best: Whole }
+  /** One member starts alone, with all of its log. */
+  | { readonly is: 'force'; readonly best: Whole }
+  /** No log is of use, or a database has more. */
+  | { readonly is: 'database'; readonly best: Stored }
+  /** Each has writes of its own: somebody has to decide. */
+  | { readonly is: 'apart'; readonly why: 'clusters' | 'histories'; readonly two: readonly [Logged, Logged] }
+  | { readonly is: 'none' };
+
+export interface Choice {
+  readonly way: Way;
+  /** The directory with the newest log, whether it can start or not. */
+  readonly newest: Logged | null;
+  /** How many members vote; 0 if that is not known. */
+  readonly voters: number;
+  /** The voters that can start, each once, the newest first. */
+  readonly able: readonly Whole[];
+  /** Those of them that lack what another one has committed, if they could elect a leader among them: they are older copies. */
+  readonly outdated: readonly Whole[];
+  /** The best one has every acknowledged write. */
+  readonly isProven: boolean;
+}
+
+export function choose(directories: readonly DirectoryEvidence[]): Choice {
+  const logged = directories.filter(isLogged).sort((a, b) => newestFirst(a.log.value, b.log.value));
+  const [newest = null] = logged;
+  const lists = voterLists(logged);
+  const voting = logged.filter(({ log }) => lists.length > 0 && lists.every((ids) => ids.includes(log.value.memberId)));
+  const isMajority = (some: readonly Logged[]): boolean =>
+    lists.length > 0 && lists.every((ids) => 2 * ids.filter((id) => some.some(isOf(id))).length > ids.length);
+  const able = voting.filter(canStart).filter((each, i, all) => all.findIndex(isOf(each.log.value.memberId)) === i);
+  const committed = Math.max(
+    ...directories.flatMap(({ log, database }) => [log.value?.commitIndex ?? 0, database.value?.appliedIndex ?? 0]),
+  );
+  const behind = able.filter(({ log }) => lastOf(log.value).index < committed);
+  const outdated = isMajority(behind) ? behind : [];
+  const known = { newest, voters: lists.at(-1)?.length ?? 0, able, outdated };
+
+  const apart = apartIn(logged);
+  if (apart !== null) return { ...known, way: apart, isProven: false };
+  if (isMajority(able) && outdated.length === 0)
+    return { ...known, way: { is: 'start', best: able[0]! }, isProven: true };
+  const way = wayWithout(directories, able[0]);
+  const witnesses = voting.filter(
+    ({ log, database }) => (database.value?.appliedIndex ?? 0) <= lastOf(log.value).index,
+  );
+  const hasAll = way.is !== 'none' && newest !== null && lackOf(way.best, newest, way.is === 'database') === null;
+  return { ...known, way, isProven: hasAll && isMajority(witnesses) && outdated.length === 0 };
+}
+
+function isLogged(directory: DirectoryEvidence): directory is Logged {
+  return directory.log.value !== null;
+}
+
+function isStored(directory: DirectoryEvidence): directory is Stored {
+  return directory.database.value !== null;
+}
+
+export function canStart(directory: DirectoryEvidence): directory is Whole {
+  return isLogged(directory) && isStored(directory) && directory.misfit === null;
+}
+
+function isOf(memberId: string): (directory: Logged) => boolean {
+  return ({ log }) => log.value.memberId === memberId;
+}
+
+/** The voters before and after a change that is under way, by the newest log that tells them. A majority has to be one of both. */
+function voterLists(logged: readonly Logged[]): readonly (readonly string[])[] {
+  const lists = logged.map(({ log }) => log.value.members).find(([committed]) => committed.length > 0) ?? [];
+  return lists.map((members) => members.flatMap(({ id, isLearner }) => (isLearner ? [] : [id])));
+}
+
+function apartIn([newest, ...others]: readonly Logged[]): Way | null {
+  if (newest === undefined) return null;
+  const stranger = others.find(({ log }) => log.value.clusterId !== newest.log.value.clusterId);
+  if (stranger !== undefined) return { is: 'apart', why: 'clusters', two: [newest, stranger] };
+  const own = others.find((other) => hasOwnHistory(other.log.value, newest.log.value) || isAhead(other, newest));
+  return own === undefined ? null : { is: 'apart', why: 'histories', two: [newest, own] };
+}
+
+/** A restore with the old token keeps all ids, and begins a short log. Then only the revision tells. */
+function isAhead({ database }: Logged, newest: Logged): boolean {
+  if (database.value === null || !canStart(newest)) return false;
+  const { revision, appliedIndex } = newest.database.value;
+  return database.value.revision > revision + writesAfter(newest.log.value, appliedIndex);
+}
+
+function wayWithout(
+  directories: readonly DirectoryEvidence[],
+  best: Whole | undefined,
+): Extract<Way, { readonly is: 'force' | 'database' | 'none' }> {
+  const [fullest] = directories
+    .filter(isStored)
+    .sort((a, b) => b.database.value.appliedIndex - a.database.value.appliedIndex);
+  if (fullest === undefined) return { is: 'none' };
+  const isFuller = best === undefined || fullest.database.value.appliedIndex > lastOf(best.log.value).index;
+  return isFuller ? { is: 'database', best: fullest } : { is: 'force', best };
+}
+
+export interface Lack {
+  readonly writes: number;
+  /** The newest log does not go back far enough to count all. */
+  readonly isAtLeast: boolean;
+}
+
+/** The writes of the newest log that a directory does not have, or its database alone. Null if it has all. */
+export function lackOf(directory: DirectoryEvidence, newest: Logged, isDatabaseAlone = false): Lack | null {
+  const [own, log] = [isDatabaseAlone ? null : directory.log.value, newest.log.value];
+  const shared = own === null ? 0 : (commonIndex(own, log) ?? own.commitIndex);
+  const has = Math.max(shared, directory.database.value?.appliedIndex ?? 0);
+  const lack = { writes: writesAfter(log, has), isAtLeast: has < firstIndexOf(log) - 1 };
+  return lack.writes === 0 && !lack.isAtLeast ? null : lack;
+}
+
+/** The `--name` of a member, from the first database that has it; null if none does. */
+export function nameIn(directories: readonly DirectoryEvidence[], memberId: string): string | null {
+  const told = directories.flatMap(({ database }) => database.value?.members ?? []);
+  return told.find(({ id, name }) => id === memberId && name !== '')?.name ?? null;
+}

@@ -1,0 +1,33 @@
+/** The data directories that `bench check --backup` is given. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Failure } from '../base/failure.ts';
+import { isBareDirectory } from '../bench/evidence/backup.ts';
+import { type DirectoryEvidence, gatherDirectories } from '../bench/evidence/directories.ts';
+import type { Evidence } from '../checks/evidence.ts';
+import type { TypedFlags } from './flags.ts';
+
+/** Those about the answer. All others ask something else. */
+const taken = ['backup', 'json', 'all', 'html', 'junit', 'bundle'];
+
+export async function examineDirectories(flags: TypedFlags): Promise<Evidence> {
+  const lost = flags.names.find((name) => !taken.includes(name));
+  if (lost !== undefined)
+    throw new Failure('USAGE', `several --backup compare data directories, and take no --${lost}`, {
+      remedy: 'leave it out, or give one --backup',
+    });
+  const directories = await gatherDirectories(flags.all('backup'));
+  const running = directories.find(({ isRunning }) => isRunning);
+  if (running !== undefined)
+    throw new Failure('BACKUP', `a running etcd holds ${running.path}`, {
+      remedy: 'stop it first, or ask it with --endpoints',
+    });
+  return { kind: 'directories', evidence: { checkedAt: new Date().toISOString(), directories } };
+}
+
+/** For one `--backup`: nothing unless it is the data directory of a member that is down, with a log. */
+export async function logBeside(path: string): Promise<{ readonly directory?: DirectoryEvidence }> {
+  if (!(await isBareDirectory(path))) return {};
+  const directory = (await gatherDirectories([path]))[0]!;
+  return directory.isRunning || !existsSync(join(directory.path, 'member/wal')) ? {} : { directory };
+}

@@ -1,0 +1,53 @@
+/** A copy of a data directory that keeps all of its log through `--force-new-cluster`. The original is only read. */
+import { rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { Failure, systemReason } from '../base/failure.ts';
+import { formatBytes } from '../base/figures.ts';
+import { syncPath } from '../base/files.ts';
+import { bytesOf, copyFiles, type DataFile, filesOf } from '../bench/evidence/data-files.ts';
+import { roomUnder } from '../metrics/disk-room.ts';
+import { commitWholeLog, readWholeLog } from '../wal/whole-log.ts';
+import { refused, stuck } from './procedure.ts';
+
+export interface ForcedCopy {
+  readonly directory: string;
+  readonly files: readonly DataFile[];
+  /** A folder that does not exist yet. */
+  readonly to: string;
+}
+
+/** etcd makes two segments of its log ahead, and may need this disk. */
+const spareBytes = 128_000_000;
+
+/** Throws a Failure if the disk has no room for it. */
+export async function planCopy(directory: string, to: string): Promise<ForcedCopy> {
+  const copy = { directory, files: await filesOf(directory), to };
+  const [needed, room] = [bytesOf(copy) + spareBytes, await roomUnder(to)];
+  if (room === null || room.freeBytes >= needed) return copy;
+  throw refused(
+    `a copy of ${directory} needs ${formatBytes(needed)}, and ${room.directory} has ${formatBytes(room.freeBytes)} free`,
+    'start bench in a folder with more room',
+  );
+}
+
+/** It has another name until it is complete and synced. False if it was interrupted: then nothing is left. */
+export async function writeCopy(copy: ForcedCopy, stop: AbortSignal): Promise<boolean> {
+  const { directory, files, to } = copy;
+  const part = `${to}.part`;
+  try {
+    if (!(await copyFiles(copy, part, stop)))
+      throw stuck(`${directory} has changed meanwhile`, 'stop its etcd, and run this again');
+    if (stop.aborted) return false;
+    await commitWholeLog(await readWholeLog(join(part, 'member/wal')));
+    const paths = [...files.map(({ path }) => path), 'member/snap', 'member/wal', 'member', '.'];
+    for (const path of paths) await syncPath(join(part, path));
+    await rename(part, to);
+    await syncPath(dirname(to));
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof Failure) throw thrown;
+    throw stuck(`cannot copy ${directory} to ${to}: ${systemReason(thrown)}`, 'start bench in another folder');
+  } finally {
+    await rm(part, { recursive: true, force: true });
+  }
+}

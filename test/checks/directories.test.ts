@@ -1,0 +1,126 @@
+/** Whose data a cluster starts from. test/peers/cli/whose-data.test.ts follows the answers on real members. */
+import { expect, it } from 'vitest';
+import type { DirectoryEvidence } from '../../src/bench/evidence/directories.ts';
+import { found, unseen } from '../../src/bench/evidence/seen.ts';
+import { blockOf } from '../../src/checks/answer.ts';
+import { judgeDirectories } from '../../src/checks/directories/directories-verdict.ts';
+import { whoHas } from '../../src/checks/repairs/who-runs-it.ts';
+import { forcedSteps } from '../../src/fix/forced-steps.ts';
+
+interface Shape {
+  /** The last index of each term, from term 2 on. The first entry of a term is no write. */
+  readonly ends?: readonly number[];
+  readonly first?: number;
+  readonly commit?: number;
+  readonly applied?: number;
+  readonly revision?: number;
+  readonly voters?: string;
+  readonly votersAfter?: string;
+  readonly clusterId?: string;
+  readonly lost?: 'log' | 'database';
+}
+
+/** The name of a member is its id. Upper case in a list of voters is a learner. */
+function directory(id: string, shape: Shape = {}): DirectoryEvidence {
+  const { ends = [100], first = 1, commit = 90, applied = 80, revision = applied, clusterId = 'c1', lost } = shape;
+  const { voters = 'abc', votersAfter = voters } = shape;
+  const terms = ends
+    .map((to, i) => ({ term: i + 2, from: i === 0 ? first : ends[i - 1]! + 1, to }))
+    .filter(({ from, to }) => from <= to);
+  const listOf = (ids: string) =>
+    [...ids].map((each) => ({ id: each.toLowerCase(), peerUrls: [], isLearner: each < 'a' }));
+  const log = {
+    ...{ memberId: id, clusterId, commitIndex: commit, terms },
+    writes: terms.map(({ from, to }) => ({ from: from + 1, to })),
+    members: [listOf(voters), listOf(votersAfter)] as const,
+  };
+  const members = [...'abcde'].map((each) => ({ id: each, name: each, clientUrls: [] }));
+  return {
+    ...{ path: id, isRunning: false, misfit: null },
+    log: lost === 'log' ? unseen('a checksum does not match') : found(log),
+    database: lost === 'database' ? unseen('it is empty') : found({ revision, appliedIndex: applied, members }),
+  };
+}
+
+function told(...directories: readonly DirectoryEvidence[]) {
+  const answer = judgeDirectories({ checkedAt: '2026-01-01T00:00:00Z', directories });
+  return {
+    first: `${answer.verdict} ${answer.meaning}`,
+    why: answer.causes.map(({ words }) => words).join('\n'),
+    lacks: blockOf(answer, 'table')!.rows.map((row) => row.at(-1)),
+  };
+}
+
+it('a higher term counts more than a longer log', () => {
+  const { first, lacks } = told(directory('a', { ends: [120] }), directory('b', { ends: [100, 104] }));
+  expect(first).toMatch(/^PASS start b and a as they are/);
+  expect(lacks).toEqual(['3 writes', 'nothing']);
+});
+
+it('one of three has more in its log than in its database, and proves nothing', () => {
+  const { first, why } = told(directory('a', { applied: 99, commit: 99, revision: 9 }));
+  expect(first).toBe('WARNING a has the best data: revision 9, and 1 more write in its log');
+  expect(why).toContain('acknowledged writes may be missing');
+});
+
+it.each([
+  ['a second copy of one member', [directory('a'), directory('a')]],
+  ['a learner', [directory('a', { voters: 'abcD' }), directory('d', { voters: 'abcD' })]],
+  ['a member that was removed', [directory('a', { ends: [101] }), directory('d', { voters: 'abcd' })]],
+  ['a damaged log', [directory('a'), directory('b', { lost: 'log' })]],
+  ['a change of members that is under way', ['a', 'b'].map((id) => directory(id, { votersAfter: 'abcd' }))],
+])('%s makes no majority', (_, directories) => {
+  const { first, why } = told(...directories);
+  expect(first).toMatch(/^WARNING a has the best data/);
+  expect(why).toContain('acknowledged writes may be missing');
+});
+
+it('a log beside a damaged database still proves, or shows what is missing', () => {
+  expect(told(directory('a'), directory('b', { lost: 'database' })).why).toContain('no acknowledged write is missing');
+  expect(told(directory('a'), directory('b', { lost: 'database', ends: [107] })).why).toContain(
+    'it lacks 7 writes of the log of b',
+  );
+});
+
+it('a database whose log is damaged is the best if it has more', () => {
+  const { first } = told(directory('a'), directory('b', { lost: 'log', applied: 300 }));
+  expect(first).toBe('WARNING the database of b has the best data: revision 300');
+});
+
+it('two older copies are not started, because they could elect a leader', () => {
+  const { first, why } = told(directory('a'), directory('b'), directory('c', { ends: [500], commit: 499 }));
+  expect(first).toMatch(/^WARNING c has the best data/);
+  expect(why).toContain('a and b must be of an earlier time');
+});
+
+it('a member that is far behind lacks at least what the newest log still has', () => {
+  const newest = directory('a', { first: 1_000, ends: [1_200], commit: 1_200, applied: 1_200 });
+  expect(told(newest, directory('b'))).toMatchObject({ why: '', lacks: ['nothing', 'at least 200 writes'] });
+});
+
+it.each([
+  ['of different clusters', directory('b', { clusterId: 'c2' })],
+  ['separate ways', directory('b', { ends: [85, 88], commit: 88, voters: 'b' })],
+  ['separate ways', directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 })],
+])('nobody chooses between two that are %s', (words, other) => {
+  const { first, why } = told(directory('a', { first: 50 }), other);
+  expect(first).toMatch(/^INCONCLUSIVE/);
+  expect(why).toContain(words);
+});
+
+it('without any database it fails', () => {
+  expect(told(...['a', 'b'].map((id) => directory(id, { lost: 'database' }))).first).toMatch(/^FAIL no cluster/);
+});
+
+it.each([
+  { mark: 'kubeadm', stop: 'crictl ps', data: '/var/lib/etcd', start: '--force-new-cluster' },
+  { mark: 'k3s', stop: 'systemctl stop k3s', data: '/var/lib/rancher/k3s/server/db/etcd', start: '--cluster-reset' },
+] as const)('$mark gets the copy between its stop and its forced start', ({ mark, stop, data, start }) => {
+  const members = ['a', 'b'].map((name) => ({ name: `${name}-0123abcd`, peerUrls: [], isLearner: false }));
+  const runners = whoHas({ members, keys: ['kubernetes', mark], certificates: [] }).filter(({ id }) => id === mark);
+  const steps = forcedSteps({
+    ...{ runners, members, own: members[0]!, clientUrl: 'URL', isKubernetes: true },
+    ...{ folder: 'copy', kept: 'before', database: 'db' },
+  });
+  expect(steps).toMatch(new RegExp(`${stop}[^]*DATA=${data}\\n[^]*mv copy/member/snap[^]*${start}`));
+});

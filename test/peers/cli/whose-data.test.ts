@@ -1,0 +1,213 @@
+/**
+ * Three real etcds are killed under load. Started as bench says, the cluster has every write that was acknowledged.
+ *
+ * With KILLS=50 that is done so often, and each time the best directory is forced as it is too, to count what that loses.
+ */
+import { setMaxListeners } from 'node:events';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it, vi } from 'vitest';
+import { KV } from '../../../src/api/methods.ts';
+import { utf8, utf8Text } from '../../../src/base/bytes.ts';
+import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
+import { Client } from '../../../src/client/client.ts';
+import { defaultChannelSettings } from '../../../src/client/connect.ts';
+import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { bench, start } from '../../tools/bench.ts';
+import type { Etcd } from '../../tools/etcd.ts';
+import { etcd34, etcd35, etcd35Late, etcd36, etcd36Late, etcd37, type Release } from '../../tools/releases.ts';
+import { Site } from '../../tools/site.ts';
+
+const kills = Number(process.env['KILLS'] ?? 0);
+const patiently = { interval: 20, timeout: 60_000 };
+
+function clientOf({ url }: Etcd): Client {
+  const channel = { ...defaultChannelSettings, transport: 'wire' } as const;
+  return new Client({ endpoints: [parseEndpoint(url)], channel, user: null, timeoutMs: 20_000 });
+}
+
+/** Writes until `count` puts are acknowledged, and kills the members `gapMs` after each other. Returns the acknowledged keys. */
+async function killUnderLoad(site: Site, count: number, gapMs: number): Promise<readonly string[]> {
+  const members = [...site.members.values()];
+  const clients = members.map(clientOf);
+  const [acknowledged, end] = [[] as string[], new AbortController()];
+  setMaxListeners(0, end.signal);
+  const writers = Array.from({ length: 48 }, async (_, writer) => {
+    for (let i = 0; i < 10_000 && !end.signal.aborted; i++) {
+      const key = `key-${writer}-${i}`;
+      await clients[writer % 3]!.unary(KV.Put, { key: utf8(key), value: new Uint8Array(300) }, { signal: end.signal });
+      acknowledged.push(key);
+    }
+  }).map((writing) => writing.catch(() => null)); // its member is killed
+  await vi.waitUntil(() => acknowledged.length >= count, patiently);
+  await Promise.all(members.map((member, i) => sleep(i * gapMs).then(() => member.kill())));
+  end.abort();
+  await Promise.all([...writers, ...clients.map((client) => client.close())]);
+  return acknowledged;
+}
+
+async function missingAt(member: Etcd, acknowledged: readonly string[]): Promise<readonly string[]> {
+  const client = clientOf(member);
+  const all = { key: utf8('key-'), range_end: utf8('key.'), keys_only: true };
+  const { kvs } = await client.unary(KV.Range, all).finally(() => client.close());
+  const keys = new Set(kvs.map(({ key }) => utf8Text(key)));
+  return acknowledged.filter((key) => !keys.has(key));
+}
+
+async function check(...members: readonly Etcd[]): Promise<CheckVerdict> {
+  const { stdout, stderr } = await bench('check', '--json', ...members.flatMap(({ dataDir }) => ['--backup', dataDir]));
+  expect(stderr).toBe('');
+  return JSON.parse(stdout) as CheckVerdict;
+}
+
+/** In the folder of the site, where it leaves its copy. */
+async function restore(site: Site, ...words: readonly string[]): Promise<string> {
+  const { stdout, stderr, code } = await start(['fix', 'restore', ...words], { cwd: site.folder }).ended;
+  expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
+  return stdout;
+}
+
+async function bestOf(site: Site): Promise<Etcd> {
+  const { verdict, table } = await check(...site.members.values());
+  expect(verdict).toBe('PASS');
+  const [[, name] = []] = table.rows.toSorted(
+    (a, b) => numberIn(b[2]) - numberIn(a[2]) || numberIn(b[3]) - numberIn(a[3]),
+  );
+  return site.members.get(name!)!;
+}
+
+function numberIn(cell = ''): number {
+  return Number(cell.replaceAll(',', ''));
+}
+
+/** Types what is printed for the machine of `member`. */
+async function force(site: Site, member: Etcd, printed: string): Promise<Etcd> {
+  expect(printed).toContain(`4. Start etcd on ${member.name} with --force-new-cluster.`);
+  const [wal, exchange] = [/^ +WAL=.*/m, /^ +ls -d [^]*?\n\n/m].map((lines) => lines.exec(printed)![0]);
+  await site.shell(`DATA=${member.dataDir}\n${wal}\n${exchange}`);
+  await (await member.restart(['--force-new-cluster'])).stop(true);
+  site.members.set(member.name, await member.restart());
+  return site.members.get(member.name)!;
+}
+
+/** Runs `use` and puts the directory back as it was. */
+async function aside<T>({ dataDir }: Etcd, use: () => Promise<T>): Promise<T> {
+  cpSync(dataDir, `${dataDir}.kept`, { recursive: true });
+  try {
+    return await use();
+  } finally {
+    rmSync(dataDir, { recursive: true, force: true });
+    cpSync(`${dataDir}.kept`, dataDir, { recursive: true });
+    rmSync(`${dataDir}.kept`, { recursive: true });
+  }
+}
+
+function spoilDatabase({ dataDir }: Etcd): void {
+  writeFileSync(join(dataDir, 'member/snap/db'), Buffer.alloc(65_536));
+}
+
+const often = ['--snapshot-count=200'];
+
+async function withSite(release: Release, args: readonly string[], use: (site: Site) => Promise<void>): Promise<void> {
+  const site = await Site.start(release, 3, { args });
+  await use(site).finally(() => site.end());
+}
+
+it.concurrent.for([
+  { release: etcd34, args: often },
+  { release: etcd35, args: [] },
+  { release: etcd37, args: often },
+])('the best of three members of $release.version starts alone with every write', ({ release, args }) =>
+  withSite(release, args, async (site) => {
+    const acknowledged = await killUnderLoad(site, 700, 0);
+    const best = await bestOf(site);
+    const log = join(best.dataDir, 'member/wal');
+    const segment = join(
+      log,
+      readdirSync(log).find((name) => name.endsWith('.wal'))!,
+    );
+    const before = readFileSync(segment);
+    expect((await check(best)).meaning).toMatch(
+      /has the best data: revision [\d,]+, and [\d,]+ more writes? in its log$/,
+    );
+    expect(await restore(site, best.dataDir)).toMatch(/acknowledged writes may be missing[^]*Nothing was changed/i);
+    expect(readdirSync(site.folder)).toEqual([]);
+    const printed = await restore(site, best.dataDir, '--yes');
+    expect(readFileSync(segment).equals(before)).toBe(true);
+    expect(await missingAt(await force(site, best, printed), acknowledged)).toEqual([]);
+  }),
+);
+
+it.concurrent('two of three are started as they are; with one left, the others join it', () =>
+  withSite(etcd36, often, async (site) => {
+    const first = await killUnderLoad(site, 700, 15);
+    const [a, b, c] = [...site.members.values()] as [Etcd, Etcd, Etcd];
+    await aside(c, async () => {
+      spoilDatabase(c);
+      expect(await check(a, b, c)).toMatchObject({ verdict: 'WARNING', causes: [{ id: 'directory-whole' }] });
+      expect(await restore(site, a.dataDir, b.dataDir, c.dataDir, '--yes')).toMatch(
+        /^Start infra[01] [^]* as\sthey\sare/,
+      );
+    });
+    expect(readdirSync(site.folder)).toEqual([]);
+    for (const member of await Promise.all([a.restart(), b.restart()])) site.members.set(member.name, member);
+    expect(await missingAt(site.first, first)).toEqual([]);
+    expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('a running etcd holds');
+
+    site.members.set(c.name, await c.restart());
+    const acknowledged = await killUnderLoad(site, 1_500, 0);
+    const best = await bestOf(site);
+    const others = [...site.members.values()].filter((member) => member !== best);
+    for (const member of others) spoilDatabase(member);
+    const printed = await restore(site, a.dataDir, b.dataDir, c.dataDir, '--yes');
+    expect(printed).toMatch(/prove\sthat\sno\sacknowledged\swrite\sis\smissing/);
+    await force(site, best, printed);
+    const replacing = start([.../^ +bench (fix replace .*)$/m.exec(printed)![1]!.split(' '), '--yes'], {
+      cwd: site.folder,
+    });
+    let told = '';
+    replacing.child.stdout!.on('data', (chunk: Buffer) => (told += chunk.toString()));
+    for (const [i, member] of others.entries()) {
+      await member.stop();
+      await vi.waitUntil(() => told.split(/^\d\. added/m).length > i + 1, patiently);
+      const [, list] = new RegExp(`[Oo]n ${member.name}:\\n.*(--initial-cluster=\\S+)`).exec(told) ?? expect.fail(told);
+      site.members.set(member.name, await member.restart(['--initial-cluster-state=existing', list!]));
+    }
+    expect(await replacing.ended).toMatchObject({ code: 0, stderr: '' });
+    for (const member of site.members.values()) expect(await missingAt(member, acknowledged)).toEqual([]);
+  }),
+);
+
+if (kills > 0)
+  it(`${kills} kills at different moments lose no acknowledged write`, { timeout: kills * 60_000 }, async () => {
+    const releases = [etcd34, etcd35, etcd35Late, etcd36, etcd36Late, etcd37];
+    const turn = (i: number): Promise<void> =>
+      withSite(releases[i % releases.length]!, Math.random() < 0.5 ? often : [], async (site) => {
+        const gapMs = Math.random() < 0.5 ? 0 : Math.random() * 100;
+        const acknowledged = await killUnderLoad(site, 200 + Math.random() * 2_000, gapMs);
+        const best = await bestOf(site);
+        const lostAt = async (members: readonly Etcd[]): Promise<number> => {
+          const missing = await missingAt(members[0]!, acknowledged);
+          await Promise.all(members.map((member) => member.kill()));
+          return missing.length;
+        };
+        const plain = await aside(best, async () => lostAt([await best.restart(['--force-new-cluster'])]));
+        const printed = await restore(site, best.dataDir, '--yes');
+        // Without a write in its log alone, it is a restore of the database, which restore.test.ts follows.
+        const isForced = printed.includes('The copy is complete');
+        const alone = isForced ? await aside(best, async () => lostAt([await force(site, best, printed)])) : 0;
+        const two = [...site.members.values()].filter(({ name }) => name !== best.name);
+        expect((await check(...two)).meaning).toMatch(/^start .* as they are/);
+        const majority = await lostAt(await Promise.all(two.map((member) => member.restart())));
+        console.log(
+          JSON.stringify({ turn: i, acknowledged: acknowledged.length, isForced, lost: { plain, alone, majority } }),
+        );
+        expect({ alone, majority }).toEqual({ alone: 0, majority: 0 });
+      });
+    await Promise.all(
+      [0, 1, 2].map(async (lane) => {
+        for (let i = lane; i < kills; i += 3) await turn(i);
+      }),
+    );
+  });
