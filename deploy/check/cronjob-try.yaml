@@ -30,7 +30,7 @@ spec:
                   if [ $(df --output=avail -k /tmp | tail -1) -le 10000000 ]; then
                     echo "No snapshot: this node has less than 10 GB free, and a full disk stops its pods."; exit 1
                   fi
-                  bench ctl snapshot save /tmp/etcd.db && bench check --endpoints env --backup /tmp/etcd.db --try
+                  bench ctl snapshot save /tmp/etcd.db && bench check --backup /tmp/etcd.db --try
               env:
                 - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # one of yours: it finds the others
                 - { name: ETCDCTL_CACERT, value: /certificates/ca.crt }

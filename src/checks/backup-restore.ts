@@ -21,8 +21,8 @@ export const restoreCheck: Check<BackupEvidence> = {
     if (tried.remedy === null) return { status: 'skip', evidence: `not tried: ${tried.why}` };
     return {
       status: 'warn',
-      evidence: `${file} is not tried: ${tried.why}${said}`,
-      why: 'Nobody knows whether it restores. This says nothing against the backup.',
+      evidence: `the try of ${file} has no result: ${tried.why}${said}`,
+      why: 'Nobody knows whether it restores. The backup may be good.',
       remedy: tried.remedy,
     };
   },

@@ -9,13 +9,14 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { nowMs } from '../../base/clock.ts';
-import { messageOf, systemCodeOf, systemReason } from '../../base/failure.ts';
+import { ExitCode, Failure, messageOf, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { formatShare } from '../../base/figures.ts';
 import { BoltFile, type BoltSource } from '../../bolt/bolt-file.ts';
+import type { Client } from '../../client/client.ts';
 import { type BackupEvidence, databaseOf } from '../evidence/backup.ts';
 import { type SavedKeys, savedKeys, servedKeys } from '../evidence/key-digest.ts';
 import { type Restored, type TriedRestore, untried } from '../evidence/tried-restore.ts';
-import { activeAlarms, interrupted } from '../guards/control.ts';
+import { activeAlarms } from '../guards/control.ts';
 import { TryRoom } from './try-room.ts';
 import { programFor, type TriedFile, type TryProgram, TryServer } from './try-server.ts';
 
@@ -39,7 +40,8 @@ interface Plan extends TryOptions {
 /** `backup` is whole. */
 export async function tryBackup(backup: BackupEvidence, options: TryOptions): Promise<TriedRestore> {
   const tried = await databaseOf(backup, (source) => tryDatabase(backup, source, options)).catch(unfinished);
-  if (options.signal.aborted) throw interrupted();
+  if (options.signal.aborted)
+    throw new Failure('INTERRUPTED', 'interrupted; the restored copy is removed', { exitCode: ExitCode.interrupted });
   if (tried.outcome === 'restored' && tried.isSame) return tried;
   const now = await stat(backup.file).catch(() => null);
   if (now?.mtime.toISOString() === backup.savedAt && now.size === backup.bytes) return tried;
@@ -120,33 +122,42 @@ async function tryIn(folder: string, plan: Plan): Promise<TriedRestore> {
   }
 }
 
-function restoreAndRead(server: TryServer, { program, saved, file, signal, onStep }: Plan): Promise<Restored> {
-  onStep(`restoring it with ${program.name}`);
+function restoreAndRead(server: TryServer, plan: Plan): Promise<TriedRestore> {
+  const { name } = plan.program;
+  plan.onStep(`restoring it with ${name}`);
   const startMs = nowMs();
-  return server.run(file, signal, async (client) => {
-    const restoreMs = Math.round(nowMs() - startMs);
-    const alarms = await activeAlarms(client);
-    const onPage = (share: number): void => onStep(`comparing the keys: ${formatShare(share)}`);
-    const served = await servedKeys(client, saved, { signal, onPage });
-    return {
-      ...{ outcome: 'restored', server: program.name, whyNoEtcd: program.whyNoEtcd, restoreMs },
-      ...{ keys: served.keys, keysInFile: saved.digest.keys, isSame: served.equals(saved.digest) },
-      newestAt: saved.newestMs === null ? null : new Date(saved.newestMs).toISOString(),
-      alarms: [...new Set(alarms.map(({ name }) => name))],
-    };
-  });
+  return server.run(plan.file, plan.signal, (client) =>
+    compare(client, Math.round(nowMs() - startMs), plan).catch((thrown: unknown) =>
+      untried(`${name} has started from it, but not returned all keys`, elsewhere, messageOf(thrown)),
+    ),
+  );
 }
 
-/** A limit of this machine, a signal from outside, or no answer in time. */
+async function compare(client: Client, restoreMs: number, { program, saved, signal, onStep }: Plan): Promise<Restored> {
+  const alarms = await activeAlarms(client);
+  const onPage = (share: number): void => onStep(`comparing the keys: ${formatShare(share)}`);
+  const served = await servedKeys(client, saved, { signal, onPage });
+  return {
+    ...{ outcome: 'restored', server: program.name, whyNoEtcd: program.whyNoEtcd, restoreMs },
+    ...{ keys: served.keys, keysInFile: saved.digest.keys, isSame: served.equals(saved.digest) },
+    newestAt: saved.newestMs === null ? null : new Date(saved.newestMs).toISOString(),
+    alarms: [...new Set(alarms.map(({ name }) => name))],
+  };
+}
+
+const elsewhere = 'Try it again, or on a machine with more memory and a faster disk.';
+
+/** A limit of this machine, a signal from outside, or no start in time. */
 const ofMachine =
-  /no space left|quota exceeded|file too large|input\/output error|out of memory|cannot allocate|too many open files|temporarily unavailable|permission denied|not permitted|address already in use|signal SIG(KILL|TERM|XFSZ|XCPU)|not ready within|deadline/i;
+  /no space left|quota exceeded|file too large|input\/output error|out of memory|cannot allocate|too many open files|temporarily unavailable|permission denied|not permitted|address already in use|signal SIG(KILL|TERM|INT|HUP|XFSZ|XCPU)|not ready within/i;
 
 async function whoseFault(words: string, server: TryServer, { program, signal }: Plan): Promise<TriedRestore> {
   const { name, isOfBackup } = program;
   const ownRelease = "Put etcd and etcdutl of the cluster's release first in PATH, and try it again.";
   if (signal.aborted || ofMachine.test(words))
-    return untried(`${name} has not finished on this machine`, 'Try it again, or on another machine.', words);
-  if (!isOfBackup) return untried(`${name} does not restore it, but did not save it either`, ownRelease, words);
+    return untried(`${name} has not finished on this machine`, elsewhere, words);
+  if (!isOfBackup)
+    return untried(`${name} does not restore it, but is not the release that saved it`, ownRelease, words);
   if (await server.restoresOwn(signal)) return { outcome: 'refused', server: name, words };
   return untried(`${name} does not work here, even without the backup`, ownRelease, words);
 }

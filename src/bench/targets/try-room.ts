@@ -12,7 +12,7 @@ const keptBytes = 128 * MiB;
 /** For its log to grow. The size of its database is added, which a defragmentation or a snapshot writes once more. */
 const keptForEtcdBytes = 1024 * MiB;
 /** A server with the index of its keys. The system pages its database in and out. */
-const serverMemory = { bytes: 128 * MiB, bytesPerKey: 400 };
+const serverMemory = { bytes: 192 * MiB, bytesPerKey: 400 };
 /** TMPFS_MAGIC in statfs(2). */
 const tmpfs = 0x0102_1994;
 

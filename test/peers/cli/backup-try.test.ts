@@ -159,27 +159,37 @@ it('writes nothing for a snapshot that is damaged, of another cluster, or larger
   expect(statSync(temporary).mtimeMs).toBe(before);
 });
 
-it('lets nobody else read, and removes all after Ctrl-C', async () => {
+/** An etcd that sends this signal to bench as it starts, and leaves its flags in `log`. */
+function signalling(signal: string, log = '/dev/null'): { readonly PATH: string } {
+  return pathWith({
+    etcd: `[ $1 = --version ] || { kill -${signal} $PPID; echo "$@" > ${log}; }; exec ${realEtcd} "$@"`,
+  });
+}
+
+it('lets nobody else read, and still finds the keys of a lease that ends meanwhile', async () => {
   const log = join(folder, 'flags');
-  const holdsBench = `[ $1 = --version ] || { kill -STOP $PPID; echo "$@" > ${log}; }; exec ${realEtcd} "$@"`;
-  const { child, ended } = startTry([snapshot], pathWith({ etcd: holdsBench }));
+  const { child, ended } = startTry([snapshot], signalling('STOP', log));
   try {
     const urlIn = (): string =>
       /--listen-client-urls=(https:\/\/127\.0\.0\.1:\d+) /.exec(readFileSync(log, 'utf8'))![1]!;
     const url = await vi.waitFor(urlIn, 60_000);
     const own = join(temporary, readdirSync(temporary)[0]!);
-    const read = (...flags: readonly string[]): string =>
-      spawnSync('etcdctl', [`--endpoints=${url}`, `--cacert=${own}/tls/ca.crt`, ...flags, 'get', 'leased'], {
+    const ask = (...words: readonly string[]): string =>
+      spawnSync('etcdctl', [`--endpoints=${url}`, `--cacert=${own}/tls/ca.crt`, ...words], {
         env: { ...cleanEnvironment(), ETCDCTL_API: '3' },
       }).stdout.toString();
     const certificate = [`--cert=${own}/tls/client.crt`, `--key=${own}/tls/client.key`];
-    await vi.waitFor(() => expect(read(...certificate)).toContain('the-last-value'), 60_000);
-    expect([read('--command-timeout=500ms'), statSync(own).mode & 0o777]).toEqual(['', 0o700]);
+    await vi.waitFor(() => expect(ask(...certificate, 'get', 'leased')).toContain('the-last-value'), 60_000);
+    expect([ask('--command-timeout=300ms', 'get', 'leased'), statSync(own).mode & 0o777]).toEqual(['', 0o700]);
+    expect(ask(...certificate, '--command-timeout=30s', 'lease', 'revoke', lease)).toContain('revoked');
   } finally {
-    child.kill('SIGINT');
     child.kill('SIGCONT');
   }
-  expect(await ended).toMatchObject({ code: 130, stdout: '' });
+  expect(JSON.parse((await ended).stdout)).toMatchObject({ verdict: 'PASS', restore: { keys: 12, isSame: true } });
+});
+
+it('removes all after Ctrl-C', async () => {
+  expect(await startTry([snapshot], signalling('INT')).ended).toMatchObject({ code: 130, stdout: '' });
 });
 
 /** Runs a script of `deploy` on this day, with its files in `place`, however full the disk is. */
@@ -201,7 +211,8 @@ it('is tried by the nightly unit on Sundays, and by the weekly CronJob', async (
     deployed(nightly, '/var/lib/etcd-snapshots', 'monday'),
     deployed(job.spec.jobTemplate.spec.template.spec.containers[0].args[0], '/tmp', 'sunday'),
   ]);
-  for (const report of [sunday, weekly]) expect(report).toContain('its backup restores in');
+  expect(sunday).toContain('its backup restores in');
+  expect(weekly).toMatch(/PASS .*etcd\.db restores in/);
   expect(monday).toMatch(/1 member of etcd(?!.*restores in)/);
 });
 
