@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { Maintenance } from '../../../src/api/methods.ts';
 import { writeVarint64 } from '../../../src/base/protobuf.ts';
@@ -47,8 +47,6 @@ beforeAll(async () => {
   etcdctl(['del', 'large/3']);
   etcdctl(['snapshot', 'save', snapshot]);
 });
-
-afterEach(() => expect([readdirSync(temporary), serversBelow(temporary)]).toEqual([[], []]));
 
 afterAll(async () => {
   await etcd.stop();
@@ -95,15 +93,72 @@ function written(name: string, content: Buffer): string {
   return join(folder, name);
 }
 
-it('restores the newest backup of a cluster, and says so in the first line, in JSON and in a bundle', async () => {
-  const bundle = join(folder, 'bundle.tar.gz');
-  const { meaning, told, restore } = await tried([join(folder, 'saved'), '--endpoints', etcd.url, '--bundle', bundle]);
-  expect(meaning).toMatch(
-    /; its backup restores in .*s with etcd 3\.4\.\d+: 12 keys, the newest of 2021-03-04 03:00:12 UTC$/,
-  );
-  expect(told).toMatch(/^pass: restores in .*; all are as in the file$/);
-  expect(restore).toMatchObject({ outcome: 'restored', keys: 12, isSame: true, alarms: [] });
-  expect(JSON.parse((await bench('check', bundle, '--json')).stdout)).toMatchObject({ meaning, restore });
+/** Runs a script of `deploy` on this day, with its files in `place`, however full the disk is. */
+async function deployed(script: string, place: string, day: string): Promise<string> {
+  const path = pathWith({ bench: `exec ${process.execPath} ${main} "$@"`, date: `exec /bin/date -d ${day} "$@"` });
+  const here = script.replaceAll(place, mkdtempSync(join(folder, 'place-'))).replace('10000000', '0');
+  const env = { ...cleanEnvironment(), ...path, TMPDIR: temporary, ETCDCTL_ENDPOINTS: etcd.url };
+  return (await start(['-c', here], { program: ['/bin/sh'], env }).ended).stdout.replace(/\s+/g, ' ');
+}
+
+// These three mostly wait, because the check of a cluster looks for three seconds.
+it.concurrent(
+  'restores the newest backup of a cluster, and says so in the first line, in JSON and in a bundle',
+  async () => {
+    const bundle = join(folder, 'bundle.tar.gz');
+    const { meaning, told, restore } = await tried([
+      join(folder, 'saved'),
+      '--endpoints',
+      etcd.url,
+      '--bundle',
+      bundle,
+    ]);
+    expect(meaning).toMatch(
+      /; its backup restores in .*s with etcd 3\.4\.\d+: 12 keys, the newest of 2021-03-04 03:00:12 UTC$/,
+    );
+    expect(told).toMatch(/^pass: restores in .*; all are as in the file$/);
+    expect(restore).toMatchObject({ outcome: 'restored', keys: 12, isSame: true, alarms: [] });
+    expect(JSON.parse((await bench('check', bundle, '--json')).stdout)).toMatchObject({ meaning, restore });
+  },
+);
+
+it.concurrent(
+  'writes nothing for a snapshot that is damaged, of another cluster, or larger than the free disk',
+  async () => {
+    const TMPDIR = mkdtempSync(join(folder, 'untouched-'));
+    const before = statSync(TMPDIR).mtimeMs;
+    const cut = written('cut.db', readFileSync(snapshot).subarray(0, 40_000));
+    expect(await tried([cut], { TMPDIR })).toMatchObject({ verdict: 'FAIL', told: 'skip: not tried: it is damaged' });
+
+    const other = await startEtcd();
+    const ofOther = await tried([snapshot, '--endpoints', other.url], { TMPDIR }).finally(() => other.stop());
+    expect(ofOther.told).toBe('skip: not tried: it is of another cluster');
+
+    const sparse = written('sparse.db', readFileSync(snapshot).subarray(0, -32));
+    const { blocks, bsize } = statfsSync(temporary);
+    truncateSync(sparse, blocks * bsize);
+    const { verdict, told } = await tried([sparse], { TMPDIR });
+    expect(`${verdict} ${told}`).toMatch(
+      /^INCONCLUSIVE .* the disk of .* left; the try needs .* for the etcd that runs here$/,
+    );
+    expect(statSync(TMPDIR).mtimeMs).toBe(before);
+  },
+);
+
+it.concurrent('is tried by the nightly unit on Sundays, and by the weekly CronJob', async () => {
+  const unit = readFileSync(join(root, 'deploy/bench-check.service'), 'utf8').replaceAll('\\\n', ' ');
+  const nightly = /^ExecStart=\/bin\/sh -c '(.*)'$/m.exec(unit)![1]!.replaceAll('%%', '%');
+  const job = parse(readFileSync(join(root, 'deploy/check/cronjob-try.yaml'), 'utf8')) as {
+    spec: { jobTemplate: { spec: { template: { spec: { containers: [{ args: [string] }] } } } } };
+  };
+  const [sunday, monday, weekly] = await Promise.all([
+    deployed(nightly, '/var/lib/etcd-snapshots', 'sunday'),
+    deployed(nightly, '/var/lib/etcd-snapshots', 'monday'),
+    deployed(job.spec.jobTemplate.spec.template.spec.containers[0].args[0], '/tmp', 'sunday'),
+  ]);
+  expect(sunday).toContain('its backup restores in');
+  expect(weekly).toMatch(/PASS .*etcd\.db restores in/);
+  expect(monday).toMatch(/1 member of etcd(?!.*restores in)/);
 });
 
 it('takes bench node where there is no etcd, and a packed copy without a sha256', async () => {
@@ -140,25 +195,6 @@ it('does not blame the backup for an etcd that never starts', async () => {
   });
 });
 
-it('writes nothing for a snapshot that is damaged, of another cluster, or larger than the free disk', async () => {
-  const before = statSync(temporary).mtimeMs;
-  const cut = written('cut.db', readFileSync(snapshot).subarray(0, 40_000));
-  expect(await tried([cut])).toMatchObject({ verdict: 'FAIL', told: 'skip: not tried: it is damaged' });
-
-  const other = await startEtcd();
-  const ofOther = await tried([snapshot, '--endpoints', other.url]).finally(() => other.stop());
-  expect(ofOther.told).toBe('skip: not tried: it is of another cluster');
-
-  const sparse = written('sparse.db', readFileSync(snapshot).subarray(0, -32));
-  const { blocks, bsize } = statfsSync(temporary);
-  truncateSync(sparse, blocks * bsize);
-  const { verdict, told } = await tried([sparse]);
-  expect(`${verdict} ${told}`).toMatch(
-    /^INCONCLUSIVE .* the disk of .* left; the try needs .* for the etcd that runs here$/,
-  );
-  expect(statSync(temporary).mtimeMs).toBe(before);
-});
-
 /** An etcd that sends this signal to bench as it starts, and leaves its flags in `log`. */
 function signalling(signal: string, log = '/dev/null'): { readonly PATH: string } {
   return pathWith({
@@ -188,32 +224,9 @@ it('lets nobody else read, and still finds the keys of a lease that ends meanwhi
   expect(JSON.parse((await ended).stdout)).toMatchObject({ verdict: 'PASS', restore: { keys: 12, isSame: true } });
 });
 
-it('removes all after Ctrl-C', async () => {
+it('removes all after Ctrl-C, and has left nothing of the tries before', async () => {
   expect(await startTry([snapshot], signalling('INT')).ended).toMatchObject({ code: 130, stdout: '' });
-});
-
-/** Runs a script of `deploy` on this day, with its files in `place`, however full the disk is. */
-async function deployed(script: string, place: string, day: string): Promise<string> {
-  const path = pathWith({ bench: `exec ${process.execPath} ${main} "$@"`, date: `exec /bin/date -d ${day} "$@"` });
-  const here = script.replaceAll(place, mkdtempSync(join(folder, 'place-'))).replace('10000000', '0');
-  const env = { ...cleanEnvironment(), ...path, TMPDIR: temporary, ETCDCTL_ENDPOINTS: etcd.url };
-  return (await start(['-c', here], { program: ['/bin/sh'], env }).ended).stdout.replace(/\s+/g, ' ');
-}
-
-it('is tried by the nightly unit on Sundays, and by the weekly CronJob', async () => {
-  const unit = readFileSync(join(root, 'deploy/bench-check.service'), 'utf8').replaceAll('\\\n', ' ');
-  const nightly = /^ExecStart=\/bin\/sh -c '(.*)'$/m.exec(unit)![1]!.replaceAll('%%', '%');
-  const job = parse(readFileSync(join(root, 'deploy/check/cronjob-try.yaml'), 'utf8')) as {
-    spec: { jobTemplate: { spec: { template: { spec: { containers: [{ args: [string] }] } } } } };
-  };
-  const [sunday, monday, weekly] = await Promise.all([
-    deployed(nightly, '/var/lib/etcd-snapshots', 'sunday'),
-    deployed(nightly, '/var/lib/etcd-snapshots', 'monday'),
-    deployed(job.spec.jobTemplate.spec.template.spec.containers[0].args[0], '/tmp', 'sunday'),
-  ]);
-  expect(sunday).toContain('its backup restores in');
-  expect(weekly).toMatch(/PASS .*etcd\.db restores in/);
-  expect(monday).toMatch(/1 member of etcd(?!.*restores in)/);
+  expect([readdirSync(temporary), serversBelow(temporary)]).toEqual([[], []]);
 });
 
 // The last one, because it changes the cluster.
