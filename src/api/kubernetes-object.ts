@@ -3,7 +3,7 @@
  * resources are JSON. The field numbers are those of generated.proto in apimachinery (`runtime`, `meta/v1`).
  */
 import { emptyBytes, equalBytes, utf8, utf8Text } from '../base/bytes.ts';
-import { FieldReader, tagOf, WireType } from '../base/protobuf.ts';
+import { FieldReader, WireType } from '../base/protobuf.ts';
 
 export interface KubernetesObject {
   /** `Deployment` */
@@ -26,6 +26,7 @@ export interface Owner {
 }
 
 const protobufMark = utf8('k8s\0');
+const encryptedMark = utf8('k8s:enc:');
 const openingBrace = 0x7b;
 
 const field = {
@@ -35,7 +36,9 @@ const field = {
   metadata: { name: 1, namespace: 3, uid: 5, created: 8, deleted: 9, owners: 13, managedFields: 17 },
   owner: { kind: 1, name: 3, uid: 4 },
   managedFields: { time: 4 },
-  leaseSpec: { renewTime: 4 },
+  leaseSpec: { holder: 1, renewTime: 4 },
+  serviceSpec: { ports: 1, clusterIp: 3, healthCheckNodePort: 12, clusterIps: 18 },
+  servicePort: { nodePort: 5 },
   time: { seconds: 1 },
 } as const;
 
@@ -44,6 +47,52 @@ export function objectIn(value: Uint8Array): KubernetesObject | null {
   try {
     if (value[0] === openingBrace) return fromJson(JSON.parse(utf8Text(value)));
     return isProtobuf(value) ? fromProtobuf(new Fields(value.subarray(protobufMark.length))) : null;
+  } catch {
+    return null;
+  }
+}
+
+/** The provider and the name of the key, such as `aescbc:v1:key1`; null if the value is not encrypted. */
+export function encryptionOf(value: Uint8Array): string | null {
+  if (!equalBytes(value.subarray(0, encryptedMark.length), encryptedMark)) return null;
+  return utf8Text(value.subarray(encryptedMark.length, 512)).split(':', 3).join(':');
+}
+
+/** What no two Services may share: `cluster IP 10.96.0.7`, `node port 30080`. None if it cannot be read. */
+export function addressesOfService(value: Uint8Array): readonly string[] {
+  const { clusterIp, clusterIps, ports, healthCheckNodePort } = field.serviceSpec;
+  const [ips, nodePorts] = fromSpec<readonly [readonly unknown[], readonly unknown[]]>(value, {
+    protobuf: (spec) => [
+      [spec.text(clusterIp), ...spec.texts(clusterIps)],
+      [
+        spec.number(healthCheckNodePort),
+        ...spec.messages(ports).map((port) => port.number(field.servicePort.nodePort)),
+      ],
+    ],
+    json: (spec) => [
+      [at(spec, 'clusterIP'), ...listAt(spec, 'clusterIPs')],
+      [at(spec, 'healthCheckNodePort'), ...listAt(spec, 'ports').map((port) => at(port, 'nodePort'))],
+    ],
+  }) ?? [[], []];
+  return [
+    ...ips.flatMap((ip) => (typeof ip === 'string' && ip !== '' && ip !== 'None' ? [`cluster IP ${ip}`] : [])),
+    ...nodePorts.flatMap((port) => (typeof port === 'number' && port > 0 ? [`node port ${port}`] : [])),
+  ];
+}
+
+/** '' if nobody holds it; null if it cannot be read. */
+export function holderOfLease(value: Uint8Array): string | null {
+  return fromSpec(value, {
+    protobuf: (spec) => spec.text(field.leaseSpec.holder),
+    json: (spec) => textAt(spec, 'holderIdentity'),
+  });
+}
+
+function fromSpec<T>(value: Uint8Array, read: { protobuf(spec: Fields): T; json(spec: unknown): T }): T | null {
+  try {
+    if (!isProtobuf(value)) return read.json(at(JSON.parse(utf8Text(value)), 'spec'));
+    const envelope = new Fields(value.subarray(protobufMark.length));
+    return read.protobuf(envelope.message(field.envelope.object).message(field.object.spec));
   } catch {
     return null;
   }
@@ -74,24 +123,20 @@ function fromProtobuf(envelope: Fields): KubernetesObject | null {
       uid: owner.text(field.owner.uid),
     })),
     isBeingDeleted: metadata.bytes(field.metadata.deleted).length > 0,
-    changedAt: newestOf(times.map(msOf)),
+    changedAt: newestOf(times.map((time) => new Fields(time).number(field.time.seconds) * 1_000)),
   };
 }
 
-/** NaN for a time that is not set. */
-function msOf(time: Uint8Array): number {
-  const reader = new FieldReader(time);
-  return reader.tag() === tagOf(field.time.seconds, WireType.varint) ? reader.number() * 1_000 : NaN;
-}
-
-/** The fields of a message that have a length: texts and messages. Throws an Error if it is damaged. */
+/** The fields of a message. Throws an Error if it is damaged. */
 class Fields {
   readonly #byNumber = new Map<number, Uint8Array[]>();
+  readonly #numbers = new Map<number, bigint>();
 
   constructor(message: Uint8Array) {
     const reader = new FieldReader(message);
     for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
       if (tag % 8 === WireType.bytes) this.#add(tag >>> 3, message.subarray(reader.passBytes(), reader.pos));
+      else if (tag % 8 === WireType.varint) this.#numbers.set(tag >>> 3, reader.uint64());
       else reader.skip(tag);
     }
     if (reader.failed) throw new Error('no protobuf');
@@ -103,6 +148,14 @@ class Fields {
 
   text(number: number): string {
     return utf8Text(this.bytes(number));
+  }
+
+  texts(number: number): string[] {
+    return (this.#byNumber.get(number) ?? []).map(utf8Text);
+  }
+
+  number(number: number): number {
+    return Number(this.#numbers.get(number) ?? 0);
   }
 
   message(number: number): Fields {

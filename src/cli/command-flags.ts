@@ -392,8 +392,22 @@ export const fixFlags: readonly Flag[] = [
     name: 'wait',
     value: 'TIME',
     group: 'Procedure',
-    help: 'for upgrade: how long a member may be away before the way back is shown; default 10m',
+    help: 'for upgrade: how long a member may be away before the way back is shown; for bring-back: how long to wait for a restart; default 10m',
   },
+  { name: 'from', value: 'SNAPSHOT', group: 'Procedure', help: 'for bring-back: the snapshot that has the keys' },
+  {
+    name: 'rev',
+    value: 'N',
+    group: 'Procedure',
+    help: 'for bring-back: the revision that has them, of the cluster or of --from',
+  },
+  {
+    name: 'restarted',
+    value: null,
+    group: 'Procedure',
+    help: "for bring-back: Kubernetes' controller manager has restarted since the deletion",
+  },
+  { name: 'json', value: null, group: 'Procedure', help: 'for bring-back: print every key in one object' },
 ];
 
 const members = 'Members';

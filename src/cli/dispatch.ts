@@ -75,7 +75,7 @@ const commands: readonly Command[] = [
   },
   {
     name: 'fix',
-    usage: 'fix <space|defrag|replace|restore|upgrade>',
+    usage: 'fix <space|defrag|replace|restore|bring-back|upgrade>',
     help: 'guide through what is done in a hurry, in the order that loses nothing; shows its plan first',
     flags: fixFlags,
     examples: [
@@ -87,6 +87,10 @@ const commands: readonly Command[] = [
       ['bench fix replace infra2 --endpoints https://10.0.0.5:2379', 'a member has lost its data or its machine'],
       ['bench fix restore backup.db', 'what to type on each machine to start anew from a snapshot'],
       ['bench fix restore /var/lib/etcd', 'the majority is lost: start anew from a member, with all of its log'],
+      [
+        'bench fix bring-back namespace/demo --from backup.db --endpoints https://10.0.0.5:2379',
+        'what was deleted, and nothing else',
+      ],
       [
         'bench fix upgrade --to 3.6.14 --endpoints https://10.0.0.5:2379',
         'one member after the other, with the way back',

@@ -2,7 +2,7 @@
 import { nowMs, orAborted } from '../base/clock.ts';
 import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
-import { formatCount } from '../base/figures.ts';
+import { formatCount, formatList } from '../base/figures.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { carryOut } from '../fix/carry-out.ts';
 import { defragProcedure } from '../fix/defragment.ts';
@@ -13,6 +13,7 @@ import { stepWords } from '../fix/step-words.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
 import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
+import { bringBackCommand } from './fix-bring-back.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { isAgreed, print, showLines } from './fix-dialog.ts';
 import { fixRestore } from './fix-restore.ts';
@@ -20,7 +21,18 @@ import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import { Progress, stderrSink } from './progress.ts';
 
-const procedures = ['space', 'defrag', 'replace', 'restore', 'upgrade'];
+const procedures = ['space', 'defrag', 'replace', 'restore', 'bring-back', 'upgrade'];
+const subjectsOf: Readonly<Record<string, string>> = {
+  replace: 'names',
+  restore: 'a snapshot, or data directories',
+  'bring-back': 'one prefix, or one object such as namespace/demo',
+};
+/** Flags that only these procedures take. */
+const ownFlags: Readonly<Record<string, readonly string[]>> = {
+  to: ['upgrade'],
+  wait: ['upgrade', 'bring-back'],
+  ...Object.fromEntries(['from', 'rev', 'restarted', 'json'].map((name) => [name, ['bring-back']])),
+};
 /** A machine may restart with its member. */
 const usualAwayMsMax = 10 * 60_000;
 
@@ -30,15 +42,18 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   const [procedure, ...subjects] = given.positional;
   if (procedure === undefined || !procedures.includes(procedure))
     throw usage(`which procedure? ${procedures.join(', ')}`, 'see bench fix --help');
-  const takes =
-    procedure === 'replace' ? 'names' : procedure === 'restore' ? 'a snapshot, or data directories' : 'no name';
-  if ((subjects.length === 0) !== (takes === 'no name'))
+  const takes = subjectsOf[procedure] ?? 'no name';
+  if ((subjects.length === 0) !== (takes === 'no name') || (subjects.length > 1 && procedure === 'bring-back'))
     throw usage(`bench fix ${procedure} takes ${takes}`, 'see bench fix --help');
-  const lost = ['to', 'wait'].find((name) => given.flags.has(name) && procedure !== 'upgrade');
-  if (lost !== undefined) throw usage(`--${lost} is for bench fix upgrade`, 'leave it out');
+  for (const [name, owners] of Object.entries(ownFlags)) {
+    if (given.flags.has(name) && !owners.includes(procedure))
+      throw usage(`--${name} is for bench fix ${formatList(owners)}`, 'leave it out');
+  }
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
   if (procedure === 'restore') return fixRestore(subjects, given.flags, interrupts);
+  if (procedure === 'bring-back')
+    return bringBackCommand({ given, subject: subjects[0]!, waitMsMax: awayMsMax }, interrupts);
   const cluster = await clusterFrom(given);
   const evidence = await cluster.look();
   demandAccess(evidence);

@@ -10,6 +10,7 @@ import { type Answer, type Place, ServerCalls } from '../bench/evidence/server-c
 import { targetFailure } from '../bench/guards/control.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { withUniqueNames } from '../checks/cluster/unique-names.ts';
+import type { Client } from '../client/client.ts';
 import { onlyRoot, stuck } from './procedure.ts';
 
 /** A member that was defragmented has to read the log again that it missed. */
@@ -61,9 +62,14 @@ export class FixedCluster {
     }
   }
 
+  /** For many calls to this member. The caller closes it. */
+  clientOf(member: MemberEvidence): Promise<Client> {
+    return this.#calls.clientOf(member.id, [this.#placeOf(member)]);
+  }
+
   /** All that this member has, in pieces, with a hash at the end. */
   async *snapshot(member: MemberEvidence): AsyncGenerator<Uint8Array> {
-    const client = await this.#calls.clientOf(member.id, [this.#placeOf(member)]);
+    const client = await this.clientOf(member);
     const silence = new AbortController();
     const timer = setTimeout(() => silence.abort(), silentMsMax);
     try {
@@ -134,9 +140,10 @@ export class FixedCluster {
 }
 
 /** What a call ends with, as something to tell. Its words have those of etcd. */
-function failureOf(thrown: unknown): unknown {
+export function failureOf(thrown: unknown): unknown {
   const words = messageOf(thrown);
   if (words.endsWith('permission denied')) return onlyRoot(words);
-  if (words.startsWith('etcdserver: ')) return stuck(`etcd refuses: ${words}`, 'run this again later');
+  if (words.startsWith('etcdserver: ') && targetFailure(thrown)?.code !== 'AUTH')
+    return stuck(`etcd refuses: ${words}`, 'run this again later');
   return targetFailure(thrown) ?? thrown;
 }

@@ -230,7 +230,10 @@ async function put({ args, flags, client, out }: Call): Promise<void> {
 }
 
 async function get({ args, flags, client, out }: Call): Promise<void> {
-  const response = await (await client()).unary(KV.Range, getRequest({ args, flags }));
+  const request = (): DeepPartial<RangeRequest> => getRequest({ args, flags });
+  const response = flags.has('from')
+    ? await (await import('./get-saved.ts')).rangeOfSnapshot(flags.text('from'), request())
+    : await (await client()).unary(KV.Range, request());
   if (flags.is('count-only') && out.format !== 'fields')
     throw badArguments('--count-only is only for `--write-out=fields`');
   const isValueOnly = flags.is('print-value-only');
@@ -258,7 +261,13 @@ export const commands: readonly CtlCommand[] = [
     flags: putFlags,
     run: put,
   },
-  { name: 'get', usage: '<key> [range_end]', help: 'read a key, or a range of keys', flags: getFlags, run: get },
+  {
+    name: 'get',
+    usage: '<key> [range_end]',
+    help: 'read a key, or a range of keys',
+    flags: [...getFlags, text('from', '', 'read this snapshot, and no cluster')],
+    run: get,
+  },
   { name: 'del', usage: '<key> [range_end]', help: 'delete a key, or a range of keys', flags: delFlags, run: del },
   {
     name: 'compaction',

@@ -1,0 +1,172 @@
+/** `bench fix bring-back`: shows what an earlier state has and the cluster lacks, and puts it back once somebody has agreed. */
+import { nowMs, orAborted } from '../base/clock.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
+import { formatBytes, formatCount } from '../base/figures.ts';
+import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import { shownPrefix } from '../bench/evidence/prefix-tallies.ts';
+import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quotaOf } from '../checks/cluster/quota.ts';
+import type { Client } from '../client/client.ts';
+import { clusterAt, type Past, snapshotAt } from '../fix/bring-back/key-store.ts';
+import { isCompaction } from '../fix/bring-back/last-revision.ts';
+import { awayWords, notesOn, restartWords, rowsOf } from '../fix/bring-back/plan-words.ts';
+import type { Lost } from '../fix/bring-back/plan.ts';
+import { bytesOf, demandRoom } from '../fix/bring-back/put-back.ts';
+import { Recovery } from '../fix/bring-back/recovery.ts';
+import { demandSameCluster, historyOf } from '../fix/bring-back/sources.ts';
+import { failureOf } from '../fix/fixed-cluster.ts';
+import { afterChange, demandAccess, demandMajority, refused } from '../fix/procedure.ts';
+import { findBackup } from '../fix/saved-cluster.ts';
+import { printable, textTable } from '../report/text.ts';
+import { clusterFrom } from './fix-cluster.ts';
+import { isAgreed, print, showLines } from './fix-dialog.ts';
+import type { Typed, TypedFlags } from './flags.ts';
+import type { Interrupts } from './interrupts.ts';
+import { Progress, stderrSink } from './progress.ts';
+
+interface Request {
+  readonly given: Typed;
+  readonly subject: string;
+  /** For the restart of the controller manager. */
+  readonly waitMsMax: number;
+}
+
+/** Returns the exit code. */
+export async function bringBackCommand(request: Request, interrupts: Interrupts): Promise<number> {
+  const { given, subject } = request;
+  const { flags } = given;
+  if (subject === '') throw new Failure('USAGE', 'the prefix is empty', { remedy: 'name what is to come back' });
+  const [revision, path] = [revisionIn(flags), flags.text('from')];
+  const cluster = await clusterFrom(given);
+  const progress = new Progress(stderrSink(), nowMs);
+  let client: Client | null = null;
+  try {
+    progress.status('looks for what the cluster lacks');
+    const backup = path === null ? null : await findBackup(path);
+    const saved = backup === null ? null : { backup, past: await snapshotAt(backup, revision) };
+    const evidence = await cluster.look();
+    demandAccess(evidence);
+    demandMajority(evidence);
+    client = await cluster.clientOf(quorumStateOf(evidence).leader!);
+    if (saved !== null) await demandSameCluster(saved, { evidence, now: clusterAt(client, 0) });
+    const past = saved?.past ?? (await historyOf(client, subject, revision));
+    const recovery = await Recovery.plan({ subject, past, client, isRestarted: flags.has('restarted') });
+    progress.clear();
+    if (recovery.left.length > 0) demandRoom(recovery.left, evidence);
+    if (!flags.has('json')) showPlan(recovery, { subject, past, evidence });
+    const isToDo = recovery.left.length > 0 && (flags.has('json') ? flags.has('yes') : await isAgreed(flags));
+    const code = isToDo ? await carryOut(recovery, request, { progress, interrupts }) : ExitCode.pass;
+    if (flags.has('json')) process.stdout.write(`${JSON.stringify(summaryOf(recovery, subject, past))}\n`);
+    const isMissed = [...recovery.away.values()].some(({ remedy }) => remedy !== null);
+    return code === ExitCode.pass && isMissed && flags.has('yes') ? ExitCode.fail : code;
+  } catch (thrown) {
+    throw isCompaction(thrown)
+      ? refused('the revision was compacted just now', 'use --from SNAPSHOT')
+      : failureOf(thrown);
+  } finally {
+    progress.clear();
+    await client?.close();
+  }
+}
+
+function revisionIn(flags: TypedFlags): number | null {
+  const text = flags.text('rev');
+  if (text === null || /^[1-9]\d{0,14}$/.test(text)) return text === null ? null : Number(text);
+  throw new Failure('USAGE', `--rev ${text} is no revision`, {
+    remedy: 'leave it out to be told the one before the deletion',
+  });
+}
+
+function showPlan(
+  { first, afterRestart, away, left, formerCount }: Recovery,
+  { subject, past, evidence }: { readonly subject: string; readonly past: Past; readonly evidence: ClusterEvidence },
+): void {
+  const lacks = left.length + away.size;
+  const lacking = lacks === 0 ? 'none of them: there is nothing to do' : lacks.toLocaleString('en-US');
+  print('', `Of ${subject}, ${past.name} has ${formatCount(formerCount, 'key')}. The cluster lacks ${lacking}.`);
+  const steps = [
+    ...(first.length === 0 ? [] : [putStep(first)]),
+    ...(afterRestart.length === 0 ? [] : [{ words: restartWords, lines: [] }, putStep(afterRestart)]),
+  ];
+  if (steps.length > 0) process.stdout.write('\n');
+  for (const [i, { words, lines }] of steps.entries()) showLines(`${i + 1}. `, words, lines);
+  showAway(away);
+  if (left.length === 0) return;
+  process.stdout.write('\n');
+  print('', 'Values come back byte for byte, at new revisions. No key that exists is overwritten.');
+  for (const note of notesOn(left, afterRestart.length > 0)) print('', note);
+  if (evidence.members.every((member) => quotaOf(member) === null))
+    print('', 'No /metrics page tells the quota, so nobody has looked whether this fits.');
+}
+
+function putStep(lost: readonly Lost[]): { readonly words: string; readonly lines: readonly string[] } {
+  const columns = [
+    { title: 'key', align: 'left' },
+    { title: 'size', align: 'right' },
+    { title: 'last changed', align: 'left' },
+  ] as const;
+  const words = `Put back ${formatCount(lost.length, 'key')}, ${formatBytes(bytesOf(lost))}:`;
+  return { words, lines: textTable(columns, rowsOf(lost)) };
+}
+
+function showAway(away: Recovery['away']): void {
+  if (away.size === 0) return;
+  process.stdout.write(`\n${formatCount(away.size, 'key')} ${away.size === 1 ? 'stays' : 'stay'} away:\n`);
+  for (const words of awayWords(away)) print('- ', words);
+}
+
+/** Ctrl-C lets the transaction end that is under way. */
+async function carryOut(
+  recovery: Recovery,
+  { given: { flags }, waitMsMax }: Request,
+  { progress, interrupts }: { readonly progress: Progress; readonly interrupts: Interrupts },
+): Promise<number> {
+  const say = (words: string): void => {
+    progress.clear();
+    if (flags.has('json')) process.stderr.write(printable(`${words}\n`));
+    else print('', words);
+  };
+  const tell = (words: string): void => progress.status(words);
+  const planned = new Set(recovery.away.keys());
+  if (!flags.has('json')) process.stdout.write('\n');
+  interrupts.watch();
+  try {
+    await orAborted(recovery.carryOut({ say, tell, waitMsMax, stop: interrupts.stop }), interrupts.abandon);
+  } catch (thrown) {
+    say(`${backWords(recovery)}.`);
+    throw afterChange(failureOf(thrown));
+  } finally {
+    interrupts.release();
+    progress.clear();
+  }
+  if (!flags.has('json')) showAway(new Map([...recovery.away].filter(([lost]) => !planned.has(lost))));
+  if (recovery.left.length === 0) {
+    say(`Done: ${backWords(recovery)}.`);
+    return ExitCode.pass;
+  }
+  const rest = `${backWords(recovery)}, and ${recovery.left.length.toLocaleString('en-US')} left`;
+  const next =
+    recovery.first.length > 0
+      ? 'run it again to go on'
+      : 'restart the controller manager, and run it again with --restarted';
+  say(`${interrupts.stop.aborted ? 'Interrupted' : 'Not done'}: ${rest}: ${next}.`);
+  return interrupts.stop.aborted ? ExitCode.interrupted : ExitCode.fail;
+}
+
+function backWords({ back }: Recovery): string {
+  return `${formatCount(back.length, 'key')} ${back.length === 1 ? 'is' : 'are'} back`;
+}
+
+function summaryOf({ back, first, afterRestart, away }: Recovery, subject: string, past: Past): object {
+  const about = ({ key, kv, object }: Lost): object => ({
+    key: shownPrefix(key),
+    valueBytes: kv.value.length,
+    modRevision: kv.mod_revision,
+    changedAt: object?.changedAt ?? null,
+  });
+  return {
+    ...{ subject, revision: past.revision },
+    ...{ back: back.map(about), left: first.map(about), leftAfterRestart: afterRestart.map(about) },
+    away: [...away].map(([lost, obstacle]) => ({ ...about(lost), ...obstacle })),
+  };
+}

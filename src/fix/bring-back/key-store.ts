@@ -1,0 +1,117 @@
+/** The keys at one revision, of a snapshot or of the cluster. A key is a string in Latin-1 here: a character for each byte. */
+import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
+import { KV } from '../../api/methods.ts';
+import { prefixEnd } from '../../base/bytes.ts';
+import { formatBytes } from '../../base/figures.ts';
+import { type BackupEvidence, databaseOf } from '../../bench/evidence/backup.ts';
+import { BoltFile } from '../../bolt/bolt-file.ts';
+import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
+import type { Client } from '../../client/client.ts';
+import { refused } from '../procedure.ts';
+
+export interface KeyStore {
+  /** Those that begin with one of the prefixes, of which none begins with another. */
+  keys(prefixes: readonly string[]): Promise<readonly string[]>;
+  /** Those of the keys that exist. */
+  read(keys: readonly string[]): Promise<readonly KeyValue[]>;
+}
+
+/** Where the keys come from. */
+export interface Past extends KeyStore {
+  /** `backup.db`, or `revision 812`. */
+  readonly name: string;
+  readonly revision: number;
+}
+
+export function keyText(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+}
+
+export const callOptions = { timeoutMs: 60_000 };
+/** etcd loads the values of a page too, and counts all keys behind it. */
+const keysPerPage = 2_000;
+const readsAtOnce = 32;
+/** What is read is held in memory. */
+const readBytesMax = 1024 ** 3;
+
+/** At revision 0 each call sees the newest state. */
+export function clusterAt(client: Client, revision: number): Past {
+  const one = async (key: string): Promise<readonly KeyValue[]> =>
+    (await client.unary(KV.Range, { key: Buffer.from(key, 'latin1'), revision }, callOptions)).kvs;
+  return {
+    name: `revision ${revision}`,
+    revision,
+    keys: async (prefixes) => {
+      const keys: string[] = [];
+      for (const prefix of prefixes) {
+        for await (const page of pagesBelow(client, prefix, revision))
+          keys.push(...page.map(({ key }) => keyText(key)));
+      }
+      return keys;
+    },
+    read: async (keys) => {
+      const values = new Values();
+      for (let at = 0; at < keys.length; at += readsAtOnce) {
+        for (const kv of (await Promise.all(keys.slice(at, at + readsAtOnce).map(one))).flat()) values.add(kv);
+      }
+      return values.all;
+    },
+  };
+}
+
+/** Without values. */
+export async function* pagesBelow(client: Client, prefix: string, revision: number): AsyncGenerator<KeyValue[]> {
+  let key = Buffer.from(prefix, 'latin1');
+  const range = { range_end: prefixEnd(key), revision, limit: keysPerPage, keys_only: true };
+  for (;;) {
+    const { kvs, more } = await client.unary(KV.Range, { ...range, key }, callOptions);
+    yield kvs;
+    if (!more || kvs.length === 0) return;
+    key = Buffer.concat([kvs.at(-1)!.key, Buffer.of(0)]);
+  }
+}
+
+/** At its newest revision if `wanted` is null. Throws a Failure if it is damaged, or does not have that revision. */
+export async function snapshotAt(backup: BackupEvidence, wanted: number | null): Promise<Past> {
+  const { file, damage, unread } = backup;
+  if (damage !== null) throw refused(`${file} is damaged: ${damage}`, 'give another snapshot');
+  if (unread !== null) throw refused(`${file} cannot be read: ${unread}`, 'unpack it first');
+  const opened = <T>(use: (database: BoltFile) => T): Promise<T> =>
+    databaseOf(backup, (source) => use(BoltFile.open(source)!));
+  const { oldest, newest } = await opened(keptRevisions);
+  const revision = wanted ?? newest;
+  if (revision < oldest || revision > newest)
+    throw refused(`${file} has revisions ${oldest} to ${newest}, and not ${revision}`, 'give one of these in --rev');
+  const each = (isWanted: (key: string) => boolean, take: (kv: KeyValue) => void): Promise<void> =>
+    opened((database) => {
+      for (const record of liveRecords(database, (key) => isWanted(keyText(key)), revision))
+        take(KeyValue.decode(record));
+    });
+  return {
+    name: wanted === null ? file : `${file} at revision ${revision}`,
+    revision,
+    keys: async (prefixes) => {
+      const keys: string[] = [];
+      const isBelow = (key: string): boolean => prefixes.some((prefix) => key.startsWith(prefix));
+      await each(isBelow, ({ key }) => keys.push(keyText(key)));
+      return keys;
+    },
+    read: async (keys) => {
+      const [named, values] = [new Set(keys), new Values()];
+      if (named.size > 0) await each(named.has.bind(named), (kv) => values.add(kv));
+      return values.all;
+    },
+  };
+}
+
+class Values {
+  readonly all: KeyValue[] = [];
+  #bytes = 0;
+
+  add(kv: KeyValue): void {
+    this.#bytes += kv.key.length + kv.value.length;
+    if (this.#bytes > readBytesMax)
+      throw refused(`that is more than ${formatBytes(readBytesMax)}`, 'bring it back in parts, by longer prefixes');
+    this.all.push(kv);
+  }
+}

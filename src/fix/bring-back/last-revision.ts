@@ -1,0 +1,103 @@
+/**
+ * Finds the revision before a deletion in the history that the cluster still has. It looks 1, 2, 4, … revisions back, and then halves
+ * the step. So it can miss what has lived for fewer revisions than have passed since.
+ */
+import { etcdErrors } from '../../api/errors.ts';
+import { objectIn } from '../../api/kubernetes-object.ts';
+import { KV } from '../../api/methods.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { messageOf } from '../../base/failure.ts';
+import type { Client } from '../../client/client.ts';
+import { callOptions, clusterAt, keyText, pagesBelow } from './key-store.ts';
+import { possibleKeys } from './object-keys.ts';
+import { objectKeysIn, objectNameIn } from './subject.ts';
+
+export interface Revisions {
+  readonly oldest: number;
+  readonly newest: number;
+}
+
+/** Those that the cluster can still read. */
+export async function revisionsOf(client: Client): Promise<Revisions> {
+  const read = (revision: number) => client.unary(KV.Range, { key: anyKey, revision, count_only: true }, callOptions);
+  const newest = (await read(0)).header!.revision;
+  const isCompacted = (revision: number): Promise<boolean> =>
+    read(revision).then(
+      () => false,
+      (thrown: unknown) => {
+        if (isCompaction(thrown)) return true;
+        throw thrown;
+      },
+    );
+  return { oldest: 1 + (await lastWith(isCompacted, 0, newest)), newest };
+}
+
+const anyKey = utf8('quorumbench/no-such-key');
+
+export function isCompaction(thrown: unknown): boolean {
+  return messageOf(thrown).includes(etcdErrors.COMPACTED.message);
+}
+
+/** The last revision that has most of what is gone now, and how many keys that is; null if none has anything. */
+export async function lastRevisionWith(
+  subject: string,
+  client: Client,
+  { oldest, newest }: Revisions,
+): Promise<{ readonly revision: number; readonly keys: number | null } | null> {
+  const steps = Array.from({ length: 53 }, (_, i) => newest - 2 ** i).filter((revision) => revision > oldest);
+  const probes = [newest, ...steps, oldest];
+  const search = async (countAt: CountAt): Promise<{ revision: number; keys: number } | null> => {
+    const counts = [0];
+    for (const revision of probes.slice(1)) counts.push(await countAt(revision));
+    const keys = Math.max(...counts);
+    const at = counts.indexOf(keys);
+    if (keys === 0) return null;
+    return {
+      revision: await lastWith(async (each) => (await countAt(each)) >= keys, probes[at]!, probes[at - 1]!),
+      keys,
+    };
+  };
+  const below = await search(await goneBelow(keyText(utf8(subject)), client));
+  if (below !== null) return below;
+  const object = await search(await goneObject(subject, client, oldest));
+  return object === null ? null : { revision: object.revision, keys: null };
+}
+
+/** How much a revision has of what is gone now. */
+type CountAt = (revision: number) => Promise<number>;
+
+async function goneBelow(prefix: string, client: Client): Promise<CountAt> {
+  const present = new Set(await clusterAt(client, 0).keys([prefix]));
+  return async (revision) => {
+    let count = 0;
+    for await (const page of pagesBelow(client, prefix, revision))
+      count += page.filter(({ key, lease }) => lease === 0n && !present.has(keyText(key))).length;
+    return count;
+  };
+}
+
+/** An object is gone from its deletionTimestamp on, since what it has goes first. One with another uid is not the same. */
+async function goneObject(subject: string, client: Client, oldest: number): Promise<CountAt> {
+  const name = objectNameIn(subject);
+  if (name === null) return () => Promise.resolve(0);
+  const known = [...(await objectKeysIn(clusterAt(client, oldest))), ...(await objectKeysIn(clusterAt(client, 0)))];
+  const keys = possibleKeys(name, known);
+  const uidsAt = async (revision: number): Promise<readonly string[]> =>
+    (await clusterAt(client, revision).read(keys)).flatMap(({ value, create_revision }) => {
+      const object = objectIn(value);
+      return object?.isBeingDeleted === true ? [] : [object?.uid ?? String(create_revision)];
+    });
+  const present = await uidsAt(0);
+  return async (revision) => ((await uidsAt(revision)).some((uid) => !present.includes(uid)) ? 1 : 0);
+}
+
+/** `holds` is true at `from`, and false at `to`. */
+async function lastWith(holds: (revision: number) => Promise<boolean>, from: number, to: number): Promise<number> {
+  let [yes, no] = [from, to];
+  while (no - yes > 1) {
+    const middle = Math.floor((yes + no) / 2);
+    if (await holds(middle)) yes = middle;
+    else no = middle;
+  }
+  return yes;
+}

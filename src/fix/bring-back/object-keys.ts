@@ -1,0 +1,79 @@
+/** Where Kubernetes keeps an object: `/registry/RESOURCE/NAMESPACE/NAME`, without the namespace if it belongs to the whole cluster. */
+import { builtInKind } from '../../bench/record/kinds.ts';
+
+export interface ObjectKey {
+  readonly key: string;
+  /** `/registry` */
+  readonly root: string;
+  /** `pods`, `services/specs`, or the group and plural of a custom resource. */
+  readonly resource: string;
+  /** '' if it has none. */
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** `deployment/demo/web`, or `namespace/demo`. */
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** OpenShift has the last two. */
+export const usualRoots = ['/registry', '/kubernetes.io', '/openshift.io'];
+
+/** The group of a custom resource has a dot, and no other resource has. */
+const pattern = /^(\/[^/]+)\/(services\/(?:specs|endpoints)|[^/.]*\.[^/]*\/[^/]+|[^/.]+)\/(?:([^/]+)\/)?([^/]+)$/;
+
+export function objectKeyOf(key: string): ObjectKey | null {
+  const [, root, resource = '', namespace = '', name = ''] = pattern.exec(key) ?? [];
+  return root === undefined ? null : { key, root, resource, namespace, name };
+}
+
+/** OpenShift's own kinds have a root of their own, and their namespaces are with those of Kubernetes. */
+export function coreRootOf({ root }: Pick<ObjectKey, 'root'>): string {
+  return root === '/openshift.io' ? '/kubernetes.io' : root;
+}
+
+export const definitions = 'apiextensions.k8s.io/customresourcedefinitions';
+
+/** `services` for `services/specs`, `things.example.com` for a custom resource: as kubectl knows it. */
+export function pluralOf({ resource }: ObjectKey): string {
+  return builtInKind(`/registry/${resource}`) ?? resource.split('/').reverse().join('.');
+}
+
+/** Those of kubectl. */
+const shortNames = new Map(
+  Object.entries({
+    ...{ cm: 'configmaps', crd: 'customresourcedefinitions', deploy: 'deployments', ds: 'daemonsets' },
+    ...{ ing: 'ingresses', ns: 'namespaces', pv: 'persistentvolumes', pvc: 'persistentvolumeclaims' },
+    ...{ rs: 'replicasets', sa: 'serviceaccounts', sts: 'statefulsets', svc: 'services' },
+  }),
+);
+
+/** `kind` is `Deployment`, `deployments`, `deploy` or `deployment.apps`. Keys of most built-in kinds do not tell their group. */
+export function isOfKind(object: ObjectKey, kind: string): boolean {
+  const group = kind.toLowerCase().split('.').slice(1);
+  const [plural = '', ...ownGroup] = pluralOf(object).split('.');
+  const plurals = pluralsOf(kind);
+  const isOfGroup = group.length === 0 || ownGroup.length === 0 || group.join() === ownGroup.join();
+  return isOfGroup && (plurals.includes(plural) || plurals.includes(plural.replaceAll('-', '')));
+}
+
+/** Where an object of this name could be: in a resource that one of `known` is in, or in that of a built-in kind. */
+export function possibleKeys({ kind, namespace, name }: ObjectName, known: readonly ObjectKey[]): readonly string[] {
+  const builtIn = [...new Set(known.map(({ root }) => root))].flatMap((root) =>
+    [...pluralsOf(kind), 'services/specs', 'ingress', definitions].map((resource) => `${root}/${resource}`),
+  );
+  const folders = new Set([...builtIn, ...known.map(({ root, resource }) => `${root}/${resource}`)]);
+  const keys = [...folders].map((folder) => [folder, namespace, name].filter((part) => part !== '').join('/'));
+  return keys.filter((key) => {
+    const object = objectKeyOf(key);
+    return object !== null && isOfKind(object, kind);
+  });
+}
+
+function pluralsOf(kind: string): readonly string[] {
+  const word = kind.toLowerCase().split('.')[0]!;
+  return [shortNames.get(word) ?? word, `${word}s`, `${word}es`, word.replace(/y$/, 'ies')];
+}

@@ -1,0 +1,62 @@
+/** What comes back, in which order, and what stays away. It has only what is still to do, so it can be made again at any time. */
+import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
+import { encryptionOf, type KubernetesObject, objectIn } from '../../api/kubernetes-object.ts';
+import { type KeyStore, keyText } from './key-store.ts';
+import { definitions, type ObjectKey, objectKeyOf } from './object-keys.ts';
+import { obstacleOf, type Obstacle, stays } from './obstacles.ts';
+import { type Dependence, dependencesOf } from './owners.ts';
+import { PresentObjects } from './present-objects.ts';
+
+/** A key that the cluster lacks. */
+export interface Lost {
+  readonly key: string;
+  readonly kv: KeyValue;
+  /** Null unless Kubernetes has written it. */
+  readonly place: ObjectKey | null;
+  /** Null also if it is encrypted. */
+  readonly object: KubernetesObject | null;
+}
+
+export interface Plan {
+  /** In the order in which they are written. */
+  readonly first: readonly Lost[];
+  /** Dependents of owners that the controller manager has seen go. */
+  readonly afterRestart: readonly Lost[];
+  readonly away: ReadonlyMap<Lost, Obstacle>;
+}
+
+export function lostOf(kv: KeyValue): Lost {
+  const [key, object] = [keyText(kv.key), objectIn(kv.value)];
+  return { key, kv, object, place: object !== null || encryptionOf(kv.value) !== null ? objectKeyOf(key) : null };
+}
+
+/** `formerKeys` are those that the past has of Kubernetes. */
+export async function planFor(lost: readonly Lost[], formerKeys: readonly string[], now: KeyStore): Promise<Plan> {
+  const present = await PresentObjects.of(now, formerKeys);
+  const away = new Map<Lost, Obstacle>();
+  const coming = new Map<string, Lost>();
+  // What an object needs is judged before it.
+  for (const each of lost.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.key < b.key ? -1 : 1))) {
+    if (present.has(each.key)) continue;
+    const obstacle = await obstacleOf(each, present, coming);
+    if (obstacle === null) coming.set(each.key, each);
+    else away.set(each, obstacle);
+  }
+  const dependences = await dependencesOf([...coming.values()], present);
+  const of = (each: Lost): Dependence => dependences.get(each)!;
+  for (const each of coming.values()) if (of(each).isOrphan) away.set(each, stays.orphan);
+  const ordered = [...coming.values()].filter((each) => !away.has(each)).sort((a, b) => of(a).depth - of(b).depth);
+  return {
+    first: ordered.filter((each) => of(each).depth === 0),
+    afterRestart: ordered.filter((each) => of(each).depth > 0),
+    away,
+  };
+}
+
+/** Service accounts come with their namespace, before the controller manager makes a new `default`. The rest starts workloads. */
+const firstResources = [definitions, 'namespaces', 'serviceaccounts', 'secrets', 'configmaps', 'persistentvolumes'];
+
+function rankOf({ place }: Lost): number {
+  const rank = firstResources.indexOf(place?.resource ?? '');
+  return rank < 0 ? firstResources.length : rank;
+}

@@ -1,0 +1,106 @@
+/** Writes keys in transactions that never overwrite, and says before whether there is room. */
+import { etcdErrors } from '../../api/errors.ts';
+import { Compare_CompareResult, Compare_CompareTarget, type TxnRequest } from '../../api/gen/etcdserverpb/kv.ts';
+import type { DeepPartial } from '../../api/message.ts';
+import { KV } from '../../api/methods.ts';
+import { equalBytes } from '../../base/bytes.ts';
+import { messageOf } from '../../base/failure.ts';
+import { formatBytes } from '../../base/figures.ts';
+import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import { isOutOfSpace, quotaOf } from '../../checks/cluster/quota.ts';
+import type { Client } from '../../client/client.ts';
+import { refused } from '../procedure.ts';
+import { callOptions } from './key-store.ts';
+import type { Obstacle } from './obstacles.ts';
+import type { Lost } from './plan.ts';
+
+/** The default of --max-txn-ops. */
+const batchKeysMax = 128;
+/** A third of the default of --max-request-bytes, so that other writers wait little. */
+const batchBytesMax = 512 * 1024;
+/** Its revisions, field tags, and its header in the page. */
+const recordBytes = 60;
+/** Pages are not filled to their end. */
+const pageSlack = 1.5;
+
+export function bytesOf(lost: readonly Lost[]): number {
+  return lost.reduce((sum, { kv }) => sum + kv.key.length + kv.value.length, 0);
+}
+
+/** Throws a Failure if a member would reach its quota, at which the cluster refuses the writes of everybody. */
+export function demandRoom(lost: readonly Lost[], evidence: ClusterEvidence): void {
+  const remedy = 'make room with "bench fix space", or raise --quota-backend-bytes';
+  if (isOutOfSpace(evidence)) throw refused('the cluster takes no writes: its alarm NOSPACE is raised', remedy);
+  const needed = pageSlack * (bytesOf(lost) + recordBytes * lost.length);
+  for (const member of evidence.members) {
+    const [quota, status] = [quotaOf(member), member.status.value];
+    if (quota === null || status === null) continue;
+    // etcd adds a request to the size of the file, though it fills free pages first.
+    const fileBytes = Math.max(status.dbSizeBytes, status.dbSizeInUseBytes + needed);
+    if (fileBytes + Math.min(needed, batchBytesMax) < quota) continue;
+    const has = `${member.name} has ${formatBytes(status.dbSizeBytes)} of ${formatBytes(quota)}`;
+    throw refused(`it would not fit the quota: it needs about ${formatBytes(needed)}, and ${has}`, remedy);
+  }
+}
+
+/** What is written together. */
+export function* batchesOf(lost: readonly Lost[]): Generator<readonly Lost[]> {
+  let [batch, bytes]: [Lost[], number] = [[], 0];
+  for (const each of lost) {
+    if (batch.length === batchKeysMax || (batch.length > 0 && bytes + bytesOf([each]) > batchBytesMax)) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(each);
+    bytes += bytesOf([each]);
+  }
+  if (batch.length > 0) yield batch;
+}
+
+export const written: Obstacle = {
+  id: 'written',
+  why: 'somebody has written it meanwhile, and that is kept',
+  remedy: null,
+};
+const tooLarge: Obstacle = {
+  id: 'too-large',
+  why: 'larger than a request may be',
+  remedy: 'raise --max-request-bytes of etcd, and run this again',
+};
+
+/** Returns those that stay away. A transaction is halved if one of its keys exists, or if this etcd has lower limits. */
+export async function putBack(client: Client, batch: readonly Lost[]): Promise<readonly (readonly [Lost, Obstacle])[]> {
+  const answer = await client
+    .unary(KV.Txn, transactionOf(batch), { ...callOptions, repeatable: true })
+    .catch((thrown: unknown) => {
+      if (isBeyondLimits(messageOf(thrown))) return null;
+      throw thrown;
+    });
+  if (answer?.succeeded === true) return [];
+  if (batch.length > 1) {
+    const half = Math.ceil(batch.length / 2);
+    return [...(await putBack(client, batch.slice(0, half))), ...(await putBack(client, batch.slice(half)))];
+  }
+  const lost = batch[0]!;
+  if (answer === null) return [[lost, tooLarge]];
+  // The answer to an attempt may have been lost.
+  const [there] = (await client.unary(KV.Range, { key: lost.kv.key }, callOptions)).kvs;
+  return there !== undefined && equalBytes(there.value, lost.kv.value) ? [] : [[lost, written]];
+}
+
+function transactionOf(batch: readonly Lost[]): DeepPartial<TxnRequest> {
+  const isAbsent = {
+    result: Compare_CompareResult.EQUAL,
+    target: Compare_CompareTarget.CREATE,
+    target_union: { $case: 'create_revision', value: 0 },
+  } as const;
+  return {
+    compare: batch.map(({ kv: { key } }) => ({ ...isAbsent, key })),
+    success: batch.map(({ kv: { key, value } }) => ({ request: { $case: 'request_put', value: { key, value } } })),
+  };
+}
+
+function isBeyondLimits(words: string): boolean {
+  const limits = [etcdErrors.TOO_MANY_OPS.message, etcdErrors.REQUEST_TOO_LARGE.message, 'message larger than max'];
+  return limits.some((limit) => words.includes(limit));
+}

@@ -1,0 +1,214 @@
+/** What `bring-back` chooses, and what it leaves away. test/peers/cli/bring-back.test.ts has it write. */
+import { describe, expect, it } from 'vitest';
+import { KeyValue } from '../../src/api/gen/mvccpb/kv.ts';
+import { utf8 } from '../../src/base/bytes.ts';
+import { keyText, type Past } from '../../src/fix/bring-back/key-store.ts';
+import { awayWords, rowsOf } from '../../src/fix/bring-back/plan-words.ts';
+import { type Lost, lostOf, planFor } from '../../src/fix/bring-back/plan.ts';
+import { batchesOf } from '../../src/fix/bring-back/put-back.ts';
+import { select } from '../../src/fix/bring-back/subject.ts';
+import { fieldOf, jsonObject, ownerOf, protobufObject, type Shape } from '../tools/kubernetes-objects.ts';
+
+function pair(key: string, value: Uint8Array | string): KeyValue {
+  const bytes = typeof value === 'string' ? utf8(value) : value;
+  return KeyValue.fromPartial({ key: utf8(key), value: bytes, create_revision: 5, mod_revision: 5 });
+}
+
+function stored(shape: Shape, folder = `/registry/${shape.kind.toLowerCase()}s`): KeyValue {
+  const key = [folder, shape.namespace, shape.name].filter((part) => part !== undefined).join('/');
+  return pair(key, folder.includes('example.com') ? jsonObject(shape) : protobufObject(shape));
+}
+
+function storeOf(kvs: readonly KeyValue[]): Past {
+  const keys = kvs.map(({ key }) => keyText(key));
+  return {
+    ...{ name: 'backup.db', revision: 9 },
+    keys: (prefixes) => Promise.resolve(keys.filter((key) => prefixes.some((prefix) => key.startsWith(prefix)))),
+    read: (wanted) => Promise.resolve(kvs.filter(({ key }) => wanted.includes(keyText(key)))),
+  };
+}
+
+const short = ({ key }: Lost): string => key.replace('/registry/', '');
+
+async function planned(subject: string, before: readonly KeyValue[], now: readonly KeyValue[]) {
+  const [past, present] = [storeOf(before), storeOf(now)];
+  const { lacking } = await select(subject, past, present);
+  const { first, afterRestart, away } = await planFor(lacking.map(lostOf), await past.keys(['/']), present);
+  const ids = Object.fromEntries([...away].map(([lost, { id }]) => [short(lost), id]));
+  return { first: first.map(short), afterRestart: afterRestart.map(short), away: ids };
+}
+
+const deleted = '2026-03-02T00:00:00Z';
+const demo = { kind: 'Namespace', name: 'demo' };
+const web = { kind: 'Deployment', namespace: 'demo', name: 'web' };
+const replicas = { kind: 'ReplicaSet', namespace: 'demo', name: 'web-1', owners: [ownerOf(web)] };
+const pod = { kind: 'Pod', namespace: 'demo', name: 'web-1-a', owners: [ownerOf(replicas)] };
+const family = [demo, web, replicas, pod].map((shape) => stored(shape));
+const dependents = ['replicasets/demo/web-1', 'pods/demo/web-1-a'];
+const thing = stored({ kind: 'BigThing', namespace: 'demo', name: 't' }, '/registry/example.com/big-things');
+const definition = stored(
+  { kind: 'CustomResourceDefinition', name: 'big-things.example.com' },
+  '/registry/apiextensions.k8s.io/customresourcedefinitions',
+);
+const service = (name: string, ...spec: Uint8Array[]): KeyValue =>
+  stored({ kind: 'Service', namespace: 'demo', name, spec: Buffer.concat(spec) }, '/registry/services/specs');
+
+describe('what is meant', () => {
+  it('a namespace has all in it, and nothing that is only called alike', async () => {
+    const endpoints = stored({ ...web, kind: 'Endpoints' }, '/registry/services/endpoints');
+    const alike = [
+      ...[
+        { ...demo, name: 'demo2' },
+        { ...web, namespace: 'demo2' },
+        { ...web, namespace: 'other', name: 'demo' },
+      ].map((shape) => stored(shape)),
+      stored({ kind: 'ClusterRole', name: 'demo' }),
+      stored({ kind: 'Zone', name: 'demo' }, '/registry/example.com/zones'),
+    ];
+    expect(await planned('namespace/demo', [...family, thing, service('web'), endpoints, ...alike], [])).toEqual({
+      first: [
+        'namespaces/demo',
+        'deployments/demo/web',
+        'example.com/big-things/demo/t',
+        'services/endpoints/demo/web',
+        'services/specs/demo/web',
+      ],
+      afterRestart: dependents,
+      away: {},
+    });
+  });
+
+  it("knows OpenShift's roots", async () => {
+    const route = stored({ ...web, kind: 'Route' }, '/openshift.io/routes');
+    const before = [stored(demo, '/kubernetes.io/namespaces'), route];
+    expect((await planned('ns/demo', before, [])).first).toEqual([
+      '/kubernetes.io/namespaces/demo',
+      '/openshift.io/routes/demo/web',
+    ]);
+    expect((await planned('route/demo/web', before, [])).away).toEqual({
+      '/openshift.io/routes/demo/web': 'namespace-gone',
+    });
+  });
+
+  it.each(['deployment', 'Deployment', 'deployments.apps', 'deploy'])('%s/demo/web has what it owns', async (kind) => {
+    const others = [stored({ ...web, name: 'web2' }), stored({ ...web, kind: 'ConfigMap' })];
+    const plan = await planned(`${kind}/demo/web`, [...family, ...others], [stored(demo)]);
+    expect(plan).toEqual({ first: ['deployments/demo/web'], afterRestart: dependents, away: {} });
+  });
+
+  it('a custom resource goes by its kind', async () => {
+    expect((await planned('bigthing/demo/t', [thing], [])).first).toEqual(['example.com/big-things/demo/t']);
+  });
+
+  it('a prefix counts before an object', async () => {
+    expect((await planned('namespace/demo', [...family, pair('namespace/demo/a', '1')], [])).first).toEqual([
+      'namespace/demo/a',
+    ]);
+  });
+
+  it.each([
+    ['deployment/web', 'backup.db has no deployment/web'],
+    ['/app/', 'backup.db has no key below /app/'],
+  ])('%s is not there', async (subject, message) => {
+    await expect(planned(subject, family, [])).rejects.toThrow(message);
+  });
+});
+
+describe('owners', () => {
+  it('one that was never away needs no restart', async () => {
+    const plan = await planned('deployment/demo/web', family, family.slice(0, 3));
+    expect(plan).toEqual({ first: ['pods/demo/web-1-a'], afterRestart: [], away: {} });
+  });
+
+  it('one that an earlier run has brought back still needs it', async () => {
+    const now = [stored(demo), { ...stored(web), create_revision: 12 }];
+    expect(await planned('deployment/demo/web', family, now)).toEqual({
+      first: [],
+      afterRestart: dependents,
+      away: {},
+    });
+  });
+
+  it.each([
+    { what: 'was made anew', now: [stored({ ...web, uid: 'new' })] },
+    { what: 'is being deleted', now: [stored({ ...web, deleted })] },
+    { what: 'is gone', now: [] },
+  ])('dependents stay away if it $what', async ({ now }) => {
+    const { away } = await planned('replicaset/demo/web-1', family, [stored(demo), ...now]);
+    expect(away).toEqual(Object.fromEntries(dependents.map((key) => [key, 'owner-gone'])));
+  });
+
+  it('a circle of owners ends', async () => {
+    const before = [stored({ ...web, owners: [ownerOf(replicas)] }), stored(replicas)];
+    expect((await planned('deployment/demo/web', before, [])).afterRestart).toHaveLength(2);
+  });
+});
+
+const secret = (name: string, key: string): KeyValue =>
+  pair(`/registry/secrets/demo/${name}`, `k8s:enc:aescbc:v1:${key}:…`);
+const nodePort = fieldOf(1, Uint8Array.of(5 * 8, 0x80, 0xeb, 0x01));
+
+it.each([
+  { what: 'a key on a lease', lost: { ...pair('/lock', ''), lease: 7n }, id: 'lease' },
+  { what: 'an object with a deletionTimestamp', lost: stored({ ...web, deleted }), id: 'deletion-timestamp' },
+  { what: 'an object whose namespace is gone', lost: stored(web), gone: [stored(demo)], id: 'namespace-gone' },
+  {
+    what: 'one whose namespace ends',
+    lost: stored(web),
+    now: [stored({ ...demo, deleted })],
+    id: 'namespace-terminating',
+  },
+  { what: 'a custom resource without its definition', lost: thing, gone: [definition], id: 'crd-gone' },
+  { what: 'an old key name', lost: secret('a', 'key1'), now: [secret('b', 'key10')], id: 'encryption' },
+  {
+    what: 'a key name that only another kind has',
+    lost: secret('a', 'key1'),
+    now: [{ ...secret('b', 'key1'), key: utf8('/registry/configmaps/demo/b') }],
+    id: 'encryption',
+  },
+  {
+    what: 'a plain object among encrypted ones',
+    lost: stored({ ...web, kind: 'Secret' }),
+    now: [secret('b', 'key1')],
+    id: 'encryption',
+  },
+  {
+    what: 'a key name in use',
+    lost: secret('a', 'key1'),
+    now: [...Array.from({ length: 40 }, (_, i) => secret(`b${i}`, 'key2')), secret('c', 'key1')],
+  },
+  {
+    what: 'a taken cluster IP',
+    lost: service('a', fieldOf(3, '10.96.0.7')),
+    now: [service('b', fieldOf(18, '10.96.0.7'))],
+    id: 'address-taken',
+  },
+  { what: 'a taken node port', lost: service('a', nodePort), now: [service('b', nodePort)], id: 'address-taken' },
+  {
+    what: 'a second headless Service',
+    lost: service('a', fieldOf(3, 'None')),
+    now: [service('b', fieldOf(3, 'None'))],
+  },
+])('$what: $id', async ({ lost, gone = [], now = [], id }) => {
+  const { first, away } = await planned(keyText(lost.key), [lost, ...gone, ...now], now);
+  expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
+});
+
+it('says little about thousands of keys, and shows as text only what is text', () => {
+  const lost = Array.from({ length: 5_000 }, (_, i) => lostOf(pair(`/a/${i}/\x1b[2J`, 'v')));
+  const rows = rowsOf(lost);
+  expect([rows.length, rows.at(-1)![0]]).toEqual([20, '4,981 other keys']);
+  expect(rows.join()).not.toContain('\x1b');
+  expect(awayWords(new Map(lost.map((each, i) => [each, { id: 'a', why: `reason ${i}`, remedy: null }])))).toHaveLength(
+    21,
+  );
+});
+
+it.each([
+  { count: 300, bytes: 10, sizes: [128, 128, 44] },
+  { count: 3, bytes: 200_000, sizes: [2, 1] },
+  { count: 2, bytes: 1_400_000, sizes: [1, 1] },
+])('$count values of $bytes bytes go in transactions of $sizes', ({ count, bytes, sizes }) => {
+  const lost = Array.from({ length: count }, (_, i) => lostOf(pair(`k${i}`, new Uint8Array(bytes))));
+  expect([...batchesOf(lost)].map((batch) => batch.length)).toEqual(sizes);
+});
