@@ -72,7 +72,7 @@ async function unreadable(place: ObjectKey, how: string | null, present: Present
   return {
     id: 'encryption',
     why:
-      `${stored}, unlike all ${pluralOf(place)} that the cluster has: ` +
+      `${stored}, and the cluster has no ${pluralOf(place)} that are stored so: ` +
       'one that the API servers cannot read would end their watch of this kind',
     remedy: `let the API servers write one object of this kind ${how === null ? 'with the provider identity' : 'with that key'}, and run this again`,
   };
