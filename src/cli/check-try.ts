@@ -21,7 +21,8 @@ export function demandBackup(flags: TypedFlags): void {
 
 export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evidence> {
   if (of.kind === 'silence') return of;
-  if (of.kind !== 'backup' && of.kind !== 'cluster')
+  // The database of a data directory lacks the writes that only its log has.
+  if (of.kind !== 'cluster' && (of.kind !== 'backup' || of.directory !== undefined))
     throw new Failure('USAGE', '--try is for a snapshot', { remedy: 'leave it out for data directories' });
   const backup = of.evidence.backup?.value ?? null;
   if (backup === null) return of;
