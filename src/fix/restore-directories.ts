@@ -98,10 +98,11 @@ function doubtWords(found: Found): readonly string[] {
 }
 
 async function fromDatabase(found: Found, best: Stored, request: Omit<RestoreRequest, 'path'>): Promise<WayBack> {
-  const { directories, voters } = found;
+  const { directories, voters, newest } = found;
+  const hasDoubt = voters > 1 || directories.length > 1 || (newest !== null && lackOf(best, newest, true) !== null);
   const chosen = directories.length > 1 ? [`The database of ${labelOf(directories, best)} has the best data.`] : [];
   return {
-    words: [...chosen, ...(voters > 1 || directories.length > 1 ? doubtWords(found) : [])],
+    words: [...chosen, ...(hasDoubt ? doubtWords(found) : [])],
     copy: null,
     steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
   };

@@ -87,6 +87,13 @@ it('a database whose log is damaged is the best if it has more', () => {
   expect(first).toBe('WARNING the database of b has the best data: revision 300');
 });
 
+it('after a power cut two databases are damaged, and the third is behind its raft snapshot', () => {
+  const behind = { ...directory('a', { applied: 40 }), misfit: 'its database ends before its raft snapshot' };
+  const { first, why } = told(behind, ...['b', 'c'].map((id) => directory(id, { lost: 'database' })));
+  expect(first).toBe('WARNING the database of a has the best data: revision 40');
+  expect(why).toContain('it lacks 60 writes');
+});
+
 it('two older copies are not started, because they could elect a leader', () => {
   const { first, why } = told(directory('a'), directory('b'), directory('c', { ends: [500], commit: 499 }));
   expect(first).toMatch(/^WARNING c has the best data/);

@@ -98,7 +98,9 @@ export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer 
     ],
     blocks: [...asBackup.blocks, ...own.blocks],
   };
-  if (asBackup.verdict !== 'WARNING') return { ...asBackup, ...joined };
+  const isTried = asBackup.findings.some(({ id }) => id === 'backup-restore');
+  if (asBackup.verdict !== 'WARNING' || isTried)
+    return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
   return { ...asBackup, ...joined, meaning: own.meaning, facts: own.facts, names: own.names };
 }
 
