@@ -38,6 +38,8 @@ const field = {
   managedFields: { time: 4 },
   leaseSpec: { holder: 1, renewTime: 4 },
   serviceSpec: { ports: 1, clusterIp: 3, healthCheckNodePort: 12, clusterIps: 18 },
+  volumeSpec: { claim: 4, reclaimPolicy: 5 },
+  reference: { namespace: 2, name: 3, uid: 4 },
   servicePort: { nodePort: 5 },
   time: { seconds: 1 },
 } as const;
@@ -78,6 +80,25 @@ export function addressesOfService(value: Uint8Array): readonly string[] {
     ...ips.flatMap((ip) => (typeof ip === 'string' && ip !== '' && ip !== 'None' ? [`cluster IP ${ip}`] : [])),
     ...nodePorts.flatMap((port) => (typeof port === 'number' && port > 0 ? [`node port ${port}`] : [])),
   ];
+}
+
+/** The claim without which a PersistentVolume loses its data; null if it has none, or its reclaim policy is Retain. */
+export function vitalClaimOf(value: Uint8Array): Pick<KubernetesObject, 'namespace' | 'name' | 'uid'> | null {
+  const { volumeSpec, reference } = field;
+  const [policy, namespace = '', name = '', uid = ''] =
+    fromSpec(value, {
+      protobuf: (spec) => [
+        spec.text(volumeSpec.reclaimPolicy),
+        ...[reference.namespace, reference.name, reference.uid].map((each) =>
+          spec.message(volumeSpec.claim).text(each),
+        ),
+      ],
+      json: (spec) => [
+        textAt(spec, 'persistentVolumeReclaimPolicy'),
+        ...['namespace', 'name', 'uid'].map((each) => textAt(at(spec, 'claimRef'), each)),
+      ],
+    }) ?? [];
+  return policy === 'Retain' || uid === '' ? null : { namespace, name, uid };
 }
 
 /** '' if nobody holds it; null if it cannot be read. */
@@ -212,7 +233,7 @@ function listAt(object: unknown, name: string): readonly unknown[] {
 }
 
 /** RFC 3339 has no later year. */
-const timeMsMax = Date.UTC(10_000, 0);
+const timeMsMax = Date.parse('9999-12-31T23:59:59Z');
 
 function newestOf(timesMs: readonly number[]): Date | null {
   const newest = timesMs.reduce((most, ms) => (ms > most && ms < timeMsMax ? ms : most), 0);

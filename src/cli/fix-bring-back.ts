@@ -84,6 +84,8 @@ function showPlan(
   const lacks = left.length + away.size;
   const lacking = lacks === 0 ? 'none of them: there is nothing to do' : lacks.toLocaleString('en-US');
   print('', `Of ${subject}, ${past.name} has ${formatCount(formerCount, 'key')}. The cluster lacks ${lacking}.`);
+  if (lacks === 0)
+    print('', 'A key that was changed is never overwritten. "bench ctl get" with --from or --rev shows its old value.');
   const steps = [
     ...(first.length === 0 ? [] : [putStep(first)]),
     ...(afterRestart.length === 0 ? [] : [{ words: restartWords, lines: [] }, putStep(afterRestart)]),

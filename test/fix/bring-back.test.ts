@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { KeyValue } from '../../src/api/gen/mvccpb/kv.ts';
 import { utf8 } from '../../src/base/bytes.ts';
 import { keyText, type Past } from '../../src/fix/bring-back/key-store.ts';
+import { objectKeyOf, possibleKeys } from '../../src/fix/bring-back/object-keys.ts';
 import { awayWords, rowsOf } from '../../src/fix/bring-back/plan-words.ts';
 import { type Lost, lostOf, planFor } from '../../src/fix/bring-back/plan.ts';
 import { batchesOf } from '../../src/fix/bring-back/put-back.ts';
@@ -100,6 +101,14 @@ describe('what is meant', () => {
     expect((await planned('bigthing/demo/t', [thing], [])).first).toEqual(['example.com/big-things/demo/t']);
   });
 
+  it.each([
+    ['bigthing', '/registry/example.com/big-things/demo/t'],
+    ['svc', '/registry/services/specs/demo/t'],
+  ])('the last %s is looked for at %s', (kind, key) => {
+    const known = [objectKeyOf(keyText(definition.key))!];
+    expect(possibleKeys({ kind, namespace: 'demo', name: 't' }, known)).toContain(key);
+  });
+
   it('a prefix counts before an object', async () => {
     expect((await planned('namespace/demo', [...family, pair('namespace/demo/a', '1')], [])).first).toEqual([
       'namespace/demo/a',
@@ -146,6 +155,10 @@ describe('owners', () => {
 
 const secret = (name: string, key: string): KeyValue =>
   pair(`/registry/secrets/demo/${name}`, `k8s:enc:aescbc:v1:${key}:…`);
+const claim = { kind: 'PersistentVolumeClaim', namespace: 'demo', name: 'data', uid: 'c' };
+const claimRef = fieldOf(4, fieldOf(2, claim.namespace), fieldOf(3, claim.name), fieldOf(4, claim.uid));
+const volume = (policy: string): KeyValue =>
+  stored({ kind: 'PersistentVolume', name: 'disk', spec: Buffer.concat([claimRef, fieldOf(5, policy)]) });
 const nodePort = fieldOf(1, Uint8Array.of(5 * 8, 0x80, 0xeb, 0x01));
 
 it.each([
@@ -159,6 +172,15 @@ it.each([
     id: 'namespace-terminating',
   },
   { what: 'a custom resource without its definition', lost: thing, gone: [definition], id: 'crd-gone' },
+  { what: 'a volume that would be deleted', lost: volume('Delete'), gone: [stored(claim)], id: 'claim-gone' },
+  {
+    what: 'one whose claim was made anew',
+    lost: volume('Delete'),
+    now: [stored({ ...claim, uid: 'd' })],
+    id: 'claim-gone',
+  },
+  { what: 'one whose claim is back', lost: volume('Delete'), now: [stored(claim)] },
+  { what: 'one that is retained', lost: volume('Retain') },
   { what: 'an old key name', lost: secret('a', 'key1'), now: [secret('b', 'key10')], id: 'encryption' },
   {
     what: 'a key name that only another kind has',

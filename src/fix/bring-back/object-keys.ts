@@ -60,12 +60,15 @@ export function isOfKind(object: ObjectKey, kind: string): boolean {
   return isOfGroup && (plurals.includes(plural) || plurals.includes(plural.replaceAll('-', '')));
 }
 
-/** Where an object of this name could be: in a resource that one of `known` is in, or in that of a built-in kind. */
+/** Where an object of this name could be: in a resource that one of `known` is in or defines, or in a built-in one. */
 export function possibleKeys({ kind, namespace, name }: ObjectName, known: readonly ObjectKey[]): readonly string[] {
   const builtIn = [...new Set(known.map(({ root }) => root))].flatMap((root) =>
     [...pluralsOf(kind), 'services/specs', 'ingress', definitions].map((resource) => `${root}/${resource}`),
   );
-  const folders = new Set([...builtIn, ...known.map(({ root, resource }) => `${root}/${resource}`)]);
+  const custom = known
+    .filter(({ resource }) => resource === definitions)
+    .map((each) => `${each.root}/${each.name.replace(/^([^.]+)\.(.+)$/, '$2/$1')}`);
+  const folders = new Set([...builtIn, ...custom, ...known.map(({ root, resource }) => `${root}/${resource}`)]);
   const keys = [...folders].map((folder) => [folder, namespace, name].filter((part) => part !== '').join('/'));
   return keys.filter((key) => {
     const object = objectKeyOf(key);

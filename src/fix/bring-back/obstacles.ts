@@ -1,5 +1,5 @@
 /** Why a key stays away. */
-import { addressesOfService, encryptionOf, objectIn } from '../../api/kubernetes-object.ts';
+import { addressesOfService, encryptionOf, objectIn, vitalClaimOf } from '../../api/kubernetes-object.ts';
 import { coreRootOf, definitions, type ObjectKey, pluralOf } from './object-keys.ts';
 import type { Lost } from './plan.ts';
 import type { PresentObjects } from './present-objects.ts';
@@ -42,7 +42,11 @@ export async function obstacleOf(
       return { id: `${need.kind}-terminating`, why: `${subject} is still being deleted, with all in it`, remedy };
     }
   }
-  return (await unreadable(place, encryptionOf(kv.value), present)) ?? (await givenAway(place, kv.value, present));
+  return (
+    (await unreadable(place, encryptionOf(kv.value), present)) ??
+    (await givenAway(place, kv.value, present)) ??
+    (await unclaimed(place, kv.value, present))
+  );
 }
 
 const unknownKind: Obstacle = {
@@ -84,4 +88,18 @@ async function givenAway(place: ObjectKey, value: Uint8Array, present: PresentOb
   const address = addressesOfService(value).find((each) => taken.has(each));
   if (address === undefined) return null;
   return { id: 'address-taken', why: `another Service has its ${address} now`, remedy: 'create it anew' };
+}
+
+/** The claim has to be there already: one that is only planned may stay away, or wait for the restart. */
+async function unclaimed(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
+  const claim = place.resource === 'persistentvolumes' ? vitalClaimOf(value) : null;
+  if (claim === null) return null;
+  const there = await present.read(`${place.root}/persistentvolumeclaims/${claim.namespace}/${claim.name}`);
+  const object = there === null ? null : objectIn(there.value);
+  if (object?.uid === claim.uid && !object.isBeingDeleted) return null;
+  return {
+    id: 'claim-gone',
+    why: 'without the claim that it had, its reclaim policy would delete its data',
+    remedy: `bring back pvc/${claim.namespace}/${claim.name} first`,
+  };
 }

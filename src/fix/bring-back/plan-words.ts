@@ -66,7 +66,7 @@ export function notesOn(lost: readonly Lost[], hasRestart: boolean): readonly st
     [true, 'What lies outside etcd does not come back: load balancers, DNS records, and volumes with their data.'],
     [
       plurals.has('persistentvolumeclaims'),
-      'A claim whose volume was deleted with it becomes Lost. If the disk is still there, bring back pv/NAME first.',
+      'A claim whose volume was deleted with it becomes Lost. If the disk is still there, bring back pv/NAME afterwards.',
     ],
     [
       plurals.has('pods') || plurals.has('jobs'),

@@ -54,7 +54,7 @@ export async function planFor(lost: readonly Lost[], formerKeys: readonly string
 }
 
 /** Service accounts come with their namespace, before the controller manager makes a new `default`. The rest starts workloads. */
-const firstResources = [definitions, 'namespaces', 'serviceaccounts', 'secrets', 'configmaps', 'persistentvolumes'];
+const firstResources = [definitions, 'namespaces', 'serviceaccounts', 'secrets', 'configmaps'];
 
 function rankOf({ place }: Lost): number {
   const rank = firstResources.indexOf(place?.resource ?? '');

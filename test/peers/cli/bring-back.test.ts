@@ -11,6 +11,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { lostOf } from '../../../src/fix/bring-back/plan.ts';
 import { putBack } from '../../../src/fix/bring-back/put-back.ts';
+import { historyOf } from '../../../src/fix/bring-back/sources.ts';
 import { bench, type Ended, start, type Started } from '../../tools/bench.ts';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';
 import { fieldOf, ownerOf, protobufObject, type Shape } from '../../tools/kubernetes-objects.ts';
@@ -129,9 +130,24 @@ it('puts owners back, waits for the restart of the controller manager, and goes 
   expect(await again.ended).toMatchObject({ code: 0, stderr: '' });
   for (const [key, value] of pairs) expect(Buffer.from((await large.below(key))[0]!.value)).toEqual(value);
 
-  const compacted = await large.bringBack(...command).ended;
-  expect(compacted.code).toBe(2);
-  expect(compacted.stderr).toMatch(/^[^\n]*is compacted[^\n]*--from SNAPSHOT.*\n$/);
+  await expect(historyOf(large.client, 'deployment/shop/web', whole)).rejects.toThrow(`revision ${whole} is compacted`);
+});
+
+it('finds the revision before keys were deleted one by one', async () => {
+  const names = ['a', 'b', 'c'].map((name) => `found/${name}`);
+  const noise = (): Promise<number> =>
+    small.put(
+      Array.from({ length: 20 }, (): Pair => ['noise', utf8('')]),
+      1,
+    );
+  await small.put(names.map((name) => [name, utf8('1')]));
+  await noise();
+  const whole = await noise();
+  await small.delete(...names.slice(1));
+  await noise();
+  const words = `the last revision with 2 deleted keys below found/ is ${whole}`;
+  await expect(historyOf(small.client, 'found/', null)).rejects.toThrow(words);
+  await expect(historyOf(small.client, 'found/a', null)).rejects.toThrow('no deletion of found/a was found');
 });
 
 it('brings back 500 of 20,000 objects beside running writers, and changes nothing else', async () => {
