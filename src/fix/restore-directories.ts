@@ -3,7 +3,7 @@
  * forced start on a copy, or else from its database, as from a snapshot.
  */
 import { basename, join, resolve } from 'node:path';
-import { capital, formatBytes, formatCount } from '../base/figures.ts';
+import { capital, formatBytes, formatCount, formatList } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { bytesOf } from '../bench/evidence/data-files.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../bench/evidence/directories.ts';
@@ -14,7 +14,6 @@ import {
   faultOf,
   labelOf,
   labelsOf,
-  lackWords,
   majorityOf,
   proofWords,
   reachWords,
@@ -37,12 +36,14 @@ export interface WayBack {
   readonly steps: string;
 }
 
+type Request = Omit<RestoreRequest, 'path'>;
+
 interface Found extends Choice {
   readonly directories: readonly DirectoryEvidence[];
 }
 
 /** Throws a Failure if none can be chosen. */
-export async function wayBack(paths: readonly string[], request: Omit<RestoreRequest, 'path'>): Promise<WayBack> {
+export async function wayBack(paths: readonly string[], request: Request): Promise<WayBack> {
   const directories = await gatherDirectories(paths);
   const found = { directories, ...choose(directories) };
   const { way } = found;
@@ -59,11 +60,7 @@ export async function wayBack(paths: readonly string[], request: Omit<RestoreReq
   const running = directories.find(({ isRunning }) => isRunning);
   if (running !== undefined)
     throw refused(`a running etcd holds ${running.path}`, 'stop it first, or save a snapshot of it');
-  if (request.members !== null)
-    throw refused(
-      `--initial-cluster is for a database alone, and ${labelOf(directories, way.best)} has ${reachWords(way.best)}`,
-      `leave it out, or give ${databaseOf(way.best)} to restore without the log`,
-    );
+  if (request.members !== null) return withoutLog(found, way.best, request, 'with --initial-cluster');
   return way.is === 'start' ? asTheyAre(found, way.best) : fromLog(found, way.best, request);
 }
 
@@ -97,7 +94,7 @@ function doubtWords(found: Found): readonly string[] {
   return voters > 1 && outdated.length === 0 ? [proof, others] : [proof];
 }
 
-async function fromDatabase(found: Found, best: Stored, request: Omit<RestoreRequest, 'path'>): Promise<WayBack> {
+async function fromDatabase(found: Found, best: Stored, request: Request): Promise<WayBack> {
   const { directories, voters, newest } = found;
   const hasDoubt = voters > 1 || directories.length > 1 || (newest !== null && lackOf(best, newest, true) !== null);
   const chosen = directories.length > 1 ? [`The database of ${labelOf(directories, best)} has the best data.`] : [];
@@ -108,7 +105,19 @@ async function fromDatabase(found: Found, best: Stored, request: Omit<RestoreReq
   };
 }
 
-async function fromLog(found: Found, best: Whole, request: Omit<RestoreRequest, 'path'>): Promise<WayBack> {
+function bestWords({ directories }: Found, best: Whole): string {
+  return `${labelOf(directories, best)} has the best data: ${reachWords(best)}.`;
+}
+
+/** `when` completes the sentence that says why its log is of no use. */
+async function withoutLog(found: Found, best: Whole, request: Request, when: string): Promise<WayBack> {
+  const lost = `${capital(when)} the database is restored alone.`;
+  const alone = { ...found, way: { is: 'database', best } as const, isProven: false };
+  const { words, steps } = await fromDatabase(alone, best, request);
+  return { words: [bestWords(found, best), lost, ...words], copy: null, steps };
+}
+
+async function fromLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
   const { directories } = found;
   const { memberId, members: lists, commitIndex } = best.log.value;
   const members = lists[1]
@@ -117,16 +126,9 @@ async function fromLog(found: Found, best: Whole, request: Omit<RestoreRequest, 
   const own = members.find(({ id }) => id === memberId);
   const { keyMarks } = await savedCluster(databaseOf(best));
   const runners = whoHas({ members, keys: keyMarks, certificates: [] });
-  const has = `${labelOf(directories, best)} has the best data: ${reachWords(best)}.`;
-  if (own === undefined || runners.every((runner) => isKubernetes(runner) && runner.force === undefined)) {
-    const { words, steps } = await fromDatabase(
-      { ...found, way: { is: 'database', best }, isProven: false },
-      best,
-      request,
-    );
-    const lost = `The steps below restore its database alone, without ${lackWords(lackOf(best, best, true)!)}.`;
-    return { words: [has, lost, ...words], copy: null, steps };
-  }
+  if (own === undefined) return withoutLog(found, best, request, 'without its list of members');
+  if (runners.every((runner) => isKubernetes(runner) && runner.force === undefined))
+    return withoutLog(found, best, request, `for ${formatList(runners.map(({ name }) => name))}`);
   const time = timeOf(request.now);
   const copy = await planCopy(best.path, resolve(`etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`));
   const dropped = writesAfter(best.log.value, commitIndex);
@@ -134,7 +136,7 @@ async function fromLog(found: Found, best: Whole, request: Omit<RestoreRequest, 
   const clientUrl = best.database.value.members.find(({ id }) => id === memberId)?.clientUrls[0] ?? 'URL';
   return {
     words: [
-      has,
+      bestWords(found, best),
       ...doubtWords(found),
       `Otherwise the best one starts alone, on a copy in which all of its log counts as committed.${trap} Writes that got no answer may turn out done.`,
       `bench writes that copy to ${copy.to} (${formatBytes(bytesOf(copy))}), and prints the steps. ${best.path} stays as it is.`,

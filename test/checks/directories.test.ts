@@ -38,7 +38,10 @@ function directory(id: string, shape: Shape = {}): DirectoryEvidence {
   return {
     ...{ path: id, isRunning: false, misfit: null },
     log: lost === 'log' ? unseen('a checksum does not match') : found(log),
-    database: lost === 'database' ? unseen('it is empty') : found({ revision, appliedIndex: applied, members }),
+    database:
+      lost === 'database'
+        ? unseen('it is empty')
+        : found({ revision, appliedIndex: applied, needsSnapFile: true, members }),
   };
 }
 

@@ -51,11 +51,12 @@ export async function readDataDirectory(directory: string): Promise<DataDirector
 /** The members once the entry at `lastIndex` is applied. Throws like readDataDirectory. */
 export async function membersUpTo(
   directory: string,
-  { changes }: WholeLog,
+  { changes, terms }: WholeLog,
   lastIndex: number,
 ): Promise<readonly StoredMember[]> {
   const snapshot = await readSnapshot(directory);
-  const first = snapshot === null ? [] : (snapshot.members ?? (await readDatabase(directory)).members);
+  const first =
+    snapshot === null && terms[0]!.from === 1 ? [] : (snapshot?.members ?? (await readDatabase(directory)).members);
   const members = new Map(first.map((each) => [each.id, each]));
   for (const { index, data } of changes) {
     if (index > (snapshot?.index ?? 0) && index <= lastIndex) applyChange(members, data);

@@ -14,7 +14,7 @@ import { fileBytesMax } from '../../wal/replayed-log.ts';
 import { decodeSnap, snapFileName } from '../../wal/snap-format.ts';
 import { hex16 } from '../../wal/wal-format.ts';
 import { readWholeLog, type Span, type TermSpan, type WholeLog } from '../../wal/whole-log.ts';
-import { membersUpTo } from './data-directory.ts';
+import { membersUpTo, storedMembers } from './data-directory.ts';
 import { isHeld } from './data-files.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
@@ -48,6 +48,8 @@ export interface DatabaseEvidence {
   readonly revision: number;
   /** The last entry of the log that is in it. */
   readonly appliedIndex: number;
+  /** From 3.7 on, etcd takes its raft snapshot from the log. */
+  readonly needsSnapFile: boolean;
   /** What members have told about themselves. */
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientUrls: readonly string[] }[];
 }
@@ -101,10 +103,10 @@ async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
   const isRunning = (await isHeld(path).catch(() => null)) === true;
   const noLog = 'member/wal is missing; if etcd has a --wal-dir, copy or link that there';
   const log = await tried(readWholeLog(join(path, 'member/wal')), noLog);
-  const start = log.value === null ? null : await startOf(path, log.value);
+  const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
+  const start = log.value === null ? null : await startOf(path, log.value, own.value?.needsSnapFile ?? true);
   // etcd renames the database that a leader has sent after it has written the snapshot, and at its next start.
   const sent = join(path, `member/snap/${hex16(start ?? 0)}.snap.db`);
-  const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
   const isReplaced = own.value !== null && own.value.appliedIndex < (start ?? 0) && existsSync(sent);
   const database = isReplaced ? await tried(readDatabase(sent), `${sent} is missing`) : own;
   return {
@@ -115,10 +117,14 @@ async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
 }
 
 /** The index of the raft snapshot that etcd starts from; null if none is left that the log continues. */
-async function startOf(path: string, { snapshots, hardState, terms }: WholeLog): Promise<number | null> {
+async function startOf(
+  path: string,
+  { snapshots, hardState, terms }: WholeLog,
+  needsFile: boolean,
+): Promise<number | null> {
   for (const snap of snapshots.toReversed()) {
     if (snap.index > hardState.commit || snap.index < terms[0]!.from - 1) continue;
-    if (snap.index === 0) return 0;
+    if (snap.index === 0 || !needsFile) return snap.index;
     const bytes = await readWhole(join(path, 'member/snap', snapFileName(snap)), fileBytesMax).catch(rethrowDenial);
     if (bytes !== undefined && decodeSnap(bytes) !== null) return snap.index;
   }
@@ -134,7 +140,8 @@ function misfitOf({ terms }: WholeLog, { appliedIndex }: DatabaseEvidence, start
 
 async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
   const { metadata, hardState, terms, writes } = log;
-  const membersAt = (index: number): Promise<readonly StoredMember[]> => membersUpTo(path, log, index).catch(() => []);
+  const membersAt = (index: number): Promise<readonly StoredMember[]> =>
+    membersUpTo(path, log, index).catch(async () => (await storedMembers(path)) ?? []);
   return {
     ...{ memberId: metadata.memberId.toString(16), clusterId: metadata.clusterId.toString(16) },
     ...{ commitIndex: hardState.commit, terms, writes },
@@ -153,6 +160,7 @@ async function readDatabase(path: string): Promise<DatabaseEvidence> {
     return {
       revision: revisionOf([database.lastKey('key'), of(metaKeys.scheduledCompaction)]),
       appliedIndex: Number(of(metaKeys.consistentIndex)?.readBigUInt64BE() ?? 0),
+      needsSnapFile: !(Number(meta.get('storageVersion')?.toString().split('.')[1]) >= 7),
       members: [...database.records('members')].map(({ key, value }) => {
         const { name, clientURLs } = JSON.parse(value.toString()) as { name?: string; clientURLs?: string[] | null };
         return { id: key.toString(), name: name ?? '', clientUrls: clientURLs ?? [] };

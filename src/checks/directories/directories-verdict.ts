@@ -98,9 +98,7 @@ export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer 
     ],
     blocks: [...asBackup.blocks, ...own.blocks],
   };
-  const isTried = asBackup.findings.some(({ id }) => id === 'backup-restore');
-  if (asBackup.verdict !== 'WARNING' || isTried)
-    return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
+  if (asBackup.verdict !== 'WARNING') return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
   return { ...asBackup, ...joined, meaning: own.meaning, facts: own.facts, names: own.names };
 }
 

@@ -196,14 +196,14 @@ if (kills > 0)
         const printed = await restore(site, best.dataDir, '--yes');
         // Without a write in its log alone, it is a restore of the database, which restore.test.ts follows.
         const isForced = printed.includes('The copy is complete');
-        const alone = isForced ? await aside(best, async () => lostAt([await force(site, best, printed)])) : 0;
+        const alone = isForced ? await aside(best, async () => lostAt([await force(site, best, printed)])) : null;
         const two = [...site.members.values()].filter(({ name }) => name !== best.name);
         expect((await check(...two)).meaning).toMatch(/^start .* as they are/);
         const majority = await lostAt(await Promise.all(two.map((member) => member.restart())));
         console.log(
           JSON.stringify({ turn: i, acknowledged: acknowledged.length, isForced, lost: { plain, alone, majority } }),
         );
-        expect({ alone, majority }).toEqual({ alone: 0, majority: 0 });
+        expect({ alone, majority }).toEqual({ alone: isForced ? 0 : null, majority: 0 });
       });
     await Promise.all(
       [0, 1, 2].map(async (lane) => {
