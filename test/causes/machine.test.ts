@@ -133,7 +133,8 @@ table('three members', () => Cluster.open(3), [
     what: 'the rate is too high',
     cause: ['overload', 'host-cpu'],
     // A quick machine carries nearly 15,000, and with few clients a sync is much of what they wait for.
-    run: (cluster) => cluster.run(['--rate', '25000', '--clients', '1500', ...short], () => {}),
+    // Clients have to be busy in most seconds, and in the last one they only finish: one second of load is too little.
+    run: (cluster) => cluster.run(['--rate', '25000', '--clients', '1500', '--duration', '3s'], () => {}),
   },
   {
     what: 'there is one client',

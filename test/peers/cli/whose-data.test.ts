@@ -108,39 +108,39 @@ function spoilDatabase({ dataDir }: Etcd): void {
 }
 
 const often = ['--snapshot-count=200'];
+/** The database is written only with a raft snapshot, so the log has more, however slow this test is. */
+const lagging = ['--snapshot-count=500', '--backend-batch-interval=1h'];
 
 async function withSite(release: Release, args: readonly string[], use: (site: Site) => Promise<void>): Promise<void> {
   const site = await Site.start(release, 3, { args });
   await use(site).finally(() => site.end());
 }
 
-it.concurrent.for([
-  { release: etcd34, args: often },
-  { release: etcd35, args: [] },
-  { release: etcd37, args: often },
-])('the best of three members of $release.version starts alone with every write', ({ release, args }) =>
-  withSite(release, args, async (site) => {
-    const acknowledged = await killUnderLoad(site, 700, 0);
-    const best = await bestOf(site);
-    const log = join(best.dataDir, 'member/wal');
-    const segment = join(
-      log,
-      readdirSync(log).find((name) => name.endsWith('.wal'))!,
-    );
-    const before = readFileSync(segment);
-    expect((await check(best)).meaning).toMatch(
-      /has the best data: revision [\d,]+, and [\d,]+ more writes? in its log$/,
-    );
-    expect(await restore(site, best.dataDir)).toMatch(/acknowledged writes may be missing[^]*Nothing was changed/i);
-    expect(readdirSync(site.folder)).toEqual([]);
-    const printed = await restore(site, best.dataDir, '--yes');
-    expect(readFileSync(segment).equals(before)).toBe(true);
-    expect(await missingAt(await force(site, best, printed), acknowledged)).toEqual([]);
-  }),
+it.concurrent.for([etcd34, etcd35, etcd37])(
+  'the best of three members of $version starts alone with every write',
+  (release) =>
+    withSite(release, lagging, async (site) => {
+      const acknowledged = await killUnderLoad(site, 700, 0);
+      const best = await bestOf(site);
+      const log = join(best.dataDir, 'member/wal');
+      const segment = join(
+        log,
+        readdirSync(log).find((name) => name.endsWith('.wal'))!,
+      );
+      const before = readFileSync(segment);
+      expect((await check(best)).meaning).toMatch(
+        /has the best data: revision [\d,]+, and [\d,]+ more writes? in its log$/,
+      );
+      expect(await restore(site, best.dataDir)).toMatch(/acknowledged writes may be missing[^]*Nothing was changed/i);
+      expect(readdirSync(site.folder)).toEqual([]);
+      const printed = await restore(site, best.dataDir, '--yes');
+      expect(readFileSync(segment).equals(before)).toBe(true);
+      expect(await missingAt(await force(site, best, printed), acknowledged)).toEqual([]);
+    }),
 );
 
 it.concurrent('two of three are started as they are; with one left, the others join it', () =>
-  withSite(etcd36, often, async (site) => {
+  withSite(etcd36, lagging, async (site) => {
     const first = await killUnderLoad(site, 700, 15);
     const [a, b, c] = [...site.members.values()] as [Etcd, Etcd, Etcd];
     await aside(c, async () => {
