@@ -79,7 +79,10 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
     meaning: meaningOf(subject),
     ...{ checkedAt, findings, causes: explain(subject, findings, []) },
     table: tableOf(subject),
-    names: directories.map((each) => labelOf(directories, each)),
+    names: directories.flatMap(({ path, log }) => [
+      path,
+      (log.value && nameIn(directories, log.value.memberId)) ?? path,
+    ]),
   });
   return { ...answer, facts: factsOf(subject) };
 }
