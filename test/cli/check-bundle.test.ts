@@ -18,13 +18,16 @@ function packed(of: Evidence): Buffer {
 }
 
 /** Written by the first release, which had format 3. */
-describe('a bundle of the first release', () => {
+describe('a bundle that was saved earlier', () => {
   it.each([
     ['cluster', 'PASS'],
     ['member-away', 'FAIL'],
     ['machine', 'PASS'],
     ['backup', 'PASS'],
     ['config', 'WARNING'],
+    ['directories', 'PASS'],
+    ['directory', 'WARNING'],
+    ['tried', 'PASS'],
   ])('%s still says %s', (name, word) => {
     const bytes = readFileSync(new URL(`../golden/bundles/${name}.tgz`, import.meta.url));
     const of = readBundle(bytes, name);
