@@ -11,6 +11,7 @@ import { type Choice, choose, lackOf, nameIn, type Stored, type Whole } from '..
 import { writesAfter } from '../checks/directories/logs.ts';
 import {
   apartWords,
+  bestWords,
   faultOf,
   labelOf,
   labelsOf,
@@ -55,7 +56,7 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   }
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const hasMore = lackOf(way.best, way.best, true) !== null;
-  // Who gives one directory that has nothing but its database, asks for a restore of that.
+  // If the log has no more than the database, a restore of that loses nothing, and needs no copy.
   if (!hasMore && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
   if (running !== undefined)
@@ -105,16 +106,12 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
   };
 }
 
-function bestWords({ directories }: Found, best: Whole): string {
-  return `${labelOf(directories, best)} has the best data: ${reachWords(best)}.`;
-}
-
 /** `when` completes the sentence that says why its log is of no use. */
 async function withoutLog(found: Found, best: Whole, request: Request, when: string): Promise<WayBack> {
   const lost = `${capital(when)} the database is restored alone.`;
   const alone = { ...found, way: { is: 'database', best } as const, isProven: false };
   const { words, steps } = await fromDatabase(alone, best, request);
-  return { words: [bestWords(found, best), lost, ...words], copy: null, steps };
+  return { words: [`${bestWords(found.directories, best)}.`, lost, ...words], copy: null, steps };
 }
 
 async function fromLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
@@ -136,7 +133,7 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
   const clientUrl = best.database.value.members.find(({ id }) => id === memberId)?.clientUrls[0] ?? 'URL';
   return {
     words: [
-      bestWords(found, best),
+      `${bestWords(found.directories, best)}.`,
       ...doubtWords(found),
       `Otherwise the best one starts alone, on a copy in which all of its log counts as committed.${trap} Writes that got no answer may turn out done.`,
       `bench writes that copy to ${copy.to} (${formatBytes(bytesOf(copy))}), and prints the steps. ${best.path} stays as it is.`,

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { constants } from 'node:fs';
 import { chmod, copyFile, mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { sum } from '../../base/sum.ts';
 
 export interface DataFile {
   /** Below the directory. */
@@ -28,7 +29,7 @@ export async function filesOf(directory: string): Promise<readonly DataFile[]> {
 }
 
 export function bytesOf({ files }: { readonly files: readonly DataFile[] }): number {
-  return files.reduce((sum, { bytes }) => sum + bytes, 0);
+  return sum(files, ({ bytes }) => bytes);
 }
 
 /**

@@ -7,7 +7,7 @@ import { Failure, systemCodeOf, systemReason } from '../../base/failure.ts';
 import { readWhole } from '../../base/files.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { metaKeys } from '../../bolt/etcd-tables.ts';
-import { revisionOf } from '../../bolt/restored-database.ts';
+import { keptRevisions } from '../../bolt/live-keys.ts';
 import { readSnapshot } from '../../bolt/snapshot.ts';
 import type { StoredMember } from '../../bolt/stored-members.ts';
 import { fileBytesMax } from '../../wal/replayed-log.ts';
@@ -156,10 +156,9 @@ async function readDatabase(path: string): Promise<DatabaseEvidence> {
     if (damage !== null) throw new Error(damage);
     const database = BoltFile.open(file.fd)!;
     const meta = new Map([...database.records('meta')].map(({ key, value }) => [key.toString(), value]));
-    const of = (key: Uint8Array): Buffer | null => meta.get(utf8Text(key)) ?? null;
     return {
-      revision: revisionOf([database.lastKey('key'), of(metaKeys.scheduledCompaction)]),
-      appliedIndex: Number(of(metaKeys.consistentIndex)?.readBigUInt64BE() ?? 0),
+      revision: keptRevisions(database).newest,
+      appliedIndex: Number(meta.get(utf8Text(metaKeys.consistentIndex))?.readBigUInt64BE() ?? 0),
       needsSnapFile: !(Number(meta.get('storageVersion')?.toString().split('.')[1]) >= 7),
       members: [...database.records('members')].map(({ key, value }) => {
         const { name, clientURLs } = JSON.parse(value.toString()) as { name?: string; clientURLs?: string[] | null };

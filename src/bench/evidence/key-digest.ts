@@ -7,9 +7,7 @@ import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { objectIn } from '../../api/kubernetes-object.ts';
 import { KV } from '../../api/methods.ts';
 import type { BoltFile } from '../../bolt/bolt-file.ts';
-import { metaKeys } from '../../bolt/etcd-tables.ts';
-import { liveRecords } from '../../bolt/live-keys.ts';
-import { revisionOf } from '../../bolt/restored-database.ts';
+import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import type { Client } from '../../client/client.ts';
 import { KeyRanges } from './contents.ts';
 
@@ -54,10 +52,7 @@ export function savedKeys(database: BoltFile, savedMs: number): SavedKeys {
     const changedMs = objectIn(kv.value)?.changedAt?.getTime() ?? 0;
     if (changedMs <= savedMs + clockSkewMs) newestMs = Math.max(newestMs, changedMs);
   }
-  const compactions = [...database.records('meta')]
-    .filter(({ key }) => key.equals(metaKeys.scheduledCompaction) || key.equals(metaKeys.finishedCompaction))
-    .map(({ value }) => value);
-  const revision = revisionOf([database.lastKey('key'), ...compactions]);
+  const revision = keptRevisions(database).newest;
   return { digest, revision, newestMs: newestMs === 0 ? null : newestMs, pageKeys: pageKeysOf(sizes) };
 }
 

@@ -9,6 +9,7 @@ import { canStart, type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
 import {
   apartWords,
+  bestWords,
   faultOf,
   labelOf,
   labelsOf,
@@ -90,7 +91,7 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
 /** A directory alone is a backup too: `asBackup` is the answer about its database, whose findings and table stay. */
 export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer {
   const own = judgeDirectories({ checkedAt: asBackup.checkedAt!, directories: [directory] });
-  // What it says against a missing sha256 is a restore of the database alone.
+  // The remedy for a missing sha256 restores the database alone, which loses what only the log has.
   const isUnsummed = ({ id, status }: Finding): boolean =>
     id === 'backup-integrity' && status === 'warn' && canStart(directory);
   const joined = {
@@ -112,7 +113,7 @@ function meaningOf({ directories, way, able }: Subject): string {
         ? `start ${labelsOf(directories, able)} as it is: it has every acknowledged write`
         : `start ${labelsOf(directories, able)} as they are, and do nothing else: they have every acknowledged write`;
     case 'force':
-      return `${labelOf(directories, way.best)} has the best data: ${reachWords(way.best)}`;
+      return bestWords(directories, way.best);
     case 'database':
       return `the database of ${labelOf(directories, way.best)} has the best data: revision ${formatNumber(way.best.database.value.revision)}`;
     case 'apart':

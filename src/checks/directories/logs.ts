@@ -1,4 +1,5 @@
 /** Compares the logs of two members, by Raft's rule: where both have an entry of the same term, they are equal up to it. */
+import { sum } from '../../base/sum.ts';
 import type { LogEvidence, Span } from '../../bench/evidence/directories.ts';
 
 export function lastOf({ terms }: LogEvidence): { readonly term: number; readonly index: number } {
@@ -26,7 +27,7 @@ export function commonIndex(a: LogEvidence, b: LogEvidence): number | null {
 }
 
 export function writesIn({ writes }: LogEvidence, { from, to }: Span): number {
-  return writes.reduce((sum, span) => sum + Math.max(0, Math.min(span.to, to) - Math.max(span.from, from) + 1), 0);
+  return sum(writes, (span) => Math.max(0, Math.min(span.to, to) - Math.max(span.from, from) + 1));
 }
 
 export function writesAfter(log: LogEvidence, index: number): number {

@@ -28,6 +28,10 @@ export function reachWords({ log, database }: Whole): string {
   return more === 0 ? revision : `${revision}, and ${formatCount(more, 'more write')} in its log`;
 }
 
+export function bestWords(directories: Directories, best: Whole): string {
+  return `${labelOf(directories, best)} has the best data: ${reachWords(best)}`;
+}
+
 /** Null if etcd can start on it. */
 export function faultOf({ log, database, misfit }: DirectoryEvidence): string | null {
   const faults = [

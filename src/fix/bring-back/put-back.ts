@@ -6,6 +6,7 @@ import { KV } from '../../api/methods.ts';
 import { equalBytes } from '../../base/bytes.ts';
 import { messageOf } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { isOutOfSpace, quotaOf } from '../../checks/cluster/quota.ts';
 import type { Client } from '../../client/client.ts';
@@ -24,7 +25,7 @@ const recordBytes = 60;
 const pageSlack = 1.5;
 
 export function bytesOf(lost: readonly Lost[]): number {
-  return lost.reduce((sum, { kv }) => sum + kv.key.length + kv.value.length, 0);
+  return sum(lost, ({ kv }) => kv.key.length + kv.value.length);
 }
 
 /** Throws a Failure if a member would reach its quota, at which the cluster refuses the writes of everybody. */
