@@ -7,6 +7,43 @@ export function shellLine(words: readonly string[]): string {
   return words.map((word) => (harmless.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ');
 }
 
+/** A line that the shell ignores. Control characters are replaced, so that the text cannot start a new line. */
+export function comment(text: string): string {
+  return `# ${text}`.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, '?');
+}
+
+export function isComment(line: string): boolean {
+  return line.startsWith('#');
+}
+
+/** Fails with an explanation unless `test` succeeds. It is one operand of `&&`, and does not exit an interactive shell. */
+export function orStop(test: string, reason: string): string {
+  return `{ ${test} || ! ${shellLine(['echo', `STOP: ${reason}`])}; }`;
+}
+
+const readAnswer = 'read -r answer';
+
+/** Waits for the user, and fails unless one of `answers` is typed. */
+export function prompt(question: string, answers: readonly string[]): string {
+  const tests = answers.map((answer) => `test "$answer" = ${answer}`);
+  return `${shellLine(['printf', '%s ', question])} && ${readAnswer} && { ${tests.join(' || ')}; }`;
+}
+
+/**
+ * Makes pasted lines stop at the first failure. Consecutive commands are joined with `&&`. A chain cannot span a comment:
+ * the comment may describe a manual step, and zsh runs comments by default. So a chain that follows another one starts
+ * with a prompt.
+ */
+export function failFast(lines: readonly string[]): readonly string[] {
+  const isCommand = (line: string | undefined): boolean => line !== undefined && !isComment(line);
+  return lines.flatMap((line, i) => {
+    if (!isCommand(line)) return [line];
+    const resumes = !isCommand(lines[i - 1]) && lines.slice(0, i).some(isCommand) && !line.includes(readAnswer);
+    const pause = resumes ? [`${prompt('Did every step above succeed? Type yes to continue:', ['yes'])} &&`] : [];
+    return [...pause, isCommand(lines[i + 1]) ? `${line} &&` : line];
+  });
+}
+
 /** Sets a flag such as `--rate` to a value: removes it and appends it. */
 export function withFlag(words: readonly string[], flag: string, value: string): readonly string[] {
   return [...withoutFlag(words, flag), flag, value];

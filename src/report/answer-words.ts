@@ -1,4 +1,5 @@
 /** What the terminal and the page choose from an answer, and how they begin a sentence. */
+import { failFast } from '../base/shell-line.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import type { Answer, Cause, Remarks, Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
@@ -42,7 +43,7 @@ export function ownFacts({ facts, causes, notes: own }: TargetVerdict, notes: re
 /** The steps of a finding, or none if an earlier one has them all. Never a part of them: a procedure with a gap does harm. */
 export function newCommands(commands: readonly string[], before: readonly Finding[]): readonly string[] {
   const isShown = before.some((finding) => commands.every((command) => finding.commands.includes(command)));
-  return isShown ? [] : commands;
+  return isShown ? [] : failFast(commands);
 }
 
 /** For the start of a sentence. What no word is stays as it is: `infra1`, `etcd`, and each of `names`. */

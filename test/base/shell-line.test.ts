@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { shellLine, withFlag } from '../../src/base/shell-line.ts';
+import { failFast, orStop, shellLine, withFlag } from '../../src/base/shell-line.ts';
 
 describe('shellLine', () => {
   it.each([
@@ -23,4 +23,15 @@ describe('withFlag', () => {
     { words: ['bench', '--rate', '9', 'run'], expected: ['bench', 'run', '--rate', '5'] },
     { words: ['bench', 'run', '--rate=9'], expected: ['bench', 'run', '--rate', '5'] },
   ])('$words', ({ words, expected }) => expect(withFlag(words, '--rate', '5')).toEqual(expected));
+});
+
+it.each([
+  { what: 'a command fails', lines: ['echo 1', 'false', 'echo 2'], answer: '', printed: '1' },
+  { what: 'a manual step is not confirmed', lines: ['echo 1', '# by hand', 'echo 2'], answer: 'no', printed: '1' },
+  { what: 'a manual step is confirmed', lines: ['echo 1', '# by hand', 'echo 2'], answer: 'yes', printed: '12' },
+  { what: 'a precondition is false', lines: [orStop('false', "it's off"), 'echo 2'], answer: '', printed: '' },
+  { what: 'a precondition is true', lines: [orStop('true', "it's off"), 'echo 2'], answer: '', printed: '2' },
+])('pasted lines print "$printed" if $what', ({ lines, answer, printed }) => {
+  const { stdout } = spawnSync('sh', ['-c', failFast(lines).join('\n')], { input: `${answer}\n`, encoding: 'utf8' });
+  expect(stdout.replace(/\D/g, '')).toBe(printed);
 });
