@@ -6,7 +6,7 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
 import type { CertificateEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../bench/evidence/gather-cluster.ts';
-import { type HostEvidence, memberHostFacts, withCpuQuotas } from '../bench/evidence/host-facts.ts';
+import { type HostEvidence, memberHostFacts, withLocalLimits } from '../bench/evidence/host-facts.ts';
 import { etcdAt, isHere, localEtcds } from '../bench/evidence/local-etcds.ts';
 import { certificateAt, certificateEvidence } from '../bench/evidence/member-probe.ts';
 import type { ServerCalls } from '../bench/evidence/server-calls.ts';
@@ -99,7 +99,7 @@ export async function askCluster(
     ...(repeated === undefined ? {} : { repeated }),
   });
   progress.clear();
-  return { kind: 'cluster', evidence: await withCpuQuotas(evidence), host: await hostOf(endpoints.filter(isHere)) };
+  return { kind: 'cluster', evidence: await withLocalLimits(evidence), host: await hostOf(endpoints.filter(isHere)) };
 }
 
 /**

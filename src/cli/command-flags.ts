@@ -371,6 +371,12 @@ export const fixFlags: readonly Flag[] = [
     help: 'change the cluster without asking; without it the plan is shown',
   },
   {
+    name: 'confirm',
+    value: 'WHAT,…',
+    group: 'Procedure',
+    help: 'vouch for what bench cannot check, which --yes never does: disk-space, copy (the data has been copied) or data-loss',
+  },
+  {
     name: 'peer-urls',
     value: 'URL,…',
     group: 'Procedure',

@@ -4,9 +4,17 @@ import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount, formatList } from '../base/figures.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import { describeDistribution } from '../checks/repairs/by-distribution.ts';
+import {
+  confirmationQuestion,
+  confirmations,
+  type Unknown,
+  unmetPreconditions,
+} from '../checks/repairs/preconditions.ts';
+import type { RepairStep } from '../checks/repairs/repair.ts';
 import { carryOut } from '../fix/carry-out.ts';
 import { defragProcedure } from '../fix/defragment.ts';
-import { afterChange, demandAccess, type Procedure, type StepContext } from '../fix/procedure.ts';
+import { afterChange, blocked, demandAccess, type Procedure, type StepContext } from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { stepWords } from '../fix/step-words.ts';
@@ -15,7 +23,7 @@ import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { bringBackCommand } from './fix-bring-back.ts';
 import { clusterFrom } from './fix-cluster.ts';
-import { isAgreed, print, showLines } from './fix-dialog.ts';
+import { ask, isAgreed, print, showLines } from './fix-dialog.ts';
 import { fixRestore } from './fix-restore.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -30,6 +38,7 @@ const subjectsOf: Readonly<Record<string, string>> = {
 /** Flags that only these procedures take. */
 const ownFlags: Readonly<Record<string, readonly string[]>> = {
   to: ['upgrade'],
+  confirm: ['space', 'defrag', 'replace'],
   wait: ['upgrade', 'bring-back'],
   ...Object.fromEntries(['from', 'rev', 'restarted', 'json'].map((name) => [name, ['bring-back']])),
 };
@@ -51,6 +60,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   }
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
+  const confirmed = confirmationsIn(given.flags);
   if (procedure === 'restore') return fixRestore(subjects, given.flags, interrupts);
   if (procedure === 'bring-back')
     return bringBackCommand({ given, subject: subjects[0]!, waitMsMax: awayMsMax }, interrupts);
@@ -70,7 +80,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   if (!(await isAgreed(given.flags))) return ExitCode.pass;
   interrupts.watch();
   try {
-    return await carryOutAll(plan, evidence, { cluster, awayMsMax }, interrupts);
+    return await carryOutAll(plan, evidence, { cluster, awayMsMax, confirmed }, interrupts);
   } finally {
     interrupts.release();
   }
@@ -91,24 +101,52 @@ function peerUrlsIn(flags: TypedFlags): readonly string[] {
   return (flags.text('peer-urls') ?? '').split(',').filter((url) => url !== '');
 }
 
+function confirmationsIn(flags: TypedFlags): readonly string[] {
+  const words = flags.all('confirm').flatMap((text) => text.split(','));
+  const unknown = words.find((word) => !Object.hasOwn(confirmations, word));
+  if (unknown !== undefined)
+    throw usage(`--confirm does not accept "${unknown}"`, `use ${Object.keys(confirmations).join(', ')}`);
+  return words;
+}
+
+/** Throws a Failure, and shows no plan, if a precondition is already known to be false. */
 function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): void {
+  const unmet = unmetPreconditions(evidence, steps);
+  const blocker = unmet.find((each) => each.state === 'blocks');
+  if (blocker !== undefined) throw blocked(blocker);
   print('', words);
   if (steps.length === 0) return;
   process.stdout.write('\n');
   for (const [i, step] of steps.entries())
     showLines(`${i + 1}. `, stepWords(step, evidence), step.do === 'by-hand' ? step.lines : []);
   process.stdout.write('\n');
+  const distribution = steps.some((step) => step.do === 'by-hand' && !step.upgrades) && describeDistribution(evidence);
+  if (distribution) print('', `Note: ${distribution}.`);
+  for (const each of unmet) if (each.state === 'unknown') print('', `Check first: ${each.check}.`);
   for (const note of notes) print('', note);
 }
 
-/** Ctrl-C lets the step end that is under way, because etcd goes on with it anyway. */
+interface Settings extends Pick<StepContext, 'cluster' | 'awayMsMax'> {
+  /** The values of `--confirm`. */
+  readonly confirmed: readonly string[];
+}
+
+/** Ctrl-C lets the current step finish, because etcd continues with it anyway. */
 async function carryOutAll(
   { steps, next }: Procedure,
   evidence: ClusterEvidence,
-  { cluster, awayMsMax }: Pick<StepContext, 'cluster' | 'awayMsMax'>,
+  settings: Settings,
   interrupts: Interrupts,
 ): Promise<number> {
+  const { cluster, awayMsMax, confirmed } = settings;
   const progress = new Progress(stderrSink(), nowMs);
+  const done: RepairStep[] = [];
+  const confirm = async (unknown: Unknown): Promise<boolean> => {
+    if (unknown.confirmations.some((word) => confirmed.includes(word))) return true;
+    progress.clear();
+    const answer = await ask(`Check first: ${unknown.check}.\n${confirmationQuestion(unknown)} `, interrupts.stop);
+    return unknown.confirmations.some((word) => word === answer);
+  };
   process.stdout.write('\n');
   for (const [i, step] of steps.entries()) {
     if (interrupts.stop.aborted) return interrupted(steps.length - i);
@@ -119,15 +157,15 @@ async function carryOutAll(
       showLines(`${i + 1}. `, words, lines);
     };
     tell(stepWords(step, evidence));
-    const done = carryOut(step, { cluster, steps, stop: interrupts.stop, tell, say, awayMsMax }).catch(
-      (thrown: unknown) => {
-        throw i === 0 ? thrown : afterChange(thrown);
-      },
-    );
-    const seen = await orAborted(done, interrupts.abandon).finally(() => progress.clear());
-    if (seen === null) return interrupted(steps.length - i);
+    const context = { cluster, steps, done, confirm, stop: interrupts.stop, tell, say, awayMsMax };
+    const running = carryOut(step, context).catch((thrown: unknown) => {
+      throw done.every((each) => each.do === 'by-hand') ? thrown : afterChange(thrown);
+    });
+    const outcome = await orAborted(running, interrupts.abandon).finally(() => progress.clear());
+    if (outcome === null) return interrupted(steps.length - i);
+    if (!outcome.isSkipped) done.push(step);
     const ms = nowMs() - startedMs;
-    print(`${i + 1}. `, ms < 1 ? seen : `${seen} (${formatDurationMs(ms)})`);
+    print(`${i + 1}. `, ms < 1 ? outcome.text : `${outcome.text} (${formatDurationMs(ms)})`);
   }
   if (interrupts.stop.aborted) return interrupted(0);
   process.stdout.write('\n');
@@ -136,7 +174,7 @@ async function carryOutAll(
     const rest = next(after);
     if (rest !== null) {
       show(rest, after);
-      return carryOutAll(rest, after, { cluster, awayMsMax }, interrupts);
+      return carryOutAll(rest, after, settings, interrupts);
     }
   }
   process.stdout.write('Done.\n');

@@ -1,5 +1,7 @@
 /** How `bench fix` talks: words that fit the terminal, lines to type, and the question before a change. */
+import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
+import { failFast } from '../base/shell-line.ts';
 import { printable, wrapText } from '../report/text.ts';
 import type { TypedFlags } from './flags.ts';
 import { columnsOf } from './output.ts';
@@ -14,16 +16,21 @@ export function print(prefix: string, text: string): void {
 /** Lines to type are not wrapped, so that they can be pasted. */
 export function showLines(prefix: string, words: string, lines: readonly string[]): void {
   print(prefix, words);
-  for (const line of lines) process.stdout.write(printable(`   ${line}\n`));
+  for (const line of failFast(lines)) process.stdout.write(printable(`   ${line}\n`));
 }
 
 export async function isAgreed(flags: TypedFlags): Promise<boolean> {
   if (flags.has('yes')) return true;
-  if (process.stdin.isTTY && process.stdout.isTTY) {
-    const lines = createInterface({ input: process.stdin, output: process.stdout });
-    const answer = await lines.question('\nDo it now? [y/N] ').finally(() => lines.close());
-    if (/^y(es)?$/i.test(answer.trim())) return true;
-  }
+  if (/^y(es)?$/i.test((await ask('\nDo it now? [y/N] ')) ?? '')) return true;
   print('', 'Nothing was changed. Add --yes to do it.');
   return false;
+}
+
+/** Null without a terminal, and after Ctrl-C, Ctrl-D or `stop`. */
+export async function ask(question: string, stop?: AbortSignal): Promise<string | null> {
+  if (!process.stdin.isTTY || !process.stdout.isTTY) return null;
+  const lines = createInterface({ input: process.stdin, output: process.stdout, ...(stop && { signal: stop }) });
+  const closed = once(lines, 'close').then(() => null);
+  const answer = lines.question(printable(question)).catch(() => null);
+  return (await Promise.race([answer, closed]).finally(() => lines.close()))?.trim() ?? null;
 }

@@ -1,32 +1,73 @@
-/** Carries out one step of a repair, and verifies it. Each looks at the cluster anew before it changes something. */
+/** Runs one step of a repair: checks its preconditions on fresh evidence, makes the change, and verifies the result. */
 import { randomBytes } from 'node:crypto';
 import { AlarmRequest_AlarmAction, AlarmType } from '../api/gen/etcdserverpb/maintenance.ts';
 import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
-import { messageOf } from '../base/failure.ts';
+import { Failure, messageOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import type { MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
-import { missedMembers, quorumStateOf } from '../checks/cluster/member-state.ts';
-import { isOutOfSpace } from '../checks/cluster/quota.ts';
+import type { ClusterEvidence, MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
+import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import {
+  blockerOf,
+  confirmations,
+  hasPreconditions,
+  type Pointless,
+  survivesFullDisk,
+  unmetPreconditions,
+} from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { addMember, awaitHand, moveLeader, removeMember } from './member-steps.ts';
-import { demandMajority, type StepContext, stuck } from './procedure.ts';
+import { blocked, demandMajority, refused, type StepContext, stuck } from './procedure.ts';
 import { saveCopy } from './saved-copy.ts';
 import { awaitUpgrade } from './upgrade-step.ts';
 
 const compactMsMax = 10 * 60_000;
 const defragmentMsMax = 30 * 60_000;
 
-/** Resolves with what was seen afterwards. Rejects with a Failure if it did not help. */
-export async function carryOut(step: RepairStep, context: StepContext): Promise<string> {
+export interface Outcome {
+  /** What was observed afterwards, or why the step was skipped. */
+  readonly text: string;
+  readonly isSkipped: boolean;
+}
+
+/** Rejects with a Failure if a precondition is false or the step fails. */
+export async function carryOut(step: RepairStep, context: StepContext): Promise<Outcome> {
+  const evidence = hasPreconditions(step) ? await context.cluster.look() : null;
+  const pointless = evidence && (await checkPreconditions(step, evidence, context));
+  if (pointless !== null) return { text: `skipped: ${pointless.reason}`, isSkipped: true };
+  return { text: await run(step, evidence, context), isSkipped: false };
+}
+
+/** A later step that is already known to be harmful stops the repair too: half a repair is only risk. */
+async function checkPreconditions(
+  step: RepairStep,
+  evidence: ClusterEvidence,
+  { steps, done, confirm }: StepContext,
+): Promise<Pointless | null> {
+  demandMajority(evidence);
+  const unmet = unmetPreconditions(evidence, [step], done);
+  const pointless = unmet.find((each) => each.state === 'pointless');
+  if (pointless !== undefined) return pointless;
+  const blocker = blockerOf(evidence, steps.slice(steps.indexOf(step)));
+  if (blocker !== null) throw blocked(blocker);
+  for (const each of unmet) {
+    if (each.state !== 'unknown' || each.confirmations.length === 0 || (await confirm(each))) continue;
+    const flags = each.confirmations.map((word) => `--confirm ${word} if ${confirmations[word]}`);
+    throw refused(`bench cannot check this itself: ${each.check}`, `run this again with ${flags.join(', or with ')}`);
+  }
+  return null;
+}
+
+/** `evidence` is that of the preconditions, if the step has any. */
+async function run(step: RepairStep, evidence: ClusterEvidence | null, context: StepContext): Promise<string> {
   const { cluster } = context;
   switch (step.do) {
     case 'compact':
       return compact(step.revision, cluster);
     case 'defragment':
-      return defragment(step.member, cluster);
+      return defragment(step.member, evidence && quorumStateOf(evidence).leader, cluster);
     case 'move-leader':
       return moveLeader(step.from, step.to, cluster);
     case 'disarm':
@@ -60,14 +101,22 @@ async function compact(revision: number, cluster: FixedCluster): Promise<string>
   return 'compacted';
 }
 
-async function defragment(member: MemberEvidence, cluster: FixedCluster): Promise<string> {
-  const evidence = await cluster.look();
-  demandMajority(evidence);
-  const { leader } = quorumStateOf(evidence);
-  if (missedMembers(evidence).length > 0 && !isOutOfSpace(evidence))
-    throw stuck('another member has gone away meanwhile', 'start it, and run this again');
+async function defragment(
+  member: MemberEvidence,
+  leader: MemberEvidence | null,
+  cluster: FixedCluster,
+): Promise<string> {
   const { dbSize } = await cluster.on(member, Maintenance.Status, {});
-  await cluster.on(member, Maintenance.Defragment, {}, defragmentMsMax);
+  try {
+    await cluster.on(member, Maintenance.Defragment, {}, defragmentMsMax);
+  } catch (thrown) {
+    if (thrown instanceof Failure && thrown.code === 'FIX_REFUSED') throw thrown;
+    const restart = survivesFullDisk(member) ? '' : `, restart etcd there (this version crashes at its next write)`;
+    throw stuck(
+      `defragmenting ${member.name} failed: ${messageOf(thrown).replace(/^.* desc = /, '')}`,
+      `defragment no other member. On ${member.name}, check the free disk space, delete any member/snap/db.tmp.* file${restart}, and run this again`,
+    );
+  }
   const { dbSizeBytes } = await cluster.caughtUp(member, leader ?? member);
   return `${formatBytes(dbSize)} became ${formatBytes(dbSizeBytes)}`;
 }

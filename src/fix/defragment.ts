@@ -1,34 +1,22 @@
 /** Gives unused space back, one member after the other. */
-import { formatBytes, formatList } from '../base/figures.ts';
+import { formatBytes } from '../base/figures.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
-import { missedMembers, quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
 import { defragDangers, defragmented, planDefragmentation, unusedBytes } from '../checks/repairs/defragmentation.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
-import { demandMajority, type Procedure, refused } from './procedure.ts';
+import { demandMajority, type Procedure } from './procedure.ts';
 
 export function defragProcedure(evidence: ClusterEvidence): Procedure {
   demandMajority(evidence);
   const steps = planDefragmentation(evidence);
   if (steps.length === 0) return { words: nothingWords(evidence), steps, notes: [] };
-  demandSpareMember(evidence);
   const unused = defragmented(steps).map((member) => `${member.name} ${formatBytes(unusedBytes(member))}`);
   return {
     words: `Unused space in the database files: ${unused.join(', ')}.`,
     steps,
     notes: defragmentNotes(evidence, steps),
   };
-}
-
-/** While writes work, no member is defragmented that they need. */
-export function demandSpareMember(evidence: ClusterEvidence): void {
-  const missed = missedMembers(evidence);
-  if (missed.length === 0) return;
-  const away = formatList(missed.map(({ name }) => name));
-  throw refused(
-    `${away} is away: writes would stop if another member ended while it is defragmented`,
-    `start ${away} first, and then run this again`,
-  );
 }
 
 /** The figures "in use" can hide space, and at the quota that is what people look for. */
@@ -46,7 +34,6 @@ export function defragmentNotes(evidence: ClusterEvidence, steps: readonly Repai
     isAlone
       ? 'All requests wait while it is defragmented.'
       : 'Requests to a member wait while it is defragmented. Clients that time out go on at another one.',
-    'A member needs as much free disk space for it as it uses of its file.',
     ...defragDangers(evidence, steps),
   ];
 }

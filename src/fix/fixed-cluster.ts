@@ -6,6 +6,7 @@ import { messageOf } from '../base/failure.ts';
 import { endpointOf, isLocal } from '../bench/evidence/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence, StatusEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../bench/evidence/gather-cluster.ts';
+import { withLocalLimits } from '../bench/evidence/host-facts.ts';
 import { type Answer, type Place, ServerCalls } from '../bench/evidence/server-calls.ts';
 import { targetFailure } from '../bench/guards/control.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
@@ -40,7 +41,7 @@ export class FixedCluster {
 
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
-    return withUniqueNames(await gatherCluster(this.#options));
+    return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options)));
   }
 
   /** Calls this member and no other, also behind a load balancer. */

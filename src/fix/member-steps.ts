@@ -71,7 +71,6 @@ async function patiently({ tell, stop }: StepContext, change: () => Promise<unkn
 }
 
 const goals = {
-  removed: 'is removed',
   'caught-up': 'has caught up',
   'has-room': 'has room',
 } as const;
@@ -83,7 +82,9 @@ export async function awaitHand({ until }: HandStep, { cluster, tell, stop }: St
   tell(`waiting until ${name} ${goals[until.is]}`);
   for (let unreachedLooks = 0; !stop.aborted;) {
     const now = await cluster.look();
-    const member = now.members.find((each) => each.peerUrls.some((url) => peerUrls.includes(url))) ?? null;
+    const member =
+      now.members.find((each) => each.id !== until.formerId && each.peerUrls.some((url) => peerUrls.includes(url))) ??
+      null;
     if (await isReached(until.is, member, now, cluster)) return `${name} ${goals[until.is]}`;
     const isHeard = until.is === 'caught-up' && member !== null && memberState(member, now) === 'unreached';
     unreachedLooks = isHeard ? unreachedLooks + 1 : 0;
@@ -100,7 +101,6 @@ async function isReached(
   now: ClusterEvidence,
   cluster: FixedCluster,
 ): Promise<boolean> {
-  if (goal === 'removed') return member === null;
   if (member === null || member.status.value === null) return false;
   if (goal === 'has-room') return (quotaShareOf(member) ?? 1) < quotaShareWarn;
   const { leader } = quorumStateOf(now);

@@ -6,6 +6,7 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { withheld } from '../bench/evidence/server-calls.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 
@@ -24,6 +25,10 @@ export interface StepContext {
   readonly cluster: FixedCluster;
   /** All of the procedure. */
   readonly steps: readonly RepairStep[];
+  /** The steps that have run, without those that were skipped. */
+  readonly done: readonly RepairStep[];
+  /** Whether the operator vouches for a precondition that bench cannot check. */
+  readonly confirm: (unknown: Unknown) => Promise<boolean>;
   /** Shows what the step waits for. */
   readonly tell: (words: string) => void;
   /** Prints words that stay, with lines to type. */
@@ -37,6 +42,10 @@ export interface StepContext {
 /** Before anything was changed. */
 export function refused(why: string, remedy: string): Failure {
   return new Failure('FIX_REFUSED', why, { exitCode: ExitCode.usage, remedy });
+}
+
+export function blocked({ reason, remedy }: Blocker): Failure {
+  return refused(reason, `${remedy} Then run this again`);
 }
 
 /** A step did not reach its goal. */

@@ -1,9 +1,9 @@
 /**
- * The way back from data directories. A majority is started as it is. Otherwise the best one makes a new cluster: with its log, by a
- * forced start on a copy, or else from its database, as from a snapshot.
+ * Recovery from data directories. A quorum is started as it is. Otherwise the best directory becomes a new cluster: with its WAL,
+ * through a forced start on a copy, or else from its database, as from a snapshot.
  */
-import { basename, join, resolve } from 'node:path';
-import { capital, formatBytes, formatCount, formatList } from '../base/figures.ts';
+import { join, resolve } from 'node:path';
+import { capital, formatBytes, formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { bytesOf } from '../bench/evidence/data-files.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../bench/evidence/directories.ts';
@@ -21,11 +21,12 @@ import {
   restoreLineOf,
   unlessOlder,
 } from '../checks/directories/words.ts';
-import { isKubernetes, whoHas } from '../checks/repairs/who-runs-it.ts';
+import { isVendor } from '../checks/repairs/distribution.ts';
+import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
-import { forcedSteps } from './forced-steps.ts';
 import { refused } from './procedure.ts';
-import { restoreInstructions, type RestoreRequest, timeOf } from './restore.ts';
+import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
+import { stepsByDistribution } from './restore-steps.ts';
 import { savedCluster } from './saved-cluster.ts';
 
 export interface WayBack {
@@ -61,8 +62,9 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   const running = directories.find(({ isRunning }) => isRunning);
   if (running !== undefined)
     throw refused(`a running etcd holds ${running.path}`, 'stop it first, or save a snapshot of it');
-  if (request.members !== null) return withoutLog(found, way.best, request, 'with --initial-cluster');
-  return way.is === 'start' ? asTheyAre(found, way.best) : fromLog(found, way.best, request);
+  return way.is === 'start' && request.members === null
+    ? asTheyAre(found, way.best)
+    : fromLog(found, way.best, request);
 }
 
 function databaseOf({ path }: DirectoryEvidence): string {
@@ -106,42 +108,63 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
   };
 }
 
-/** `when` completes the sentence that says why its log is of no use. */
-async function withoutLog(found: Found, best: Whole, request: Request, when: string): Promise<WayBack> {
-  const lost = `${capital(when)} the database is restored alone.`;
+async function withoutLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
   const alone = { ...found, way: { is: 'database', best } as const, isProven: false };
   const { words, steps } = await fromDatabase(alone, best, request);
-  return { words: [`${bestWords(found.directories, best)}.`, lost, ...words], copy: null, steps };
+  const why = 'Its WAL does not list it as a member, so only the database is restored.';
+  return { words: [`${bestWords(found.directories, best)}.`, why, ...words], copy: null, steps };
 }
 
 async function fromLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
   const { directories } = found;
   const { memberId, members: lists, commitIndex } = best.log.value;
+  const stored = await savedCluster(databaseOf(best));
+  // The WAL has the current members, and the database their names and client URLs.
   const members = lists[1]
-    .map((member) => ({ ...member, name: nameIn(directories, member.id) ?? member.id }))
+    .map((member) => ({
+      ...{ ...member, name: nameIn(directories, member.id) ?? member.id },
+      clientUrls: best.database.value.members.find(({ id }) => id === member.id)?.clientUrls ?? [],
+    }))
     .sort((a, b) => a.name.localeCompare(b.name));
   const own = members.find(({ id }) => id === memberId);
-  const { keyMarks } = await savedCluster(databaseOf(best));
-  const runners = whoHas({ members, keys: keyMarks, certificates: [] });
-  if (own === undefined) return withoutLog(found, best, request, 'without its list of members');
-  if (runners.every((runner) => isKubernetes(runner) && runner.force === undefined))
-    return withoutLog(found, best, request, `for ${formatList(runners.map(({ name }) => name))}`);
+  if (own === undefined) return withoutLog(found, best, request);
+  const [voters, learners] = [
+    members.filter(({ isLearner }) => !isLearner),
+    members.filter(({ isLearner }) => isLearner),
+  ];
+  const candidates = whoHas({ members, keys: stored.keyMarks, certificates: [] });
   const time = timeOf(request.now);
-  const copy = await planCopy(best.path, resolve(`etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`));
-  const dropped = writesAfter(best.log.value, commitIndex);
-  const trap = dropped === 0 ? '' : ` --force-new-cluster alone would drop ${formatCount(dropped, 'write')}.`;
-  const clientUrl = best.database.value.members.find(({ id }) => id === memberId)?.clientUrls[0] ?? 'URL';
+  const folder = `etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`;
+  const cluster = {
+    ...{ snapshot: `${folder}.db`, hasHash: true },
+    members: request.members === null ? [own] : typedMembers(request.members),
+  };
+  const steps = stepsByDistribution(
+    candidates,
+    () => ({ cluster, saved: { ...stored, voters, learners }, folder, isFromDirectory: true, time }),
+    () => ({ task: 'lostQuorum', affected: voters, member: own }),
+  );
+  const findings = [`${bestWords(directories, best)}.`, ...doubtWords(found)];
+  const uncommitted = formatCount(writesAfter(best.log.value, commitIndex), 'write');
+  if (candidates.every(isVendor)) {
+    const inWal = formatCount(writesAfter(best.log.value, best.database.value.appliedIndex), 'write');
+    const loss = `A procedure that restores only the database loses ${inWal}. One that force-starts the member loses ${uncommitted}.`;
+    return { words: [...findings, loss], copy: null, steps: steps.join('\n') };
+  }
+  const copy = await planCopy(best.path, resolve(folder));
+  const trap =
+    writesAfter(best.log.value, commitIndex) === 0 ? '' : ` --force-new-cluster alone would drop ${uncommitted}.`;
   return {
     words: [
-      `${bestWords(found.directories, best)}.`,
-      ...doubtWords(found),
-      `Otherwise the best one starts alone, on a copy in which all of its log counts as committed.${trap} Writes that got no answer may turn out done.`,
-      `bench writes that copy to ${copy.to} (${formatBytes(bytesOf(copy))}), and prints the steps. ${best.path} stays as it is.`,
+      ...findings,
+      `The new cluster starts from a copy in which the whole WAL counts as committed.${trap} Writes that got no response may take effect.`,
+      `bench writes that copy to ${copy.to} (${formatBytes(bytesOf(copy))}), and prints the steps. ${best.path} is not changed.`,
     ],
     copy,
-    steps: forcedSteps({
-      ...{ runners, members, own, clientUrl, isKubernetes: keyMarks.length > 0 },
-      ...{ folder: basename(copy.to), kept: `before-${time}`, database: databaseOf(best) },
-    }),
+    steps: [
+      `The copy is complete. Move ${folder} to ${cluster.members[0]!.name} if that is another host, and keep it private: it has all keys.`,
+      '',
+      ...steps,
+    ].join('\n'),
   };
 }

@@ -1,24 +1,17 @@
 /**
- * Prints how a cluster starts anew from a snapshot: for each machine, in order. It changes nothing itself, because the members
- * must be stopped, and the files are on other machines.
+ * Prints how to start a new cluster from a snapshot. It changes nothing itself, because the members must be stopped, and their files
+ * are on other hosts.
  */
-import { basename } from 'node:path';
-import { formatBytes, formatCount, formatList, formatNumber } from '../base/figures.ts';
+import { basename, resolve } from 'node:path';
+import { formatBytes, formatCount, formatNumber } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { BackupEvidence } from '../bench/evidence/backup.ts';
 import { unpackCommands } from '../checks/backup-checks.ts';
-import { ownRestore, serviceLines } from './own-restore.ts';
-import {
-  exchangeParts,
-  newRevisions,
-  type RestoredMember,
-  restoreLine,
-  restoreTool,
-  stopWords,
-  takesNewRevisions,
-  usualPlaces,
-} from './restore-lines.ts';
+import { isVendor } from '../checks/repairs/distribution.ts';
+import type { NamedMember } from '../checks/repairs/repair.ts';
+import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { refused } from './procedure.ts';
+import { stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
 
 export interface RestoreRequest {
@@ -41,11 +34,55 @@ export async function restoreInstructions({ path, members, now }: RestoreRequest
     throw unusable('it is packed', `${unpack}, and give what comes out`);
   }
   const saved = await savedCluster(backup.file);
-  const listed = members === null ? saved.voters : typedMembers(members);
-  const { words, isPlainToo } = ownRestore(backup, { ...saved, voters: listed });
-  if (!isPlainToo) return words;
-  const chosen = members === null ? knownMembers(backup.file, saved) : listed;
-  return words + linesFor(backup, saved, chosen, timeOf(now));
+  const typed = members === null ? null : typedMembers(members);
+  const listed = typed ?? saved.voters;
+  const candidates = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
+  const { file, hasHash } = backup;
+  // Not next to the database: k3s moves that directory away before it reads the file.
+  const withHash = resolve(hasHash ? file : 'restore.db');
+  return [
+    ...describeBackup(backup, saved),
+    ...(hasHash || !candidates.some(isVendor) ? [] : checksumLines(file, withHash)),
+    '',
+    ...stepsByDistribution(
+      candidates,
+      () => ({
+        cluster: { snapshot: shellLine([basename(file)]), members: typed ?? knownMembers(file, saved), hasHash },
+        ...{ saved, folder: null, isFromDirectory: !hasHash, time: timeOf(now) },
+      }),
+      () => ({
+        task: 'restore',
+        affected: listed,
+        member: listed[0] ?? { name: unnamed, peerUrls: [] },
+        file: withHash,
+      }),
+    ),
+  ].join('\n');
+}
+
+function describeBackup(
+  { file, bytes, revision, keys, hasHash }: BackupEvidence,
+  { hasUsers }: SavedCluster,
+): readonly string[] {
+  const content = [formatBytes(bytes), ...(keys === null ? [] : [formatCount(keys, 'key')])].join(', ');
+  const copy = [
+    "As a copy of a member's database it has no SHA-256, so a changed value would go unnoticed.",
+    'It lacks the writes that only the WAL of that member has.',
+  ];
+  return [
+    `${file} is intact: ${content}, up to revision ${formatNumber(revision ?? 0)}. All later writes will be lost.`,
+    ...(hasHash ? [] : copy),
+    ...(hasUsers ? ['Authentication is enabled in it, with the passwords and roles of that time.'] : []),
+  ];
+}
+
+function checksumLines(file: string, target: string): readonly string[] {
+  const [from, to] = [file, target].map((path) => shellLine([path]));
+  return [
+    "A distribution's restore requires the checksum. Write a copy that has one:",
+    '',
+    `   (cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`,
+  ];
 }
 
 /** For names of folders and clusters. */
@@ -57,10 +94,7 @@ export function timeOf(now: Date): string {
 const unnamed = 'NAME';
 
 /** Whoever is left out makes a second cluster, so nobody is guessed. */
-function knownMembers(
-  file: string,
-  { voters, learners, missing, isVoteKnown }: SavedCluster,
-): readonly RestoredMember[] {
+function knownMembers(file: string, { voters, learners, missing, isVoteKnown }: SavedCluster): readonly NamedMember[] {
   const names = new Set(voters.map(({ name }) => name));
   const areNamed = !names.has('') && names.size === voters.length;
   if (voters.length > 0 && areNamed && missing === 0 && isVoteKnown) return voters;
@@ -76,7 +110,7 @@ function knownMembers(
   );
 }
 
-function typedMembers(list: string): readonly RestoredMember[] {
+export function typedMembers(list: string): readonly NamedMember[] {
   const urls = new Map<string, readonly string[]>();
   for (const part of list.split(',')) {
     const [, name = '', url = ''] = /^([^=]+)=(https?:\/\/[^/\s]+:\d+)\/?$/.exec(part.trim()) ?? [];
@@ -88,81 +122,4 @@ function typedMembers(list: string): readonly RestoredMember[] {
     urls.set(name, [...(urls.get(name) ?? []), url]);
   }
   return [...urls].map(([name, peerUrls]) => ({ name, peerUrls }));
-}
-
-function linesFor(
-  { file, bytes, revision, keys, hasHash }: BackupEvidence,
-  { release, learners, hasUsers, keyMarks }: SavedCluster,
-  members: readonly RestoredMember[],
-  time: string,
-): string {
-  const cluster = { snapshot: shellLine([basename(file)]), members, release, hasHash, token: `restored-${time}` };
-  const kept = `before-${time}`;
-  const content = [formatBytes(bytes), ...(keys === null ? [] : [formatCount(keys, 'key')])].join(', ');
-  const machines = formatList(members.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`));
-  return [
-    `${file} is whole: ${content}, up to revision ${formatNumber(revision ?? 0)}. All that was written later is lost.`,
-    ...(hasHash ? [] : copyWords),
-    ...(hasUsers ? ['Users are switched on in it, with the passwords and roles of that time.'] : []),
-    '',
-    `The new cluster has ${machines}.`,
-    ...(release === '3.5' ? oldUrlWords : []),
-    ...learners.map(
-      ({ name, peerUrls }) => `${name || peerUrls.join()} was a learner. Stop it too, and add it again later.`,
-    ),
-    '',
-    ...stopWords,
-    ...serviceLines({ voters: members, keyMarks }, 'stop'),
-    '',
-    '2. Copy the snapshot to each machine of the new cluster. There, as root and in the folder of the copy, run its line.',
-    '   It makes a new folder that is called DIR, and changes nothing else:',
-    ...members.map((member) => `\n   # ${member.name}\n   ${restoreLine(member, cluster)}`),
-    '',
-    `   Where ${restoreTool(release)} is missing, "bench ctl" in its place does the same.`,
-    '',
-    '3. In the same folder, say where etcd has its data: DATA is its --data-dir, and WAL its --wal-dir, if it has one.',
-    '',
-    ...usualPlaces.map((line) => `   ${line}`),
-    '',
-    '   If the data of this machine are lost, make the folders anew, and give them to the user that etcd runs as:',
-    '   mkdir -p "$DATA/member" "$WAL"',
-    '',
-    `4. Put the new data in place. The old ones are kept in ${kept}, beside them. If the first line finds no such file,`,
-    '   nothing has changed: correct DATA or WAL.',
-    '',
-    `   ${exchangeParts(kept).join(' &&\n   ')}`,
-    '',
-    '5. When all machines are ready, start etcd on them.',
-    ...serviceLines({ voters: members, keyMarks }, 'start'),
-    '6. Restart what reads from etcd: in Kubernetes the API servers, then controllers, schedulers and kubelets.',
-    ...(release === null ? unknownReleaseWords : []),
-    ...(takesNewRevisions(release) ? [] : revisionWords(release)),
-    '',
-  ].join('\n');
-}
-
-const copyWords = [
-  "It has no sha256, as a copy of a member's database: a value in it may have changed, and nobody can notice that.",
-  'What only the log (WAL) of that member had is not in it.',
-];
-
-/** Releases 3.5.1 to 3.5.19 do not save a changed peer URL. */
-const oldUrlWords = [
-  'These URLs may be old, since etcd 3.5.1 to 3.5.19 does not save new ones. If a machine has another',
-  '--initial-advertise-peer-urls, run this again with --initial-cluster=NAME=URL,... for all members.',
-];
-
-const unknownReleaseWords = [
-  '',
-  'It does not say of which release it is. etcd 3.4 restores with "etcdctl" in place of "etcdutl". For "bench node", move its data',
-  'directory away in place of steps 2 to 4, and start each member with --restore SNAPSHOT.',
-];
-
-function revisionWords(release: string | null): readonly string[] {
-  const since = { '3.4': '3.4.27', '3.5': '3.5.10' }[release ?? ''] ?? '3.4.27 and 3.5.10';
-  return [
-    '',
-    `For Kubernetes, add ${newRevisions} to the lines of step 2, or its caches keep old data.`,
-    `${restoreTool(release)} has these flags from ${since} on.`,
-  ];
 }

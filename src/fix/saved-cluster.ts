@@ -9,15 +9,15 @@ import { Failure } from '../base/failure.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
 import { type BackupEvidence, gatherBackup } from '../bench/evidence/backup.ts';
 import { type KeyMark, keyMarksIn } from '../bench/evidence/distribution-marks.ts';
-import type { RestoredMember } from './restore-lines.ts';
+import type { NamedMember } from '../checks/repairs/repair.ts';
 import { refused } from './procedure.ts';
 
 export interface SavedCluster {
   /** `3.5`: the release without its patch. Null if it is not in there, as in snapshots of `bench node`. */
   readonly release: string | null;
   /** With an empty name where it is not known. */
-  readonly voters: readonly RestoredMember[];
-  readonly learners: readonly RestoredMember[];
+  readonly voters: readonly (NamedMember & { readonly clientUrls: readonly string[] })[];
+  readonly learners: readonly NamedMember[];
   /** How many voters are not in the list at all. */
   readonly missing: number;
   /** False if nobody knows whether the learners have been promoted. */
@@ -50,8 +50,8 @@ export async function savedCluster(path: string): Promise<SavedCluster> {
 
 function clusterIn(database: BoltFile): SavedCluster {
   const saved = [...database.records('members')].map(({ key, value }) => {
-    const { name = '', peerURLs, isLearner = false } = JSON.parse(value.toString()) as SavedMember;
-    return { id: key.toString(), name, peerUrls: peerURLs, isLearner };
+    const { name = '', peerURLs, clientURLs = [], isLearner = false } = JSON.parse(value.toString()) as SavedMember;
+    return { id: key.toString(), name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner };
   });
   const release = /^3\.\d+/.exec(valueIn(database, 'cluster', 'clusterVersion') ?? '')?.[0] ?? null;
   const voterIds = idsIn(valueIn(database, 'meta', 'confState') ?? '');
@@ -72,6 +72,7 @@ function clusterIn(database: BoltFile): SavedCluster {
 interface SavedMember {
   readonly name?: string;
   readonly peerURLs: readonly string[];
+  readonly clientURLs?: readonly string[];
   readonly isLearner?: boolean;
 }
 
@@ -87,7 +88,7 @@ function idsIn(confState: string): readonly string[] {
 }
 
 /** A restore with etcdctl 3.4 leaves the old members in the database, with other ids. */
-function withoutTwins<T extends RestoredMember>(members: readonly T[]): readonly T[] {
-  const keyOf = ({ name, peerUrls }: RestoredMember): string => JSON.stringify([name, peerUrls]);
+function withoutTwins<T extends NamedMember>(members: readonly T[]): readonly T[] {
+  const keyOf = ({ name, peerUrls }: NamedMember): string => JSON.stringify([name, peerUrls]);
   return [...new Map(members.map((member) => [keyOf(member), member])).values()];
 }

@@ -1,15 +1,14 @@
-/**
- * Makes room in a database that has reached its quota, or soon will. If the last hour of history does not fit either, that goes
- * too.
- */
+/** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
 import { formatShare } from '../base/figures.ts';
 import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
+import { liveDataRemedy } from '../checks/cluster/space-remedies.ts';
 import { defragmented } from '../checks/repairs/defragmentation.ts';
+import { spareVoter } from '../checks/repairs/preconditions.ts';
 import { planSpace, restOfHistory } from '../checks/repairs/space.ts';
-import { defragmentNotes, demandSpareMember } from './defragment.ts';
-import { demandMajority, type Procedure, refused, stuck } from './procedure.ts';
+import { defragmentNotes } from './defragment.ts';
+import { blocked, demandMajority, type Procedure, refused, stuck } from './procedure.ts';
 
 export function spaceProcedure(evidence: ClusterEvidence): Procedure {
   demandMajority(evidence);
@@ -23,8 +22,10 @@ export function spaceProcedure(evidence: ClusterEvidence): Procedure {
   const share = shareOf(evidence);
   if (!isRefusing && share < quotaShareWarn)
     return { words: `There is room: ${formatShare(share)} of the quota is in use.`, steps: [], notes: [] };
-  if (!isRefusing) demandSpareMember(evidence);
+  const blocker = spareVoter({ evidence });
+  if (blocker !== null) throw blocked(blocker);
   const steps = planSpace(evidence);
+  if (steps.length === 0) throw fullOfLiveData(evidence);
   const keepsHistory = restOfHistory(evidence, steps) !== null;
   return {
     words: `${formatShare(share)} of the quota is in use${isRefusing ? ', and all writes are refused' : ''}.`,
@@ -32,7 +33,7 @@ export function spaceProcedure(evidence: ClusterEvidence): Procedure {
     notes: [
       ...(steps.some((step) => step.do === 'compact') ? historyNotes : []),
       ...(keepsHistory && defragmented(steps).length > 0
-        ? ['If there is too little room then, the last hour of history goes too.']
+        ? ['If that does not free enough space, the last hour of history is compacted too.']
         : []),
       ...defragmentNotes(evidence, steps),
     ],
@@ -41,23 +42,27 @@ export function spaceProcedure(evidence: ClusterEvidence): Procedure {
 }
 
 const historyNotes = [
-  'Old versions of keys are removed, and no key. Clients that still watch or read at one have to begin anew.',
+  'Compaction removes old revisions, not keys. Clients that watch or read at a removed revision must start again.',
 ];
 
 function nextProcedure(evidence: ClusterEvidence, keepsHistory: boolean): Procedure | null {
   const share = shareOf(evidence);
   if (share < quotaShareWarn && !isOutOfSpace(evidence)) return null;
-  if (!keepsHistory)
-    throw stuck(
-      `${formatShare(share)} of the quota is still in use: the keys themselves fill it`,
-      'delete keys ("bench check --endpoints ... --contents" says which are many), or restart each member with a larger --quota-backend-bytes; then run this again',
-    );
+  const steps = keepsHistory ? planSpace(evidence, 0) : [];
+  if (steps.length === 0) throw fullOfLiveData(evidence);
   return {
     words: `${formatShare(share)} of the quota is still in use: the last hour of history does not fit.`,
-    steps: planSpace(evidence, 0),
+    steps,
     notes: [],
     next: (after) => nextProcedure(after, false),
   };
+}
+
+function fullOfLiveData(evidence: ClusterEvidence): Error {
+  return stuck(
+    `live data fills ${formatShare(shareOf(evidence))} of the quota, and no compaction or defragmentation can free it`,
+    liveDataRemedy,
+  );
 }
 
 function shareOf(evidence: ClusterEvidence): number {

@@ -4,8 +4,6 @@ import type { DirectoryEvidence } from '../../src/bench/evidence/directories.ts'
 import { found, unseen } from '../../src/bench/evidence/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
 import { judgeDirectories } from '../../src/checks/directories/directories-verdict.ts';
-import { whoHas } from '../../src/checks/repairs/who-runs-it.ts';
-import { forcedSteps } from '../../src/fix/forced-steps.ts';
 
 interface Shape {
   /** The last index of each term, from term 2 on. The first entry of a term is no write. */
@@ -120,17 +118,4 @@ it.each([
 
 it('without any database it fails', () => {
   expect(told(...['a', 'b'].map((id) => directory(id, { lost: 'database' }))).first).toMatch(/^FAIL no cluster/);
-});
-
-it.each([
-  { mark: 'kubeadm', stop: 'crictl ps', data: '/var/lib/etcd', start: '--force-new-cluster' },
-  { mark: 'k3s', stop: 'systemctl stop k3s', data: '/var/lib/rancher/k3s/server/db/etcd', start: '--cluster-reset' },
-] as const)('$mark gets the copy between its stop and its forced start', ({ mark, stop, data, start }) => {
-  const members = ['a', 'b'].map((name) => ({ name: `${name}-0123abcd`, peerUrls: [], isLearner: false }));
-  const runners = whoHas({ members, keys: ['kubernetes', mark], certificates: [] }).filter(({ id }) => id === mark);
-  const steps = forcedSteps({
-    ...{ runners, members, own: members[0]!, clientUrl: 'URL', isKubernetes: true },
-    ...{ folder: 'copy', kept: 'before', database: 'db' },
-  });
-  expect(steps).toMatch(new RegExp(`${stop}[^]*DATA=${data}\\n[^]*mv copy/member/snap[^]*${start}`));
 });

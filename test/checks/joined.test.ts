@@ -153,7 +153,6 @@ it('what explains nothing is a remark, and no finding', () => {
 });
 
 it.each([
-  { path: '/etc/kubernetes/pki/etcd/server.crt', command: 'kubeadm certs renew all' },
   { path: '/var/lib/rancher/rke2/server/tls/etcd/server-client.crt', command: 'systemctl restart rke2-server' },
   { path: '/etc/etcd/server.crt', command: undefined },
 ])('a certificate that ends in $path is renewed by $command', ({ path, command }) => {
@@ -164,6 +163,23 @@ it.each([
   const { evidence, commands } = findings.find(({ id }) => id === 'certificates')!;
   expect(evidence).toContain(`${path} ends on 2026-05-03 at 08:15 UTC`);
   expect(commands.at(-1)).toBe(command);
+});
+
+it.each([
+  { subject: 'CN=infra3', down: false, renewals: 3 },
+  { subject: 'CN=infra3', down: true, renewals: 0 },
+  { subject: 'CN=etcd-ca', down: false, renewals: 0 },
+])('kubeadm renews $subject on $renewals nodes if a member is down: $down', ({ subject, down, renewals }) => {
+  const { members, ...rest } = withMember(2, ({ certificates: [shown] }) => ({
+    certificates: [{ ...shown!, subject, issuer: 'CN=etcd-ca', port: 'client', validTo: '2026-05-03T08:15:00.000Z' }],
+  }));
+  const evidence = {
+    ...{ ...rest, keyMarks: found(['kubernetes', 'kubeadm'] as const) },
+    members: members.map((member, i) => (down && i === 1 ? { ...member, ...away } : member)),
+  };
+  const config = configOf('infra3', '--cert-file=/etc/kubernetes/pki/etcd/server.crt');
+  const { commands } = judgeEvidence(cluster(evidence, { config })).findings.find(({ id }) => id === 'certificates')!;
+  expect(commands.filter((line) => line.includes('kubeadm certs renew all'))).toHaveLength(renewals);
 });
 
 describe('nobody answers', () => {

@@ -74,11 +74,9 @@ describe('the steps', () => {
     const env =
       'env ETCDCTL_ENDPOINTS=https://infra1:2379,https://infra2:2379 ETCDCTL_CACERT=ca.crt ETCDCTL_USER=root etcdctl';
     expect(printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]))).toEqual([
-      '# on infra3: if the disk can be read, copy its data directory and, if it has one, its --wal-dir, and keep the copy: ' +
-        'it may have keys that nobody else has',
-      '# if a command times out, or says unhealthy cluster, wait 5 s and repeat it',
+      expect.stringMatching(/^# if a command times out/),
       `${env} member remove a3`,
-      '# on infra3: once removed, stop etcd, and move away its data directory and, if it has one, its --wal-dir',
+      expect.stringMatching(/^# on infra3: once removed, stop etcd, and move away its data directory/),
       `${env} member add infra3 --peer-urls=https://infra3:2380`,
       '# on infra3: start etcd with --initial-cluster-state=existing and ' +
         '--initial-cluster=infra1=https://infra1:2380,infra2=https://infra2:2380,infra3=https://infra3:2380',
@@ -88,10 +86,8 @@ describe('the steps', () => {
   it('stay one line each, whatever the name is', () => {
     const evidence = cluster({}, {}, { ...away, name: 'c\nreboot; $(reboot)' });
     const steps = printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]));
-    expect(steps[3]).toBe(
-      "# on 'c?reboot; $(reboot)': once removed, stop etcd, and move away its data directory and, if it has one, its --wal-dir",
-    );
-    expect(steps[5]).not.toContain('\n');
+    expect(steps[2]).toMatch(/^# on 'c\?reboot; \$\(reboot\)': once removed/);
+    expect(steps[4]).not.toContain('\n');
   });
 });
 
@@ -120,27 +116,21 @@ describe('an only member with the default peer URL', () => {
     const { remedy, commands } = findingOf(evidence, 'membership');
     expect(remedy).toMatch(/^It cannot join: the member list has http:\/\/localhost:2380 for a/);
     expect(commands).toEqual([]);
-    expect(findingOf(evidence, 'quorum-margin').commands.join('\n')).toMatch(shown);
+    expect(findingOf(evidence, 'quorum-margin').commands.join('\n')).toContain('bench fix restore DATA-DIR');
   });
-});
-
-it('members that have found each other at local URLs stay there', () => {
-  const { members, ...rest } = clusterOf({ a: 'up', b: 'down' });
-  const local = members.map((each, i) => ({ ...each, peerUrls: [`http://127.0.0.1:${2380 + i}`] }));
-  const { commands } = judgeCluster({ ...rest, members: local }).findings.find(({ id }) => id === 'quorum-margin')!;
-  expect(commands.join('\n')).toMatch(/^(?!.*listen-peer-urls).*force-new-cluster/s);
 });
 
 describe('without a quorum', () => {
   const commandsFor = (evidence: ClusterEvidence): readonly string[] =>
     judgeCluster(evidence).findings.find(({ id }) => id === 'quorum-margin')!.commands;
 
-  it('nobody is forced before members that run, or hang, have shown how far they are', () => {
+  it('all members are stopped, and their data directories decide', () => {
     const { evidence } = quorumCases.find(({ what }) => what.startsWith('three of five are down, and b'))!;
-    const commands = commandsFor(evidence);
-    const compared = commands.findIndex((line) => line.includes('bench check --backup DIR/member/snap/db'));
-    expect(commands[compared]).toMatch(/^# on b: .* above 80000, start etcd here .* not on a,/);
-    expect(commands.findIndex((line) => line.includes('on a: start etcd with --force-new-cluster'))).toBe(compared + 1);
+    const text = commandsFor(evidence).join('\n');
+    expect(text).toMatch(
+      /^# on a, b, c, d and e: stop etcd\n.*other data directory.*\n# on a: bench fix restore DATA-DIR /m,
+    );
+    expect(text).not.toContain('--force-new-cluster');
   });
 
   it('nobody is forced while the others may work beyond a broken network', () => {

@@ -8,6 +8,8 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 export const main = join(root, 'dist/cli/main.js');
+/** Defines `bench` in a shell script. */
+export const benchFunction = `bench() { '${process.execPath}' '${main}' "$@"; }`;
 
 export interface Ended {
   readonly code: number | null;

@@ -5,10 +5,11 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { expect } from 'vitest';
-import { bench } from './bench.ts';
+import { expect, vi } from 'vitest';
+import { bench, benchFunction, start } from './bench.ts';
 import { type Etcd, type EtcdOptions, startEtcdCluster } from './etcd.ts';
 import { etcd34, type Release } from './releases.ts';
+import { RestoreSteps } from './restore-steps.ts';
 
 /** The keys that `save` puts. */
 export const saved: readonly string[] = Array.from({ length: 6 }, (_, i) => `saved-${i}`);
@@ -37,10 +38,12 @@ export class Site {
     return this.members.get('infra0')!;
   }
 
+  /** With the release's own tools and `bench` in the PATH. */
   async shell(script: string): Promise<string> {
-    const tools = this.#release === etcd34 ? '' : `${dirname(this.#release.etcdctl)}:`;
+    const { etcd, etcdctl } = this.#release;
+    const tools = this.#release === etcd34 ? '' : `${dirname(etcd)}:${dirname(etcdctl)}:`;
     const env = { ...process.env, ETCDCTL_API: '3', PATH: `${tools}${process.env['PATH']}` };
-    return (await promisify(execFile)('sh', ['-c', script], { env, cwd: this.folder })).stdout;
+    return (await promisify(execFile)('sh', ['-c', `${benchFunction}\n${script}`], { env, cwd: this.folder })).stdout;
   }
 
   /** etcd changes the members only while all have been connected for 5 s. */
@@ -67,29 +70,45 @@ export class Site {
     return join(this.folder, 'backup.db');
   }
 
-  /** Everybody stops, does what is printed for his machine, and starts again. */
-  async follow(printed: string): Promise<void> {
-    const members = [...this.members.values()];
-    await Promise.all(members.map((member) => member.stop(true)));
-    const [, file = ''] = /^(.*) is whole: /.exec(printed)!;
-    if (dirname(file) !== this.folder) copyFileSync(file, join(this.folder, basename(file)));
-    for (const { name, dataDir, walDir } of members) {
-      const [line, usualWal, anew, exchange] = ['etcd.*', 'WAL=.*', 'mkdir -p .*', 'ls -d [^]*?\n\n'].map(
-        (words) => new RegExp(`^ +${words.replace('etcd.*', `etcd.* --name=${name} .*`)}`, 'm').exec(printed)![0],
-      );
+  /** Stops all members, runs the printed steps for each member of the new cluster, and starts those. Returns their names. */
+  async follow(printed: string): Promise<readonly string[]> {
+    const steps = new RestoreSteps(printed);
+    await Promise.all([...this.members.values()].map((member) => member.stop(true)));
+    const [, file] = /^(.*) is intact: /m.exec(printed) ?? [];
+    if (file === undefined) await this.shell(steps.forcedSnapshot.replace('--user=root', '--user=root:secret'));
+    else if (dirname(file) !== this.folder) copyFileSync(file, join(this.folder, basename(file)));
+    for (const name of steps.members) {
+      const { dataDir, walDir } = this.members.get(name)!;
       const hasData = existsSync(dataDir);
-      await this.shell(line!);
-      const data = `DATA=${dataDir}\n`;
-      // A wrong place changes nothing.
-      if (walDir !== null) await expect(this.shell(`${data}${usualWal}\n${exchange}`)).rejects.toThrow('member/wal');
-      const places = `${data}${walDir === null ? usualWal : `WAL=${walDir}`}\n`;
-      await this.shell(`${places}${hasData ? '' : anew}\n${exchange}`);
+      await this.shell(steps.restoreOf(name));
+      const usual = `${steps.places.replace('/var/lib/etcd', dataDir)}\n`;
+      // A wrong path changes nothing.
+      if (walDir !== null) await expect(this.shell(`${usual}${steps.swap}`)).rejects.toThrow('member/wal');
+      const places = walDir === null ? usual : `${usual}WAL=${walDir}\n`;
+      await this.shell(`${places}${hasData ? '' : steps.recreate}\n${steps.swap}`);
     }
-    await this.restart();
+    await this.restart(steps.members);
+    return steps.members;
   }
 
-  async restart(): Promise<void> {
-    const again = await Promise.all([...this.members.values()].map((member) => member.restart()));
+  /** Runs the printed `bench fix replace`, and does on each host what that says. */
+  async rejoin(printed: string): Promise<void> {
+    const words = new RestoreSteps(printed).rejoin.replace('CLIENT-URL', this.first.url).split(' ').slice(1);
+    const replacing = start([...words, '--yes'], { cwd: this.folder });
+    let shown = '';
+    replacing.child.stdout!.on('data', (chunk: Buffer) => (shown += chunk.toString()));
+    const names = words.flatMap((word) => /^(\w+)=/.exec(word)?.[1] ?? []);
+    for (const [i, name] of names.entries()) {
+      await this.members.get(name)!.stop();
+      await vi.waitUntil(() => shown.split(/^\d\. added/m).length > i + 1, { interval: 20, timeout: 60_000 });
+      const [, list] = new RegExp(`on ${name}:\\n.*(--initial-cluster=\\S+)`).exec(shown) ?? expect.fail(shown);
+      this.members.set(name, await this.members.get(name)!.restart(['--initial-cluster-state=existing', list!]));
+    }
+    expect(await replacing.ended).toMatchObject({ code: 0, stderr: '' });
+  }
+
+  async restart(names: readonly string[] = [...this.members.keys()]): Promise<void> {
+    const again = await Promise.all(names.map((name) => this.members.get(name)!.restart()));
     for (const member of again) this.members.set(member.name, member);
   }
 

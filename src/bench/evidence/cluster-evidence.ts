@@ -130,6 +130,8 @@ export interface MemberEvidence {
   readonly peerPortHasTls?: boolean | null;
   /** The CPUs that its control group may use; only known of a member on this machine that has a quota. */
   readonly cpuQuota?: number;
+  /** Free space on the file system of its database; only known for a member on this host. */
+  readonly diskFreeBytes?: number;
   /** The certificates of its client port and its peer port, if they have TLS. */
   readonly certificates: readonly CertificateEvidence[];
 }
@@ -164,6 +166,18 @@ export interface MetricsEvidence {
   readonly lately?: readonly WorkEvidence[];
   /** At each look, the oldest first. Bundles of older releases do not have it. */
   readonly backlogs?: readonly BacklogEvidence[];
+  /** Older bundles do not have it. */
+  readonly backend?: BackendEvidence;
+}
+
+/** What decides whether a defragmentation is safe and useful. Null where the scrape lacks the metric. */
+export interface BackendEvidence {
+  /** Snapshots that are being streamed to clients or to other members. */
+  readonly snapshotStreams: number | null;
+  /** Open read transactions as of the last commit, including the one that etcd always keeps. */
+  readonly readTransactions: number | null;
+  /** Key revisions that compactions have removed since the member started. */
+  readonly compactedRevisions: number | null;
 }
 
 /** What a member has not yet sent to watches, at one moment. */

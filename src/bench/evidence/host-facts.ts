@@ -8,7 +8,8 @@ import { cpuQuotaOf, type CpuQuota } from '../../metrics/cpu-quota.ts';
 import { type Storage, storageUnder } from '../../metrics/fingerprint.ts';
 import { parseSoftLimit, parseSwap } from '../../metrics/proc-texts.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
-import { hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { endpointOf } from './ask-servers.ts';
+import { etcdAt, hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { read } from './tcp-sockets.ts';
 
@@ -55,18 +56,31 @@ export async function memberHostFacts(of: Seen<LocalEtcd>): Promise<HostEvidence
   return { ...facts, cpuQuota, ioPriority, ...(logFreeBytes === null ? {} : { logFreeBytes }) };
 }
 
-/** With the CPU quotas of the members that run here: etcd does not know its own. */
-export async function withCpuQuotas(evidence: ClusterEvidence): Promise<ClusterEvidence> {
+/** Adds what etcd does not report about itself, for the members that run on this host: CPU quota and free disk space. */
+export async function withLocalLimits(evidence: ClusterEvidence): Promise<ClusterEvidence> {
   const etcds = await localEtcds();
-  const withQuota = async (member: MemberEvidence): Promise<MemberEvidence> => {
-    for (const { pid } of etcds) {
-      if (!(await hasStartedAt(pid, member.metrics.value?.startedAtSeconds ?? null))) continue;
-      const cpuQuota = (await cpuQuotaOf(pid))?.cores ?? null;
-      if (cpuQuota !== null) return { ...member, cpuQuota };
-    }
-    return member;
+  const withLimits = async (member: MemberEvidence): Promise<MemberEvidence> => {
+    const etcd = await processOf(member, etcds);
+    if (etcd === null) return member;
+    const cpuQuota = (await cpuQuotaOf(etcd.pid))?.cores ?? null;
+    const diskFreeBytes = etcd.files && (await freeBytesOf(etcd.files.database).catch(() => null));
+    return { ...member, ...(cpuQuota !== null && { cpuQuota }), ...(diskFreeBytes !== null && { diskFreeBytes }) };
   };
-  return { ...evidence, members: await Promise.all(evidence.members.map(withQuota)) };
+  return { ...evidence, members: await Promise.all(evidence.members.map(withLimits)) };
+}
+
+/** The start time identifies the process, also in a container. Members that started in the same clock tick differ by port. */
+async function processOf(
+  { metrics, endpoint }: MemberEvidence,
+  etcds: readonly LocalEtcd[],
+): Promise<LocalEtcd | null> {
+  const startedAtSeconds = metrics.value?.startedAtSeconds ?? null;
+  const fits = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds)));
+  const candidates = etcds.filter((_, i) => fits[i]);
+  const address = endpoint === null ? null : endpointOf(endpoint);
+  return candidates.length > 1 && address !== null
+    ? (await etcdAt(address, candidates)).value
+    : (candidates[0] ?? null);
 }
 
 async function factsOf(directory: string | null): Promise<Omit<HostEvidence, 'cpuQuota' | 'ioPriority'>> {

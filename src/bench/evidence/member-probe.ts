@@ -17,6 +17,7 @@ import {
   observations,
 } from '../../metrics/exposition.ts';
 import type {
+  BackendEvidence,
   BacklogEvidence,
   CertificateEvidence,
   LatencyEvidence,
@@ -113,6 +114,20 @@ export function metricsEvidence(page: Exposition, peerIds: readonly string[], no
     peers: peerIds.map((id) => peerOf(page, id)),
     compactRevision: page.value('etcd_debugging_mvcc_compact_revision'),
     use: useOf(page),
+    backend: backendOf(page),
+  };
+}
+
+function backendOf(page: Exposition): BackendEvidence {
+  // etcd 3.5.1 has no sample for a method until it has been called.
+  const snapshotCalls = (name: string): number | null =>
+    page.sum(name) === null ? null : (page.sum(name, { grpc_method: 'Snapshot' }) ?? 0);
+  const [started, handled] = [snapshotCalls('grpc_server_started_total'), snapshotCalls('grpc_server_handled_total')];
+  const toPeers = page.sum('etcd_network_snapshot_send_inflights_total') ?? 0;
+  return {
+    snapshotStreams: started === null ? null : started - (handled ?? 0) + toPeers,
+    readTransactions: page.value('etcd_mvcc_db_open_read_transactions'),
+    compactedRevisions: page.value('etcd_debugging_mvcc_db_compaction_keys_total'),
   };
 }
 

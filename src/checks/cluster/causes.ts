@@ -4,6 +4,8 @@ import { formatDurationMs } from '../../base/duration.ts';
 import type { Explanation, Troubles } from '../check-verdict.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { blockerOf } from '../repairs/preconditions.ts';
+import { isFullOfLiveData, planSpace } from '../repairs/space.ts';
 import { clientTroubles } from './heavy-client.ts';
 import { isDisplaced, quorumStateOf, highestRevision } from './member-state.ts';
 import { marginWords, stateWords, unstartedVoters } from './member-words.ts';
@@ -151,6 +153,7 @@ const noSpace: Explanation<ClusterEvidence> = (evidence, troubles) => {
       words: smallQuotaWords(small, refused),
     };
   }
+  const blocker = blockerOf(evidence, planSpace(evidence));
   const large = largeFiles(evidence);
   if (large !== null) {
     const what = refused ? 'Every put is refused because' : 'Every put will be refused soon:';
@@ -159,7 +162,7 @@ const noSpace: Explanation<ClusterEvidence> = (evidence, troubles) => {
       id: 'large-file',
       trouble: 'fragmentation',
       members: namesIn(large),
-      words: `${what} ${largeFileWords(large)}`,
+      words: `${what} ${blocker === null ? largeFileWords(large) : `the database of ${namesOf(large.members)} is at its quota; ${blocker.reason}`}`,
     };
   }
   const fullest = evidence.members
@@ -172,7 +175,7 @@ const noSpace: Explanation<ClusterEvidence> = (evidence, troubles) => {
   return {
     ...spaceCause,
     trouble: refused ? 'quota' : 'quota-near',
-    words: `${what}; ${spaceWords(evidence, troubles)}`,
+    words: `${what}; ${blocker?.reason ?? spaceWords(evidence, troubles)}`,
   };
 };
 
@@ -197,8 +200,9 @@ function spaceWords(evidence: ClusterEvidence, troubles: Troubles): string {
   if (unused >= 0.5) return `${formatShare(unused)} of it is unused space, which a defragmentation gives back`;
   const contents = clusterContents(evidence);
   if (contents !== null) return fillingWords(contents);
+  if (isFullOfLiveData(evidence)) return 'live data fills it, so compaction and defragmentation would free nothing';
   if (evidence.members.some(isUseOld)) {
-    return 'its history was compacted, and what that has freed is only given back by a defragmentation';
+    return 'its history is compacted, and this etcd version does not show whether that freed space or live data fills it';
   }
   return troubles.has('history-kept')
     ? `nobody ever removed one of its ${formatNumber(highestRevision(evidence))} revisions`

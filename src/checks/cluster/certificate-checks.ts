@@ -2,7 +2,14 @@
 import { formatCount } from '../../base/figures.ts';
 import { foundExcept, type Seen, unseen } from '../../bench/evidence/seen.ts';
 import { allOf, check, type Problem } from '../check.ts';
-import { isKubernetes, whoRuns } from '../repairs/who-runs-it.ts';
+import { isKubernetes } from '../repairs/distribution.ts';
+import { renewCertificates } from '../repairs/distributions/kubeadm.ts';
+import { byHand, on } from '../repairs/plain.ts';
+import { printSteps } from '../repairs/print-steps.ts';
+import { leaderLast } from '../repairs/upgrade.ts';
+import { whoRuns } from '../repairs/who-runs-it.ts';
+import { missedMembers } from './member-state.ts';
+import { namesOf } from './remedies.ts';
 import type { ClusterCheck } from './needs.ts';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { useAs } from '../../bench/evidence/member-probe.ts';
@@ -21,7 +28,7 @@ export const certificates: ClusterCheck = check({
     const byEnd = all.map((each) => ({ of: each, days: daysOf(each) })).sort((a, b) => a.days - b.days);
     return allOf(
       [
-        ...endingSoon(byEnd, renewalWords(evidence)),
+        ...endingSoon(byEnd, evidence),
         ...refusedByMembers(evidence),
         ...refusedByClients(members),
         ...refusedApi(members),
@@ -49,23 +56,39 @@ interface Ending {
 }
 
 /** `byEnd`: the one that ends first comes first. */
-function endingSoon(byEnd: readonly Ending[], remedy: string): readonly Problem[] {
+function endingSoon(byEnd: readonly Ending[], evidence: ClusterEvidence): readonly Problem[] {
   const [first, ...others] = byEnd.filter(({ days }) => days < daysWarn);
   if (first === undefined) return [];
   const also = others.length === 0 ? '' : `, and ${formatCount(others.length, 'other')} within ${daysWarn} days`;
   const trouble = first.days < 0 ? 'certificate-time' : 'certificate-ends';
-  return [{ trouble, fails: first.days < daysFail, seen: `${endWords(first)}${also}`, remedy }];
+  return [{ trouble, fails: first.days < daysFail, seen: `${endWords(first)}${also}`, ...renewal(first, evidence) }];
 }
 
-/** https://docs.k3s.io/cli/certificate: a start renews what ends within 90 days. */
-function renewalWords(evidence: ClusterEvidence): string {
+function renewal({ of, days }: Ending, evidence: ClusterEvidence): Pick<Problem, 'remedy' | 'commands'> {
   const [runner, ...others] = whoRuns(evidence);
-  const isKnown = runner !== undefined && others.length === 0 && isKubernetes(runner) && runner.id !== 'kubeadm';
-  if (!isKnown)
-    return 'Renew it, and restart one member after the other. "kubeadm certs renew all" does it, except for authorities.';
-  return runner.id === 'k3s' || runner.id === 'rke2'
-    ? `Restart ${runner.name} on one server after the other: it renews its certificates when it starts.`
-    : `Renew it in the way of ${runner.name}, which makes these certificates.`;
+  if (runner === undefined || others.length > 0 || !isKubernetes(runner))
+    return { remedy: 'Renew the certificate, and restart one member at a time.' };
+  // https://docs.k3s.io/cli/certificate: a start renews what expires within 90 days.
+  if (runner.id === 'k3s' || runner.id === 'rke2')
+    return { remedy: `Restart ${runner.name} on one server at a time: it renews its certificates when it starts.` };
+  if (runner.id !== 'kubeadm') return { remedy: `Renew it as ${runner.name} documents: it issues these certificates.` };
+  if (of.subject === of.issuer)
+    return {
+      remedy:
+        'This is a CA, which "kubeadm certs renew" does not renew. Rotate it as the Kubernetes documentation describes.',
+    };
+  const isExpired = days < 0;
+  const down = missedMembers(evidence);
+  if (down.length > 0 && !isExpired)
+    return { remedy: `Start ${namesOf(down)} first: the renewal restarts each member, and quorum would be lost.` };
+  const steps = leaderLast(evidence, evidence.members).map(({ name }) =>
+    byHand(on(name), renewCertificates(!isExpired)),
+  );
+  return {
+    remedy:
+      'Renew the certificates and restart the control plane, on one node at a time. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.',
+    commands: printSteps(evidence, steps),
+  };
 }
 
 function endWords({ of: { of, validTo }, days }: Ending): string {

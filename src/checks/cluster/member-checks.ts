@@ -1,6 +1,6 @@
 /** Checks of each member: whether it runs, and whether the others can connect to it. */
 import { formatCount, formatList } from '../../base/figures.ts';
-import { shellLine, withFlag } from '../../base/shell-line.ts';
+import { comment, shellLine, withFlag } from '../../base/shell-line.ts';
 import { withheld } from '../../bench/evidence/server-calls.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { found, unseen } from '../../bench/evidence/seen.ts';
@@ -28,7 +28,7 @@ import { outOfReachWords, stateWords, wordsFor } from './member-words.ts';
 import { alone, type ClusterCheck, told } from './needs.ts';
 import { isLocalUrl, newUrlsOf } from './peer-address.ts';
 import { onMachine } from '../repairs/plain.ts';
-import { comment, printSteps } from '../repairs/print-steps.ts';
+import { printSteps } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
 import { planReplacement } from '../repairs/replacement.ts';
 import { guidedFix, mayReplace, namesOf, replacementCommands } from './remedies.ts';

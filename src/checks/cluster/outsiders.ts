@@ -3,7 +3,7 @@ import { formatCount, formatNumber } from '../../base/figures.ts';
 import { type ClusterEvidence, type OutsiderEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import type { Check } from '../check.ts';
-import { runnerWords } from '../repairs/own-ways.ts';
+import { describeDistribution } from '../repairs/by-distribution.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
 import { planReplacement } from '../repairs/replacement.ts';
@@ -67,7 +67,7 @@ function remedyFor(outsider: OutsiderEvidence, evidence: ClusterEvidence): strin
   if (kind === 'same-ids') {
     return `Decide which one to keep. To make one cluster of both, stop the other, move away ${itsData}, and add it with "member add".`;
   }
-  if (runnerWords(evidence) !== null)
+  if (describeDistribution(evidence) !== null)
     return `Stop it, and copy ${itsData}: what clients wrote to it is only there. Then let it join.`;
   return `Stop it, move away ${itsData}, and let it join with --initial-cluster-state=existing. What clients wrote to it is only in those data.`;
 }

@@ -1,11 +1,12 @@
 /** Checks of the quorum: how many voters may fail, the leader, and members that are behind. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
+import { comment } from '../../base/shell-line.ts';
 import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
 import { check } from '../check.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { comment, printSteps } from '../repairs/print-steps.ts';
+import { printSteps } from '../repairs/print-steps.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';
 import { isInside } from './member-checks.ts';
 import { isOutOfReach, mayWorkApart, memberState, quorumStateOf } from './member-state.ts';

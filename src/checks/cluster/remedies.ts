@@ -1,10 +1,10 @@
 /** Who may be replaced, and the guided repair that remedies name above the lines that do the same. */
 import { formatList } from '../../base/figures.ts';
-import { shellLine, withFlag } from '../../base/shell-line.ts';
+import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { valueOf } from '../../bench/guards/cleanup.ts';
 import type { Finding } from '../check.ts';
-import { comment, connectionOf, endpointsBeside, isComment, printSteps } from '../repairs/print-steps.ts';
+import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { awayBeside, planReplacement } from '../repairs/replacement.ts';
 import { compareData } from './data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from './member-state.ts';

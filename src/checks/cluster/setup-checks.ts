@@ -2,6 +2,7 @@
 import { formatCount } from '../../base/figures.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { describeDistribution } from '../repairs/by-distribution.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planJoin } from './disaster-remedies.ts';
 import { isDisplaced, memberState, quorumStateOf } from './member-state.ts';
@@ -70,7 +71,9 @@ function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Pr
       : `${stateWords('unstarted', [member], evidence)}, and counts as a voter all the same`,
     remedy: `Start it${canRemove ? ', or remove it if nobody needs it' : ''}. Its own name is not known yet: NAME stands for it.`,
     commands: [
-      ...printSteps(evidence, planJoin(evidence, member, 'NAME').slice(-1)),
+      ...(describeDistribution(evidence) === null
+        ? printSteps(evidence, planJoin(evidence, member, 'NAME').slice(-1))
+        : []),
       ...(canRemove ? ['# or:', ...printSteps(evidence, [{ do: 'remove', member }])] : []),
     ],
   };

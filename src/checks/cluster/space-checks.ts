@@ -17,10 +17,12 @@ import {
   defragPauses,
   planDefragmentation,
 } from '../repairs/defragmentation.ts';
+import { blockerOf } from '../repairs/preconditions.ts';
 import { answering, printSteps } from '../repairs/print-steps.ts';
 import { planCompaction } from '../repairs/space.ts';
 import { each, guidedFix, namesOf } from './remedies.ts';
 import {
+  blockedRemedy,
   compactionObstacle,
   defragLater,
   nearlyFullAdvice,
@@ -97,9 +99,10 @@ export const fragmentation: ClusterCheck = check({
     const steps = planDefragmentation(evidence);
     if (defragmented(steps).length === 0)
       return { ...found, remedy: 'A learner can only be defragmented while it is stopped.' };
+    const blocker = blockerOf(evidence, steps);
+    if (blocker !== null) return { ...found, remedy: blockedRemedy(blocker) };
     const sentences = [
       `Defragment one member after the other, the leader last. Each stands still meanwhile: ${defragPauses(steps)}.`,
-      'It needs as much free disk space as it uses of its file.',
       ...defragDangers(evidence, steps),
     ];
     return {

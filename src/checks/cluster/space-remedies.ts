@@ -1,14 +1,15 @@
 /** What makes room in a database, in words, with the steps of the repair as commands. */
 import { formatBytes, formatShare } from '../../base/figures.ts';
-import { shellLine } from '../../base/shell-line.ts';
+import { comment, shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { isCorrupt } from './data-comparison.ts';
 import type { CheckJudgement } from '../check.ts';
 import { defragPauses } from '../repairs/defragmentation.ts';
 import { onMachine } from '../repairs/plain.ts';
-import { answering, comment, printSteps } from '../repairs/print-steps.ts';
+import { type Blocker, blockerOf } from '../repairs/preconditions.ts';
+import { answering, printSteps } from '../repairs/print-steps.ts';
 import type { RepairStep } from '../repairs/repair.ts';
-import { keptWords, largerQuota, planSpace, restOfHistory } from '../repairs/space.ts';
+import { isFullOfLiveData, keptWords, largerQuota, planSpace, restOfHistory } from '../repairs/space.ts';
 import { fileLines, flagWords } from '../setting-words.ts';
 import { clusterContents, keyBytes } from './contents.ts';
 import { hasMajority, missedMembers } from './member-state.ts';
@@ -48,13 +49,15 @@ export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
     const remedy = `${largerQuotaWords(small)}, then disarm the alarm. Compacting would not help for long.`;
     return { remedy, commands: [fileHint(largerQuota(small)), ...commands] };
   }
+  const other = adviceWithoutDefragmentation(evidence, steps);
+  if (other !== null) return other;
   const large = largeFiles(evidence);
   if (large !== null) {
     const remedy = `Defragment ${namesOf(large.members)}, then disarm the alarm. The others need much less for the same data.`;
     return { remedy, commands };
   }
-  const deletion = deletionWords(evidence);
-  if (deletion !== null) return { remedy: deletion, commands: guidedFix(evidence, ['space']) };
+  const deletion = deletionAdvice(evidence);
+  if (deletion !== null) return deletion;
   const away = evidence.members.filter(({ status }) => status.value === null);
   const learners = answering(evidence).filter((each) => each.isLearner && (quotaShareOf(each) ?? 1) >= quotaShareWarn);
   const sentences = [
@@ -68,6 +71,24 @@ export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
     remedy: sentences.filter((sentence) => sentence !== '').join(' '),
     commands: guidedCommands(evidence, steps),
   };
+}
+
+export const liveDataRemedy =
+  'Find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm.';
+
+/** Null if a defragmentation is safe and may help. */
+function adviceWithoutDefragmentation(evidence: ClusterEvidence, steps: readonly RepairStep[]): Advice | null {
+  if (isFullOfLiveData(evidence))
+    return deletionAdvice(evidence) ?? { remedy: liveDataRemedy, commands: contentsCommands(evidence) };
+  const blocker = blockerOf(evidence, steps);
+  if (blocker === null) return null;
+  const commands = printSteps(evidence, steps);
+  const meanwhile = commands.length === 0 ? '' : ' Compacting is safe meanwhile, and makes the copy smaller.';
+  return { remedy: `${blockedRemedy(blocker)}${meanwhile}`, commands };
+}
+
+export function blockedRemedy({ reason, remedy }: Blocker): string {
+  return `Do not defragment now: ${reason}. ${remedy} Then run this check again.`;
 }
 
 /** `Compact (the last 900 changes stay, about an hour), and defragment` */
@@ -92,12 +113,15 @@ function guidedCommands(evidence: ClusterEvidence, steps: readonly RepairStep[])
  * What to delete before anything else, if `--contents` has seen that the newest values alone fill the quota. The commands come
  * after that, because only a compaction up to a later revision removes what was deleted.
  */
-function deletionWords(evidence: ClusterEvidence): string | null {
+function deletionAdvice(evidence: ClusterEvidence): Advice | null {
   const quota = Math.min(...evidence.members.flatMap((member) => quotaOf(member) ?? []));
   const share = keyBytes(evidence) / quota;
   if (!(share >= quotaShareWarn)) return null;
   const what = clusterContents(evidence)?.remedy ?? '';
-  return `The keys themselves take ${formatShare(share)} of the quota, so delete some first. ${what} Then make room, or check again for the commands.`;
+  return {
+    remedy: `The keys themselves take ${formatShare(share)} of the quota, so delete some first. ${what} Then reclaim the space.`,
+    commands: guidedFix(evidence, ['space']),
+  };
 }
 
 /** The command that shows which keys fill the database; none if they have been read. */
@@ -128,6 +152,8 @@ export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
     const now = commands.length === 0 ? '' : 'Compact now: etcd writes into the freed pages before the file grows. ';
     return { remedy: `${now}${defragLater(missed)}`, commands };
   }
+  const other = adviceWithoutDefragmentation(evidence, steps);
+  if (other !== null) return other;
   const large = largeFiles(evidence);
   if (large !== null) {
     const remedy = `Defragment ${namesOf(large.members)}: the others need much less for the same data. How long it stands still: ${defragPauses(steps)}.`;

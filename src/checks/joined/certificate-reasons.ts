@@ -1,5 +1,6 @@
 /** A certificate that has ended, or ends soon: when, which file, and how it is renewed where that file lies. */
 import { type Runner, runnerOfPath } from '../../logs/runners.ts';
+import { renewCertificates } from '../repairs/distributions/kubeadm.ts';
 import type { CertificateFile } from './beside.ts';
 import type { Reason } from './reason.ts';
 
@@ -11,8 +12,8 @@ const atItsStart = 'It renews its certificates when it starts. Restart it on one
 const renewals: Partial<Readonly<Record<Runner, Renewal>>> = {
   kubeadm: {
     remedy:
-      'Renew them on each control plane. Then restart its static pods: move their files out of /etc/kubernetes/manifests for 20 s, on one machine after the other.',
-    commands: ['kubeadm certs check-expiration', 'kubeadm certs renew all'],
+      'On one control plane node at a time, renew the certificates and restart the control plane. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.',
+    commands: [renewCertificates(false).join(' && ')],
   },
   k3s: { remedy: `k3s makes it. ${atItsStart}`, commands: ['systemctl restart k3s'] },
   rke2: { remedy: `RKE2 makes it. ${atItsStart}`, commands: ['systemctl restart rke2-server'] },
@@ -44,10 +45,12 @@ export function endOf(member: string, file: EndingFile, checkedAt: string, days 
   if (leftMs > days * 86_400_000) return null;
   const when = `${validTo.slice(0, 10)} at ${validTo.slice(11, 16)} UTC`;
   const runner = runnerOfPath(path);
+  // While the cluster works, its own finding has the steps, because it knows whether a member can be spared.
+  const renewal = runner === 'kubeadm' && leftMs > 0 ? { remedy: null } : ((runner && renewals[runner]) ?? byHand);
   return {
     ...{ member, from: 'certificate', id: 'certificate-time', proof: null },
     words: `the certificate in ${path} ${leftMs < 0 ? 'expired' : 'ends'} on ${when}`,
-    ...(isAuthority ? ofAuthority : ((runner && renewals[runner]) ?? byHand)),
+    ...(isAuthority ? ofAuthority : renewal),
   };
 }
 

@@ -1,4 +1,4 @@
-/** What to know of each distribution of Kubernetes that brings its own etcd. Its ways are in `distributions`. */
+/** What to know of each distribution of Kubernetes that brings its own etcd. Its procedures are in `distributions`. */
 
 export interface About {
   readonly id: string;
@@ -19,7 +19,7 @@ export interface About {
 const podLog = 'cat /var/log/pods/kube-system_etcd-*/etcd/*.log';
 const besideOld = 'A member that is started empty can make a new cluster beside the old one.';
 
-function rancher(id: 'k3s' | 'rke2'): Pick<About, 'id' | 'danger' | 'settings' | 'certificates'> {
+function rancher<Id extends string>(id: Id): { readonly id: Id } & Pick<About, 'danger' | 'settings' | 'certificates'> {
   const [settings, pki] = [`/etc/rancher/${id}/config.yaml`, `/var/lib/rancher/${id}/server/tls/etcd`];
   return {
     ...{ id, settings: `etcd-arg in ${settings}` },
@@ -35,7 +35,8 @@ export const about = {
   },
   rke2: { ...rancher('rke2'), name: 'RKE2', log: podLog, source: 'https://docs.rke2.io/datastore/backup_restore' },
   kubeadm: {
-    ...{ id: 'kubeadm', name: 'kubeadm', danger: besideOld, log: podLog },
+    id: 'kubeadm',
+    ...{ name: 'kubeadm', danger: besideOld, log: podLog },
     source: 'https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/',
     settings: '/etc/kubernetes/manifests/etcd.yaml',
     certificates: [
@@ -45,7 +46,8 @@ export const about = {
     ],
   },
   kubespray: {
-    ...{ id: 'kubespray', name: 'kubespray', danger: besideOld, log: 'journalctl -u etcd', settings: '/etc/etcd.env' },
+    id: 'kubespray',
+    ...{ name: 'kubespray', danger: besideOld, log: 'journalctl -u etcd', settings: '/etc/etcd.env' },
     source: 'https://github.com/kubernetes-sigs/kubespray/blob/master/docs/operations/recover-control-plane.md',
     certificates: [
       '/etc/ssl/etcd/ssl/ca.pem',
@@ -54,20 +56,23 @@ export const about = {
     ],
   },
   talos: {
-    ...{ id: 'talos', name: 'Talos', log: 'talosctl -n ADDRESS logs etcd', certificates: null },
+    id: 'talos',
+    ...{ name: 'Talos', log: 'talosctl -n ADDRESS logs etcd', certificates: null },
     source:
       'https://docs.siderolabs.com/talos/v1.13/build-and-extend-talos/cluster-operations-and-maintenance/disaster-recovery',
     danger: 'A second "talosctl bootstrap" makes a new and empty Kubernetes.',
     settings: 'cluster.etcd.extraArgs in the machine configuration',
   },
   openshift: {
-    ...{ id: 'openshift', name: 'OpenShift', log: 'oc logs -n openshift-etcd etcd-NODE -c etcd', certificates: null },
+    id: 'openshift',
+    ...{ name: 'OpenShift', log: 'oc logs -n openshift-etcd etcd-NODE -c etcd', certificates: null },
     source: 'https://docs.redhat.com/en/documentation/openshift_container_platform/4.18/html/backup_and_restore/',
     danger: 'Its operator writes the settings of etcd, and overwrites what others change.',
     settings: 'those that its operator writes',
   },
   k0s: {
-    ...{ id: 'k0s', name: 'k0s', log: 'journalctl -u k0scontroller' },
+    id: 'k0s',
+    ...{ name: 'k0s', log: 'journalctl -u k0scontroller' },
     source: 'https://docs.k0sproject.io/stable/remove_controller/',
     danger: 'A controller that starts without its data and without a token makes a new and empty Kubernetes.',
     settings: 'spec.storage.etcd.extraArgs in k0s.yaml',
@@ -78,7 +83,8 @@ export const about = {
     ],
   },
   kops: {
-    ...{ id: 'kops', name: 'kops', log: 'cat /var/log/etcd.log' },
+    id: 'kops',
+    ...{ name: 'kops', log: 'cat /var/log/etcd.log' },
     source: 'https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/',
     danger: 'There etcd-manager writes the settings of etcd, and overwrites what others change.',
     settings: 'spec.etcdClusters of the cluster (kops edit cluster)',
@@ -89,7 +95,8 @@ export const about = {
     ],
   },
   bitnami: {
-    ...{ id: 'bitnami', name: "Bitnami's chart", log: 'kubectl logs POD', certificates: null },
+    id: 'bitnami',
+    ...{ name: "Bitnami's chart", log: 'kubectl logs POD', certificates: null },
     source: 'https://github.com/bitnami/charts/tree/main/bitnami/etcd',
     danger: 'The chart writes the settings of etcd, and overwrites what others change.',
     settings: 'extraEnvVars in the values of the chart',

@@ -5,11 +5,12 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
-import { ownWays } from './own-ways.ts';
-import { onMachine, until } from './plain.ts';
+import { byDistribution } from './by-distribution.ts';
+import { isVendor } from './distribution.ts';
+import { vendorGuides } from './distributions/vendors.ts';
+import { byHand, on, onMachine, until } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
-import { whoRuns } from './who-runs-it.ts';
 
 /** Less is not worth a pause. */
 const unusedShareMin = 0.1;
@@ -36,15 +37,23 @@ export function defragmentSteps(evidence: ClusterEvidence, members: readonly Mem
   const ordered = defragOrder(evidence, members);
   if (ordered.length === 0) return [];
   const plain = ordered.flatMap((member): RepairStep[] => [
-    ...(member === leader && heir !== undefined ? [{ do: 'move-leader', from: leader, to: heir } as const] : []),
+    ...(member === leader && heir !== undefined
+      ? [{ do: 'move-leader', from: leader, to: heir, isForDefragmentation: true } as const]
+      : []),
     { do: 'defragment', member },
   ]);
-  return ownWays(
-    whoRuns(evidence),
-    (distribution) => distribution.defragment(plain, ordered),
-    () => plain,
-  );
+  return byDistribution(evidence, (distribution) => {
+    if (distribution.id === 'openshift') return [operatorNote, ...plain];
+    const command = isVendor(distribution) ? vendorGuides[distribution.id].defragment : undefined;
+    if (command === undefined) return plain;
+    const where = `${on(...ordered.map(({ name }) => name))}, one at a time`;
+    return [{ ...byHand(where, [command], until(ordered.at(-1)!, 'has-room')), defragments: ordered }];
+  });
 }
+
+const operatorNote = byHand('in OpenShift', [
+  '# the etcd operator defragments automatically, except on a single node: continue only if it does not',
+]);
 
 /** Learners refuse to be defragmented while they run. */
 export function learnerSteps(members: readonly MemberEvidence[]): readonly RepairStep[] {

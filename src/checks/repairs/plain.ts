@@ -1,26 +1,25 @@
 /** Replaces a member of an etcd that somebody runs himself, and starts with flags. */
 import { formatList } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { itsData } from '../setting-words.ts';
+import type { Replace } from './distribution.ts';
 import { type Listed, startWords } from './initial-cluster.ts';
-import type { HandStep, NamedMember, RepairStep } from './repair.ts';
+import type { HandStep, NamedMember } from './repair.ts';
 
 /**
- * It is removed before it is emptied, because a member that forgets what it has acknowledged can lose writes. `members` are those
- * that are in the list when it is added again, with itself.
+ * The member is removed before it is emptied, because a voter that forgets what it has acknowledged can lose writes. No step deletes
+ * anything, so there is nothing to copy first.
  */
-export function replacePlain(
-  { members }: Pick<ClusterEvidence, 'members'>,
-  member: MemberEvidence,
-): readonly RepairStep[] {
-  return [
-    { do: 'remove', member },
-    onMachine([member], `once removed, stop etcd, and move away ${itsData}`),
+export const replacePlain: Replace = (members, member) => ({
+  preserve: [],
+  remove: { do: 'remove', member },
+  rejoin: [
+    onMachine([member], `once removed, stop etcd, and move away ${itsData}. Keep what you move`),
     { do: 'add', member: namedMember(member), isLearner: member.isLearner },
     onMachine([member], startWords(members, member), until(member, 'caught-up')),
-  ];
-}
+  ],
+});
 
 export function namedMember({ name, ownName = name, peerUrls }: Listed): NamedMember {
   return { name: ownName, peerUrls };

@@ -1,27 +1,31 @@
 /**
- * The steps of a repair as lines for a shell. They connect like the `bench check` that ran, and ask for the password. What must be
- * done on a machine is a comment, so that all lines can be pasted.
+ * The steps of a repair as shell lines. They connect like the `bench check` that ran, and ask for the password. A step for another
+ * host is a comment, so that pasting all lines runs nothing in the wrong place.
  */
-import { shellLine, withFlag } from '../../base/shell-line.ts';
+import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { compareData } from '../cluster/data-comparison.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
-import { runnerWords } from './own-ways.ts';
+import { describeDistribution } from './by-distribution.ts';
+import { blockerOf, confirmationQuestion, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';
 
-/** Empty if nobody is left who could carry them out. */
-export function printSteps(evidence: ClusterEvidence, steps: readonly PrintedStep[]): readonly string[] {
+/** Empty if no member is left that could run them. If a precondition is false, only a compaction remains: it is always safe. */
+export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedStep[]): readonly string[] {
+  const steps = blockerOf(evidence, planned) === null ? planned : planned.filter((step) => step.do === 'compact');
   const changed = evidence.members.filter((member) => steps.some((step) => changes(step, member)));
   const helpers = changed.length === 0 ? ableEndpoints(evidence) : endpointsBeside(evidence, changed);
   if (changed.length > 0 && helpers.length === 0) return [];
-  const first = steps.findIndex((step) => step.do === 'remove' || step.do === 'add');
-  const runner = steps.some((step) => step.do === 'by-hand') ? runnerWords(evidence) : null;
+  const distribution = steps.some((step) => step.do === 'by-hand') ? describeDistribution(evidence) : null;
+  const unknown = unmetPreconditions(evidence, steps).filter((each) => each.state === 'unknown');
   const lines = [
-    ...(runner === null ? [] : [comment(runner)]),
-    ...steps.flatMap((step, at) => [
-      ...(at === first ? [repeatHint] : []),
+    ...(distribution === null ? [] : [comment(distribution)]),
+    ...(steps.some((step) => step.do === 'remove' || step.do === 'add') ? [repeatHint] : []),
+    ...unknown.flatMap(({ check, confirmations }) => (confirmations.length === 0 ? [checkLine(check)] : [])),
+    ...steps.flatMap((step) => [
+      ...confirmationLines(evidence, step),
       ...(step.do === 'by-hand' ? handLines(step) : [commandFor(evidence, step, helpers)]),
       ...(step.do === 'save' ? [proofLine(snapshotFile(evidence, step.member))] : []),
     ]),
@@ -47,10 +51,30 @@ function changes(step: PrintedStep, { id, peerUrls }: MemberEvidence): boolean {
 }
 
 /** A change of the members is refused until all have been connected for 5 s, and waits for an election. */
-const repeatHint = '# if a command times out, or says unhealthy cluster, wait 5 s and repeat it';
+const repeatHint = '# if a command times out or reports an unhealthy cluster, wait 5 s and continue from that command';
 
+function checkLine(check: string): string {
+  return comment(`check first: ${check}`);
+}
+
+/** A prompt for each unknown precondition whose failure the cluster would not survive. */
+function confirmationLines(evidence: ClusterEvidence, step: PrintedStep): readonly string[] {
+  if (step.do === 'move-leader') return []; // the defragmentation that it prepares has the prompt
+  return unmetPreconditions(evidence, [step]).flatMap((each) =>
+    each.state === 'unknown' && each.confirmations.length > 0
+      ? [checkLine(each.check), prompt(confirmationQuestion(each), each.confirmations)]
+      : [],
+  );
+}
+
+/** A chain of commands is one line, so that it is copied as a whole. */
 function handLines({ where, lines }: HandStep): readonly string[] {
-  return lines.map((line) => comment(`${where}: ${line.replace(/^# /, '')}`));
+  const joined: string[] = [];
+  for (const [i, line] of lines.entries()) {
+    const continues = i > 0 && !isComment(line) && !isComment(lines[i - 1]!);
+    joined.push(continues ? `${joined.pop()!} && ${line}` : line.replace(/^# /, ''));
+  }
+  return joined.map((line) => comment(`${where}: ${line}`));
 }
 
 function commandFor(
@@ -87,7 +111,9 @@ function commandFor(
 
 /** What it has may be nowhere else. */
 function proofLine(file: string): string {
-  return comment(`go on only if this says that it is whole: ${shellLine(['bench', 'check', '--backup', file])}`);
+  return comment(
+    `continue only if this reports an intact snapshot: ${shellLine(['bench', 'check', '--backup', file])}`,
+  );
 }
 
 /** With its time, because etcdctl overwrites what is there. */
@@ -161,13 +187,4 @@ export function endpointsBeside(evidence: ClusterEvidence, members: readonly Mem
 
 export function answering({ members }: Pick<ClusterEvidence, 'members'>): readonly MemberEvidence[] {
   return members.filter(({ status }) => status.value !== null);
-}
-
-/** A line that a shell passes over, whatever is in it. */
-export function comment(words: string): string {
-  return `# ${words}`.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, '?');
-}
-
-export function isComment(line: string): boolean {
-  return line.startsWith('#');
 }

@@ -1,6 +1,6 @@
 /**
  * A repair as data: `bench check` prints its steps as commands, and `bench fix` carries them out. So both say the same, and a test
- * can follow a plan on a real cluster.
+ * can follow a plan on a real cluster. preconditions.ts declares what must be true before each step.
  */
 import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 
@@ -16,11 +16,18 @@ export type RepairStep =
   | { readonly do: 'compact'; readonly revision: number }
   | { readonly do: 'defragment'; readonly member: MemberEvidence }
   /** Done already if somebody else than `from` leads. */
-  | { readonly do: 'move-leader'; readonly from: MemberEvidence; readonly to: MemberEvidence }
+  | {
+      readonly do: 'move-leader';
+      readonly from: MemberEvidence;
+      readonly to: MemberEvidence;
+      /** The step only prepares the defragmentation of `from`, and shares its preconditions. */
+      readonly isForDefragmentation?: true;
+    }
   | { readonly do: 'disarm'; readonly alarm: 'NOSPACE' | 'CORRUPT' }
   /** Saves and checks a snapshot of a member that still answers, before its data go. */
   | { readonly do: 'save'; readonly member: MemberEvidence }
-  | { readonly do: 'remove'; readonly member: MemberEvidence }
+  /** `needsCopy`: a later step deletes the member's data, so an earlier manual step must have copied it. */
+  | { readonly do: 'remove'; readonly member: MemberEvidence; readonly needsCopy?: true }
   | { readonly do: 'add'; readonly member: NamedMember; readonly isLearner: boolean }
   | HandStep;
 
@@ -44,16 +51,18 @@ export interface HandStep {
   readonly do: 'by-hand';
   /** `on infra1`, `where kubectl works`: where the lines are typed. */
   readonly where: string;
-  /** Lines for a shell. What no command does is a comment. */
+  /** Shell lines. Consecutive commands form one `&&` chain; what no command can do is a comment. */
   readonly lines: readonly string[];
   /** Members that it defragments. */
   readonly defragments?: readonly MemberEvidence[];
   /** Members that it upgrades. `bench fix` waits for them, in place of `until`. */
   readonly upgrades?: Upgrades;
-  /** What `bench fix` waits for before it goes on. Null if nothing shows that it is done. */
+  /** The postcondition, which `bench fix` waits for. Null if the cluster does not show it. */
   readonly until: {
     readonly member: NamedMember;
-    /** `has-room`: it uses less of its quota than would be a warning. */
-    readonly is: 'removed' | 'caught-up' | 'has-room';
+    /** `has-room`: its database is below the warning threshold of its quota. */
+    readonly is: 'caught-up' | 'has-room';
+    /** The member's id before it is replaced: a member that still has this id does not count. */
+    readonly formerId?: string;
   } | null;
 }

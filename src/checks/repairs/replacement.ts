@@ -1,70 +1,98 @@
 /**
- * Replaces members by empty ones, which get the data from the others.
+ * Replaces members with empty ones, which get the data from the others.
  *
- * Those that are away are all removed first, then added one by one, and those that run come last. Before 3.5.30 and 3.6.11
- * etcd adds nobody while a voter is away, so any other order would stop half way.
+ * Members that are down are all removed first and then added one by one; running members come last. Before 3.5.30 and 3.6.11 etcd
+ * rejects a new member while a voter is down, so any other order would stop halfway.
  */
+import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { compareData, isCorrupt } from '../cluster/data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from '../cluster/member-state.ts';
-import type { Listing } from './distribution.ts';
-import { ownWays } from './own-ways.ts';
-import { itsData } from '../setting-words.ts';
-import { onMachine, replacePlain } from './plain.ts';
+import { byDistribution } from './by-distribution.ts';
+import { isVendor, type Replace, type Replacement, type Vendor } from './distribution.ts';
+import { replaceKubeadm } from './distributions/kubeadm.ts';
+import { byHand, namedMember, onMachine, replacePlain } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
-import { whoRuns } from './who-runs-it.ts';
+import { vendorProcedure, vendorSteps } from './vendor-steps.ts';
 
-/**
- * `members` can have new peer URLs, and one that is not in the list any more, because it is removed already.
- */
+/** `members` may have new peer URLs, and may include members that have already been removed. */
 export function planReplacement(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
-  const runners = whoRuns(evidence);
-  const replace = (listing: Listing, member: MemberEvidence): readonly RepairStep[] =>
-    ownWays(
-      runners,
-      (distribution) => distribution.replace(listing, member),
-      () => replacePlain(listing, member),
-    );
-  const { alive } = quorumStateOf(evidence);
-  const isListed = ({ id }: MemberEvidence): boolean => evidence.members.some((each) => each.id === id);
-  const isRunning = ({ id }: MemberEvidence): boolean => alive.some((each) => each.id === id);
-  const isAdded = (member: MemberEvidence): boolean =>
-    isListed(member) && memberState(member, evidence) === 'unstarted';
-  const away = members.filter((member) => !isAdded(member) && !isRunning(member));
+  return [
+    ...startSteps(evidence, members),
+    ...byDistribution(evidence, (distribution) => {
+      if (isVendor(distribution)) return vendorReplacement(evidence, members, distribution);
+      // `kubeadm join` adds the member itself, so one that was added and never started has to be removed again.
+      if (distribution.id === 'kubeadm') return ownReplacement(evidence, members, [], replaceKubeadm);
+      const added = members.filter((each) => isListed(evidence, each) && memberState(each, evidence) === 'unstarted');
+      return ownReplacement(evidence, members, added, replacePlain);
+    }),
+  ];
+}
+
+function isListed({ members }: ClusterEvidence, { id }: MemberEvidence): boolean {
+  return members.some((each) => each.id === id);
+}
+
+function isRunning(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
+  return quorumStateOf(evidence).alive.some((each) => each.id === id);
+}
+
+/** `added` are those of `members` that only need to be started. */
+function ownReplacement(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[],
+  added: readonly MemberEvidence[],
+  replace: Replace,
+): readonly RepairStep[] {
+  const running = members.filter((member) => isRunning(evidence, member));
+  const down = members.filter((member) => !added.includes(member) && !running.includes(member));
   const staying = [
     ...evidence.members.filter(({ id }) => members.every((member) => member.id !== id)),
-    ...members.filter((member) => !away.includes(member)),
+    ...members.filter((member) => !down.includes(member)),
   ];
-  const stepsFor = (member: MemberEvidence, back: readonly MemberEvidence[]): readonly RepairStep[] =>
-    replace({ members: inOrderOf(evidence, [...staying, ...back]) }, member);
+  const partsOf = (member: MemberEvidence, back: readonly MemberEvidence[]): Replacement =>
+    replace(inOrderOf(evidence, [...staying, ...back]), member);
 
-  const returns = away.map((member, i) => inParts(stepsFor(member, away.slice(0, i + 1))));
-  const { removal, rest } = inParts([
-    ...returns.flatMap((parts, i) => (isListed(away[i]!) ? parts.removal : [])),
-    ...members
-      .filter(isAdded)
-      .flatMap((member) => inParts(stepsFor(member, [])).rest.filter(({ do: is }) => is !== 'add')),
-    ...returns.flatMap((parts) => parts.rest),
-    ...members
-      .filter(isRunning)
-      .flatMap((member) => [...farewellSteps(evidence, member, members), ...stepsFor(member, away)]),
-  ]);
-  const copies = copySteps(away.filter(isListed));
-  return [...startSteps(evidence, members), ...copies, ...removal, ...disarmSteps(evidence, members), ...rest];
+  const ofDown = down.map((member, i) => partsOf(member, down.slice(0, i + 1)));
+  const removals = ofDown.filter((_, i) => isListed(evidence, down[i]!)).map(({ remove }) => remove);
+  // The alarm can be disarmed as soon as the last member with other data has been removed.
+  const disarm = disarmSteps(evidence, members);
+  return [
+    ...ofDown.flatMap(({ preserve }) => preserve),
+    ...removals,
+    ...(running.length === 0 ? disarm : []),
+    ...added.flatMap((member) => partsOf(member, []).rejoin.filter((step) => step.do !== 'add')),
+    ...ofDown.flatMap(({ rejoin }) => rejoin),
+    ...running.flatMap((member) => {
+      const { preserve, remove, rejoin } = partsOf(member, down);
+      const isLast = member === running.at(-1);
+      return [...farewellSteps(evidence, member, members), ...preserve, remove, ...(isLast ? disarm : []), ...rejoin];
+    }),
+  ];
 }
 
-interface Parts {
-  readonly removal: readonly RepairStep[];
-  readonly rest: readonly RepairStep[];
-}
-
-/** Up to the last removal, and after it. A distribution can remove a member by hand, and wait for it. */
-function inParts(steps: readonly RepairStep[]): Parts {
-  const isRemoval = (step: RepairStep): boolean =>
-    step.do === 'remove' || (step.do === 'by-hand' && step.until?.is === 'removed');
-  const at = steps.findLastIndex(isRemoval) + 1;
-  return { removal: steps.slice(0, at), rest: steps.slice(at) };
+function vendorReplacement(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[],
+  vendor: Vendor,
+): readonly RepairStep[] {
+  const healthy = answering(evidence).find(
+    ({ id, isLearner }) => !isLearner && members.every((each) => each.id !== id),
+  );
+  const affected = members.map(namedMember);
+  return [
+    ...(healthy === undefined ? [] : [{ do: 'save', member: healthy } as const]),
+    ...members.filter((each) => isRunning(evidence, each)).flatMap((each) => farewellSteps(evidence, each, members)),
+    ...vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! }),
+    ...members.map((member, i) =>
+      byHand(vendorProcedure, [`# wait until ${shellLine([member.name])} has joined again and caught up`], {
+        ...{ member: affected[i]!, is: 'caught-up' },
+        ...(member.status.value !== null && { formerId: member.id }),
+      }),
+    ),
+    ...disarmSteps(evidence, members),
+  ];
 }
 
 /** As in the list of the cluster, with those at the end that it does not have. */
@@ -92,13 +120,6 @@ export function awayBeside(evidence: ClusterEvidence, members: readonly MemberEv
   return voters.filter((each) => !alive.includes(each) && members.every(({ id }) => id !== each.id));
 }
 
-/** Nobody else can save what a member has that does not answer. */
-function copySteps(away: readonly MemberEvidence[]): readonly RepairStep[] {
-  if (away.length === 0) return [];
-  const words = `if the disk can be read, copy ${itsData}, and keep the copy: it may have keys that nobody else has`;
-  return [onMachine(away, words)];
-}
-
 /** What comes before the removal of a member that runs: its data may be the last copy of something. A learner has no data of its own. */
 function farewellSteps(
   evidence: ClusterEvidence,
@@ -116,7 +137,6 @@ function farewellSteps(
   ];
 }
 
-/** Once the odd ones are removed, all data are equal, so the alarm can be disarmed before they are back. */
 function disarmSteps(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
   const { agreeing, odd } = compareData(evidence);
   const areLeaving = odd.every(({ id }) => members.some((member) => member.id === id));

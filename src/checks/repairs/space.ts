@@ -4,7 +4,7 @@
  */
 import { formatCount } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
-import { missedMembers, quorumStateOf, highestRevision } from '../cluster/member-state.ts';
+import { quorumStateOf, highestRevision } from '../cluster/member-state.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -15,12 +15,14 @@ import {
   type SmallQuota,
 } from '../cluster/quota.ts';
 import { flagWords } from '../setting-words.ts';
+import { hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';
 import { onMachine, until } from './plain.ts';
+import { spareVoter } from './preconditions.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
 
-/** `keptHours` is 0 where the last hour was seen not to fit. */
+/** `keptHours` is 0 once the last hour is known not to fit. Empty if live data fills the database. */
 export function planSpace(evidence: ClusterEvidence, keptHours = 1): readonly RepairStep[] {
   const disarm: readonly RepairStep[] = isOutOfSpace(evidence) ? [{ do: 'disarm', alarm: 'NOSPACE' }] : [];
   if (isAlarmLeft(evidence)) return disarm;
@@ -28,20 +30,25 @@ export function planSpace(evidence: ClusterEvidence, keptHours = 1): readonly Re
   if (small !== null) return [...small.members.map((member) => quotaStep(member, small)), ...disarm];
   const large = largeFiles(evidence);
   if (large !== null) return [...defragmentSteps(evidence, large.members), ...learnerSteps(large.members), ...disarm];
+  if (isFullOfLiveData(evidence)) return [];
   const old = planCompaction(evidence, keptHours);
-  const isEnough = old.length > 0 || answering(evidence).some(mayHaveUnusedSpace);
+  const isEnough = old.length > 0 || answering(evidence).some((each) => hasUnusedSpace(each) || mayHideFreeSpace(each));
   const compaction = isEnough ? old : planCompaction(evidence, 0);
-  // While writes work, no member is defragmented that they need. When nothing is written anyway, that does no harm.
-  if (disarm.length === 0 && missedMembers(evidence).length > 0) return compaction;
-  const members = answering(evidence).filter(
-    (member) => (quotaShareOf(member) ?? 1) >= quotaShareWarn || hasUnusedSpace(member),
-  );
+  if (spareVoter({ evidence }) !== null) return compaction;
+  const members = answering(evidence).filter((member) => isNearQuota(member) || hasUnusedSpace(member));
   return [...compaction, ...defragmentSteps(evidence, members), ...learnerSteps(members), ...disarm];
 }
 
-/** 3.4 and 3.5 count what a compaction has freed only from the next write on. */
-function mayHaveUnusedSpace(member: MemberEvidence): boolean {
-  return /^3\.[0-5]\./.test(statusOf(member)?.version ?? '') || hasUnusedSpace(member);
+function isNearQuota(member: MemberEvidence): boolean {
+  return (quotaShareOf(member) ?? 1) >= quotaShareWarn;
+}
+
+/** No history is left to compact, and no member near its quota has space to reclaim. */
+export function isFullOfLiveData(evidence: ClusterEvidence): boolean {
+  const full = answering(evidence).filter(isNearQuota);
+  const isDense = (member: MemberEvidence): boolean =>
+    !hasReclaimableSpace(evidence, member) && !mayHideFreeSpace(member);
+  return full.length > 0 && full.every(isDense) && restOfHistory(evidence, []) === null;
 }
 
 /** One member after the other: if all were restarted at once, nothing could be written meanwhile. */

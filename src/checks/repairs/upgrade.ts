@@ -2,12 +2,12 @@
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
 import { isAt, versionOf } from '../upgrade/route.ts';
-import type { Distribution } from './distribution.ts';
+import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';
 import { on, onMachine } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { HandStep, RepairStep } from './repair.ts';
-import { isKubernetes, whoRuns } from './who-runs-it.ts';
+import { whoRuns } from './who-runs-it.ts';
 
 /** So there is one election at most. */
 export function leaderLast(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly MemberEvidence[] {
@@ -71,7 +71,7 @@ export function heirOf(evidence: ClusterEvidence, member: MemberEvidence, to: st
 }
 
 export function wayOf(runner: Distribution): UpgradeWay {
-  return isKubernetes(runner) ? upgradeWays[runner.id as keyof typeof upgradeWays] : plainWay;
+  return isKubernetes(runner) ? upgradeWays[runner.id] : plainWay;
 }
 
 /** If nothing tells who runs it, those of each, and none that could be pasted. */

@@ -4,16 +4,10 @@
  */
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import type { KeyMark } from '../../bench/evidence/distribution-marks.ts';
-import type { Distribution, Kubernetes } from './distribution.ts';
-import { bitnami } from './distributions/bitnami.ts';
-import { k0s } from './distributions/k0s.ts';
-import { k3s, rke2 } from './distributions/k3s.ts';
-import { kops } from './distributions/kops.ts';
-import { kubeadm } from './distributions/kubeadm.ts';
-import { kubespray } from './distributions/kubespray.ts';
-import { openshift } from './distributions/openshift.ts';
-import { talos } from './distributions/talos.ts';
-import { replacePlain } from './plain.ts';
+import { about } from './about.ts';
+import { type Distribution, type Kubernetes, plain } from './distribution.ts';
+
+const { bitnami, k0s, k3s, kops, kubeadm, kubespray, openshift, rke2, talos } = about;
 
 export interface Marks {
   readonly members: readonly (Pick<MemberEvidence, 'name' | 'ownName' | 'peerUrls'> &
@@ -22,22 +16,6 @@ export interface Marks {
   readonly keys: readonly KeyMark[] | null;
   /** Those of the members. */
   readonly certificates: readonly Pick<CertificateEvidence, 'subject' | 'issuer'>[];
-}
-
-/** Somebody starts it himself, with flags. */
-export const plain: Distribution = {
-  id: 'plain',
-  name: 'an etcd of your own',
-  source: 'https://etcd.io/docs/latest/op-guide/runtime-configuration/',
-  replace: replacePlain,
-};
-
-export const distributions: readonly Kubernetes[] = [
-  ...[k3s, rke2, kubeadm, kubespray, talos, openshift, k0s, kops, bitnami],
-];
-
-export function isKubernetes(distribution: Distribution): distribution is Kubernetes {
-  return distribution.id !== plain.id;
 }
 
 /** One, or several if nothing tells which of them it is. */

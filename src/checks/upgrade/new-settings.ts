@@ -8,7 +8,8 @@ import { ofKubeadm } from '../config/config-checks.ts';
 import { type Problem, told, typedWords } from '../config/places.ts';
 import type { Settings } from '../config/settings.ts';
 import { startFaults } from '../config/start-faults.ts';
-import { isKubernetes, whoRuns } from '../repairs/who-runs-it.ts';
+import { isKubernetes } from '../repairs/distribution.ts';
+import { whoRuns } from '../repairs/who-runs-it.ts';
 import type { UpgradeCheck } from './subject.ts';
 
 export const newSettings: UpgradeCheck = check({

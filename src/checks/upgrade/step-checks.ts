@@ -1,12 +1,13 @@
 /** Checks of the step itself: the releases on the way, the users, and the backup. */
 import { formatList } from '../../base/figures.ts';
+import { comment } from '../../base/shell-line.ts';
 import { foundExcept, unseen } from '../../bench/evidence/seen.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { ageWords, saveWords } from '../backup-checks.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { asked } from '../cluster/needs.ts';
-import { answering, comment, etcdctl } from '../repairs/print-steps.ts';
+import { answering, etcdctl } from '../repairs/print-steps.ts';
 import { bridges, firstSound, isAt, minorOf, stopsTo, versionOf } from './route.ts';
 import type { UpgradeCheck } from './subject.ts';
 

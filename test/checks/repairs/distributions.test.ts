@@ -1,22 +1,20 @@
 /**
- * Who runs an etcd, and what is printed for it. No Kubernetes runs here: the lines are checked against the documentation that they name,
- * and stand in one file, for each repair and each distribution. `test/peers/checks/distributions.test.ts` runs what is plain etcdctl.
+ * Who runs an etcd, and what is printed for it. The golden files have the text for each repair and distribution; test/kubernetes runs
+ * the steps for kubeadm.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ClusterEvidence, MemberEvidence } from '../../../src/bench/evidence/cluster-evidence.ts';
 import type { KeyMark } from '../../../src/bench/evidence/distribution-marks.ts';
 import { found, unseen } from '../../../src/bench/evidence/seen.ts';
 import { planForcedStart } from '../../../src/checks/cluster/disaster-remedies.ts';
+import { about } from '../../../src/checks/repairs/about.ts';
 import { planDefragmentation } from '../../../src/checks/repairs/defragmentation.ts';
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../../src/checks/repairs/replacement.ts';
 import { planUpgrade, wayOf } from '../../../src/checks/repairs/upgrade.ts';
-import { distributions, whoRuns } from '../../../src/checks/repairs/who-runs-it.ts';
-import { ownRestore, serviceLines } from '../../../src/fix/own-restore.ts';
+import { whoRuns } from '../../../src/checks/repairs/who-runs-it.ts';
+import { stepsByDistribution } from '../../../src/fix/restore-steps.ts';
 import { away, healthy, newStatus } from '../cluster-cases.ts';
 
 interface Look {
@@ -97,17 +95,41 @@ function printed(look: Look): Readonly<Record<string, readonly string[]>> {
     ...whole,
     members: whole.members.map((each) => ({ ...each, ...newStatus({ dbSizeBytes: 1e9 }) })),
   };
-  const backup = { file: '/backup/etcd.db', bytes: 1e6, revision: 900, hasHash: true };
-  const saved = { voters: whole.members, keyMarks: look.keys ?? [] };
+  const saved = {
+    ...{ release: '3.6', voters: whole.members, learners: [], keyMarks: look.keys ?? [] },
+    ...{ missing: 0, isVoteKnown: true, hasUsers: false },
+  };
+  const restore = (folder: string | null, members: readonly MemberEvidence[]): readonly string[] =>
+    stepsByDistribution(
+      whoRuns(whole),
+      () => ({
+        cluster: { snapshot: 'etcd.db', members, hasHash: true },
+        saved,
+        folder,
+        isFromDirectory: false,
+        time: 'TIME',
+      }),
+      () => ({
+        task: folder === null ? 'restore' : 'lostQuorum',
+        affected: whole.members,
+        member: members[0]!,
+        file: '/backup/etcd.db',
+      }),
+    );
+  const removed = { ...whole, members: whole.members.slice(0, 1) };
   return {
     'a dead member': printSteps(dead, planReplacement(dead, [dead.members[2]!])),
+    'a member that a restore has left out': printSteps(
+      removed,
+      planReplacement(removed, [{ ...dead.members[2]!, id: '' }]),
+    ),
     'one good member left': printSteps(alone, planForcedStart(alone)),
     'unused space': printSteps(wasteful, planDefragmentation(wasteful)),
-    'a restore': [
-      ...ownRestore(backup as Parameters<typeof ownRestore>[0], saved).words.split('\n'),
-      ...serviceLines(saved, 'stop'),
-      ...serviceLines(saved, 'start'),
-    ],
+    // Where several distributions are possible, these only repeat the steps of each.
+    ...(!look.id.includes(' or ') && {
+      'a restore': restore(null, whole.members),
+      'a restore from a data directory': restore('etcd-copy', whole.members.slice(0, 1)),
+    }),
   };
 }
 
@@ -134,38 +156,53 @@ it('says for an upgrade, and for its way back, what the documentation of each di
   await expect(text.join('\n')).toMatchFileSnapshot('../../golden/upgrades.txt');
 });
 
-describe.each(known.filter(({ id }) => id !== 'plain'))('$id', (look) => {
-  const lines = Object.entries(printed(look)).flatMap(([repair, all]) => all.map((line) => ({ repair, line })));
+describe.each(known)('$id', (look) => {
+  const repairs = Object.entries(printed(look));
+  const ofCheck = repairs.flatMap(([repair, lines]) => (repair.startsWith('a restore') ? [] : lines));
+  const isVendor = !/plain|kubeadm/.test(look.id);
 
-  it('is told nothing that is only right for a plain etcd', () => {
-    const plain = /--initial-cluster|--force-new-cluster|: start etcd|move away its data/;
-    const wrong = lines.filter(({ line }) => plain.test(line) && !line.includes('if it is an etcd of your own'));
-    // kubeadm has a manifest with etcd's flags, and no other documented way to start one member alone.
-    expect(wrong.filter(({ line }) => !line.includes(' sed '))).toEqual([]);
+  if (isVendor)
+    it('gets a link and a way to preserve the data, and no destructive command of our own', () => {
+      for (const [repair, lines] of repairs.filter(([repair]) => repair !== 'unused space')) {
+        expect(lines.join('\n'), repair).toMatch(/follow .*: https:\/\//);
+        expect(lines.join('\n'), repair).toMatch(/Copy verified|talosctl .* cp |Retain|snapshot of the etcd volume/);
+        const commands = lines.filter((line) => !/caution: |its main command/.test(line));
+        const destructive = /\b(mv|rm) |delete (node|pvc|pod|secret)|-delete|reset -|member (remove|add)|--force-new/;
+        expect(
+          commands.filter((line) => destructive.test(line)),
+          repair,
+        ).toEqual([]);
+      }
+    });
+
+  if (look.id.includes(' or '))
+    it('gets no line that could be pasted and is wrong for another distribution', () => {
+      // Talos is defragmented like any etcd.
+      const isCommon = (line: string): boolean =>
+        look.id === 'talos or plain' && / (defrag|move-leader \w+)$/.test(line);
+      expect(ofCheck.filter((line) => !line.startsWith('#') && !isCommon(line))).toEqual([]);
+    });
+
+  it('gets comments that do nothing in a shell that runs comments, as zsh does', () => {
+    // There `#` is a command that fails, which skips the rest of an && chain, but not its own redirections and substitutions.
+    const firsts = ofCheck.filter((line) => line.startsWith('#')).map((line) => line.split(' && ')[0]!);
+    expect(firsts.filter((line) => /[<>`]|\$\(/.test(line))).toEqual([]);
   });
 
-  it('has no comment that writes to a file in a shell that runs comments, as zsh does', () => {
-    expect(lines.filter(({ line }) => /^#.*[<>]/.test(line))).toEqual([]);
-  });
-
-  it('has no line that could be pasted and is wrong for another one, if it is not known for certain', () => {
-    const commands = lines.filter(({ repair, line }) => repair !== 'a restore' && !line.startsWith('#'));
-    expect(look.id.includes(' or ') ? commands : []).toEqual([]);
+  it('gets chains that a POSIX shell parses', () => {
+    for (const line of ofCheck.filter((each) => each.includes(' && ')))
+      execFileSync('sh', ['-nc', line.replace(/^# [^:]*: /, '')]);
   });
 });
 
-it('starts the etcd of kubeadm alone by a manifest that differs in one flag', async () => {
-  const edit = printed(known.find(({ id }) => id === 'kubeadm')!)['one good member left']!.find((line) =>
-    line.includes(' sed -i '),
-  )!;
-  const file = join(await mkdtemp(join(tmpdir(), 'qb-manifest-')), 'etcd.yaml');
-  const manifest = ['  containers:', '  - command:', '    - etcd', '    - --name=node1', '    image: etcd', ''];
-  await writeFile(file, manifest.join('\n'));
-  execFileSync('sh', ['-c', edit.replace(/^.*?: /, '').replace('/var/lib/forced-etcd.yaml', file)]);
-  expect((await readFile(file, 'utf8')).split('\n')).toEqual(manifest.toSpliced(3, 0, '    - --force-new-cluster'));
-  await rm(dirname(file), { recursive: true });
-});
+it.each(['a dead member', 'a member that a restore has left out'])(
+  'kubeadm copies the data of %s before it resets the node',
+  (repair) => {
+    const text = printed(known.find(({ id }) => id === 'kubeadm')!)[repair]!.join('\n');
+    expect(text).toMatch(/cp -aL .* && diff -r .*\n[^]*diff -r .* && kubeadm reset/);
+  },
+);
 
-it('has a source for each', () => {
-  expect(distributions.filter(({ source }) => !source.startsWith('https://'))).toEqual([]);
+it('has a source for each distribution', () => {
+  expect(Object.values(about).filter(({ source }) => !source.startsWith('https://'))).toEqual([]);
 });

@@ -1,14 +1,15 @@
 /**
  * Clusters of real etcds that look like those of a Kubernetes: by their keys, their names, or the issuer of their certificates. What is
- * printed for a dead member, and what `bench fix` says, is for that Kubernetes. The steps that are plain etcdctl are carried out. Those of
- * the distributions cannot run here: test/checks/repairs has them beside their documentation.
+ * printed for a dead member is for that Kubernetes. The steps that are plain etcdctl are carried out.
  */
+import { readdirSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { failFast } from '../../../src/base/shell-line.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
-import { bench } from '../../tools/bench.ts';
+import { bench, type Ended, start } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { startEtcdCluster } from '../../tools/etcd.ts';
 import { Patient, patientOf } from '../../tools/patient.ts';
@@ -19,10 +20,15 @@ const ofKubernetes = '/registry/namespaces/kube-system';
 const plainSteps = /: (?:once removed, )?(?:stop|start) etcd|--initial-cluster-state/;
 
 const cases = [
-  { release: etcd34, what: 'k3s', keys: ['k3s/apiaddresses', ofKubernetes], says: 'kubectl delete node infra2' },
-  { release: etcd35, what: 'RKE2', keys: ['rke2/apiaddresses', ofKubernetes], says: 'systemctl start rke2-server' },
+  { release: etcd34, what: 'k3s', keys: ['k3s/apiaddresses', ofKubernetes], says: 'https://docs.k3s.io/' },
+  { release: etcd35, what: 'RKE2', keys: ['rke2/apiaddresses', ofKubernetes], says: 'https://docs.rke2.io/' },
   { release: etcd36, what: 'kubeadm', keys: [`${configMaps}/kubeadm-config`, ofKubernetes], says: 'kubeadm reset -f' },
-  { release: etcd37, what: 'OpenShift', keys: ['/kubernetes.io/namespaces/kube-system'], says: 'etcd-peer-infra2' },
+  {
+    release: etcd37,
+    what: 'OpenShift',
+    keys: ['/kubernetes.io/namespaces/kube-system'],
+    says: 'Replacing an unhealthy',
+  },
 ];
 
 describe.each(cases)('a cluster with the keys of $what, on etcd $release.version', ({ release, what, keys, says }) => {
@@ -41,10 +47,28 @@ describe.each(cases)('a cluster with the keys of $what, on etcd $release.version
     expect(text).toContain(says);
     expect(text).not.toMatch(plainSteps);
 
-    const removals = commands.filter((command) => command.includes('etcdctl member remove'));
-    expect(removals).toHaveLength(['k3s', 'RKE2'].includes(what) ? 0 : 1); // there the node takes its member with it
-    if (removals.length === 0) return;
-    await patient.run(removals);
+    const fix = (...flags: readonly string[]): Promise<Ended> =>
+      start(['fix', 'replace', 'infra2', '--endpoints', patient.member('infra0').url, ...flags], {
+        cwd: patient.folder,
+      }).ended;
+    if (what !== 'kubeadm') {
+      expect(await fix()).toMatchObject({ code: 0, stdout: expect.stringContaining(says) as string });
+      await patient.run(commands.filter((command) => !command.startsWith('#')));
+      expect(readdirSync(patient.folder)).toEqual([expect.stringMatching(/\.db$/)]);
+      expect(await patient.etcdctl('infra0', 'member list')).toContain('infra2');
+      return;
+    }
+    // Neither a pasted sequence nor --yes gets past the copy that nobody has made.
+    const pasted = (answer: string): Promise<void> =>
+      patient.run([`echo ${answer} | {\n${failFast(commands).join('\n')}\n}`]);
+    await expect(pasted('yes')).rejects.toThrow();
+    expect(await fix('--yes')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('--confirm data-loss') as string,
+    });
+    expect(await fix('--yes', '--confirm', 'disk-space')).toMatchObject({ code: 2 });
+    expect(await patient.etcdctl('infra0', 'member list')).toContain('infra2');
+    await pasted('data-loss');
     expect(await patient.etcdctl('infra0', 'member list')).not.toContain('infra2');
   });
 });
@@ -61,7 +85,7 @@ describe('a cluster with keys of a Kubernetes, and no sign of which', () => {
     await patient.member('infra2').kill();
     const { commands } = (await patient.check()).troubles['members']!;
     expect(commands.filter((command) => !command.startsWith('#'))).toEqual([]);
-    for (const name of ['k3s', 'RKE2', 'kubeadm', 'Talos', 'k0s', 'an etcd of your own'])
+    for (const name of ['k3s', 'RKE2', 'kubeadm', 'Talos', 'k0s', 'standalone etcd'])
       expect(commands.join('\n')).toContain(`if it is ${name}`);
   });
 });
@@ -87,8 +111,8 @@ it('is known without a key by the issuer of its certificates', async () => {
     const { stdout } = await bench('check', '--json', '--endpoints', members[0]!.url, ...flags);
     const { findings } = JSON.parse(stdout) as CheckVerdict;
     const text = findings.find(({ id }) => id === 'members')!.commands.join('\n');
-    expect(text).toContain('if it is k3s, where kubectl works: kubectl delete node');
-    expect(text).toContain('if it is RKE2, where kubectl works: kubectl delete node');
+    expect(text).toContain('if it is k3s, vendor procedure: follow');
+    expect(text).toContain('if it is RKE2, vendor procedure: follow');
     expect(text).not.toMatch(plainSteps);
   } finally {
     await Promise.all(members.map((member) => member.stop()));

@@ -95,15 +95,6 @@ cluster('members of etcd 3.5', etcd35, [], (of) => {
     await patient.follow(troubles['corruption']);
     await patient.expectHealthy();
   });
-
-  it.sequential('leave a survivor, from which the cluster grows again', async () => {
-    const patient = of();
-    await Promise.all(['infra1', 'infra2'].map((name) => patient.member(name).stop()));
-    const { first, troubles } = await patient.check();
-    expect(first).toMatch(/nothing can be written: 1 of 3 voters runs/i);
-    await patient.follow(troubles['quorum-margin']);
-    await patient.expectHealthy();
-  });
 });
 
 cluster('members with a small quota', etcd34, ['--quota-backend-bytes=8000000'], (of) => {

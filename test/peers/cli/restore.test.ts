@@ -2,13 +2,15 @@
  * What `bench fix restore` prints is typed as it stands, on real clusters that have lost something. Afterwards every key is
  * there that the snapshot, or the directory that is left, has.
  */
-import { chownSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, cpSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { bench } from '../../tools/bench.ts';
-import { Patient } from '../../tools/patient.ts';
+import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
+import { bench, start } from '../../tools/bench.ts';
+import { settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
+import { RestoreSteps } from '../../tools/restore-steps.ts';
 import { restoring, saved, Site } from '../../tools/site.ts';
 
 const root = '--user=root:secret';
@@ -84,33 +86,91 @@ describe.concurrent('what is printed for a restore', () => {
       cpSync(copy, site.first.dataDir, { recursive: true }); // the tool for tests removes what does not start
       rmSync(copy, { recursive: true });
       const printed = await restoring(site.first.dataDir);
-      expect(printed).toContain('What only the log (WAL) of that member had is not in it');
+      expect(printed).toContain('lacks the writes that only the WAL');
       await site.follow(printed);
       expect(await site.keys()).toEqual(saved);
     });
   });
 });
 
-describe.concurrent('a lost majority with a learner, and WAL directories', () => {
-  it.each([etcd34, etcd35])('grows again with $version', async (release) => {
-    const patient = await Patient.start(release, [], 3, true);
-    try {
-      const [leader, other, learner] = await patient.roles();
-      const { peerUrl } = patient.member(learner!);
-      await patient.etcdctl(leader, `member remove ${await patient.idOf(learner!)}`);
-      await patient.member(learner!).stop();
-      await patient.etcdctl(leader, `member add ${learner} --learner --peer-urls=${peerUrl}`);
-      await patient.restart(learner!, ['--initial-cluster-state=existing']);
-      for (const key of saved) await patient.put(key, 'x', leader);
-      await patient.member(other!).kill();
-      const { troubles } = await patient.check(leader);
-      await patient.follow(troubles['quorum-margin']);
-      for (const name of [leader, other!]) {
-        const keys = await patient.etcdctl(name, "get --prefix --keys-only ''");
-        expect(keys.split('\n').filter((key) => key !== '')).toEqual(saved);
-      }
-    } finally {
-      await patient.stop();
-    }
+it('a restore changes nothing while etcd runs, or after its first step has failed', async () => {
+  await withSite(await Site.start(etcd37, 1), async (site) => {
+    const steps = new RestoreSteps(await restoring(await site.save()));
+    const swap = `${steps.places.replace('/var/lib/etcd', site.first.dataDir)}\n${steps.swap}`;
+    await expect(site.shell(swap)).rejects.toThrow('DIR/member');
+    await site.shell(steps.restoreOf('infra0'));
+    await expect(site.shell(swap)).rejects.toMatchObject({
+      stdout: expect.stringContaining('STOP: etcd is still running') as string,
+    });
+    expect(readdirSync(site.first.dataDir)).toEqual(['member']);
+    expect(await site.keys()).toContain('later');
+  });
+});
+
+describe.concurrent('after a lost quorum', () => {
+  const revisionOf = async (site: Site, user: string): Promise<number> =>
+    Number(/"revision":(\d+)/.exec(await site.etcdctl(`get x --write-out=json ${user}`))![1]);
+
+  it.each([
+    { release: etcd34, ownWal: true, user: '' },
+    { release: etcd35, ownWal: false, user: root },
+    { release: etcd37, ownWal: true, user: '' },
+  ])(
+    'a survivor of $release.version that lagged starts with a higher revision, and the others join it',
+    async ({ release, ownWal, user }) => {
+      // The database is written only when etcd stops in order, so after a kill the writes are in the WAL alone.
+      const args = ['--backend-batch-interval=1h', '--bcrypt-cost=4'];
+      await withSite(await Site.start(release, 3, { ownWal, args }), async (site) => {
+        await site.save(user);
+        const [survivor, second, third] = [...site.members.values()];
+        const before = await revisionOf(site, user);
+        await survivor!.kill();
+        const elsewhere = `etcdctl --endpoints=${second!.url} --command-timeout=20s ${user}`;
+        await settled(
+          () => site.shell(`${elsewhere} put missed x`).catch(String),
+          (answer) => answer.startsWith('OK'),
+        );
+        await Promise.all([second!.kill(), third!.kill()]);
+
+        const { dataDir, walDir } = survivor!;
+        if (walDir !== null) symlinkSync(walDir, join(dataDir, 'member/wal'));
+        const { stdout: printed } = await start(['fix', 'restore', dataDir, '--yes'], { cwd: site.folder }).ended;
+        if (walDir !== null) rmSync(join(dataDir, 'member/wal'));
+        expect(printed).toMatch(/--force-new-cluster [^]* snapshot save [^]* --bump-revision[^]*Restart all clients/);
+        await site.follow(printed);
+        expect(await revisionOf(site, user)).toBeGreaterThan(before + 1);
+        await expect(site.etcdctl(`get --rev=${before + 1} x ${user}`)).rejects.toThrow('has been compacted');
+        if (user !== '') await site.etcdctl(`auth disable ${user}`);
+        await site.rejoin(printed);
+        expect(await site.keys(`--consistency=s`)).toEqual(['later', ...saved]);
+      });
+    },
+  );
+
+  it('the steps of bench check lead to a cluster without the lost voter and the learner', async () => {
+    await withSite(await Site.start(etcd35), async (site) => {
+      const [survivor, lost, learner] = [...site.members.values()];
+      const [, id] = new RegExp(`^(\\w+), started, ${learner!.name},`, 'm').exec(await site.etcdctl('member list'))!;
+      await site.patiently(`member remove ${id}`);
+      await learner!.stop();
+      await site.patiently(`member add ${learner!.name} --learner --peer-urls=${learner!.peerUrl}`);
+      site.members.set(learner!.name, await learner!.restart(['--initial-cluster-state=existing']));
+      await site.save();
+      await lost!.kill();
+      const commandsOf = async (): Promise<readonly string[]> => {
+        const { findings } = JSON.parse(
+          (await bench('check', '--json', '--endpoints', survivor!.url)).stdout,
+        ) as CheckVerdict;
+        return findings.find(({ id }) => id === 'quorum-margin')!.commands;
+      };
+      const commands = await settled(commandsOf, (lines) => lines.length > 0);
+      const [, command] = /^# on infra0: (bench fix restore .*)$/m.exec(commands.join('\n'))!;
+      await survivor!.stop(true);
+      const printed = await site.shell(`${command!.replace('DATA-DIR', survivor!.dataDir)} --yes`);
+      expect(await site.follow(printed)).toEqual(['infra0']);
+      await site.rejoin(printed);
+      expect(await site.keys()).toEqual(['later', ...saved]);
+      expect((await site.etcdctl('member list')).match(/infra\d/g)!.sort()).toEqual(['infra0', 'infra1']);
+    });
   });
 });

@@ -81,13 +81,9 @@ function numberIn(cell = ''): number {
   return Number(cell.replaceAll(',', ''));
 }
 
-/** Types what is printed for the machine of `member`. */
+/** Follows the printed steps, after which `member` runs alone. */
 async function force(site: Site, member: Etcd, printed: string): Promise<Etcd> {
-  expect(printed).toContain(`4. Start etcd on ${member.name} with --force-new-cluster.`);
-  const [wal, exchange] = [/^ +WAL=.*/m, /^ +ls -d [^]*?\n\n/m].map((lines) => lines.exec(printed)![0]);
-  await site.shell(`DATA=${member.dataDir}\n${wal}\n${exchange}`);
-  await (await member.restart(['--force-new-cluster'])).stop(true);
-  site.members.set(member.name, await member.restart());
+  expect(await site.follow(printed)).toEqual([member.name]);
   return site.members.get(member.name)!;
 }
 
@@ -163,18 +159,7 @@ it.concurrent('two of three are started as they are; with one left, the others j
     const printed = await restore(site, a.dataDir, b.dataDir, c.dataDir, '--yes');
     expect(printed).toMatch(/prove\sthat\sno\sacknowledged\swrite\sis\smissing/);
     await force(site, best, printed);
-    const replacing = start([.../^ +bench (fix replace .*)$/m.exec(printed)![1]!.split(' '), '--yes'], {
-      cwd: site.folder,
-    });
-    let told = '';
-    replacing.child.stdout!.on('data', (chunk: Buffer) => (told += chunk.toString()));
-    for (const [i, member] of others.entries()) {
-      await member.stop();
-      await vi.waitUntil(() => told.split(/^\d\. added/m).length > i + 1, patiently);
-      const [, list] = new RegExp(`[Oo]n ${member.name}:\\n.*(--initial-cluster=\\S+)`).exec(told) ?? expect.fail(told);
-      site.members.set(member.name, await member.restart(['--initial-cluster-state=existing', list!]));
-    }
-    expect(await replacing.ended).toMatchObject({ code: 0, stderr: '' });
+    await site.rejoin(printed);
     for (const member of site.members.values()) expect(await missingAt(member, acknowledged)).toEqual([]);
   }),
 );

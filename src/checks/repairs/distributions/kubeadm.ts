@@ -1,65 +1,128 @@
 /**
- * kubeadm runs etcd as a static pod: the kubelet stops it when its manifest is moved away. Started empty, a first member makes a new
- * cluster beside the old one, so it joins anew by `kubeadm join`, which adds it.
+ * Procedures for kubeadm's stacked etcd, all of which test/kubernetes runs on a real cluster.
+ *
+ * etcd is a static pod: the kubelet stops it when its manifest leaves the manifests directory. Started without data, the first
+ * member would create a new cluster, so a replaced member rejoins through `kubeadm join`.
  */
-import { shellLine } from '../../../base/shell-line.ts';
-import type { MemberEvidence } from '../../../bench/evidence/cluster-evidence.ts';
+import { orStop, shellLine } from '../../../base/shell-line.ts';
 import { about } from '../about.ts';
-import type { Force, Kubernetes } from '../distribution.ts';
+import type { Replace } from '../distribution.ts';
+import { copyAndVerify, copyIsCurrent, etcdHasStopped } from '../host-commands.ts';
 import { byHand, on, until } from '../plain.ts';
-import type { HandStep } from '../repair.ts';
-import { helperOf, nameOf, othersOf } from './lines.ts';
-import { away, manifests, startPods, stopPods } from './static-pods.ts';
+import { helperOf, nameOf } from './lines.ts';
 
-const stop = stopPods('kube-apiserver', 'etcd');
-const keepData = [...stop, `mv /var/lib/etcd ${away}`];
+const manifests = '/etc/kubernetes/manifests';
+/** On the same file system as the manifests, so that the kubelet never reads half a file. */
+const stopped = '/etc/kubernetes/stopped';
+/** Controllers and schedulers restart too, because their caches are ahead of restored data. */
+const controlPlane = String.raw`\( -name etcd.yaml -o -name kube-apiserver.yaml -o -name kube-controller-manager.yaml -o -name kube-scheduler.yaml \)`;
+const waitSeconds = 180;
 
-/** `helper` has a working API server. */
-function joinAgain(member: MemberEvidence, helper: string): readonly HandStep[] {
+function waitUntil(test: string, reason: string): string {
+  return orStop(shellLine(['timeout', `${waitSeconds}`, 'sh', '-c', `until ${test}; do sleep 1; done`]), reason);
+}
+
+/** `pgrep` exits with 1 only if it has looked and found nothing. */
+const apiServerHasStopped = waitUntil(
+  'pgrep -x kube-apiserver >/dev/null; test $? = 1',
+  'kube-apiserver is still running',
+);
+const etcdIsHealthy = waitUntil(
+  'curl -fs "http://127.0.0.1:2381/health?exclude=NOSPACE" >/dev/null',
+  'etcd is not healthy',
+);
+
+/** The host path of the volume, which differs from --data-dir after a restore as the Kubernetes documentation describes it. */
+export const findData = `DATA=$(grep -B3 'name: etcd-data' ${stopped}/etcd.yaml | sed -n 's/^ *path: //p')`;
+
+/** Can be repeated. Sets `$DATA`. */
+export const stopControlPlane: readonly string[] = [
+  `mkdir -p ${stopped}`,
+  `find ${manifests} ${controlPlane} -exec mv -t ${stopped} {} +`,
+  findData,
+  'mkdir -p "$DATA"',
+  apiServerHasStopped,
+  etcdHasStopped('$DATA', waitSeconds),
+];
+
+export const startControlPlane: readonly string[] = [`find ${stopped} ${controlPlane} -exec mv -t ${manifests} {} +`];
+
+export const restartKubelet = 'systemctl restart kubelet';
+
+/** `grep -q` succeeds if either file matches, even if the other is missing. */
+function manifestHas(pattern: string): string {
+  return shellLine(['grep', '-qsE', '--', pattern, `${manifests}/etcd.yaml`, `${stopped}/etcd.yaml`]);
+}
+
+function isNode(name: string): string {
+  return orStop(manifestHas(`--name=${name.replace(/[^\w-]/g, '\\$&')}$`), `this host does not run the member ${name}`);
+}
+
+const hasNoWalDirectory = orStop(`! ${manifestHas('--wal-dir')}`, 'these steps do not cover a separate --wal-dir');
+
+export const replaceKubeadm: Replace = (members, member) => {
+  const name = nameOf(member);
+  return {
+    preserve: [
+      byHand(on(name), [
+        '# stop the control plane and copy its data (skip this if the host or its disk is lost)',
+        ...[isNode(name), hasNoWalDirectory, ...stopControlPlane, ...copyAndVerify(['/etc/kubernetes'])],
+      ]),
+    ],
+    remove: { do: 'remove', member, needsCopy: true },
+    rejoin: [
+      byHand(on(nameOf(helperOf(members, member))), [
+        '# delete the Node object and print a join command',
+        shellLine(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'delete', 'node', '--ignore-not-found', name]),
+        'KEY=$(kubeadm certs certificate-key)',
+        'kubeadm init phase upload-certs --upload-certs --certificate-key "$KEY"',
+        'kubeadm token create --print-join-command --certificate-key "$KEY"',
+      ]),
+      byHand(on(name), [
+        '# reset the node (skip this on a new host, and on a new disk run the copy step first)',
+        ...[isNode(name), orStop(`test ! -e ${manifests}/etcd.yaml`, 'run the copy step first'), findData],
+        ...[etcdHasStopped(), copyIsCurrent],
+        // That phase would empty /var/lib/etcd, whether or not it is the directory that was copied.
+        'kubeadm reset -f --skip-phases=remove-etcd-member',
+        'find "$DATA/" -mindepth 1 -delete',
+      ]),
+      byHand(on(name), ['# run the kubeadm join command that was printed'], until(member, 'caught-up')),
+    ],
+  };
+};
+
+/**
+ * Force-starts etcd on the copy in `folder`, and saves `snapshot`. The node has no etcd binary, so this is a temporary static pod. Its
+ * only clients would be the API servers, which are stopped.
+ */
+export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonly string[] {
+  const [ca, certificate, key] = about.kubeadm.certificates;
+  const pod = 'etcd-recovery.yaml';
+  const edits = [
+    "-e 's/^  name: etcd$/&-recovery/'",
+    String.raw`-e 's/^    - etcd$/&\n    - --force-new-cluster/'`,
+    `-e "s|path: $DATA\\$|path: $PWD/${folder}|"`,
+  ];
+  const save = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
   return [
-    byHand(on(helper), [
-      shellLine(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'delete', 'node', nameOf(member)]),
-      'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
-    ]),
-    byHand(
-      on(nameOf(member)),
-      ['kubeadm reset -f', '# then the line "kubeadm join ..." that was printed'],
-      until(member, 'caught-up'),
-    ),
+    orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first'),
+    ...[hasNoWalDirectory, findData, `test -d ${folder}/member`],
+    `sed ${edits.join(' ')} ${stopped}/etcd.yaml >${stopped}/${pod}`,
+    orStop(`grep -q ${folder} ${stopped}/${pod}`, 'the manifest has no etcd-data volume'),
+    `mv ${stopped}/${pod} ${manifests}`,
+    `( trap 'rm ${manifests}/${pod}' EXIT; trap exit INT TERM; ${etcdIsHealthy} && ${save} )`,
+    etcdHasStopped(folder, waitSeconds),
   ];
 }
 
-const force: Force = (_members, survivor, prepare) => [
-  byHand(on(nameOf(survivor)), [
-    ...stop,
-    `cp -a /var/lib/etcd ${away}`,
-    ...prepare('/var/lib/etcd'),
-    `cp ${away}/etcd.yaml /var/lib/forced-etcd.yaml`,
-    String.raw`sed -i 's/^    - etcd$/&\n    - --force-new-cluster/' /var/lib/forced-etcd.yaml`,
-    `mv /var/lib/forced-etcd.yaml ${manifests}/etcd.yaml`,
-    'until curl -s http://127.0.0.1:2381/health | grep -q \'"true"\'; do sleep 1; done',
-    '# now without that flag, which would remove the others again:',
-    `cp ${away}/etcd.yaml ${away}/kube-apiserver.yaml ${manifests}`,
-  ]),
-];
-
-export const kubeadm: Kubernetes = {
-  ...about.kubeadm,
-  replace: (evidence, member) => [
-    byHand(on(nameOf(member)), keepData),
-    { do: 'remove', member },
-    ...joinAgain(member, nameOf(helperOf(evidence, member))),
-  ],
-  force,
-  revive: (evidence, survivor) => [
-    ...force(evidence.members, survivor, () => []),
-    ...othersOf(evidence, survivor).flatMap((other) => [
-      byHand(on(nameOf(other)), keepData),
-      ...joinAgain(other, nameOf(survivor)),
-    ]),
-  ],
-  restore: () => null,
-  defragment: (plain) => plain,
-  stop,
-  start: startPods('etcd', 'kube-apiserver'),
-};
+/** `waits` for etcd to be healthy again, which it cannot be while the other members' certificates are expired too. */
+export function renewCertificates(waits: boolean): readonly string[] {
+  return [
+    orStop(`test -e ${manifests}/etcd.yaml`, 'this host has no running control plane'),
+    'cp -a /etc/kubernetes "$(mktemp -d /var/lib/kubernetes-copy-XXXX)"',
+    'kubeadm certs renew all',
+    ...stopControlPlane,
+    ...startControlPlane,
+    ...(waits ? [etcdIsHealthy] : []),
+  ];
+}

@@ -1,0 +1,40 @@
+/**
+ * Commands for a root shell on a member's host. Each list is one `&&` chain, and checks its own preconditions, because bench cannot
+ * see that host. `$DATA` is the data directory.
+ */
+import { orStop } from '../../base/shell-line.ts';
+
+/** etcd holds a lock on its database for as long as it runs. `flock` would create a missing file, hence the `test`. */
+export function etcdHasStopped(dataDirectory = '$DATA', waitSeconds = 0): string {
+  const database = `"${dataDirectory}/member/snap/db"`;
+  return orStop(`test ! -e ${database} || flock -w ${waitSeconds} ${database} true`, 'etcd is still running');
+}
+
+/** Both arguments are shell words. The factor 2 keeps the copy from filling the disk. */
+export function fitsInto(source: string, target: string, remedy: string): string {
+  const [size, free] = [`$(du -skL ${source} | cut -f1)`, `$(df -Pk ${target} | awk 'NR == 2 { print $4 }')`];
+  return orStop(`test "$((2 * ${size}))" -lt "${free}"`, `not enough free space, ${remedy}`);
+}
+
+/** Links to the newest verified copy, so that a later step can compare the data with it. */
+export const latestCopy = '/var/lib/etcd-copy-latest';
+
+/**
+ * Copies `$DATA` and `others` to a new directory, and verifies the copy. It copies instead of moving, because the data directory
+ * may be a mount point, and follows links, because it or its WAL may be one.
+ */
+export function copyAndVerify(others: readonly string[] = []): readonly string[] {
+  return [
+    'COPY=$(mktemp -d "${COPY_DIR:-/var/lib}/etcd-copy-$(date +%Y%m%d-%H%M%S)-XXXX")',
+    fitsInto('"$DATA"', '"$COPY"', 'set COPY_DIR to a directory on another disk'),
+    'cp -aL "$DATA/." "$COPY/data"',
+    ...(others.length === 0 ? [] : [`cp -a ${others.join(' ')} "$COPY"`]),
+    'sync -f "$COPY"',
+    'diff -r "$DATA" "$COPY/data"',
+    `ln -sfT "$(realpath "$COPY")" ${latestCopy}`,
+    'echo "Copy verified: $COPY"',
+  ];
+}
+
+/** The precondition of every command that deletes `$DATA`. */
+export const copyIsCurrent = orStop(`diff -r "$DATA" ${latestCopy}/data`, 'there is no verified copy of this data');

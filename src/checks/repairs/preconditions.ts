@@ -1,0 +1,227 @@
+/**
+ * What must be true before each step of a repair. `bench check` evaluates the preconditions before it prints a step, and `bench fix`
+ * evaluates them again, on fresh evidence, just before it runs the step.
+ */
+import { formatBytes, formatList } from '../../base/figures.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { missedMembers, quorumStateOf } from '../cluster/member-state.ts';
+import { isOutOfSpace, quotaShareOf } from '../cluster/quota.ts';
+import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
+import { on } from './plain.ts';
+import type { PrintedStep } from './repair.ts';
+
+/** False, and the step would do harm: the repair stops. */
+export interface Blocker {
+  readonly state: 'blocks';
+  readonly id: 'spare-voter' | 'no-snapshot' | 'disk-space';
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+/** False, and the step would achieve nothing: it is skipped. */
+export interface Pointless {
+  readonly state: 'pointless';
+  readonly id: 'reclaimable-space' | 'below-quota';
+  readonly reason: string;
+}
+
+export interface Unknown {
+  readonly state: 'unknown';
+  readonly id: 'no-snapshot' | 'disk-space' | 'reclaimable-space' | 'copy';
+  /** How the operator can check it. */
+  readonly check: string;
+  /** The step runs only after one of these. Empty if the cluster survives a failure of the step. */
+  readonly confirmations: readonly Confirmation[];
+}
+
+export type Unmet = Blocker | Pointless | Unknown;
+
+/** What an operator can vouch for, at a prompt or with `--confirm`. */
+export const confirmations = {
+  'disk-space': 'the disk has enough free space',
+  copy: 'the copy is verified',
+  'data-loss': 'the data cannot be copied and you accept losing it',
+} as const;
+
+export type Confirmation = keyof typeof confirmations;
+
+interface Subject {
+  readonly evidence: ClusterEvidence;
+  /** The members that the steps of this kind act on. */
+  readonly members: readonly MemberEvidence[];
+  /** The steps under evaluation, and those of the same plan that have already run. */
+  readonly steps: readonly PrintedStep[];
+  readonly done: readonly PrintedStep[];
+}
+
+/** Null if it is true. */
+type Precondition = (subject: Subject) => Unmet | null;
+
+/** For each kind of step: the members that a step acts on, or null for a step of another kind. */
+const declarations: readonly {
+  readonly membersOf: (step: PrintedStep) => readonly MemberEvidence[] | null;
+  readonly requires: readonly Precondition[];
+}[] = [
+  { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, noSnapshot, diskSpace] },
+  { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
+  { membersOf: (step) => (step.do === 'remove' && step.needsCopy ? [step.member] : null), requires: [verifiedCopy] },
+];
+
+export function hasPreconditions(step: PrintedStep): boolean {
+  return declarations.some(({ membersOf }) => membersOf(step) !== null);
+}
+
+/** The preconditions of `steps` that are not known to be true. `evidence` may be newer than the steps. */
+export function unmetPreconditions(
+  evidence: ClusterEvidence,
+  steps: readonly PrintedStep[],
+  done: readonly PrintedStep[] = [],
+): readonly Unmet[] {
+  return declarations.flatMap(({ membersOf, requires }) => {
+    const groups = steps.map(membersOf).filter((members) => members !== null);
+    if (groups.length === 0) return [];
+    const subject = { evidence, members: latest(evidence, groups.flat()), steps, done };
+    const unmet = requires.flatMap((precondition) => precondition(subject) ?? []);
+    const pointless = unmet.filter(({ state }) => state === 'pointless');
+    return pointless.length > 0 ? pointless : unmet;
+  });
+}
+
+/** What stops these steps as things are now, without counting on a compaction among them. */
+export function blockerOf(evidence: ClusterEvidence, steps: readonly PrintedStep[]): Blocker | null {
+  const unmet = unmetPreconditions(evidence, steps, []);
+  return (
+    unmet.find((each) => each.state === 'blocks') ??
+    diskShortage(
+      evidence,
+      steps.flatMap((step) => defragmentedBy(step) ?? []),
+    )
+  );
+}
+
+/** `Type copy if the copy is verified, or data-loss if …:` */
+export function confirmationQuestion({ confirmations: answers }: Unknown): string {
+  return `Type ${answers.map((answer) => `${answer} if ${confirmations[answer]}`).join(', or ')}:`;
+}
+
+function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | null {
+  if (step.do === 'move-leader') return step.isForDefragmentation ? [step.from] : null;
+  if (step.do === 'by-hand') return step.defragments ?? null;
+  return step.do === 'defragment' ? [step.member] : null;
+}
+
+function latest(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly MemberEvidence[] {
+  return evidence.members.filter(({ id }) => members.some((member) => member.id === id));
+}
+
+function namesOf(members: readonly MemberEvidence[]): string {
+  return formatList(members.map(({ name }) => name));
+}
+
+function compactsFirst({ steps }: Subject): boolean {
+  return steps.some((step) => step.do === 'compact');
+}
+
+function reclaimableSpace(subject: Subject): Unmet | null {
+  const { evidence, members, done } = subject;
+  const isKnownToHelp = (member: MemberEvidence): boolean => hasReclaimableSpace(evidence, member);
+  if (members.some((member) => statusOf(member) === null || isKnownToHelp(member))) return null;
+  // The file of a member that has just been defragmented shows the true size of the data.
+  const isMeasured = done.some((step) => step.do === 'defragment');
+  if (compactsFirst(subject) || (!isMeasured && members.some(mayHideFreeSpace))) {
+    const check = 'defragmentation frees nothing if live keys fill the database, which bench check --contents shows';
+    return { state: 'unknown', id: 'reclaimable-space', check, confirmations: [] };
+  }
+  const reason = `defragmenting ${namesOf(members)} would free nothing`;
+  return { state: 'pointless', id: 'reclaimable-space', reason };
+}
+
+/** Under NOSPACE no write succeeds anyway, so the last members of a quorum may be paused. */
+export function spareVoter({ evidence }: Pick<Subject, 'evidence'>): Blocker | null {
+  const down = missedMembers(evidence);
+  if (down.length === 0 || isOutOfSpace(evidence)) return null;
+  return {
+    ...{ state: 'blocks', id: 'spare-voter' },
+    reason: `quorum would be lost if a member failed during its defragmentation, because ${namesOf(down)} ${down.length === 1 ? 'is' : 'are'} down`,
+    remedy: `Start ${namesOf(down)} first.`,
+  };
+}
+
+/** A snapshot holds a read transaction. Defragmentation waits for it, and meanwhile holds the lock that all requests need. */
+function noSnapshot({ members }: Subject): Unmet | null {
+  const streaming = members.filter(({ metrics }) => (metrics.value?.backend?.snapshotStreams ?? 0) > 0);
+  if (streaming.length > 0)
+    return {
+      ...{ state: 'blocks', id: 'no-snapshot' },
+      reason: `a snapshot (backup) is being streamed from ${namesOf(streaming)}, and a defragmentation would block all requests there until it ends`,
+      remedy:
+        'Wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing.',
+    };
+  // With two client URLs etcd 3.6.4 counts the calls of only one; 3.6.14 counts both. Then an extra read transaction is the only trace.
+  const doubtful = members.filter((member) => {
+    const { snapshotStreams = null, readTransactions = null } = member.metrics.value?.backend ?? {};
+    const mayMiscount = /^3\.6\.(\d|1[0-3])$/.test(statusOf(member)?.version ?? '');
+    return snapshotStreams === null || (mayMiscount && (readTransactions ?? 0) > 1);
+  });
+  if (doubtful.length === 0) return null;
+  const check = `${on(...doubtful.map(({ name }) => name))}, make sure that no snapshot save is running, or the member blocks until that ends`;
+  return { state: 'unknown', id: 'no-snapshot', check, confirmations: [] };
+}
+
+/** The copy is about as large as the data in use, and the WAL grows on the same disk meanwhile. */
+const copyFactor = 1.1;
+
+function copyBytes(evidence: ClusterEvidence, member: MemberEvidence): number {
+  return Math.ceil(copyFactor * defragmentedBytesMax(evidence, member));
+}
+
+function diskShortage(evidence: ClusterEvidence, members: readonly MemberEvidence[]): Blocker | null {
+  const short = latest(evidence, members).filter(
+    (each) => (each.diskFreeBytes ?? Infinity) < copyBytes(evidence, each),
+  );
+  const [first] = short;
+  if (first === undefined) return null;
+  const needed = formatBytes(copyBytes(evidence, first));
+  return {
+    ...{ state: 'blocks', id: 'disk-space' },
+    reason: `the disk of ${first.name} has ${formatBytes(first.diskFreeBytes!)} free, and a defragmentation writes a copy of up to ${needed}`,
+    remedy: `Enlarge the volume or delete unrelated files, until ${needed} are free on every member. A failed defragmentation leaves a member/snap/db.tmp.* file, which can be deleted too.`,
+  };
+}
+
+function diskSpace(subject: Subject): Unmet | null {
+  const { evidence, members } = subject;
+  // A compaction may make the copy small enough.
+  const shortage = compactsFirst(subject) ? null : diskShortage(evidence, members);
+  if (shortage !== null) return shortage;
+  const doubtful = members.filter((member) => (member.diskFreeBytes ?? -1) < copyBytes(evidence, member));
+  if (doubtful.length === 0) return null;
+  const needed = formatBytes(Math.max(...doubtful.map((member) => copyBytes(evidence, member))));
+  const isFragile = !doubtful.every(survivesFullDisk);
+  const isSurvivable = !isFragile || quorumStateOf(evidence).lossesLeft > 0;
+  return {
+    ...{ state: 'unknown', id: 'disk-space', confirmations: isSurvivable ? [] : ['disk-space'] },
+    check: `${on(...doubtful.map(({ name }) => name))}, df -h DATA-DIR must show ${needed} available${compactsFirst(subject) ? ' (less after the compaction)' : ''} for the copy that defragmentation writes${isFragile ? '. If a defragmentation fails, restart that member at once, or this etcd version crashes' : ''}`,
+  };
+}
+
+/** Before 3.4.35 and 3.5.17, a member whose defragmentation has failed crashes at its next write, and looks healthy until then. */
+export function survivesFullDisk(member: MemberEvidence): boolean {
+  const [minor = 0, patch = 0] = (statusOf(member)?.version ?? '').split('.').slice(1).map(Number);
+  return minor >= 6 || (minor === 5 && patch >= 17) || (minor === 4 && patch >= 35);
+}
+
+function belowQuota({ evidence, steps }: Subject): Unmet | null {
+  const full = evidence.members.filter((member) => (quotaShareOf(member) ?? 0) >= 1);
+  const isPrepared = steps[0]?.do !== 'disarm';
+  if (full.length === 0 || isPrepared) return null;
+  const reason = `the next put would raise NOSPACE again, because the database of ${namesOf(full)} is still above its quota`;
+  return { state: 'pointless', id: 'below-quota', reason };
+}
+
+/** bench cannot see the host of a member that is down. */
+function verifiedCopy({ members }: Subject): Unmet | null {
+  if (members.length === 0) return null;
+  const check = `${on(...members.map(({ name }) => name))}, the copy step must have printed Copy verified`;
+  return { state: 'unknown', id: 'copy', check, confirmations: ['copy', 'data-loss'] };
+}

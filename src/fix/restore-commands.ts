@@ -1,0 +1,104 @@
+/** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
+import { orStop, shellLine } from '../base/shell-line.ts';
+import { etcdHasStopped, fitsInto } from '../checks/repairs/host-commands.ts';
+import { clusterList } from '../checks/repairs/initial-cluster.ts';
+import type { NamedMember } from '../checks/repairs/repair.ts';
+
+export interface NewCluster {
+  /** The snapshot's path, as a shell word. */
+  readonly snapshot: string;
+  readonly members: readonly NamedMember[];
+  /** `3.5`: no snapshot records the patch version. Null if it is unknown. */
+  readonly version: string | null;
+  /** False for a copy of a member's database. */
+  readonly hasHash: boolean;
+  /** Clients are known to hold revisions that the restored data lacks. */
+  readonly needsBump: boolean;
+  /** With the old token, a forgotten member could find the new cluster and mix two histories. */
+  readonly token: string;
+}
+
+/** A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. */
+export const bumpFlags = ['--bump-revision=1000000000', '--mark-compacted'] as const;
+
+/** NaN if it is unknown. */
+function minorOf(version: string | null): number {
+  return Number(version?.split('.')[1]);
+}
+
+/** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */
+export function bumps({ version, needsBump }: NewCluster): boolean {
+  return needsBump || minorOf(version) >= 6;
+}
+
+export function restoreTool({ version, needsBump }: NewCluster): 'etcdctl' | 'etcdutl' | 'bench ctl' {
+  if (minorOf(version) >= 6) return 'etcdutl';
+  if (needsBump) return 'bench ctl';
+  return minorOf(version) < 5 ? 'etcdctl' : 'etcdutl';
+}
+
+/** Writes the data of `member` to a new directory called DIR: 3.4 restores into no existing one, such as a mount point. */
+export function restoreCommand(member: NamedMember, cluster: NewCluster): string {
+  const { snapshot, members, hasHash, token } = cluster;
+  const flags = [
+    ...['--data-dir=DIR', `--name=${member.name}`],
+    `--initial-advertise-peer-urls=${member.peerUrls.join(',')}`,
+    `--initial-cluster=${clusterList(members)}`,
+    `--initial-cluster-token=${token}`,
+    ...(bumps(cluster) ? bumpFlags : []),
+    ...(hasHash ? [] : ['--skip-hash-check']),
+  ];
+  return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)}`;
+}
+
+/** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
+export function swapCommands(kept: string): readonly string[] {
+  const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
+  return [
+    'ls -d "$DATA/member" "$WAL" DIR/member/snap/db DIR/member/wal/*.wal',
+    etcdHasStopped(),
+    fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
+    `mkdir "$DATA/${kept}"`,
+    `mv "$DATA/member" "$DATA/${kept}"`,
+    `if [ -d "$WAL" ]; then ${keepWal}; fi`,
+    'mkdir -p -m 700 "$DATA/member" "$WAL"',
+    'mv DIR/member/snap "$DATA/member"',
+    'mv DIR/member/wal/* "$WAL"',
+    'chown -R --reference="$DATA" "$DATA/member" "$WAL"',
+    'rmdir DIR/member/wal DIR/member DIR',
+  ];
+}
+
+/**
+ * Force-starts etcd on the copy in `folder`, and saves `snapshot`. It listens only on Unix sockets inside that folder, so no
+ * client sees the old revision, and no other user can read the data.
+ */
+export function forcedSnapshotCommands(
+  folder: string,
+  snapshot: string,
+  { version, hasUsers }: { readonly version: string | null; readonly hasUsers: boolean },
+): readonly string[] {
+  const socket = 'unix://client:0';
+  const etcd = [
+    'etcd --data-dir=. --force-new-cluster --quota-backend-bytes=-1',
+    `--listen-client-urls=${socket} --advertise-client-urls=${socket} --listen-peer-urls=unix://peer:0`,
+  ];
+  const etcdctl = [
+    'env -u ETCDCTL_ENDPOINTS -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY -u ETCDCTL_USER',
+    `etcdctl --endpoints=${socket}${hasUsers ? ' --user=root' : ''}`,
+  ];
+  const hasVersion = orStop(
+    `etcd --version | grep -qF 'etcd Version: ${version}.'`,
+    `this needs etcd ${version} in PATH`,
+  );
+  return [
+    ...(version === null ? [] : [hasVersion]),
+    `( cd ${folder}`,
+    'chmod 700 .',
+    `: >etcd.log`,
+    `{ ${etcd.join(' ')} 2>etcd.log & }`,
+    `trap 'kill $!; wait' EXIT`,
+    `until grep -q 'ready to serve client requests' etcd.log; do sleep 1; kill -0 $! || { tail etcd.log; exit 1; }; done`,
+    `${etcdctl.join(' ')} snapshot save ../${snapshot} )`,
+  ];
+}
