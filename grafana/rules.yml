@@ -82,7 +82,7 @@ groups:
           description: |
             At the quota etcd raises the alarm NOSPACE and refuses every put.
             To confirm: Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.
-            What to do: Compact old revisions, then defragment one member after the other; "bench fix space" does that step by step. If all data are needed, raise --quota-backend-bytes.
+            What to do: Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceFull
         expr: instance:etcd_quota_used:ratio > 0.95
         for: 1m
@@ -93,7 +93,7 @@ groups:
           description: |
             Writes are about to be refused with "database space exceeded", or are refused already.
             To confirm: Run "etcdctl alarm list": NOSPACE means that writes are refused.
-            What to do: Run "etcdctl compact REVISION" with the current revision, "etcdctl defrag" for one member after the other, and "etcdctl alarm disarm".
+            What to do: Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceRunsOut
         expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[6h], 3 * 86400) / (etcd_server_quota_backend_bytes > 0) > 1 and instance:etcd_quota_used:ratio > 0.5
         for: 1h
@@ -104,7 +104,7 @@ groups:
           description: |
             It is more than half full and grows too fast. At the quota the cluster refuses every write.
             To confirm: Look at the size of the database over the last days: steady growth, or one jump?
-            What to do: Find who writes. Check that old revisions are compacted: Kubernetes does it every 5 minutes. Then defragment.
+            What to do: Find out which keys grow, and check that history is compacted (Kubernetes compacts every 5 minutes). Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdFsyncSlow
         expr: instance:etcd_wal_fsync_seconds:p99 > 0.1
         for: 10m

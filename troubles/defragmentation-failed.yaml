@@ -1,6 +1,6 @@
 told: its defragmentation failed, and its database is as large as before
 why: A defragmentation writes a new file, which needs room for a second database.
-remedy: The error says why. Make room on its disk, and repeat it, one member at a time.
+remedy: 'Do not retry until you have fixed the logged error. Check the free disk space with "df -h": defragmentation needs room for a copy of the data in use. Then run "bench fix defrag".'
 effect: later
 log:
   tells:

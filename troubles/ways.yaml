@@ -15,6 +15,15 @@ replace-or-restore: 'Empty nothing yet: copy {its-data}. If it is the only membe
 
 join: If it is to come back, and the others have the data, move away {its-data}, keep what you moved, add it with "etcdctl member add", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.
 
+# Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
+defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.'
+
+# For a full quota when the size in use is close to it. That size includes history that has not been compacted.
+shrink-data: 'Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with "bench check --endpoints ... --contents", delete the keys that you do not need, and stop their writer. Then run "bench fix space", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run "etcdctl alarm disarm".'
+
+# etcd 3.4.23, 3.5.1 and 3.7.1 leave the partial copy behind, so the disk stays full.
+free-disk: 'Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run "bench check --endpoints ..." for the next step.'
+
 # 3.6 reads the members from another store than 3.5. Where the two differ, it does not start, or members that were removed come back;
 # 3.5.26 makes them equal. https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue and 2025/zombie_members_upgrade.
 bridge: Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.

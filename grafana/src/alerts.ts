@@ -156,8 +156,7 @@ const space: readonly Alert[] = [
     summary: 'The database of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of its quota',
     means: 'Writes are about to be refused with "database space exceeded", or are refused already.',
     confirm: 'Run "etcdctl alarm list": NOSPACE means that writes are refused.',
-    remedy:
-      'Run "etcdctl compact REVISION" with the current revision, "etcdctl defrag" for one member after the other, and "etcdctl alarm disarm".',
+    remedy: troubles.quota.remedy,
   },
   {
     name: 'EtcdSpaceRunsOut',
@@ -169,8 +168,7 @@ const space: readonly Alert[] = [
     summary: 'The database of {{ $labels.instance }} reaches its quota within three days',
     means: 'It is more than half full and grows too fast. At the quota the cluster refuses every write.',
     confirm: 'Look at the size of the database over the last days: steady growth, or one jump?',
-    remedy:
-      'Find who writes. Check that old revisions are compacted: Kubernetes does it every 5 minutes. Then defragment.',
+    remedy: `Find out which keys grow, and check that history is compacted (Kubernetes compacts every 5 minutes). ${troubles['quota-near'].remedy}`,
   },
 ];
 

@@ -53,7 +53,7 @@ const health: Row = {
     }),
     figure({
       title: 'Quota used',
-      help: 'Share of --quota-backend-bytes that the largest database fills. At 100 % every write is refused. Compact, then defragment one member after the other.',
+      help: 'Share of --quota-backend-bytes that the largest database fills. At 100 % every write is rejected. Run "bench fix space", which checks what can be reclaimed.',
       unit: 'percentunit',
       expr: `max(${quotaUsed})`,
       colors: spaceColors,
@@ -198,7 +198,7 @@ const disk: Row = {
     }),
     lines({
       title: 'Quota used',
-      help: 'At 100 % every write is refused. Compact, then defragment one member after the other. If the data is needed, raise the quota.',
+      help: 'At 100 % every write is rejected. Run "bench fix space", which checks what can be reclaimed. If live keys fill the quota, delete some or raise it.',
       unit: 'percentunit',
       lines: { '{{instance}}': quotaUsed },
       colors: spaceColors,
@@ -207,7 +207,7 @@ const disk: Row = {
     }),
     lines({
       title: 'Largest database',
-      help: 'The file never shrinks by itself. If much less is in use, defragment to get the room back.',
+      help: 'The file never shrinks by itself. If much less is in use, run "bench fix defrag" to reclaim the space.',
       unit: 'bytes',
       lines: {
         file: `max(etcd_mvcc_db_total_size_in_bytes{${server}})`,

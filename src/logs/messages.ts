@@ -29,6 +29,11 @@ export interface Facts {
   readonly bytes?: number;
   /** The mean round trip to a peer whose clock seems to differ. */
   readonly tripSeconds?: number;
+  /** The size of the database file. */
+  readonly sizeBytes?: number;
+  /** The part of that file that holds live keys and uncompacted history. */
+  readonly inUseBytes?: number;
+  readonly quotaBytes?: number;
 }
 
 const rows = {
@@ -181,6 +186,7 @@ const rows = {
   ],
 
   // Space, compaction, snapshots
+  'quota-set': ['enabled backend quota', 'enabled backend quota with default value'],
   'no-space-alarm': ['message exceeded backend quota; raising alarm'],
   'corrupt-alarm': ['alarm CORRUPT raised by peer {peer}'],
   'alarm-raised': ['alarm {why} raised by peer {peer}', 'alarm raised'],
@@ -293,7 +299,8 @@ export function readMessage({ level, message, fields }: EtcdLine): LogEvent | nu
   const isGrave = level === 'fatal' || level === 'error' || level === '';
   const { error } = fields;
   const what = typeof error === 'string' ? error : message;
-  if (isGrave && (fullDisk.test(what) || cutFullDisk.test(what)))
+  // 3.4 logs a failed defragmentation as an error, but `no-room` is about snapshots from the leader.
+  if (isGrave && (fullDisk.test(what) || cutFullDisk.test(what)) && !message.startsWith('failed to defragment'))
     return { kind: level === 'error' ? 'no-room' : 'disk-full', facts: {} };
   if (level === 'fatal' && (brokenDisk.test(what) || readOnlyDisk.test(what)))
     return { kind: 'disk-failed', facts: { why: what } };
@@ -321,9 +328,22 @@ type Groups = Readonly<Record<string, string | undefined>> | undefined;
 function eventOf(kind: EventKind, message: string, groups: Groups, fields: Fields): LogEvent {
   if (kind === 'slow-request') return { kind, facts: requestFacts(message, groups, fields) };
   const facts = factsOf(groups, fields);
+  if (sized.has(kind)) return { kind, facts: { ...facts, ...sizesIn(fields) } };
   if (kind === 'clock-ahead' && typeof fields['rtt'] === 'string')
     return { kind, facts: { ...facts, tripSeconds: (parseDurationMs(fields['rtt']) ?? 0) / 1e3 } };
   return { kind, facts: kind === 'ended' ? { ...facts, why: lastWordsOf(message, facts.why) } : facts };
+}
+
+const sized: ReadonlySet<EventKind> = new Set([
+  ...(['started', 'quota-set', 'no-space-alarm', 'compacted', 'defragmenting', 'defragmented'] as const),
+]);
+
+/** Only JSON logs have sizes. A quota of 0 stands for the default, and a negative one for none. */
+function sizesIn(fields: Fields): Facts {
+  const { 'current-db-size-bytes': sizeBytes, 'current-db-size-in-use-bytes': inUseBytes } = fields;
+  if (typeof sizeBytes === 'number' && typeof inUseBytes === 'number') return { sizeBytes, inUseBytes };
+  const quotaBytes = fields['quota-size-bytes'] ?? fields['quota-backend-bytes'];
+  return typeof quotaBytes === 'number' && quotaBytes > 0 ? { quotaBytes } : {};
 }
 
 /** The error alone, unless only the message says what it is about. */
@@ -332,7 +352,9 @@ function lastWordsOf(message: string, error = message): string {
   return isVague ? `${message}: ${error}` : error;
 }
 
-const fieldNames: Readonly<Record<Exclude<keyof Facts, 'bytes' | 'tripSeconds'>, readonly string[]>> = {
+const fieldNames: Readonly<
+  Record<Exclude<keyof Facts, 'bytes' | 'tripSeconds' | `${string}Bytes`>, readonly string[]>
+> = {
   self: ['local-member-id'],
   peer: [
     ...['remote-peer-id', 'peer-id', 'to', 'remote-peer-id-from', 'alarm-raised-by', 'follower-peer-id', 'peer-ids'],

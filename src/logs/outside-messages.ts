@@ -1,4 +1,7 @@
-/** Lines of other programs that say why etcd stopped: the kernel, systemd and the kubelet. Their words are in `troubles`. */
+/**
+ * Lines of other programs about etcd. The kernel, systemd and the kubelet say why it stopped (their words are in `troubles`); k3s and RKE2
+ * log its size and alarms.
+ */
 import { outsideIn } from '../troubles/find-trouble.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
 import type { Facts } from './messages.ts';
@@ -21,12 +24,17 @@ const rows = {
   'machine-started': /^Linux version \d/,
   /** Go's own words for a flag that a new release has dropped. They have no head of etcd. */
   ended: /^(?<why>flag provided but not defined: -\S+)/,
+  /** The second number is the size of the file, not the quota. */
+  'size-reported': /- datastore using (?<inUse>\d+) of (?<size>\d+) bytes/,
+  'defragmentation-reported': /\bDatastore using (?<inUse>\d+) of (?<size>\d+) bytes after defragment/,
+  'no-space-reported': /Errors present on etcd cluster: .*\balarm:NOSPACE|Alarm on etcd member \d+: NOSPACE/,
 } as const satisfies Readonly<Record<string, RegExp>>;
 
 export type OutsideKind = (typeof kinds)[keyof typeof kinds] | keyof typeof rows;
 
 /** Nearly all lines of other programs have none of these, so most are left after one look. */
-const telling = /etcd|Killed process|I\/O error|-fs error|XFS \(|read-only|^Linux version|^flag provided/;
+const telling =
+  /etcd|Killed process|I\/O error|-fs error|XFS \(|read-only|^Linux version|^flag provided|Datastore using/;
 
 export function readOutsideMessage({
   text,
@@ -42,7 +50,8 @@ export function readOutsideMessage({
   for (const [kind, pattern] of Object.entries(rows) as [OutsideKind, RegExp][]) {
     const found = pattern.exec(text);
     if (found === null) continue;
-    const { why, seconds } = found.groups ?? {};
+    const { why, seconds, size, inUse } = found.groups ?? {};
+    if (size !== undefined) return { kind, facts: { sizeBytes: Number(size), inUseBytes: Number(inUse) } };
     return { kind, facts: { ...(why && { why }), ...(seconds && { seconds: Number(seconds) }) } };
   }
   return null;

@@ -14,8 +14,8 @@ export interface LogEntry {
   count: number;
   /** The longest time that one of them tells; null if they tell none. */
   seconds: number | null;
-  /** Of the first one. */
-  readonly facts: Facts;
+  /** Of the first one. For database sizes: the latest size in use, and the largest file. */
+  facts: Facts;
 }
 
 /** What one process of a member has written, from its first line to its last. */
@@ -40,8 +40,10 @@ const single: ReadonlySet<LogEntry['kind']> = new Set<LogEntry['kind']>([
   ...(['alarm-raised', 'alarm-disarmed', 'voters', 'serves', 'member-removed', 'member-added'] as const),
 ]);
 
-/** Told of the machine, whether etcd runs there or not. */
-const ofMachine: ReadonlySet<LogEntry['kind']> = new Set(['machine-started', 'disk-error'] as const);
+/** Without lines of etcd, these are no basis for a diagnosis. */
+const background: ReadonlySet<LogEntry['kind']> = new Set([
+  ...(['machine-started', 'disk-error', 'size-reported', 'defragmentation-reported'] as const),
+]);
 
 /** These have the name of the member that writes them. */
 const naming: ReadonlySet<LogEntry['kind']> = new Set(['named', 'started', 'published'] as const);
@@ -154,7 +156,7 @@ export class ProcessLog implements ProcessPart {
   settle(): void {
     if (this.lines > 0) return;
     for (const { kind, fromMs, toMs } of this.entries) {
-      if (ofMachine.has(kind)) continue;
+      if (background.has(kind)) continue;
       this.fromMs = Math.min(this.fromMs, fromMs);
       this.toMs = Math.max(this.toMs, toMs);
     }
@@ -177,6 +179,8 @@ export class ProcessLog implements ProcessPart {
       last.count += more.count;
       last.toMs = Math.max(last.toMs, more.toMs);
       if (seconds !== null) last.seconds = Math.max(seconds, last.seconds ?? 0);
+      if (facts.sizeBytes !== undefined)
+        last.facts = { ...facts, sizeBytes: Math.max(facts.sizeBytes, last.facts.sizeBytes ?? 0) };
     } else if (this.entries.length < 2 * entriesMax) {
       // A part of a line would keep all that was read with it in memory.
       const entry = isOwn ? more : { ...more, facts: structuredClone(facts) };

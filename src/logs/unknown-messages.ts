@@ -1,6 +1,7 @@
 /** Warnings and errors that no finder looks for: those of which a file of `troubles` tells, and those that nobody knows. */
 import { meaningOf } from '../troubles/meanings.ts';
 import { troubles } from '../troubles/table.gen.ts';
+import { fullDisk } from './disk-errors.ts';
 import type { EtcdLine } from './etcd-line.ts';
 import type { Facts } from './messages.ts';
 
@@ -32,7 +33,9 @@ export function readUnclear(line: EtcdLine): { readonly kind: UnknownKind; reado
   if (kind === null) return null;
   const error = typeof fields['error'] === 'string' ? fields['error'] : '';
   const quote = (error === '' ? message : `${message}: ${error}`).slice(0, quoteCharsMax);
-  if (kind === 'trouble') return { kind, facts: { name: meaningOf(message)!.trouble!, why: error } };
+  // Text logs have no error field: the error is part of the message.
+  const why = error || (fullDisk.exec(message)?.[0] ?? '');
+  if (kind === 'trouble') return { kind, facts: { name: meaningOf(message)!.trouble!, why } };
   if (kind === 'sign') return { kind, facts: { name: meaningOf(message)!.trouble ?? '', why: quote } };
   return { kind, facts: { name: message.replace(variable, '…'), why: quote } };
 }

@@ -176,7 +176,7 @@ export const clusterRules = {
   "quota-used": {
     "id": "quota-used",
     "why": "At the quota etcd raises the alarm NOSPACE and refuses every put.",
-    "remedy": "Compact old revisions, then defragment one member after the other; \"bench fix space\" does that step by step. If all data are needed, raise --quota-backend-bytes.",
+    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "title": "The database is well below its quota",
     "threshold": "{quotaShareWarn} of the quota, {quotaShareFail} is a failure",
     "warns": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
@@ -198,7 +198,7 @@ export const clusterRules = {
   "fragmentation": {
     "id": "fragmentation",
     "why": "Unused space counts towards the quota, and every snapshot and backup copies it.",
-    "remedy": "Defragment one member after the other, the leader last; \"bench fix defrag\" does that step by step. Each stands still meanwhile.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests meanwhile. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "title": "The database file is mostly in use",
     "threshold": "less than half unused, in files above {fragmentedBytesMin}",
     "warns": "half of a database file above {fragmentedBytesMin} is unused",

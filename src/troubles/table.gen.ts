@@ -791,7 +791,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "defragmentation-failed": {
     "told": "its defragmentation failed, and its database is as large as before",
     "why": "A defragmentation writes a new file, which needs room for a second database.",
-    "remedy": "The error says why. Make room on its disk, and repeat it, one member at a time.",
+    "remedy": "Do not retry until you have fixed the logged error. Check the free disk space with \"df -h\": defragmentation needs room for a copy of the data in use. Then run \"bench fix defrag\".",
     "effect": "later",
     "log": {
       "tells": [
@@ -807,7 +807,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "defragmentation": {
     "told": "it was defragmented, and answered nothing meanwhile",
     "why": "A defragmentation copies the whole database, and everything else waits for it.",
-    "remedy": "Defragment the followers one by one, hand over the leadership with \"etcdctl move-leader\", and defragment the old leader last.",
+    "remedy": "Defragmentation blocks the member, so avoid it unless it frees a lot of space. \"bench fix defrag\" checks that first, and takes one member at a time, the leader last.",
     "effect": "slow",
     "says": "{who} {was} defragmented, and answered nothing for {time}"
   },
@@ -909,7 +909,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "disk-full": {
     "told": "its disk is full",
     "why": "etcd ends when it cannot save a write.",
-    "remedy": "Make room on that disk, and start it again.",
+    "remedy": "Enlarge the volume or remove unrelated files, then start etcd. In the data directory, delete only member/snap/db.tmp.* files, which a failed defragmentation leaves behind. Never delete WAL files.",
     "effect": "ends",
     "check": "\"df -h\" and \"df -i\" of its data directory show no room.",
     "says": "{who} ended because its disk was full",
@@ -1409,7 +1409,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "fragmentation": {
     "told": "its database file is mostly unused",
     "why": "Unused space counts towards the quota, and every snapshot and backup copies it.",
-    "remedy": "Defragment one member after the other, the leader last; \"bench fix defrag\" does that step by step. Each stands still meanwhile.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests meanwhile. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "effect": "later"
   },
   "future-revision": {
@@ -2634,14 +2634,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "quota-near": {
     "told": "its database is nearly as large as its quota allows",
     "why": "At the quota etcd raises the alarm NOSPACE and refuses every put.",
-    "remedy": "Compact old revisions, then defragment one member after the other; \"bench fix space\" does that step by step. If all data are needed, raise --quota-backend-bytes.",
+    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "effect": "later",
     "check": "Compare DB SIZE in \"etcdctl endpoint status --cluster -w table\" with --quota-backend-bytes."
   },
   "quota": {
     "told": "its database is as large as its quota allows, and it refuses writes",
     "why": "Old revisions and free pages count, too.",
-    "remedy": "Compact, defragment each member with the leader last, and disarm the alarm; \"bench fix space\" does that step by step. Without the defragmentation the alarm comes back.",
+    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "effect": "no-writes",
     "check": "\"etcdctl alarm list\" has NOSPACE, and \"etcdctl endpoint status --cluster -w table\" the size of each database.",
     "says": "the database was [{count} times ]as large as its quota allows, and all writes were refused[, for {time} in all]",
@@ -2650,7 +2650,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ],
     "run": {
       "says": "the database has reached its space quota (alarm NOSPACE), and takes no more writes",
-      "remedy": "Compact, defragment every member, then run `etcdctl alarm disarm`; or raise --quota-backend-bytes first."
+      "remedy": "Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`."
     },
     "log": {
       "follows": [
@@ -3371,12 +3371,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
 };
 
 /** Words that several remedies share. */
-export const ways: Readonly<Record<'its-data' | 'replace' | 'restore' | 'replace-or-restore' | 'join' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
+export const ways: Readonly<Record<'its-data' | 'replace' | 'restore' | 'replace-or-restore' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
   "its-data": "its data directory and, if it has one, its --wal-dir",
   "replace": "Replace it, once you have seen that the others have the data: remove it from the list first (\"etcdctl member remove ID\"). Then stop it, and move away its data directory and, if it has one, its --wal-dir. Then add it (\"etcdctl member add\"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" does all this in order.",
   "restore": "Stop it, and copy its data directory and, if it has one, its --wal-dir. Empty nothing. Then run \"bench fix restore DATA-DIR\": it changes nothing, and prints how the member starts anew from its own database, member/snap/db. Only if that fails take the newest backup, which has less.",
   "replace-or-restore": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
   "join": "If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+  "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+  "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop their writer. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
+  "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run \"bench check --endpoints ...\" for the next step.",
   "bridge": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.",
   "raft-snapshot": "Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
   "outside": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",

@@ -3,6 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import type { ServerSample, ServerSeries } from '../../bench/result/result.ts';
 import { increments } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { outagesOf, outageWords, type Outage } from '../run/outages.ts';
 import { isRefusal } from './refusals.ts';
 import { sharedMs, whenWords, type Span } from '../run/span.ts';
@@ -137,7 +138,7 @@ function defragmentations(context: CauseContext): readonly Suspect[] {
           trouble.waitedMs < 2 * tookMs &&
           waitedDuring(trouble, [{ round, ...span }]),
         words: `${led ? 'the leader' : 'member'} ${endpoint} was defragmented ${whenWords([{ round, ...span }], context.rounds)}, and served nobody for ${formatDurationMs(tookMs)}`,
-        remedy: 'Defragment when there is little load: one member at a time, the leader last.',
+        remedy: troubles.defragmentation.remedy,
       })),
     ),
   );

@@ -22,7 +22,7 @@ const byHand: ReadonlySet<TroubleId> = new Set<TroubleId>([
 export function withOwnWay(seen: Seen, { members }: Pick<ClusterStory, 'members'>): LogCause {
   const cause = causeOf(seen);
   const runner = members.find((member) => member.name === cause.member)?.runner ?? members[0]?.runner;
-  const isByHand = seen.way === undefined ? byHand.has(seen.trouble) : seen.way !== 'restore';
+  const isByHand = seen.way === undefined ? byHand.has(seen.trouble) : seen.way === 'replace' || seen.way === 'join';
   return runner === undefined || !isByHand ? cause : { ...cause, remedy: remedyOf(runner, cause.remedy) };
 }
 

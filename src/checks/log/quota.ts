@@ -1,8 +1,11 @@
 /** Full quotas: each time from the alarm until it was disarmed. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf } from '../../base/extremes.ts';
+import { formatBytes } from '../../base/figures.ts';
+import { fullDisk } from '../../logs/disk-errors.ts';
 import type { Life } from '../../logs/process-log.ts';
-import { longEndMs, type Seen } from './cause.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import { about, endMs, longEndMs, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 interface Episode extends Life {
@@ -12,21 +15,26 @@ interface Episode extends Life {
 function isSign({ kind, facts: { why = '' } }: Told): boolean {
   return (
     kind === 'no-space-alarm' ||
+    kind === 'no-space-reported' ||
     (kind === 'alarm-raised' && why === 'NOSPACE') ||
     (kind === 'write-refused' && /no space|space exceeded/.test(why)) ||
     (kind === 'unhealthy-probe' && why.includes('NOSPACE'))
   );
 }
 
-export function fullQuota({ entries, toMs }: ClusterStory): readonly Seen[] {
+export function fullQuota(story: ClusterStory): readonly Seen[] {
+  const { entries, toMs } = story;
   const all = entries.filter(isSign);
   if (all.length === 0) return [];
   // Since 3.6 etcd logs no alarm, and so no end of it. But after a defragmentation it logs each write that it still refuses.
   const alarms = all.filter(({ kind, facts }) => kind === 'alarm-raised' || facts.peer !== undefined);
   const isLogged = alarms.length > 0;
   const signs = isLogged ? alarms : all;
-  const ends = entries.filter(({ kind, facts }) =>
-    isLogged ? kind === 'alarm-disarmed' && facts.why !== 'CORRUPT' : kind === 'defragmented',
+  const full = fullSamplesIn(entries, all[0]!.fromMs);
+  const ends = entries.filter((entry) =>
+    isLogged
+      ? entry.kind === 'alarm-disarmed' && entry.facts.why !== 'CORRUPT'
+      : isDefragmented(entry) && !full.has(entry),
   );
   const episodes = episodesOf(signs, ends, toMs);
   const last = episodes.at(-1)!;
@@ -35,14 +43,79 @@ export function fullQuota({ entries, toMs }: ClusterStory): readonly Seen[] {
   const stops = isUnknown ? [...episodes.slice(0, -1), { ...last, toMs: lastSignMs }] : episodes;
   const refusedMs = stops.reduce((sum, episode) => sum + episode.toMs - episode.fromMs, 0);
   const isRepeated = episodes.length > 1;
+  const reason = reasonFor(last, full, story);
   return [
     {
       ...{ trouble: 'quota', members: [], fromMs: stops[0]!.fromMs, toMs: stops.at(-1)!.toMs, holds: !last.isOver },
       stops: stops.map((stop) => ({ ...stop, isAtLeast: !stop.isOver })),
       facts: isRepeated ? { count: String(episodes.length), time: formatDurationMs(refusedMs) } : {},
-      after: isUnknown ? '; this release does not log whether they still are' : '',
+      ...reason,
+      after: `${isUnknown ? '; this release does not log whether they still are' : ''}${reason.after ?? ''}`,
     },
   ];
+}
+
+/** Above this share, the space that defragmentation frees is soon used up again. */
+const fullShare = 0.9;
+
+interface Usage {
+  readonly inUseBytes: number;
+  readonly limitBytes: number;
+  readonly limit: 'quota' | 'database file';
+}
+
+function isDefragmented({ kind }: Told): boolean {
+  return kind === 'defragmented' || kind === 'defragmentation-reported';
+}
+
+/**
+ * The entries whose size in use is close to the quota. If the quota is not logged, the largest file since the first alarm stands in for it.
+ * A file that was just defragmented cannot: it is always fully in use.
+ */
+function fullSamplesIn(entries: readonly Told[], alarmMs: number): ReadonlyMap<Told, Usage> {
+  const [quotas, files] = [new Map<MemberLog, number>(), new Map<MemberLog, number>()];
+  const full = new Map<Told, Usage>();
+  for (const entry of entries) {
+    const { by, toMs, facts } = entry;
+    const { quotaBytes, sizeBytes, inUseBytes } = facts;
+    if (quotaBytes !== undefined) quotas.set(by, quotaBytes);
+    if (sizeBytes === undefined || inUseBytes === undefined) continue;
+    if (toMs >= alarmMs - endMs && !isDefragmented(entry)) files.set(by, Math.max(sizeBytes, files.get(by) ?? 0));
+    const limitBytes = quotas.get(by) ?? files.get(by) ?? Infinity;
+    if (inUseBytes >= fullShare * limitBytes)
+      full.set(entry, { inUseBytes, limitBytes, limit: quotas.has(by) ? 'quota' : 'database file' });
+  }
+  return full;
+}
+
+/** Empty if the log does not show why the database stays full. */
+function reasonFor(
+  episode: Life,
+  full: ReadonlyMap<Told, Usage>,
+  { members, entries }: ClusterStory,
+): Pick<Seen, 'way' | 'after'> {
+  // Deleting keys and raising the quota both need disk space, so a full disk comes first.
+  const starved = members.find((member) => ranOutOfDisk(member, episode, entries));
+  if (starved !== undefined) return { way: 'free-disk', after: `; ${starved.name} also ran out of disk space` };
+  for (const member of members) {
+    // Only the latest size counts, because a compaction lowers the size in use.
+    const latest = entries.findLast(
+      ({ by, facts, fromMs }) => by === member && facts.inUseBytes !== undefined && fromMs <= episode.toMs,
+    );
+    const usage = latest && full.get(latest);
+    if (usage === undefined || (usage.limit !== 'quota' && latest!.toMs < episode.fromMs - endMs)) continue;
+    const sizes = `${formatBytes(usage.inUseBytes)} of its ${formatBytes(usage.limitBytes)} ${usage.limit}`;
+    return { way: 'shrink-data', after: `; ${member.name} had ${sizes} in use` };
+  }
+  return {};
+}
+
+/** A later defragmentation that succeeded proves that disk space was freed. */
+function ranOutOfDisk(member: MemberLog, episode: Life, entries: readonly Told[]): boolean {
+  const last = about(member, ['disk-full', 'no-room', 'trouble', 'defragmented'], entries).findLast(
+    ({ kind, facts }) => kind !== 'trouble' || fullDisk.test(facts.why ?? ''),
+  );
+  return last !== undefined && last.kind !== 'defragmented' && last.toMs >= episode.fromMs;
 }
 
 /** Each from its first sign to the first end behind its last one. */

@@ -44,6 +44,7 @@ const sayings: Partial<Readonly<Record<Told['kind'], Say>>> = {
   'other-member': (_, peer) => `${peer} took it for another one`,
   'refused-connection': ({ facts }) => `refused a connection${facts.why === undefined ? '' : `: ${facts.why}`}`,
   'no-space-alarm': () => 'its quota is full',
+  'no-space-reported': () => 'alarm NOSPACE is active',
   'alarm-raised': ({ facts }) => `alarm ${facts.why ?? ''}`,
   'alarm-disarmed': ({ facts }) => `alarm ${facts.why ?? ''} disarmed`,
   compacted: (_, __, seconds) => `compacted${inTime(seconds)}`,

@@ -1,4 +1,5 @@
 /** What members warn of while they run on. The words are in the files of `troubles`. */
+import { fullDisk } from '../../logs/disk-errors.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import type { Effect } from '../../troubles/trouble.ts';
 import { about, type Seen, spanOf } from './cause.ts';
@@ -17,7 +18,9 @@ export function warnings(story: ClusterStory): readonly Seen[] {
       const own = told.filter(({ facts }) => facts.name === trouble);
       const span = spanOf(own, story);
       const facts = { how: 'warned', error: own[0]!.facts.why };
-      return [{ trouble, members: [member.name], facts, ...span, holds: span.holds && !mild.has(effect) }];
+      const seen: Seen = { trouble, members: [member.name], facts, ...span, holds: span.holds && !mild.has(effect) };
+      const lacksDiskSpace = trouble === 'defragmentation-failed' && fullDisk.test(own.at(-1)!.facts.why ?? '');
+      return [lacksDiskSpace ? { ...seen, way: 'free-disk' } : seen];
     });
   });
 }
