@@ -28,7 +28,7 @@ groups:
           description: |
             Half of the members or more cannot be scraped. If they are down, the cluster takes no writes.
             To confirm: Run "etcdctl endpoint health --cluster". If all members answer, only Prometheus cannot reach them: look at its page Status, Targets.
-            What to do: Start the members that are down, with the data they had. If the data of most members is lost, restore a snapshot on all of them.
+            What to do: Start the members that are down, with their existing data. Only if most members have lost their data, run "bench fix restore" with the remaining data directories or a snapshot.
       - alert: EtcdQuorumAtRisk
         expr: cluster:etcd_members_to_spare:count == 0 and count by (job, namespace, cluster) (up{job=~".*(etcd|bench-node).*",job!~".*etcd.*[-_/](backup|check|defrag|druid|exporter|operator|proxy|snapshot|watch)[^/]*"}) > 2
         for: 10m
@@ -39,7 +39,7 @@ groups:
           description: |
             So many members are down that the rest is only just a quorum.
             To confirm: Run "etcdctl endpoint health --cluster": it names the members that do not answer.
-            What to do: Start the missing member. If its disk is lost, remove the member and add it again with an empty directory.
+            What to do: Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member empty before it has been removed.
       - alert: EtcdNoLeader
         expr: etcd_server_has_leader == 0
         for: 1m

@@ -2,7 +2,7 @@ told: its database file member/snap/db is damaged, as a power cut or a failing d
 says: '{who} could not read its own data: {told}'
 cause: broken-data
 why: etcd checks the pages of its database when it reads them, and ends when one cannot be right.
-remedy: '{replace-or-restore}'
+remedy: '{replace-or-restore-backup}'
 effect: wrong-data
 log:
   only-at-end: true

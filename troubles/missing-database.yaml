@@ -1,6 +1,6 @@
 told: its database file member/snap/db is gone, though its write-ahead log is there
 why: Somebody or something has removed or moved a part of its data.
-remedy: Look for the file, for example on a volume that is not mounted, and put it back. {replace-or-restore}
+remedy: 'Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. {replace-or-restore-backup}'
 effect: does-not-start
 log:
   last-words:

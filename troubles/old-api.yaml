@@ -1,6 +1,6 @@
 told: it has keys of the API v2, which this release has dropped
 why: etcd 3.6 ends when it finds such keys in the last snapshot of its log.
-remedy: 'Start the release again that it had before: its data are intact. Its "etcdutl check v2store" (3.5) says whether such keys are left. Delete them there. {raft-snapshot}'
+remedy: 'Start the previous version again: the data is intact. "etcdutl check v2store" (3.5) reports whether v2 keys remain. Export the ones that you need, because snapshots do not include them, and then delete them. {raft-snapshot}'
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,7 +1,7 @@
 told: its data directory was emptied or moved while it ran
 says: '{who} ended: {told}'
 why: etcd looks into it every 30 s for files that it does not need any more, and ends when it is gone.
-remedy: 'Find out what did it: a cleaner of /tmp, a volume that went away, a script. If the data are somewhere, put them back before you start it. An only member needs its newest backup ("bench fix restore FILE"). With others: {replace}'
+remedy: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup ("bench fix restore FILE"). In a larger cluster: {replace}'
 effect: ends
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
 told: its write-ahead log in member/wal and its database in member/snap are of different moments
 why: One of them was copied, restored or emptied without the other, or a crash cost one its last writes.
-remedy: 'If one of them was replaced by an older copy, and the newer one is still there, put that back. {replace-or-restore}'
+remedy: 'If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. {replace-or-restore}'
 effect: does-not-start
 log:
   tells:

@@ -1,6 +1,6 @@
 told: 'it cannot read an entry of its write-ahead log: another release wrote it, or it is damaged'
 why: An upgrade over two minor releases in a short time leaves entries that the new release does not know.
-remedy: 'If it has just got a new release, start the one again that it had before. {raft-snapshot} If not, its log is damaged. {replace-or-restore}'
+remedy: 'If etcd was just upgraded, start the previous version again. {raft-snapshot} Otherwise the WAL is corrupt. {replace-or-restore}'
 effect: does-not-start
 log:
   tells:

@@ -1,6 +1,6 @@
 told: it cannot read its stored list of members
 why: It needs the list to know whom to call.
-remedy: 'etcd 3.6.0 to 3.6.3 fail so after a member was removed and added again: start them with a later patch release, and the data are intact. With another release the list is damaged. {replace-or-restore}'
+remedy: 'In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. {replace-or-restore}'
 effect: does-not-start
 log:
   last-words:

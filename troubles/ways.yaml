@@ -4,16 +4,28 @@
 # no log tells whether a member has a WAL directory of its own.
 its-data: its data directory and, if it has one, its --wal-dir
 
-# A member of several. One that forgets what it has confirmed while it still counts can lose writes for all.
-replace: 'Replace it, once you have seen that the others have the data: remove it from the list first ("etcdctl member remove ID"). Then stop it, and move away {its-data}. Then add it ("etcdctl member add"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. "bench fix replace" does all this in order.'
+# The order matters: a member that starts empty while it can still vote can lose acknowledged writes for the whole cluster.
+replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl member remove ID". (3) Then move its data away. (4) Run "etcdctl member add". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. "bench fix replace" guides you through these steps.'
 
-# An only member. Its own database has all but the last seconds; a backup is older.
-restore: 'Stop it, and copy {its-data}. Empty nothing. Then run "bench fix restore DATA-DIR": it changes nothing, and prints how the member starts anew from its own database, member/snap/db. Only if that fails take the newest backup, which has less.'
+# A member of a cluster with several members.
+replace: 'Check that the other members have a quorum and the data ("bench check --endpoints ..."). Only then replace this member: {replace-steps}'
 
-# Where nothing says whether it has others.
-replace-or-restore: 'Empty nothing yet: copy {its-data}. If it is the only member, run "bench fix restore DATA-DIR": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: "etcdctl member remove ID" first, then move its data away, "etcdctl member add", and start it with --initial-cluster-state=existing.'
+# The only member. An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
+restore: 'Stop the member, and copy {its-data}. Delete nothing. {restore-if-intact}'
 
-join: If it is to come back, and the others have the data, move away {its-data}, keep what you moved, add it with "etcdctl member add", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.
+restore-if-intact: 'Verify its database with "bench check --backup DATA-DIR/member/snap/db". If that is intact and newer than your latest backup, run "bench fix restore DATA-DIR", which prints the steps to recover from it. Otherwise restore the backup ("bench fix restore FILE").'
+
+# The only member, when member/snap/db is known to be corrupt or missing.
+restore-backup: 'Stop the member, and copy {its-data}. Delete nothing. Its database is unusable, so restore your latest backup: "bench fix restore FILE".'
+
+replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is lost for good, give "bench fix restore" a copy of each data directory, or a backup.'
+
+# For logs that do not show whether there are other members.
+replace-or-restore: '{replace-if-quorum} If it is the only member: {restore-if-intact}'
+
+replace-or-restore-backup: '{replace-if-quorum} If it is the only member, keep a copy of its data, and restore your latest backup: "bench fix restore FILE".'
+
+join: 'To bring it back, first check that the other members have a quorum and the data ("bench check --endpoints ..."). (1) Stop it, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.'
 
 # Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
 defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.'
@@ -34,7 +46,7 @@ raft-snapshot: 'Let each member write a raft snapshot before the upgrade: restar
 outside: 'Look at what asked: "kubectl describe pod" names a probe that failed, and "journalctl -u etcd" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.'
 
 # For a member of another cluster, if nothing tells which one it is.
-find-stranger: 'Find out which one first: "etcdctl endpoint status -w json", with all members in --endpoints, has the cluster_id and the dbSize of each. Empty no other one. {join}'
+find-stranger: 'First find out which member is in the wrong cluster: "etcdctl endpoint status -w json", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. {join}'
 
 find-caller: 'Find that caller by its address: it may be a client, a probe or a member.'
 

@@ -84,7 +84,7 @@ const availability: readonly Alert[] = [
     confirm:
       'Run "etcdctl endpoint health --cluster". If all members answer, only Prometheus cannot reach them: look at its page Status, Targets.',
     remedy:
-      'Start the members that are down, with the data they had. If the data of most members is lost, restore a snapshot on all of them.',
+      'Start the members that are down, with their existing data. Only if most members have lost their data, run "bench fix restore" with the remaining data directories or a snapshot.',
   },
   {
     name: 'EtcdQuorumAtRisk',
@@ -96,7 +96,7 @@ const availability: readonly Alert[] = [
     means: 'So many members are down that the rest is only just a quorum.',
     confirm: 'Run "etcdctl endpoint health --cluster": it names the members that do not answer.',
     remedy:
-      'Start the missing member. If its disk is lost, remove the member and add it again with an empty directory.',
+      'Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member empty before it has been removed.',
   },
   {
     name: 'EtcdNoLeader',

@@ -329,6 +329,8 @@ function eventOf(kind: EventKind, message: string, groups: Groups, fields: Field
   if (kind === 'slow-request') return { kind, facts: requestFacts(message, groups, fields) };
   const facts = factsOf(groups, fields);
   if (sized.has(kind)) return { kind, facts: { ...facts, ...sizesIn(fields) } };
+  // Without an error field, only the message says which file is corrupt.
+  if (kind === 'broken-data') return { kind, facts: { why: message, ...facts } };
   if (kind === 'clock-ahead' && typeof fields['rtt'] === 'string')
     return { kind, facts: { ...facts, tripSeconds: (parseDurationMs(fields['rtt']) ?? 0) / 1e3 } };
   return { kind, facts: kind === 'ended' ? { ...facts, why: lastWordsOf(message, facts.why) } : facts };

@@ -91,7 +91,7 @@ export const clusterRules = {
   "outsiders": {
     "id": "outsiders",
     "why": "Clients that reach it get other answers than from the cluster, and lose what they write to it.",
-    "remedy": "Find out which one first: \"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id and the dbSize of each. Empty no other one. If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "title": "Every server that answers belongs to this cluster",
     "threshold": "one cluster, with one list of members",
     "warns": "a server of another cluster answers, or one that was removed",
@@ -165,7 +165,7 @@ export const clusterRules = {
   "corruption": {
     "id": "corruption",
     "why": "Readers get different answers from different members, and the difference never goes away by itself.",
-    "remedy": "Compare \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, replace that one, whoever the alarm names; \"bench check --endpoints ...\" prints the commands. If all are equal, only disarm the alarm. If none agree, empty nobody, and save a snapshot of each.",
+    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "title": "All members hold the same data",
     "threshold": "equal hashes at one revision",
     "warns": "members have different data at one revision",
@@ -654,14 +654,14 @@ export const directoriesRules = {
   "directory-majority": {
     "id": "directory-majority",
     "why": "An acknowledged write is in the logs of a majority, and need not be in any other.",
-    "remedy": "If a majority of all members still has its data, start them, and do nothing else. Otherwise make a new cluster of the best one.",
+    "remedy": "If a quorum of members still has its data, start them, and do nothing else. Otherwise run \"bench fix restore\" with all the directories.",
     "title": "A majority of the members can start",
     "threshold": "more than half of the voters, and they have all that any has committed",
     "warns": "fewer than a majority can start, or they are older copies",
     "source": "Raft",
     "trouble": "no-majority",
     "remedies": {
-      "outdated": "Do not start them together, because the older ones can elect a leader that drops the newer writes. Take the data that these members have now, or make a new cluster of the best one."
+      "outdated": "Do not start them together, because the older ones can elect a leader that drops the newer writes. Use the current data of these members, or run \"bench fix restore\" with all the directories."
     },
     "effect": "no-writes"
   },

@@ -333,7 +333,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "broken-data": {
     "told": "it cannot read its own data",
     "why": "A power cut, a full disk or a failing one damages the files that were written last.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its own data",
     "run": {
@@ -565,7 +565,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-database": {
     "told": "its database file member/snap/db is damaged, as a power cut or a failing disk leaves it",
     "why": "etcd checks the pages of its database when it reads them, and ends when one cannot be right.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "wrong-data",
     "says": "{who} could not read its own data: {told}",
     "cause": "broken-data",
@@ -666,7 +666,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-log": {
     "told": "its write-ahead log in member/wal is damaged, as a power cut or a failing disk leaves it",
     "why": "Each entry of the log has a checksum. etcd mends an end that is cut off by itself, but no damage before the end.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its own data: {told}",
     "cause": "broken-data",
@@ -725,7 +725,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-snapshot": {
     "told": "it cannot read a snapshot in member/snap that it needs",
     "why": "A power cut, a full disk or a failing one damages files that were written last.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1395,7 +1395,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "forced": {
     "told": "members were thrown out of the cluster, because another one was started with --force-new-cluster",
     "why": "That flag makes a new cluster of one member and its data. The others are no members of it, and may have newer writes.",
-    "remedy": "Empty nobody. Stop all members, and of each copy its data directory and, if it has one, its --wal-dir: those that were thrown out may hold the newest writes. Find out who has them. If they do, take --force-new-cluster out of the settings of the other one, keep that one stopped, start them with their data, and then replace it.",
+    "remedy": "Delete nothing: the removed members may have the newest writes. Stop all members, and for each one copy its data directory and, if it has one, its --wal-dir. Compare the copies with \"bench check --backup DIR --backup DIR ...\". Remove --force-new-cluster from the configuration. If the removed members have the newest writes, keep the forced member stopped, start the others with their data, and then replace the forced one.",
     "effect": "wrong-data",
     "says": "{who} {was} thrown out of the cluster: {by} was started with --force-new-cluster"
   },
@@ -1514,7 +1514,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "k3s-turn": {
     "told": "another server of k3s joins at the same time, and etcd takes one after the other",
     "why": "A new member is a learner until it has all data, and a cluster takes only one learner.",
-    "remedy": "Wait: systemd starts k3s again, and it joins when the other server is done. If that one is gone for good, remove it with \"etcdctl member remove\".",
+    "remedy": "Wait: systemd restarts k3s, and it joins once the other server has finished. Only if that server is gone for good, and \"etcdctl member list\" shows it as a learner, remove it with \"etcdctl member remove ID\".",
     "effect": "does-not-start",
     "log": {
       "outside": [
@@ -1558,7 +1558,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "known-already": {
     "told": "its data directory was empty, though the cluster knows the member",
     "why": "It was to start as a new member, and the others say that it has run before. With empty data it would forget writes that it has confirmed.",
-    "remedy": "Replace it, once you have seen that the others have the data: remove it from the list first (\"etcdctl member remove ID\"). Then stop it, and move away its data directory and, if it has one, its --wal-dir. Then add it (\"etcdctl member add\"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" does all this in order.",
+    "remedy": "If its data or WAL directory was just changed, or a volume is not mounted, correct that: the data may still exist. If the data is lost: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
     "check": "\"etcdctl member list\" on another member has its name, and its data directory is empty.",
     "cause": "lost-data",
@@ -1784,7 +1784,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "lost-data": {
     "told": "it has lost writes that it had confirmed",
     "why": "Its data were emptied, or replaced by an older copy, while the others still count on what it had. It ends, because it could vote for a leader that lacks writes.",
-    "remedy": "Replace it, once you have seen that the others have the data: remove it from the list first (\"etcdctl member remove ID\"). Then stop it, and move away its data directory and, if it has one, its --wal-dir. Then add it (\"etcdctl member add\"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" does all this in order.",
+    "remedy": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
     "check": "Compare the size and the age of its data directory with those of the others.",
     "says": "{who} had lost writes that it had confirmed, and ended: its data were emptied, or are an older copy",
@@ -1878,7 +1878,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "member-down": {
     "told": "a member is down",
     "why": "It does not answer, and the other members hear nothing from it.",
-    "remedy": "See in its log why etcd stopped (\"bench check --log\"), and start it. Only if its data or its machine are lost, replace it: \"bench check --endpoints ...\" prints the commands.",
+    "remedy": "Find out from its log why etcd stopped (\"bench check --log\"), and start it. Replace the member only if its data or its host is lost: \"bench check --endpoints ...\" prints the procedure.",
     "effect": "away"
   },
   "member-hangs": {
@@ -1890,7 +1890,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "member-known": {
     "told": "the cluster has a member with this peer URL already",
     "why": "Somebody has added it before, or the old entry of a member that was replaced is still there.",
-    "remedy": "Look with \"etcdctl member list\". If that entry is the new member, only start it. If it is an old one, remove it first (\"etcdctl member remove ID\").",
+    "remedy": "Check \"etcdctl member list\". If that entry is the new member, just start it. If it belongs to an old member that no longer runs, remove it first (\"etcdctl member remove ID\").",
     "effect": "none",
     "error": [
       "Peer URLs already exists",
@@ -1955,7 +1955,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "missing-database": {
     "told": "its database file member/snap/db is gone, though its write-ahead log is there",
     "why": "Somebody or something has removed or moved a part of its data.",
-    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2286,7 +2286,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "old-api": {
     "told": "it has keys of the API v2, which this release has dropped",
     "why": "etcd 3.6 ends when it finds such keys in the last snapshot of its log.",
-    "remedy": "Start the release again that it had before: its data are intact. Its \"etcdutl check v2store\" (3.5) says whether such keys are left. Delete them there. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
+    "remedy": "Start the previous version again: the data is intact. \"etcdutl check v2store\" (3.5) reports whether v2 keys remain. Export the ones that you need, because snapshots do not include them, and then delete them. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2421,7 +2421,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "other-cluster": {
     "told": "a member is in another cluster than the others",
     "why": "Each cluster has an ID, and members talk only to those with the same. A member that starts with --initial-cluster-state=new and empty data makes a cluster of its own.",
-    "remedy": "Find out which one first: \"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id and the dbSize of each. Empty no other one. If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "away",
     "check": "\"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id of each.",
     "says": "{who} was in another cluster than the others: it was started as a new one"
@@ -2687,7 +2687,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-and-started": {
     "told": "it was started again though it had been removed from the cluster",
     "why": "Members never come back under the same ID. The others refuse it.",
-    "remedy": "If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
     "says": "{who} was started though it had been removed: with its old data, or with --initial-cluster-state=new",
     "cause": "removed"
@@ -2695,7 +2695,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-data": {
     "told": "its data directory was emptied or moved while it ran",
     "why": "etcd looks into it every 30 s for files that it does not need any more, and ends when it is gone.",
-    "remedy": "Find out what did it: a cleaner of /tmp, a volume that went away, a script. If the data are somewhere, put them back before you start it. An only member needs its newest backup (\"bench fix restore FILE\"). With others: Replace it, once you have seen that the others have the data: remove it from the list first (\"etcdctl member remove ID\"). Then stop it, and move away its data directory and, if it has one, its --wal-dir. Then add it (\"etcdctl member add\"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" does all this in order.",
+    "remedy": "Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup (\"bench fix restore FILE\"). In a larger cluster: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "ends",
     "says": "{who} ended: {told}",
     "log": {
@@ -2709,7 +2709,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-while-away": {
     "told": "it was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory",
     "why": "Members never come back under the same ID. The others refuse it, and it ends.",
-    "remedy": "If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
     "says": "{who} was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory; the others refuse it",
     "cause": "removed"
@@ -2717,7 +2717,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed": {
     "told": "it was removed from the cluster",
     "why": "Members never come back under the same ID. The others refuse it, and it ends.",
-    "remedy": "If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
     "check": "\"etcdctl member list\" on another member does not have its ID.",
     "run": {
@@ -2834,7 +2834,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "short-log": {
     "told": "its write-ahead log in member/wal ends before the last write that it had confirmed, as a power cut or a full disk leaves it",
     "why": "It notes which writes are confirmed, and finds that some of them are not in its log.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its own data: {told}",
     "cause": "broken-data",
@@ -2936,7 +2936,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "snapshot-without-database": {
     "told": "a snapshot in member/snap has no database file beside it, as a power cut or a crash leaves it",
     "why": "A snapshot of the log and the database belong together. etcd was ended between the two.",
-    "remedy": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its own data: {told}",
     "cause": "broken-data",
@@ -3100,7 +3100,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unequal-clusters": {
     "told": "it is in another cluster than the others",
     "why": "It was started as a new cluster once, or with the data of another one. Each cluster has an ID, and members talk only to those with the same.",
-    "remedy": "Find out which one first: \"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id and the dbSize of each. Empty no other one. If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -3120,7 +3120,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unequal-data": {
     "told": "two members have different data",
     "why": "etcd compares the members now and then, and raises the alarm CORRUPT. Until 3.5 it names whoever differs from the leader, which may be the only one that is right.",
-    "remedy": "Compare \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, replace that one, whoever the alarm names; \"bench check --endpoints ...\" prints the commands. If all are equal, only disarm the alarm. If none agree, empty nobody, and save a snapshot of each.",
+    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "effect": "wrong-data",
     "check": "\"etcdctl endpoint hashkv --cluster -w table\" has different hashes for the same revision.",
     "says": "{who} had different data, and these logs do not say which are right",
@@ -3136,7 +3136,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unequal-files": {
     "told": "its write-ahead log in member/wal and its database in member/snap are of different moments",
     "why": "One of them was copied, restored or emptied without the other, or a crash cost one its last writes.",
-    "remedy": "If one of them was replaced by an older copy, and the newer one is still there, put that back. Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -3297,7 +3297,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unreadable-entry": {
     "told": "it cannot read an entry of its write-ahead log: another release wrote it, or it is damaged",
     "why": "An upgrade over two minor releases in a short time leaves entries that the new release does not know.",
-    "remedy": "If it has just got a new release, start the one again that it had before. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other. If not, its log is damaged. Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "If etcd was just upgraded, start the previous version again. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other. Otherwise the WAL is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -3316,7 +3316,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unreadable-members": {
     "told": "it cannot read its stored list of members",
     "why": "It needs the list to know whom to call.",
-    "remedy": "etcd 3.6.0 to 3.6.3 fail so after a member was removed and added again: start them with a later patch release, and the data are intact. With another release the list is damaged. Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
+    "remedy": "In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -3371,19 +3371,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
 };
 
 /** Words that several remedies share. */
-export const ways: Readonly<Record<'its-data' | 'replace' | 'restore' | 'replace-or-restore' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
+export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'restore' | 'restore-if-intact' | 'restore-backup' | 'replace-if-quorum' | 'replace-or-restore' | 'replace-or-restore-backup' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
   "its-data": "its data directory and, if it has one, its --wal-dir",
-  "replace": "Replace it, once you have seen that the others have the data: remove it from the list first (\"etcdctl member remove ID\"). Then stop it, and move away its data directory and, if it has one, its --wal-dir. Then add it (\"etcdctl member add\"), and start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" does all this in order.",
-  "restore": "Stop it, and copy its data directory and, if it has one, its --wal-dir. Empty nothing. Then run \"bench fix restore DATA-DIR\": it changes nothing, and prints how the member starts anew from its own database, member/snap/db. Only if that fails take the newest backup, which has less.",
-  "replace-or-restore": "Empty nothing yet: copy its data directory and, if it has one, its --wal-dir. If it is the only member, run \"bench fix restore DATA-DIR\": it prints how the member starts anew from its own database, member/snap/db, which has more than any backup. If others run, replace it: \"etcdctl member remove ID\" first, then move its data away, \"etcdctl member add\", and start it with --initial-cluster-state=existing.",
-  "join": "If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+  "replace-steps": "(1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
+  "replace": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
+  "restore": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "restore-if-intact": "Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "restore-backup": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Its database is unusable, so restore your latest backup: \"bench fix restore FILE\".",
+  "replace-if-quorum": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup.",
+  "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+  "join": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
   "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
   "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop their writer. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
   "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run \"bench check --endpoints ...\" for the next step.",
   "bridge": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.",
   "raft-snapshot": "Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
   "outside": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",
-  "find-stranger": "Find out which one first: \"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id and the dbSize of each. Empty no other one. If it is to come back, and the others have the data, move away its data directory and, if it has one, its --wal-dir, keep what you moved, add it with \"etcdctl member add\", and start it with --initial-cluster-state=existing and the --initial-cluster that this printed.",
+  "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
   "find-caller": "Find that caller by its address: it may be a client, a probe or a member.",
   "look-at-certificates": "\"bench check --endpoints ...\" looks at all of them.",
   "look-for-pause": "Look for a snapshot or a migration of its virtual machine at that time, and for programs that used all of its CPU.",

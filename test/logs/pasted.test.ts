@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readLogs } from '../../src/bench/evidence/read-logs.ts';
+import { ways } from '../../src/troubles/table.gen.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-pasted-'));
@@ -348,8 +349,8 @@ it('says that an only member is restored from its own database, after a copy, an
     await judged([voters('1'), zap(2, leads), zap(9, 'starting an etcd server'), damage]),
     await judged([voters('1 2 3'), zap(2, leads), zap(9, 'starting an etcd server'), damage]),
   ];
-  expect(one.remedy).toMatch(/^Stop it, and copy .*--wal-dir.*bench fix restore DATA-DIR.*member\/snap\/db/);
-  expect(three.remedy).toMatch(/^Replace it, once .* have the data: remove it from the list first/);
+  expect(one.remedy).toBe(ways.restore);
+  expect(three.remedy).toBe(ways['replace-if-quorum']);
 });
 
 describe('a member of another cluster', () => {
@@ -359,7 +360,7 @@ describe('a member of another cluster', () => {
   it('is not named by one log that may be its own, so nobody empties the others', async () => {
     const { answer, remedy } = await judged([ignored('ar 04 10:00:00'), ignored('Mar 04 10:00:05')]);
     expect(answer).toMatch(/^(At|From) [\d:to ]*10:00:0\d.* a member was in another cluster than the others/); // a line that lacks its beginning has no time
-    expect(remedy).toMatch(/^Find out which one first/);
+    expect(remedy).toBe(ways['find-stranger']);
   });
 
   it('is not named by a few lines of a member that may be healthy', async () => {
@@ -369,7 +370,7 @@ describe('a member of another cluster', () => {
       ),
     );
     expect(answer).toContain('a member was in another cluster than the others');
-    expect(remedy).toMatch(/^Find out which one first/);
+    expect(remedy).toBe(ways['find-stranger']);
   });
 });
 

@@ -32,20 +32,19 @@ it.each([
   { name: "Bitnami's chart", lines: [started('/bitnami/etcd/data'), lost] },
 ])('of $name, as in $lines.0', ({ name, lines }) => {
   const remedy = remedyIn(lines);
-  expect(remedy).toMatch(new RegExp(`^${name} runs it, and has its own way`));
+  expect(remedy).toContain(`managed by ${name}.`);
+  expect(remedy.includes('prints the commands')).toBe(name === 'kubeadm');
   expect(remedy).toContain('https://');
   expect(remedy).not.toMatch(/--initial-cluster|member add|move away/);
 });
 
 it('of a pod that the kubelet runs: several are named', () => {
   const remedy = remedyIn([started('/var/lib/etcd'), lost], 'etcd-node1');
-  expect(remedy).toMatch(/^If it is a pod of Kubernetes \(kubeadm, RKE2 and OpenShift\)/);
+  expect(remedy).toMatch(/^If .*\(kubeadm, RKE2 and OpenShift\)/);
 });
 
 it('of an etcd of your own: the remedy is the one for any etcd', () => {
-  expect(remedyIn([started('/var/lib/etcd'), lost])).toMatch(
-    /^Replace it, once .* have the data: remove it from the list first/,
-  );
+  expect(remedyIn([started('/var/lib/etcd'), lost])).toBe(troubles['known-already'].remedy);
 });
 
 /** These name a flag or a command in passing, and are right whoever runs etcd. */

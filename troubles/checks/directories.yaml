@@ -8,9 +8,9 @@ directory-majority:
   trouble: no-majority
   effect: no-writes
   why: An acknowledged write is in the logs of a majority, and need not be in any other.
-  remedy: If a majority of all members still has its data, start them, and do nothing else. Otherwise make a new cluster of the best one.
+  remedy: If a quorum of members still has its data, start them, and do nothing else. Otherwise run "bench fix restore" with all the directories.
   remedies:
-    outdated: Do not start them together, because the older ones can elect a leader that drops the newer writes. Take the data that these members have now, or make a new cluster of the best one.
+    outdated: Do not start them together, because the older ones can elect a leader that drops the newer writes. Use the current data of these members, or run "bench fix restore" with all the directories.
 
 directory-history:
   title: The directories have one history

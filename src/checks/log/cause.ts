@@ -35,7 +35,7 @@ export interface Seen
   /** How it went on: `, and started again 5 s later`. */
   readonly after?: string;
   /** The remedy is this one, where the logs tell which of those of the trouble fits. */
-  readonly way?: 'replace' | 'restore' | 'join' | 'shrink-data' | 'free-disk';
+  readonly way?: 'replace-if-quorum' | 'restore' | 'restore-backup' | 'join' | 'shrink-data' | 'free-disk';
 }
 
 const effects: Readonly<Record<MemberEffect, Effect>> = {

@@ -1,7 +1,7 @@
 /** Members whose data are lost, damaged, or unlike those of the others. */
 import type { MemberLog } from '../../logs/story.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
-import { troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { about, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import type { ProcessEnd } from './ends.ts';
@@ -47,15 +47,15 @@ function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, la
   );
   return {
     ...{ ...damage, members: [member.name], fromMs: told!.fromMs, toMs: back?.fromMs ?? story.toMs },
-    ...{ holds: back === undefined, ...(!hasOwnWay && wayBack(story, member)) },
+    ...{ holds: back === undefined, ...(!hasOwnWay && recoveryOf(damage.trouble, story.votersOf(member))) },
   };
 }
 
-/** Logs do not say which member has the newest writes: one of several is replaced, and an only one starts from its own data. */
-function wayBack({ votersOf }: ClusterStory, member: MemberLog): Pick<Seen, 'way'> {
-  const voters = votersOf(member);
+/** Narrows the remedy if the log shows how many members there are. */
+function recoveryOf(trouble: TroubleId, voters: number | null): Pick<Seen, 'way'> {
   if (voters === null) return {};
-  return { way: voters > 1 ? 'replace' : 'restore' };
+  if (voters > 1) return { way: 'replace-if-quorum' };
+  return { way: trouble === 'damaged-database' ? 'restore-backup' : 'restore' };
 }
 
 /** Who is wrong is known only to 3.6 and later, when a majority agrees. 3.5 blames whoever differs from the leader. */

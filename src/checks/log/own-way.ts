@@ -5,7 +5,7 @@
 import { formatList } from '../../base/figures.ts';
 import type { Runner } from '../../logs/runners.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
-import { type About, about } from '../repairs/about.ts';
+import { about } from '../repairs/about.ts';
 import { causeOf, type LogCause, type Seen } from './cause.ts';
 import type { ClusterStory } from './cluster-story.ts';
 
@@ -22,15 +22,19 @@ const byHand: ReadonlySet<TroubleId> = new Set<TroubleId>([
 export function withOwnWay(seen: Seen, { members }: Pick<ClusterStory, 'members'>): LogCause {
   const cause = causeOf(seen);
   const runner = members.find((member) => member.name === cause.member)?.runner ?? members[0]?.runner;
-  const isByHand = seen.way === undefined ? byHand.has(seen.trouble) : seen.way === 'replace' || seen.way === 'join';
+  const isByHand =
+    seen.way === undefined ? byHand.has(seen.trouble) : seen.way === 'replace-if-quorum' || seen.way === 'join';
   return runner === undefined || !isByHand ? cause : { ...cause, remedy: remedyOf(runner, cause.remedy) };
 }
 
+/** We print commands only for kubeadm, because those are the only ones that we test. */
 function remedyOf(runner: Runner, plain: string): string {
-  const steps = '"bench check --endpoints ..." prints the commands, in the order that loses nothing';
-  const known: About | undefined = runner === 'static-pod' ? undefined : about[runner];
-  if (known !== undefined)
-    return `${known.name} runs it, and has its own way: ${steps}. ${known.danger} Empty nothing before. See ${known.source}`;
-  const names = formatList([about.kubeadm, about.rke2, about.openshift].map(({ name }) => name));
-  return `If it is a pod of Kubernetes (${names}), take the way of that: ${steps}. For an etcd of your own: ${plain}`;
+  const check = '"bench check --endpoints ..."';
+  if (runner === 'static-pod') {
+    const names = formatList([about.kubeadm, about.rke2, about.openshift].map(({ name }) => name));
+    return `If this is a Kubernetes static pod (${names}), delete nothing, and run ${check} for the procedure of that distribution. For a standalone etcd: ${plain}`;
+  }
+  const { name, danger, source } = about[runner];
+  const prints = runner === 'kubeadm' ? 'the commands' : "the vendor's documented procedure and its known pitfalls";
+  return `This etcd is managed by ${name}. Delete nothing yet. ${danger} Run ${check}, which prints ${prints}. See ${source}`;
 }

@@ -10,6 +10,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { KeyValue } from '../../../src/api/gen/mvccpb/kv.ts';
 import { createRandom } from '../../../src/base/random.ts';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
+import { PageFlag } from '../../../src/bolt/format.ts';
 import { partsOf, readSnapshot } from '../../../src/bolt/snapshot.ts';
 import { bench } from '../../tools/bench.ts';
 import { makeSnapshots } from '../../tools/databases.ts';
@@ -107,3 +108,52 @@ async function withoutLivePage(saved: Buffer): Promise<Buffer> {
     if (damage !== null) return Buffer.concat([spoiled, createHash('sha256').update(spoiled).digest()]);
   }
 }
+
+describe('a member whose database has', () => {
+  /** The page's elements are 16 bytes each, after a header of 16 bytes. A branch element ends with its child's page number. */
+  const child = (i: number): number => 16 * (i + 1) + 8;
+  const revisionAt = (leaf: Buffer, i: number): number => 16 * (i + 1) + leaf.readUInt32LE(16 * (i + 1) + 4);
+
+  it.each<{
+    readonly what: string;
+    readonly flag: number;
+    readonly spoil: (page: Buffer) => unknown;
+    readonly why: RegExp;
+  }>([
+    {
+      what: 'a page with multiple references',
+      flag: PageFlag.branch,
+      spoil: (page) => page.copy(page, child(1), child(0), child(0) + 8),
+      why: /is used twice/,
+    },
+    {
+      what: 'keys out of order',
+      flag: PageFlag.leaf,
+      spoil: (page) => page.fill(0, revisionAt(page, 1), revisionAt(page, 1) + 8),
+      why: /keys that are not in order/,
+    },
+  ])('$what is rejected by check and fix, as a file and as a data directory', async ({ flag, spoil, why }) => {
+    const server = await startEtcd({ binary: etcd37.etcd });
+    for (let i = 0; i < 40; i++) {
+      const body = JSON.stringify({ key: btoa(`key${i}`), value: btoa('v'.repeat(500)) });
+      await fetch(`${server.url}/v3/kv/put`, { method: 'POST', body });
+    }
+    await server.stop(true);
+    const file = join(server.dataDir, 'member/snap/db');
+    expect((await bench('check', '--backup', server.dataDir)).code).toBe(0);
+    const bytes = readFileSync(file);
+    const { pages, pageBytes } = BoltFile.open(bytes)!.layout;
+    for (let at = 2; at < pages; at++) {
+      const page = bytes.subarray(at * pageBytes, (at + 1) * pageBytes);
+      const isOfKeys = flag === PageFlag.branch || page.includes('vvvv');
+      if (page.readUInt16LE(8) === flag && page.readUInt16LE(10) > 1 && isOfKeys) spoil(page);
+    }
+    writeFileSync(file, bytes);
+    for (const path of [file, server.dataDir]) {
+      const [check, fix] = [await bench('check', '--backup', path), await bench('fix', 'restore', path)];
+      for (const { stdout, stderr } of [check, fix]) expect(`${stdout} ${stderr}`.replace(/\s+/g, ' ')).toMatch(why);
+      expect([check.code, fix.code]).toEqual([1, 2]);
+    }
+    await server.stop();
+  });
+});

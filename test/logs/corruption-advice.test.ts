@@ -1,0 +1,61 @@
+/** A member is never told to recover from the file that is corrupt. */
+import { describe, expect, it } from 'vitest';
+import { LogStoryReader } from '../../src/logs/story.ts';
+import { troubles } from '../../src/troubles/table.gen.ts';
+import { toldOf } from '../tools/told.ts';
+
+const line = (level: string, msg: string, fields = {}): string =>
+  JSON.stringify({ level, ts: '2026-03-01T10:00:00.000Z', caller: 'etcdserver/server.go:1', msg, ...fields });
+const fromOwnDatabase = 'bench fix restore DATA-DIR';
+const fromBackup = 'bench fix restore FILE';
+const verification = 'bench check --backup DATA-DIR/member/snap/db';
+
+/** `voters` are member ids; empty if the log does not list them. */
+function causeIn(fatal: string, voters: string): { readonly trouble: string; readonly remedy: string | null } {
+  const reader = new LogStoryReader();
+  const members = voters === '' ? [] : [line('info', `8e9e05c52164694d switched to configuration voters=(${voters})`)];
+  const lines = [line('info', 'starting an etcd server'), ...members, fatal];
+  lines.forEach(reader.file('infra1', Date.UTC(2026, 2, 2)));
+  return toldOf(reader.story).causes[0]!;
+}
+
+describe.each([
+  {
+    trouble: 'damaged-database',
+    fatal: 'panic: freepages: failed to get all reachable pages (page 7: multiple references)',
+  },
+  { trouble: 'damaged-database', fatal: 'fatal error: fault' },
+  { trouble: 'damaged-database', fatal: line('fatal', 'range failed to find revision pair') },
+  {
+    trouble: 'missing-database',
+    fatal: line('fatal', 'discovery failed', {
+      error: 'database file (/data/member/snap/db) of the backend is missing',
+    }),
+  },
+])('$fatal', ({ trouble, fatal }) => {
+  it.each([
+    { voters: '', advice: ['member remove', fromBackup] },
+    { voters: '1', advice: [fromBackup] },
+    { voters: '1 2 3', advice: ['quorum', 'member remove', 'backup'] },
+  ])('with voters ($voters) leads to $advice', ({ voters, advice }) => {
+    const cause = causeIn(fatal, voters);
+    expect(cause.trouble).toBe(trouble);
+    expect(cause.remedy).not.toContain(fromOwnDatabase);
+    for (const each of advice) expect(cause.remedy).toContain(each);
+  });
+});
+
+it('the only member recovers from its own database if its WAL is corrupt', () => {
+  const { remedy } = causeIn(
+    line('fatal', 'failed to read WAL, cannot be repaired', { error: 'walpb: crc mismatch' }),
+    '1',
+  );
+  expect(remedy).toMatch(new RegExp(`${verification}.*${fromOwnDatabase}`));
+  expect(remedy).not.toContain('member remove');
+});
+
+it('every remedy that recovers from the own database verifies it first', () => {
+  const remedies = Object.entries(troubles).filter(([, { remedy }]) => remedy.includes(fromOwnDatabase));
+  expect(remedies.length).toBeGreaterThan(0);
+  expect(remedies.filter(([, { remedy }]) => !remedy.split(fromOwnDatabase)[0]!.includes(verification))).toEqual([]);
+});
