@@ -4,6 +4,7 @@
  */
 import { parseDurationMs } from '../base/duration.ts';
 import { isLastWord, lastWordsIn } from '../troubles/find-trouble.ts';
+import { kindsWithSizes, type Sizes, sizesIn } from './database-sizes.ts';
 import { brokenDisk, fullDisk, readOnlyDisk } from './disk-errors.ts';
 import { type EtcdLine, type Fields, noFields } from './etcd-line.ts';
 import type { UnknownKind } from './unknown-messages.ts';
@@ -15,7 +16,7 @@ export interface LogEvent {
 }
 
 /** What stands in a message. */
-export interface Facts {
+export interface Facts extends Sizes {
   /** The id of the member that wrote it, in hex. */
   readonly self?: string;
   readonly peer?: string;
@@ -29,11 +30,6 @@ export interface Facts {
   readonly bytes?: number;
   /** The mean round trip to a peer whose clock seems to differ. */
   readonly tripSeconds?: number;
-  /** The size of the database file. */
-  readonly sizeBytes?: number;
-  /** The part of that file that holds live keys and uncompacted history. */
-  readonly inUseBytes?: number;
-  readonly quotaBytes?: number;
 }
 
 const rows = {
@@ -328,24 +324,12 @@ type Groups = Readonly<Record<string, string | undefined>> | undefined;
 function eventOf(kind: EventKind, message: string, groups: Groups, fields: Fields): LogEvent {
   if (kind === 'slow-request') return { kind, facts: requestFacts(message, groups, fields) };
   const facts = factsOf(groups, fields);
-  if (sized.has(kind)) return { kind, facts: { ...facts, ...sizesIn(fields) } };
+  if (kindsWithSizes.has(kind)) return { kind, facts: { ...facts, ...sizesIn(fields) } };
   // Without an error field, only the message says which file is corrupt.
   if (kind === 'broken-data') return { kind, facts: { why: message, ...facts } };
   if (kind === 'clock-ahead' && typeof fields['rtt'] === 'string')
     return { kind, facts: { ...facts, tripSeconds: (parseDurationMs(fields['rtt']) ?? 0) / 1e3 } };
   return { kind, facts: kind === 'ended' ? { ...facts, why: lastWordsOf(message, facts.why) } : facts };
-}
-
-const sized: ReadonlySet<EventKind> = new Set([
-  ...(['started', 'quota-set', 'no-space-alarm', 'compacted', 'defragmenting', 'defragmented'] as const),
-]);
-
-/** Only JSON logs have sizes. A quota of 0 stands for the default, and a negative one for none. */
-function sizesIn(fields: Fields): Facts {
-  const { 'current-db-size-bytes': sizeBytes, 'current-db-size-in-use-bytes': inUseBytes } = fields;
-  if (typeof sizeBytes === 'number' && typeof inUseBytes === 'number') return { sizeBytes, inUseBytes };
-  const quotaBytes = fields['quota-size-bytes'] ?? fields['quota-backend-bytes'];
-  return typeof quotaBytes === 'number' && quotaBytes > 0 ? { quotaBytes } : {};
 }
 
 /** The error alone, unless only the message says what it is about. */
@@ -354,9 +338,7 @@ function lastWordsOf(message: string, error = message): string {
   return isVague ? `${message}: ${error}` : error;
 }
 
-const fieldNames: Readonly<
-  Record<Exclude<keyof Facts, 'bytes' | 'tripSeconds' | `${string}Bytes`>, readonly string[]>
-> = {
+const fieldNames: Readonly<Record<Exclude<keyof Facts, 'bytes' | 'tripSeconds' | keyof Sizes>, readonly string[]>> = {
   self: ['local-member-id'],
   peer: [
     ...['remote-peer-id', 'peer-id', 'to', 'remote-peer-id-from', 'alarm-raised-by', 'follower-peer-id', 'peer-ids'],

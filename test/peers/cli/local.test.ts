@@ -120,7 +120,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       bench check --endpoints local --bundle b.tgz; echo "ends with $?"
       bench check b.tgz --json >json; tar xzOf b.tgz | grep -c hunter2; true`);
     expect(flat(text)).toMatch(/FAIL nobody answers at \S+ default is down: its write-ahead log .* is damaged/);
-    expect(flat(text)).toContain('kubeadm runs it, and has its own way');
+    expect(flat(text)).toContain('managed by kubeadm');
     expect(text).toMatch(/\nends with 6\n0\n$/);
     expect(JSON.parse(await readFile(join(folder, 'json'), 'utf8'))).toMatchObject({
       exitCode: 6,
