@@ -120,7 +120,7 @@ spec:
             description: |
               Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.
               To confirm: Run "iostat -x 1" on its machine: is the disk busy with something else? A good disk stays below 10 ms.
-              What to do: Find out who else writes to that disk. Give the data, or only the log (--wal-dir), an SSD of its own.
+              What to do: Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.
         - alert: EtcdCommitSlow
           expr: instance:etcd_backend_commit_seconds:p99 > 0.25
           for: 10m

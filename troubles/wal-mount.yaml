@@ -1,7 +1,7 @@
 told: its --wal-dir {what} is a mount point, which etcd cannot replace
 why: At its first start it makes the folder beside it, as NAME.tmp, and renames that.
 check: '"findmnt DIRECTORY" shows that a file system is mounted there.'
-remedy: 'Give --wal-dir a folder inside of the mount: /mnt/wal/etcd in place of /mnt/wal.'
+remedy: 'Set --wal-dir to a subdirectory of the mount point: /mnt/wal/etcd instead of /mnt/wal. {move-wal}'
 effect: does-not-start
 log:
   only-at-end: true

@@ -36,6 +36,8 @@ shrink-data: 'Defragmenting now would free almost nothing: live keys, and any hi
 # etcd 3.4.23, 3.5.1 and 3.7.1 leave the partial copy behind, so the disk stays full.
 free-disk: 'Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run "bench check --endpoints ..." for the next step.'
 
+move-wal: 'Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.'
+
 # 3.6 reads the members from another store than 3.5. Where the two differ, it does not start, or members that were removed come back;
 # 3.5.26 makes them equal. https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue and 2025/zombie_members_upgrade.
 bridge: Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.

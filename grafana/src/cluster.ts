@@ -61,7 +61,7 @@ const health: Row = {
     }),
     figure({
       title: 'WAL fsync p99',
-      help: `Of the slowest member. Every write waits for an fsync. Above ${fsyncLimits.ms} ms the disk is too slow or shared: give the WAL an SSD of its own.`,
+      help: `Of the slowest member. Every write waits for an fsync. Above ${fsyncLimits.ms} ms the disk is too slow or shared: move the WAL to a dedicated SSD, as "bench explain slow-disk" describes.`,
       unit: 's',
       expr: `max(${fsync})`,
       colors: diskColors,
@@ -184,7 +184,7 @@ const disk: Row = {
   panels: [
     lines({
       title: 'WAL fsync p99',
-      help: `Every write waits for an fsync. Above ${fsyncLimits.ms} ms (yellow) heartbeats come late as well. Give the WAL an SSD of its own.`,
+      help: `Every write waits for an fsync. Above ${fsyncLimits.ms} ms (yellow) heartbeats come late as well. Move the WAL to a dedicated SSD, as "bench explain slow-disk" describes.`,
       unit: 's',
       lines: { '{{instance}}': fsync },
       colors: diskColors,

@@ -8,7 +8,7 @@ import type { Rule } from '../troubles/rule.ts';
 import { rules } from '../troubles/rules.gen.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
 import { filled, withLimits } from '../troubles/tell.ts';
-import type { Trouble } from '../troubles/trouble.ts';
+import type { Procedure, Trouble } from '../troubles/trouble.ts';
 import type { FoundWords } from '../troubles/word-index.ts';
 
 /** What `bench explain --json` prints. Scripts read it: a field stays, with its meaning. */
@@ -22,6 +22,8 @@ export interface Explanation {
   readonly why: string | null;
   readonly check: string | null;
   readonly remedy: string | null;
+  /** The steps that the remedy refers to. */
+  readonly procedure: Procedure | null;
   readonly effect: Trouble['effect'] | null;
   /** Those with this id. Unless a trouble has it too, `trouble` is what the first of them finds. */
   readonly checks: readonly ExplainedCheck[];
@@ -45,7 +47,15 @@ const allChecks = Object.entries(rules).flatMap(([of, own]) =>
   ),
 );
 
-const unknown = { trouble: null, words: null, why: null, check: null, remedy: null, effect: null } as const;
+const unknown = {
+  trouble: null,
+  words: null,
+  why: null,
+  check: null,
+  remedy: null,
+  procedure: null,
+  effect: null,
+} as const;
 const nearestMax = 3;
 
 /** `text` is the id of a trouble or a check, a line of a log, or what a client has printed. */
@@ -57,8 +67,9 @@ export function explain(text: string): Explanation {
   const found = id === undefined ? foundIn(text) : { id, what: '' };
   if (found === 'harmless') return { ...common, ...unknown, isHarmless: true };
   if (found !== null) {
-    const { told, why, check = null, remedy, effect } = troubles[found.id];
-    return { ...common, trouble: found.id, words: filled(told, { what: found.what }), why, check, remedy, effect };
+    const { told, why, check = null, remedy, procedure = null, effect } = troubles[found.id];
+    const words = filled(told, { what: found.what });
+    return { ...common, trouble: found.id, words, why, check, remedy, procedure, effect };
   }
   const ids = [...new Set([...Object.keys(troubles), ...allChecks.map((each) => each.id)])];
   const nearest = text.includes(' ') ? nearestTroubles(text, nearestMax) : nearestWords(text, ids, nearestMax);

@@ -6,7 +6,16 @@ import { printable, wrapText } from './text.ts';
 /** Ends with a newline. */
 export function renderExplanation(explanation: Explanation, width: number): string {
   const lines = paragraphsOf(explanation).flatMap((text) => wrapText('', text, width));
-  return printable(`${lines.join('\n')}\n`);
+  return printable(`${[...lines, ...procedureLines(explanation, width)].join('\n')}\n`);
+}
+
+function procedureLines({ procedure }: Explanation, width: number): readonly string[] {
+  if (procedure === null) return [];
+  const steps = procedure.steps.flatMap(({ text, commands }, i) => [
+    ...wrapText(`${i + 1}. `, text, width),
+    ...(commands === undefined ? [] : ['', commands.trimEnd().replace(/^/gm, '     '), '']),
+  ]);
+  return ['', `${procedure.title}:`, ...steps];
 }
 
 function paragraphsOf(explanation: Explanation): readonly string[] {

@@ -338,7 +338,7 @@ export const clusterRules = {
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
     "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
-    "remedy": "Find out who else writes to that disk. Give the data, or only the log (--wal-dir), an SSD of its own.",
+    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "The log's fsync takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
     "warns": "a mean above {ms} ms during the check",
@@ -947,7 +947,7 @@ export const runRules = {
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
     "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
-    "remedy": "Find out who else writes to that disk. Give the data, or only the log (--wal-dir), an SSD of its own.",
+    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "WAL fsync p99 is under {ms} ms",
     "threshold": "p99 under {ms} ms (etcd FAQ, \"failed to send out heartbeat on time\")",
     "limits": {

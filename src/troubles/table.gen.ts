@@ -2863,10 +2863,35 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "slow-disk": {
     "told": "its disk is slow to sync what etcd writes",
     "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
-    "remedy": "Find out who else writes to that disk. Give the data, or only the log (--wal-dir), an SSD of its own.",
+    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "effect": "slow",
     "check": "\"bench check\" on that machine measures its disk.",
     "says": "the disk of {who} needed up to {time} for a sync",
+    "procedure": {
+      "title": "Move the WAL of an existing member to a dedicated disk",
+      "steps": [
+        {
+          "text": "Check that all members are healthy (\"etcdctl endpoint health --cluster\"), and save a snapshot. Change one member at a time. These steps are for standalone etcd and kubeadm: other distributions manage the flags and mounts of etcd themselves."
+        },
+        {
+          "text": "Stop the member, and keep it stopped until step 6. With kubeadm, move etcd.yaml out of /etc/kubernetes/manifests."
+        },
+        {
+          "text": "In a root shell on its host, set both paths. WAL_DIR must be a new directory directly below the mount point of the new disk.",
+          "commands": "DATA_DIR=/var/lib/etcd\nWAL_DIR=/mnt/wal/etcd\n"
+        },
+        {
+          "text": "Copy the WAL, verify the copy, and move the original aside. If a command fails, the rest is skipped and the member is unchanged. In that case, do not continue with step 5.",
+          "commands": "(\n  set -eu\n  old=\"$DATA_DIR/member/wal\"\n  ls \"$old\"/*.wal\n  mountpoint \"$(dirname \"$WAL_DIR\")\"\n  exec 9<\"$DATA_DIR/member/snap/db\"\n  flock -n 9 || { echo \"etcd is still running\" >&2; exit 1; }\n  mkdir \"$WAL_DIR\"\n  trap 'rm -r \"$WAL_DIR\"' EXIT\n  cp -a \"$old/.\" \"$WAL_DIR\"\n  chown -R --reference=\"$old\" \"$WAL_DIR\"\n  sync -f \"$WAL_DIR\"\n  diff -r \"$old\" \"$WAL_DIR\"\n  mv -T \"$old\" \"$old.before-move\"\n  trap - EXIT\n  echo \"Done. Start etcd with --wal-dir=$WAL_DIR\"\n)\n"
+        },
+        {
+          "text": "Set --wal-dir to that path, and add the disk to /etc/fstab. With systemd, also add the path to RequiresMountsFor=. With kubeadm, also add a hostPath volume and a volumeMount for the mount point to etcd.yaml. \"kubeadm upgrade\" rewrites that file, so keep these changes in a patch (--patches)."
+        },
+        {
+          "text": "Start the member, and wait until it is healthy before you change the next one. Then delete member/wal.before-move: it is now out of date, and etcd must never start from it."
+        }
+      ]
+    },
     "log": {
       "tells": [
         "slow fdatasync"
@@ -3357,7 +3382,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "wal-mount": {
     "told": "its --wal-dir {what} is a mount point, which etcd cannot replace",
     "why": "At its first start it makes the folder beside it, as NAME.tmp, and renames that.",
-    "remedy": "Give --wal-dir a folder inside of the mount: /mnt/wal/etcd in place of /mnt/wal.",
+    "remedy": "Set --wal-dir to a subdirectory of the mount point: /mnt/wal/etcd instead of /mnt/wal. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "effect": "does-not-start",
     "check": "\"findmnt DIRECTORY\" shows that a file system is mounted there.",
     "log": {
@@ -3371,7 +3396,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
 };
 
 /** Words that several remedies share. */
-export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'restore' | 'restore-if-intact' | 'restore-backup' | 'replace-if-quorum' | 'replace-or-restore' | 'replace-or-restore-backup' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
+export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'restore' | 'restore-if-intact' | 'restore-backup' | 'replace-if-quorum' | 'replace-or-restore' | 'replace-or-restore-backup' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'move-wal' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
   "its-data": "its data directory and, if it has one, its --wal-dir",
   "replace-steps": "(1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
   "replace": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
@@ -3385,6 +3410,7 @@ export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'r
   "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
   "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop their writer. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
   "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run \"bench check --endpoints ...\" for the next step.",
+  "move-wal": "Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
   "bridge": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.",
   "raft-snapshot": "Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
   "outside": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",

@@ -18,6 +18,8 @@ export interface Trouble {
   /** What is behind it, in a sentence or two. */
   readonly why: string;
   readonly remedy: string;
+  /** Steps that are too long for a remedy, which refers to them. `bench explain` prints them. */
+  readonly procedure?: Procedure;
   /** How to make sure that it is this trouble, if the message alone does not say it. */
   readonly check?: string;
   readonly effect: Effect;
@@ -28,6 +30,12 @@ export interface Trouble {
   readonly error?: readonly string[];
   /** Lines that people have. Each must be found as this trouble: they are its tests. */
   readonly examples: readonly string[];
+}
+
+export interface Procedure {
+  readonly title: string;
+  /** `commands` are shell lines, printed without wrapping so that they can be pasted. */
+  readonly steps: readonly { readonly text: string; readonly commands?: string }[];
 }
 
 /** What it does to the member, the gravest first. `none`: the words are of a healthy etcd. */

@@ -1,6 +1,6 @@
 /** docs/troubles.md: all troubles, to be searched for a message. */
 import { capital } from '../../src/base/figures.ts';
-import { effects, type Trouble } from '../../src/troubles/trouble.ts';
+import { effects, type Procedure, type Trouble } from '../../src/troubles/trouble.ts';
 import type { TroubleFile } from './read-troubles.ts';
 
 const titles: Readonly<Record<Trouble['effect'], string>> = {
@@ -34,7 +34,7 @@ bench explain data-locked
 
 \`npm run troubles\` makes this page of the files in \`troubles\`. In messages \`…\` is anything.`;
 
-function entryOf({ id, trouble: { told, why, check, remedy, log = {}, error = [] } }: TroubleFile): string {
+function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {}, error = [] } }: TroubleFile): string {
   const words = [...error, ...(log['last-words'] ?? []), ...(log.tells ?? []), ...(log.outside ?? [])];
   const spans = words.map((each) => `\`${each.replace(/\{what([^}]*)\}/g, '…$1')}\``);
   return [
@@ -42,6 +42,15 @@ function entryOf({ id, trouble: { told, why, check, remedy, log = {}, error = []
     `${capital(told.replace(/ ?\{what\}/g, ''))}. ${why}`,
     ...(check === undefined ? [] : [`To make sure: ${check}`]),
     remedy,
+    ...(procedure === undefined ? [] : procedureBlocks(procedure)),
     ...(spans.length === 0 ? [] : [`Messages: ${spans.join(', ')}`]),
   ].join('\n\n');
+}
+
+function procedureBlocks({ title, steps }: Procedure): readonly string[] {
+  const blocks = steps.flatMap(({ text, commands }, i) => [
+    `${i + 1}. ${text}`,
+    ...(commands === undefined ? [] : [`\`\`\`sh\n${commands}\`\`\``.replace(/^/gm, '   ')]),
+  ]);
+  return [`#### ${title}`, ...blocks];
 }

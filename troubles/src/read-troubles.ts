@@ -15,6 +15,9 @@ const trouble = z.strictObject({
     error: texts.exactOptional(),
     examples: z.array(text),
   },
+  procedure: z
+    .strictObject({ title: text, steps: z.array(z.strictObject({ text, commands: text.exactOptional() })).min(1) })
+    .exactOptional(),
   run: z.strictObject({ says: text, remedy: text.exactOptional() }).exactOptional(),
   log: z
     .strictObject({

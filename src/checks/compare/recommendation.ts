@@ -3,6 +3,7 @@
  * variant has at least one round.
  */
 import type { Measured, TargetSummary } from '../../bench/result/run-summary.ts';
+import { ways } from '../../troubles/table.gen.ts';
 import type { Recommendation } from '../verdict.ts';
 import { apartWords, fewRoundsWords } from './differences.ts';
 import { timeoutFigures } from './timeout-figures.ts';
@@ -170,7 +171,11 @@ function recommendDisk(figures: readonly VariantFigures[]): Recommendation | nul
   const others = figures.filter((each) => each !== base && each !== judged);
   return {
     advice,
-    details: [...others.map((each) => `${each.variant.name}: ${compared(each, base)}`), ...diskWords(figures)],
+    details: [
+      ...others.map((each) => `${each.variant.name}: ${compared(each, base)}`),
+      ...diskWords(figures),
+      ...(better === apart ? [ways['move-wal']] : []),
+    ],
     columns: [`${requestNoun(base.variant)}/s`, '95 % interval', 'p50', 'p99', `of ${base.variant.name}`],
     rows: figures.map((each) => ({
       name: each.variant.name,

@@ -72,7 +72,7 @@ function walOnVolume(settings: Settings, volumes: readonly string[]): CheckJudge
     ? [{ at, words: `the WAL in ${at.text} is in the container, and on no volume that lasts` }]
     : [];
   const remedy =
-    'Put --wal-dir into a folder on a volume. If etcd has data already, save a snapshot before you change the container.';
+    'Set --wal-dir to a subdirectory of a volume. An existing member does not start without its WAL files, and recreating the container deletes them. Save a snapshot first. Then stop the container and copy the files to the volume, or replace the member ("bench fix replace").';
   return judgeProblems(problems, 'warn', 'they are on a volume', remedy);
 }
 

@@ -78,6 +78,8 @@ describe('the recommendation', () => {
     const better = recommended(compared({ data: disk('a') }, apart));
     expect(better.advice).toMatch(/^A WAL on b is worth it: [\d.]+ times the puts \([\d.]+ to [\d.]+\), p99 /);
     expect(better.details).toContain('disk b: /b, xfs on /dev/b (rw)');
+    expect(better.details.join()).toContain('bench explain slow-disk');
+    expect(recommended(compared(apart, { data: disk('a') })).details.join()).not.toContain('bench explain');
     expect(recommended(compared(apart, { data: disk('a') })).advice).toMatch(/^Leave the WAL where the data is: /);
     const few = compared({ data: disk('a') }, apart);
     const rounds = few.rounds.filter(({ round }) => round === few.rounds[0]!.round);
