@@ -29,7 +29,7 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** One project for each suite: `npm run test:NAME`, and `npm test` for `unit`. All but `peers` need npm packages alone. */
+/** One project for each suite: `npm run test:NAME`, and `npm test` for `unit`. docs/development.md lists what each needs. */
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -40,7 +40,10 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [...['e2e', 'accuracy', 'peers', 'causes', 'mutations'].flatMap(folder), 'test/fuzz/fuzz.test.ts'],
+          exclude: [
+            ...['e2e', 'accuracy', 'peers', 'causes', 'kubernetes', 'mutations'].flatMap(folder),
+            'test/fuzz/fuzz.test.ts',
+          ],
           isolate: false, // a process per worker, not per file: loading modules was half of the time
           ...common,
         },
@@ -78,6 +81,21 @@ export default defineConfig({
           fileParallelism: false,
           sequence: { groupOrder: 1 },
           ...common,
+        },
+      },
+      // A real three-node kubeadm cluster, shared by all files. CI runs a subset: see `fullRun` in test/kubernetes/lab.ts.
+      {
+        test: {
+          name: 'kubernetes',
+          globalSetup: ['test/kubernetes/setup.ts'],
+          setupFiles: ['test/kubernetes/hooks.ts'],
+          include: folder('kubernetes'),
+          exclude: process.env['KUBERNETES_TESTS'] === 'subset' ? ['**/*.full.test.ts'] : [],
+          fileParallelism: false,
+          sequence: { groupOrder: 2 },
+          ...common,
+          testTimeout: 600_000,
+          hookTimeout: 300_000,
         },
       },
       { test: { name: 'fuzz', include: ['test/fuzz/fuzz.test.ts'], ...common } },
