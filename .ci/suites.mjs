@@ -11,7 +11,7 @@ import { join, relative } from 'node:path';
 /** Scripts of package.json that pass or fail as a whole. They compute at the lowest priority while others wait. */
 const checks = ['format:check', 'lint', 'typecheck', 'arch'];
 /** Projects of vitest.config.ts. What times a machine, takes all of it, or says who does, has it for itself. */
-const alone = ['accuracy', 'machine', 'causes'];
+const alone = ['accuracy', 'machine', 'causes', 'kubernetes'];
 /** They wait for timers, elections, signals and slow disks. */
 const waiting = ['unit', 'e2e', 'peers'];
 /** Side by side at the end: at a low priority their tests would run out of time. */
@@ -40,7 +40,15 @@ const filesSeen = new Set();
 /** The longest part takes 25 on two slow cores. A test has a limit too, but one that never yields does not see it. */
 const minutesMax = 40;
 const limit = { timeout: minutesMax * 60e3, killSignal: 'SIGKILL' };
-const env = { ...process.env, CASES: 'full' }; // test/tools/cases.ts
+const env = {
+  ...process.env,
+  CASES: 'full', // test/tools/cases.ts
+  KUBERNETES_TESTS: 'subset', // test/kubernetes/lab.ts
+};
+/** Files that only `npm run test:kubernetes` runs. */
+const fullRunOnly = /^test\/kubernetes\/.*\.full\.test\.ts$/;
+/** The time budget of the Kubernetes subset, including start-up. Exceeding it is reported, but fails nothing. */
+const kubernetesSecondsMax = 360;
 
 /** Resolves with the exit code; null when it was killed, as it is after `minutesMax`. */
 function run(what, program, ...args) {
@@ -192,7 +200,10 @@ checked = checkBehind();
 for (const suite of waiting) await test(suite);
 await Promise.all([checked, ...computing.map(test)]);
 for (const file of readdirSync('test', { recursive: true }).map((path) => join('test', path)))
-  if (file.endsWith('.test.ts') && !filesSeen.has(file)) fail(`${file}: no suite runs it`);
+  if (fullRunOnly.test(file)) closing.push(`not run here, only by npm run test:kubernetes: ${file}`);
+  else if (file.endsWith('.test.ts') && !filesSeen.has(file)) fail(`${file}: no suite runs it`);
+if (times.some(({ what, seconds }) => what === 'kubernetes' && seconds > kubernetesSecondsMax))
+  closing.push(`kubernetes took more than ${kubernetesSecondsMax} s: move a test to the full run`);
 rmSync(reports, { recursive: true });
 const minutes = Math.round(performance.now() / 60e3);
 console.log(`\n${table(`What took how long, of ${minutes} minutes:`, times)}`);
