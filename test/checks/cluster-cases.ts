@@ -181,6 +181,18 @@ export const away: Partial<MemberEvidence> = {
   certificates: [],
 };
 
+/** The member does not respond, and the others have lost their connections to it. */
+export function withDown(evidence: ClusterEvidence, place: number): ClusterEvidence {
+  const { id } = evidence.members[place]!;
+  const members = evidence.members.map((each) => {
+    const peers = each.metrics.value!.peers.map((peer) =>
+      peer.id === id ? { ...peer, connected: false, heard: false } : peer,
+    );
+    return { ...each, ...(each.id === id ? away : newMetrics({ peers })(each)) };
+  });
+  return { ...evidence, members };
+}
+
 const idleWork: WorkEvidence = {
   ...{ seconds: 1, cpuSeconds: 0.1, cpus: 2, walFsync: null, backendCommit: null },
   writes: [{ method: 'Txn', code: 'OK', count: 600 }],

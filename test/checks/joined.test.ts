@@ -10,7 +10,7 @@ import { emptyLaunch } from '../../src/checks/config/start/launches.ts';
 import { type Evidence, forOthers, judgeEvidence } from '../../src/checks/evidence.ts';
 import type { Beside, SilenceEvidence } from '../../src/checks/joined/beside.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
-import { away, healthy, newMetrics, withAll, withMember } from './cluster-cases.ts';
+import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
 
 const checkedMs = Date.parse(healthy.checkedAt);
 const [minute, hour] = [60_000, 3_600_000];
@@ -170,13 +170,10 @@ it.each([
   { subject: 'CN=infra3', down: true, renewals: 0 },
   { subject: 'CN=etcd-ca', down: false, renewals: 0 },
 ])('kubeadm renews $subject on $renewals nodes if a member is down: $down', ({ subject, down, renewals }) => {
-  const { members, ...rest } = withMember(2, ({ certificates: [shown] }) => ({
+  const ending = withMember(2, ({ certificates: [shown] }) => ({
     certificates: [{ ...shown!, subject, issuer: 'CN=etcd-ca', port: 'client', validTo: '2026-05-03T08:15:00.000Z' }],
   }));
-  const evidence = {
-    ...{ ...rest, keyMarks: found(['kubernetes', 'kubeadm'] as const) },
-    members: members.map((member, i) => (down && i === 1 ? { ...member, ...away } : member)),
-  };
+  const evidence = { ...(down ? withDown(ending, 1) : ending), keyMarks: found(['kubernetes', 'kubeadm'] as const) };
   const config = configOf('infra3', '--cert-file=/etc/kubernetes/pki/etcd/server.crt');
   const { commands } = judgeEvidence(cluster(evidence, { config })).findings.find(({ id }) => id === 'certificates')!;
   expect(commands.filter((line) => line.includes('kubeadm certs renew all'))).toHaveLength(renewals);

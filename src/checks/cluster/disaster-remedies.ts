@@ -8,7 +8,7 @@ import {
 } from '../../bench/evidence/cluster-evidence.ts';
 import { byDistribution, describeDistribution } from '../repairs/by-distribution.ts';
 import { isVendor } from '../repairs/distribution.ts';
-import { findData, stopControlPlane } from '../repairs/distributions/kubeadm.ts';
+import { findData, isStopped, stopControlPlane } from '../repairs/distributions/kubeadm.ts';
 import { clusterList, startWords } from '../repairs/initial-cluster.ts';
 import { byHand, namedMember, on, onMachine } from '../repairs/plain.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
@@ -46,7 +46,7 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
       ),
       byHand(on(survivor.name), [
         ...(voters.length > 1 ? [otherDirectories] : []),
-        ...(isKubeadm ? [findData] : []),
+        ...(isKubeadm ? [isStopped, findData] : []),
         `bench fix restore ${isKubeadm ? '"$DATA"' : 'DATA-DIR'} ${restore}`,
       ]),
     ];

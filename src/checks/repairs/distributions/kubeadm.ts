@@ -45,6 +45,8 @@ export const stopControlPlane: readonly string[] = [
   etcdHasStopped('$DATA', waitSeconds),
 ];
 
+export const isStopped = orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first');
+
 export const startControlPlane: readonly string[] = [`find ${stopped} ${controlPlane} -exec mv -t ${manifests} {} +`];
 
 export const restartKubelet = 'systemctl restart kubelet';
@@ -105,8 +107,7 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
   ];
   const save = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
   return [
-    orStop(`test ! -e ${manifests}/etcd.yaml`, 'stop the control plane first'),
-    ...[hasNoWalDirectory, findData, `test -d ${folder}/member`],
+    ...[isStopped, hasNoWalDirectory, findData, `test -d ${folder}/member`],
     `sed ${edits.join(' ')} ${stopped}/etcd.yaml >${stopped}/${pod}`,
     orStop(`grep -q ${folder} ${stopped}/${pod}`, 'the manifest has no etcd-data volume'),
     `mv ${stopped}/${pod} ${manifests}`,

@@ -1,0 +1,75 @@
+/** Each precondition as true, false and unknown. test/peers/cli/preconditions.test.ts has the real failures. */
+import { expect, it } from 'vitest';
+import type { BackendEvidence } from '../../../src/bench/evidence/cluster-evidence.ts';
+import { found, unseen } from '../../../src/bench/evidence/seen.ts';
+import { blockerOf, unmetPreconditions } from '../../../src/checks/repairs/preconditions.ts';
+import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
+import type { RepairStep } from '../../../src/checks/repairs/repair.ts';
+import { newMetrics, newStatus, withAll, withDown } from '../cluster-cases.ts';
+
+const mib = 1024 * 1024;
+
+interface State {
+  readonly version?: string;
+  readonly inUseMib?: number;
+  /** Null if bench cannot see the disk. */
+  readonly freeMib?: number | null;
+  /** Null without metrics. */
+  readonly backend?: Partial<BackendEvidence> | null;
+  readonly isOneDown?: boolean;
+  readonly isAlarmRaised?: boolean;
+  readonly compactsFirst?: boolean;
+  readonly isAfterFollower?: boolean;
+}
+
+function scene({ version = '3.7.1', inUseMib = 100, freeMib = 1000, backend = {}, ...state }: State) {
+  const counts = { snapshotStreams: 0, readTransactions: 1, compactedRevisions: 0, ...backend };
+  const { members, ...rest } = withAll((member) => ({
+    ...newStatus({ version, dbSizeBytes: 1000 * mib, dbSizeInUseBytes: inUseMib * mib }),
+    ...(backend === null ? { metrics: unseen('404') } : newMetrics({ backend: counts })(member)),
+    ...(freeMib !== null && { diskFreeBytes: freeMib * mib }),
+  }));
+  const alarms = found(state.isAlarmRaised ? [{ memberId: members[0]!.id, name: 'NOSPACE' }] : []);
+  const evidence = state.isOneDown ? withDown({ ...rest, members, alarms }, 2) : { ...rest, members, alarms };
+  const defragment: RepairStep = { do: 'defragment', member: members[0]! };
+  const steps: RepairStep[] = [...(state.compactsFirst ? [{ do: 'compact', revision: 1 } as const] : []), defragment];
+  return { evidence, steps, done: state.isAfterFollower ? [{ ...defragment, member: members[1]! }] : [] };
+}
+
+const stale = { version: '3.5.1', inUseMib: 990, freeMib: 2000, backend: { compactedRevisions: 500 } };
+
+it.each<[string, State, string]>([
+  ['all is known to be well', {}, ''],
+  ['the disk is too small', { freeMib: 100 }, 'blocks disk-space'],
+  ['a compaction may make the copy fit', { freeMib: 100, compactsFirst: true }, 'unknown disk-space'],
+  ['the disk is remote', { freeMib: null, version: '3.5.1' }, 'unknown disk-space'],
+  [
+    'a crash would cost the quorum',
+    { freeMib: null, version: '3.5.16', isOneDown: true, isAlarmRaised: true },
+    'confirm disk-space',
+  ],
+  [
+    'this version does not crash',
+    { freeMib: null, version: '3.5.17', isOneDown: true, isAlarmRaised: true },
+    'unknown disk-space',
+  ],
+  ['writes work and no voter is spare', { isOneDown: true }, 'blocks spare-voter'],
+  ['a snapshot is streamed', { backend: { snapshotStreams: 1 } }, 'blocks no-snapshot'],
+  ['there are no metrics', { backend: null }, 'unknown no-snapshot'],
+  ['3.6.4 may hide a snapshot', { version: '3.6.4', backend: { readTransactions: 2 } }, 'unknown no-snapshot'],
+  ['live data fills the file', { inUseMib: 990, freeMib: 100 }, 'pointless reclaimable-space'],
+  ['3.5 may hide freed pages', stale, 'unknown reclaimable-space'],
+  ['a defragmented follower is no smaller', { ...stale, isAfterFollower: true }, 'pointless reclaimable-space'],
+])('a defragmentation when %s', (_, state, expected) => {
+  const { evidence, steps, done } = scene(state);
+  const unmet = unmetPreconditions(evidence, steps, done).map(
+    (each) => `${each.state === 'unknown' && each.confirmations.length > 0 ? 'confirm' : each.state} ${each.id}`,
+  );
+  expect(unmet.join()).toBe(expected);
+});
+
+it('prints only the compaction while the disk is too small', () => {
+  const { evidence, steps } = scene({ freeMib: 100, compactsFirst: true });
+  expect(blockerOf(evidence, steps)?.id).toBe('disk-space');
+  expect(printSteps(evidence, steps)).toEqual([expect.stringContaining(' compact ')]);
+});

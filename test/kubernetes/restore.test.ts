@@ -1,0 +1,99 @@
+/** The printed steps for a restore from a snapshot, and for a forced restart after a lost quorum. */
+import { expect, it } from 'vitest';
+import { RestoreSteps } from '../tools/restore-steps.ts';
+import { copy, etcdctl, eventually, fullRun, mustRun, type NodeName, nodes, waitUntilHealthy } from './lab.ts';
+import {
+  advice,
+  createConfigMap,
+  expectNothingLost,
+  keysOn,
+  manualStep,
+  Operator,
+  paste,
+  withEtcdStopped,
+} from './operator.ts';
+
+async function revisionOn(node: NodeName): Promise<number> {
+  return Number(/"revision":(\d+)/.exec(await etcdctl(node, ['get', 'x', '-w', 'json']))![1]);
+}
+
+/** `directory` is where the snapshot or the copy is, on every member of the new cluster. */
+async function follow(steps: RestoreSteps, directory: string, isForced: boolean): Promise<void> {
+  const members = steps.members as readonly NodeName[];
+  const onEach = (hosts: readonly NodeName[], script: (host: NodeName) => string): Promise<unknown> =>
+    Promise.all(hosts.map((host) => paste(host, `cd ${directory}\n${script(host)}`)));
+  await onEach(nodes, () => steps.block(/^mkdir -p \/etc\/kubernetes\/stopped/));
+  if (isForced) await onEach(members, () => steps.forcedSnapshot);
+  // Nodes have no etcdutl, so this is the printed alternative.
+  await onEach(members, (host) => steps.restoreOf(host).replace(/^etcdutl/, 'bench ctl'));
+  await onEach(members, () => `${steps.places}\n${steps.swap}`);
+  await onEach(members, () => steps.block(/^find \/etc\/kubernetes\/stopped/));
+  await onEach(nodes, () => steps.block(/^systemctl restart kubelet/));
+}
+
+it('restores a snapshot on all nodes, with a higher revision', async () => {
+  const snapshot = `/var/backups/restore-${Date.now()}.db`;
+  const saved = await createConfigMap('cp1', 'saved');
+  await etcdctl('cp1', ['snapshot', 'save', snapshot]);
+  const later = await createConfigMap('cp1', 'later');
+  const [keys, revision] = [await keysOn('cp1'), await revisionOn('cp1')];
+
+  const steps = new RestoreSteps(await mustRun('cp1', `bench fix restore ${snapshot}`));
+  for (const node of ['cp2', 'cp3'] as const) await copy(snapshot, 'cp1', node);
+  await follow(steps, '/var/backups', false);
+  await waitUntilHealthy();
+
+  expect(await keysOn('cp2')).toContain(saved);
+  expect(await keysOn('cp2')).not.toContain(later);
+  expect(await revisionOn('cp2')).toBeGreaterThan(revision + 1e6);
+  await expectNothingLost(keys);
+});
+
+if (fullRun)
+  it('restarts from a member that lagged, and keeps the newer data of the others', { timeout: 900_000 }, async () => {
+    // With this flag and a kill, the newest writes of cp1 are only in its WAL.
+    await withEtcdStopped(
+      'cp1',
+      String.raw`sed -i 's/^    - etcd$/&\n    - --backend-batch-interval=1h/' /etc/kubernetes/etcd.yaml`,
+    );
+    await waitUntilHealthy();
+    const saved = await createConfigMap('cp1', 'saved');
+    const stopEtcd = (node: NodeName): Promise<string> =>
+      mustRun(
+        node,
+        'mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done',
+      );
+    // cp1 is partitioned from its peers, and keeps running.
+    const partition =
+      'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 2380 drop; add rule inet cut in tcp sport 2380 drop';
+    await mustRun('cp1', `nft '${partition}'`);
+    const missed = `/missed-${Date.now()}`;
+    await eventually(() => etcdctl('cp2', ['put', missed, 'x']));
+    const [keys, revision] = [await keysOn('cp2'), await revisionOn('cp2')];
+    await Promise.all([stopEtcd('cp2'), stopEtcd('cp3')]);
+    await mustRun('cp1', 'nft delete table inet cut');
+
+    const lines = (await advice('cp1', 'quorum-margin', /bench fix restore "\$DATA"/)).map(manualStep);
+    const [stop, restore] = ['pgrep', 'bench fix restore'].map((word) =>
+      lines.find((step) => step?.text.includes(word))!,
+    );
+    const operator = new Operator();
+    await mustRun(
+      'cp1',
+      `etcd=$(pgrep -x etcd); kill -STOP $etcd; mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml
+       sed -i /--backend-batch-interval/d /etc/kubernetes/stopped/etcd.yaml; sleep 2; kill -KILL $etcd`,
+    );
+    await operator.carryOut(stop!);
+    const printed = await paste('cp1', `cd /var/backups\n${restore!.text} --yes`);
+    const steps = new RestoreSteps(printed);
+    expect(steps.members).toEqual(['cp1']);
+    await follow(steps, '/var/backups', true);
+
+    await eventually(() => mustRun('cp1', 'kubectl get --raw=/readyz'));
+    expect(await revisionOn('cp1')).toBeGreaterThan(revision);
+    await operator.replace('cp1', steps.rejoin.replace(/--endpoints .*/, '--endpoints local'));
+    await waitUntilHealthy();
+    expect(await keysOn('cp3')).toContain(saved);
+    expect(await keysOn('cp3')).not.toContain(missed);
+    await expectNothingLost(keys);
+  });
