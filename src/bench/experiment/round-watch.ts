@@ -17,7 +17,7 @@ import type { Meeting } from '../parts/meeting.ts';
 import { DiskGuard } from '../targets/disk-guard.ts';
 import type { RunningTarget } from '../targets/target.ts';
 import type { Workload } from '../workload/workload.ts';
-import { quotaBytes, ServerScraper } from './server-scraper.ts';
+import { quotaMetric, ServerScraper } from './server-scraper.ts';
 
 /** Ten hours with a sample per second. Later samples are dropped. */
 const hostSamplesMax = 36_000;
@@ -33,7 +33,7 @@ export interface Watched {
 interface Watching {
   readonly running: RunningTarget;
   readonly disks: DiskGuard;
-  readonly quota: number | null;
+  readonly quotas: readonly (number | null)[];
   /** The CPU limit of bench and its servers; null without one. */
   readonly limitCores: number | null;
   /** Whether the servers' CPU time is read in a phase. */
@@ -43,8 +43,8 @@ interface Watching {
 }
 
 export class RoundWatch {
-  /** The smallest quota of the members; null if unknown. */
-  readonly quotaBytes: number | null;
+  /** The `quotaMetric` of each endpoint. */
+  readonly quotas: readonly (number | null)[];
   readonly #scraper: ServerScraper;
   readonly #cpu: CpuMeter;
   readonly #host: HostSampler;
@@ -84,11 +84,10 @@ export class RoundWatch {
       DiskGuard.open(running.directories),
       cpuQuotaOf('self'),
     ]);
-    const quotas = first.flatMap((exposition) => (exposition === null ? [] : (quotaBytes(exposition) ?? [])));
     return new RoundWatch(scraper, host, {
       running,
       disks,
-      quota: quotas.length === 0 ? null : Math.min(...quotas),
+      quotas: first.map(quotaMetric),
       limitCores: cpuQuota?.cores ?? null,
       measured: workload.phases.map((phase) => scrapes && !phase.warmUp),
       scrapes,
@@ -107,7 +106,13 @@ export class RoundWatch {
     this.#programs = new ProgramMeter(nowMs(), about.isPart ? process.ppid : process.pid);
     this.#otherCpu = new OtherCpuMeter(about.limitCores, cpus().length);
     this.#serverPids = about.running.pids;
-    this.quotaBytes = about.quota;
+    this.quotas = about.quotas;
+  }
+
+  /** The smallest quota of the members; null if none reports a limit. */
+  get quotaBytes(): number | null {
+    const limits = this.quotas.flatMap((quota) => (quota !== null && quota > 0 ? [quota] : []));
+    return limits.length === 0 ? null : Math.min(...limits);
   }
 
   /** Aborts when a disk of the servers is nearly full. */

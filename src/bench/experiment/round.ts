@@ -10,13 +10,14 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
-import { interrupted, targetFailure } from '../guards/control.ts';
+import { type FullStatus, interrupted, targetFailure } from '../guards/control.ts';
 import type { User } from '../../client/token-source.ts';
 import { type Control, openControl } from '../guards/control-clients.ts';
 import { type LoadEvents, type LoadOutcome, loadPart, type LoadProgress, type LoadSpec } from '../load/load-spec.ts';
 import type { RunMeters } from '../load/live-meters.ts';
-import { smallestBytes } from '../plan/planned-bytes.ts';
+import { plannedBytes, smallestBytes } from '../plan/planned-bytes.ts';
 import { type Guards, leaderPlace, preflight, type RoundPlan, stateOfMembers } from '../guards/preflight.ts';
+import type { QuotaGuard } from '../guards/quota-guard.ts';
 import type { CleanupResult, EarlyEnd, NetworkResult, RoundResult, ServerFault, TargetInfo } from '../result/result.ts';
 import { examine } from './drill-result.ts';
 import { roundWithoutLoad, upgradeResultOf } from './upgrade-round.ts';
@@ -24,6 +25,7 @@ import { Drill } from './drill.ts';
 import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
 import { readLeadership } from './member-logs.ts';
+import { RoundQuota } from './round-quota.ts';
 import { RoundWatch, type Watched } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
 import type { Meeting } from '../parts/meeting.ts';
@@ -87,11 +89,13 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
     const unloaded = roundWithoutLoad(spec, running, startedAt);
     if (unloaded !== null) return { info, result: unloaded, failure: null };
     const control = await openControl(running.endpoints, spec.channel, spec.user, spec.context.signal);
+    const quota = new RoundQuota();
     try {
       const leader = spec.target.variant?.leader;
       if (leader !== undefined) await makeLeader(leader - 1, control, spec.context.signal);
-      return { info, ...(await driveRound(spec, events, { running, control, startedAt })) };
+      return { info, ...(await driveRound(spec, events, { running, control, quota, startedAt })) };
     } finally {
+      quota.close();
       await control.close();
     }
   } catch (thrown) {
@@ -106,6 +110,7 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
 interface Driven {
   readonly running: RunningTarget;
   readonly control: Control;
+  readonly quota: RoundQuota;
   readonly startedAt: string;
 }
 
@@ -137,6 +142,7 @@ interface Prepared {
   readonly plan: RoundPlan;
   readonly watch: RoundWatch;
   readonly drill: Drill | null;
+  readonly quotaGuard: QuotaGuard | undefined;
   /** Ends the load when the server ends, and before it fills a disk. */
   readonly signal: AbortSignal;
 }
@@ -152,10 +158,12 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
       context.log.warn(`${url} is away (${why}): the load begins without it`);
     }),
   ]);
+  const quotaGuard = await quotaGuardOf(spec, driven, members, watch);
   const guards: Guards = { ...spec, disposable: running.disposable, runId: meeting?.runId };
   const plan = await preflight(guards, control.cluster(signal), {
     members: members.filter((member) => member !== null),
     quotaBytes: watch.quotaBytes,
+    headroomBytes: quotaGuard?.headroomBytes,
   });
   const target = {
     endpoints: running.endpoints,
@@ -164,7 +172,23 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
     token: control.token,
   };
   const loadSignal = AbortSignal.any([signal, running.end, watch.diskFull]);
-  return { target, plan, watch, drill: drillOf(spec, driven, plan), signal: loadSignal };
+  return { target, plan, watch, drill: drillOf(spec, driven, plan), quotaGuard, signal: loadSignal };
+}
+
+/** Undefined for a server that bench has started, and for a load that only reads. */
+async function quotaGuardOf(
+  { workload, channel: { tls }, user, meeting, round, context: { signal, log } }: RoundSpec,
+  { running, control, quota }: Driven,
+  statuses: readonly (FullStatus | null)[],
+  { quotas }: RoundWatch,
+): Promise<QuotaGuard | undefined> {
+  if (running.disposable || plannedBytes(workload, 0) === 0) return undefined;
+  const named = control.members(signal).map((caller, i) => {
+    return { caller, endpoint: running.endpoints[i]!, status: statuses[i]!, quotaMetric: quotas[i]! };
+  });
+  const { guard, warnings } = await quota.open({ workload, parts: meeting?.parts ?? 1, tls, user, signal, named });
+  if (round === 0) for (const warning of warnings) log.warn(warning);
+  return guard;
 }
 
 type AfterLoad = Pick<RoundResult, 'drill' | 'upgrade' | 'leadership' | 'network' | 'faults' | 'earlyEnd'>;
@@ -272,7 +296,7 @@ async function sendLoad(
   spec: RoundSpec,
   events: RoundEvents,
   { control }: Driven,
-  { target, plan, watch, drill, signal }: Prepared,
+  { target, plan, watch, drill, quotaGuard, signal }: Prepared,
 ): Promise<Sent> {
   const { meeting, workload } = spec;
   const load: LoadSpec = {
@@ -294,6 +318,7 @@ async function sendLoad(
     onPhaseEnd: (index) => watch.phaseEnd(index),
     enough: drill?.enough,
     turns: spec.turns,
+    quota: quotaGuard,
     findLeader: () => control.leader(),
     renewToken: () => control.renewToken(),
     ...(meeting && { together: (index) => meeting.together(index, patienceMs(workload, index - 1)) }),

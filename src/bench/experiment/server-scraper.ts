@@ -135,10 +135,9 @@ function flag(now: Exposition, gauge: string): boolean | null {
   return value === null ? null : value === 1;
 }
 
-/** The quota of the member; null if unknown. */
-export function quotaBytes(exposition: Exposition): number | null {
-  const quota = exposition.value('etcd_server_quota_backend_bytes');
-  return quota === null || !(quota > 0) ? null : quota;
+/** The quota of the member: not positive if it is disabled, null if unknown. */
+export function quotaMetric(exposition: Exposition | null): number | null {
+  return exposition?.value('etcd_server_quota_backend_bytes') ?? null;
 }
 
 /** The mean of a histogram's values since `before`, over all labels. */

@@ -2,6 +2,7 @@
  * The calls before and after a load: status, alarms, and the keys under a prefix. Also translates their errors into a
  * message, a remedy and an exit code.
  */
+import type { StatusResponse } from '../../api/gen/etcdserverpb/maintenance.ts';
 import { KV, Maintenance, type UnaryMethod } from '../../api/methods.ts';
 import type { DeepPartial } from '../../api/message.ts';
 import { prefixEnd, utf8Text } from '../../base/bytes.ts';
@@ -29,13 +30,17 @@ export interface MemberStatus {
   readonly isLearner: boolean;
 }
 
+export interface FullStatus extends MemberStatus {
+  readonly response: StatusResponse;
+}
+
 export interface Alarm {
   readonly memberId: bigint;
   /** NOSPACE, CORRUPT, or the number of an unknown alarm. */
   readonly name: string;
 }
 
-export async function memberStatus(member: MemberCaller): Promise<MemberStatus> {
+export async function memberStatus(member: MemberCaller): Promise<FullStatus> {
   const status = await member.unary(Maintenance.Status, {}).catch((thrown: unknown) => {
     throw refusalOfCall(Maintenance.Status, thrown);
   });
@@ -47,6 +52,7 @@ export async function memberStatus(member: MemberCaller): Promise<MemberStatus> 
     leaderId: status.leader,
     dbSizeBytes: status.dbSize,
     isLearner: status.isLearner,
+    response: status,
   };
 }
 

@@ -15,18 +15,17 @@ import {
   type Alarm,
   anyKey,
   type Caller,
+  type FullStatus,
   type MemberCaller,
   memberStatus,
   type MemberStatus,
 } from './control.ts';
+import { defaultQuotaBytes } from './quota-guard.ts';
 import { quotaBound, type WriteBound } from '../load/load-spec.ts';
 import { openFilesMax } from '../../metrics/process-metrics.ts';
 import { isUnbounded, plannedBytes } from '../plan/planned-bytes.ts';
 import { compacts } from '../workload/compaction.ts';
 import type { Workload } from '../workload/workload.ts';
-
-/** etcd's quota when --quota-backend-bytes is not given: 2 GiB. */
-const defaultQuotaBytes = 2 * 1024 ** 3;
 
 /** A closed loop uses at most this share of the free space of a user's cluster. */
 const headroomShare = 0.8;
@@ -48,6 +47,8 @@ export interface TargetFacts {
   readonly members: readonly MemberStatus[];
   /** The smallest quota of all members; null if unknown. */
   readonly quotaBytes: number | null;
+  /** From the quota guard, which keeps a reserve and knows each member's own quota. Replaces `quotaBytes`. */
+  readonly headroomBytes?: number | undefined;
 }
 
 export interface RoundPlan {
@@ -104,7 +105,7 @@ export async function preflight(guards: Guards, cluster: Caller, facts: TargetFa
   if (foreign !== null) throw notEmpty(parent, foreign);
   if (ours !== null) throw notEmpty(prefix, ours);
   const dbSizeBytes = Math.max(...facts.members.map((member) => member.dbSizeBytes));
-  const headroom = Math.max(0, (facts.quotaBytes ?? defaultQuotaBytes) - dbSizeBytes);
+  const headroom = facts.headroomBytes ?? Math.max(0, (facts.quotaBytes ?? defaultQuotaBytes) - dbSizeBytes);
   const bound = boundOf(guards, utf8(prefix).length, headroom);
   return { prefix, bound, version: facts.members[0]?.version ?? null, dbSizeBytes };
 }
@@ -116,7 +117,7 @@ export async function preflight(guards: Guards, cluster: Caller, facts: TargetFa
 export async function stateOfMembers(
   members: readonly MemberCaller[],
   onAway: (url: string, why: string) => void = () => {},
-): Promise<(MemberStatus | null)[]> {
+): Promise<(FullStatus | null)[]> {
   const answers = await Promise.allSettled(members.map((member) => memberStatus(member)));
   const failures = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason as unknown] : []));
   const lasting = failures.find((failure) => awayBecause(failure) === null);

@@ -110,6 +110,7 @@ export class Clients implements ReplySink {
   readonly #index: Float64Array;
   /** Its row in the results. */
   readonly #row: Uint8Array;
+  readonly #plannedBytes: Float64Array;
   readonly #intendedUs: Float64Array;
   readonly #releasedUs: Float64Array;
   readonly #deadlineUs: Float64Array;
@@ -139,6 +140,7 @@ export class Clients implements ReplySink {
     this.#timeoutUs = setup.credentials.options.timeoutMs * 1e3;
     this.#index = new Float64Array(clients);
     this.#row = new Uint8Array(clients);
+    this.#plannedBytes = new Float64Array(clients);
     this.#intendedUs = new Float64Array(clients);
     this.#releasedUs = new Float64Array(clients);
     this.#deadlineUs = new Float64Array(clients);
@@ -196,6 +198,7 @@ export class Clients implements ReplySink {
     this.busy++;
     this.#index[client] = index;
     this.#row[client] = encoder.row;
+    this.#plannedBytes[client] = encoder.plannedBytes;
     this.#intendedUs[client] = closed ? nowUs : intendedUs;
     this.#releasedUs[client] = closed ? nowUs : releasedUs;
     this.#deadlineUs[client] = nowUs + this.#timeoutUs;
@@ -361,6 +364,7 @@ export class Clients implements ReplySink {
     this.#setup.counters.ended(counts ? latencyUs : null, code === Code.OK);
     if (code === Code.OK) {
       const { putLog, encoder } = this.#phase;
+      this.#setup.counters.acknowledge(this.#plannedBytes[client]!);
       if (putLog !== null && encoder.lasts(this.#index[client]!)) putLog.add(this.#index[client]!, atUs);
       return;
     }

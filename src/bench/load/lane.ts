@@ -65,7 +65,7 @@ export interface LaneSetup extends ClientSetup {
 }
 
 /** Why a phase ended before its plan did. */
-export type LaneStop = 'bytes' | 'stopped';
+export type LaneStop = 'bytes' | 'quota' | 'stopped';
 
 export interface LaneReport extends RecorderReport {
   readonly planned: number;
@@ -265,9 +265,10 @@ export class LaneRun {
     const request = encoder.encode(index, schedules === null ? nowUs : intendedUs);
     const { plannedBytes } = encoder;
     this.#sendIndex += setup.lanes;
-    if (this.#plannedBytes + plannedBytes > setup.plannedBytesMax) {
+    const isOverBound = this.#plannedBytes + plannedBytes > setup.plannedBytesMax;
+    if (isOverBound || (plannedBytes > 0 && !setup.counters.admit(plannedBytes, encoder.cleanupBytes))) {
       this.#clients.putBack(client);
-      this.#stopEarly('bytes');
+      this.#stopEarly(isOverBound ? 'bytes' : 'quota');
       return false;
     }
     this.#plannedBytes += plannedBytes;

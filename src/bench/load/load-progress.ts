@@ -6,15 +6,18 @@ import { logLinearIndex, logLinearSize, logLinearQuantile } from '../measure/log
 import { firstPhase, phaseAt } from '../plan/plan.ts';
 import { plannedRequests } from '../plan/planned-bytes.ts';
 import type { Phase, Workload } from '../workload/workload.ts';
-import type { LoadProgress } from './load-spec.ts';
+import type { LoadProgress, WrittenBytes } from './load-spec.ts';
 
 const Word = { wake: 0, completed: 1, errors: 2, connectionsReady: 3 } as const;
 export const wakeIndex: number = Word.wake;
+/** Doubles, in the second half of the words before the histogram. */
+const Bytes = { sent: 0, acknowledged: 1, cleanup: 2, sentMax: 3 } as const;
+const bytesStart = 8;
 const histogramStart = 16; // the words before it, which several threads use, have their own cache line
 
 /**
  * A few counters, a log-linear latency histogram, and the word with which the pacer wakes the lane. Only the lane
- * writes the counters. They wrap at 2^32, so readers use differences.
+ * writes the counters. They wrap at 2^32, so readers use differences. The byte totals for the quota guard do not wrap.
  */
 export class LaneCounters {
   readonly buffer: SharedArrayBuffer;
@@ -22,13 +25,40 @@ export class LaneCounters {
   readonly words: Int32Array<SharedArrayBuffer>;
   readonly #counters: Uint32Array;
   readonly #latency: Uint32Array;
+  readonly #bytes: Float64Array;
 
   /** Creates a buffer by default. */
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(4 * (histogramStart + logLinearSize))) {
+  constructor(shared?: SharedArrayBuffer) {
+    const buffer = shared ?? new SharedArrayBuffer(4 * (histogramStart + logLinearSize));
     this.buffer = buffer;
     this.words = new Int32Array(buffer);
     this.#counters = new Uint32Array(buffer, 0, histogramStart);
     this.#latency = new Uint32Array(buffer, 4 * histogramStart, logLinearSize);
+    this.#bytes = new Float64Array(buffer, 4 * bytesStart, 4);
+    if (shared === undefined) this.limitSentBytes(Infinity);
+  }
+
+  /** Counts a write that is about to be sent. Returns false, and counts nothing, if it exceeds the limit. */
+  admit(bytes: number, cleanupBytes: number): boolean {
+    const sent = this.#bytes[Bytes.sent]! + bytes;
+    if (sent > this.#bytes[Bytes.sentMax]!) return false;
+    this.#bytes[Bytes.sent] = sent;
+    this.#bytes[Bytes.cleanup]! += cleanupBytes;
+    return true;
+  }
+
+  acknowledge(bytes: number): void {
+    this.#bytes[Bytes.acknowledged]! += bytes;
+  }
+
+  get written(): WrittenBytes {
+    const bytes = this.#bytes;
+    return { acknowledged: bytes[Bytes.acknowledged]!, sent: bytes[Bytes.sent]!, cleanup: bytes[Bytes.cleanup]! };
+  }
+
+  /** Called by the main thread. The lane enforces the limit itself, so a busy main thread cannot cause an overshoot. */
+  limitSentBytes(total: number): void {
+    this.#bytes[Bytes.sentMax] = total;
   }
 
   /** `latencyUs` is null if the request does not count in the latency. */

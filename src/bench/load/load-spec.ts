@@ -10,13 +10,32 @@ import type { PhaseReports } from './phase-result.ts';
 import type { AcknowledgedPuts } from './recorder.ts';
 
 /** The name of the limit in messages, if the user has not set one. */
-export const quotaBound = "the bound that the target's quota sets";
+export const quotaBound = 'the write budget below the quota';
 
 /** The load stops when it has written this much (planned-bytes.ts). */
 export interface WriteBound {
   readonly bytes: number;
   /** The name of the limit in messages: `--max-bytes`, or `quotaBound`. */
   readonly name: string;
+}
+
+/** Totals since the start of a load, in estimated database bytes (planned-bytes.ts). */
+export interface WrittenBytes {
+  readonly sent: number;
+  /** Excludes failed requests, because a write that timed out may still be applied. */
+  readonly acknowledged: number;
+  /** The tombstones that deleting the keys will write. */
+  readonly cleanup: number;
+}
+
+/** Limits writes by the measured database size (guards/quota-guard.ts). */
+export interface QuotaLimit {
+  /** Polls the members until the returned function is called. */
+  watch(written: () => WrittenBytes, onReading: () => void): () => void;
+  /** How many more bytes may be sent now. */
+  allowance(written: WrittenBytes): number;
+  /** The size and quota of the member with the smallest allowance. */
+  describe(written: WrittenBytes): string;
 }
 
 /** The share of one machine in a load that several send together. All have the same number of lanes. */
@@ -82,6 +101,8 @@ export interface LoadEvents {
   together?(index: number): Promise<void>;
   /** The measured phase is sent in turns with another load. */
   readonly turns?: TurnTaker | undefined;
+  /** Only for a load that writes to a user's cluster. */
+  readonly quota?: QuotaLimit | undefined;
   /** Returns the place of the current leader's endpoint; null if there is none. */
   findLeader(): Promise<number | null>;
   /** Returns a new token, after a server has refused the last one. */

@@ -6,9 +6,10 @@ import { Worker } from 'node:worker_threads';
 import { availableParallelism } from 'node:os';
 import { Failure } from '../../base/failure.ts';
 import { builtFile } from '../../base/files.ts';
+import { sum } from '../../base/sum.ts';
 import type { LanePhaseReport, PhaseStart } from './lane-host.ts';
 import { LaneCounters } from './load-progress.ts';
-import type { LoadSpec } from './load-spec.ts';
+import type { LoadSpec, QuotaLimit, WrittenBytes } from './load-spec.ts';
 import type { PacerPhase, ToPacer, FromLane, ToLane } from './thread-messages.ts';
 
 export class LoadThreads {
@@ -50,13 +51,25 @@ export class LoadThreads {
     const reports = this.#lanes.map(async (lane) => {
       const report = await lane.runPhase(start);
       // The replies keep their full time-out, because reaching the limit is a normal end.
-      if (report.load.stop?.why === 'bytes') this.stop(Infinity);
+      const why = report.load.stop?.why;
+      if (why === 'bytes' || why === 'quota') this.stop(Infinity);
       return report;
     });
     this.#tellPacer({ kind: 'phase', phase });
     const ended = await Promise.all(reports);
     this.#stopPacer();
     return ended;
+  }
+
+  get written(): WrittenBytes {
+    return totalOf(this.counters.map(({ written }) => written));
+  }
+
+  /** Divides the current allowance equally among the lanes. */
+  limitWrites(quota: QuotaLimit): void {
+    const lanes = this.counters.map(({ written }) => written);
+    const share = quota.allowance(totalOf(lanes)) / lanes.length;
+    this.counters.forEach((lane, i) => lane.limitSentBytes(lanes[i]!.sent + share));
   }
 
   /** Ends the current phase, and waits for replies up to `graceMs` or their time-out. */
@@ -90,6 +103,11 @@ export class LoadThreads {
     Atomics.store(word, 0, this.#phaseNumber);
     Atomics.notify(word, 0);
   }
+}
+
+function totalOf(lanes: readonly WrittenBytes[]): WrittenBytes {
+  const total = (name: keyof WrittenBytes): number => sum(lanes, (lane) => lane[name]);
+  return { sent: total('sent'), acknowledged: total('acknowledged'), cleanup: total('cleanup') };
 }
 
 /** More lanes would send more than one server can serve. */

@@ -6,6 +6,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { nowMs, orAborted, sleep } from '../../base/clock.ts';
+import { formatBytes } from '../../base/figures.ts';
 import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.ts';
 import type { AcknowledgedPuts } from './recorder.ts';
 import { joinedTurns } from './joined-turns.ts';
@@ -32,6 +33,7 @@ const leaderWatchMs = 1_000;
 const tokenRetryMs = 1_000;
 /** After this time without any connection the load ends. */
 const connectionlessMs = 10_000;
+const quotaRemedy = 'shorten the load, run "bench fix space", or raise --quota-backend-bytes';
 
 /** `pool` provides the threads. */
 export async function runLoad(
@@ -102,6 +104,7 @@ class Load {
     const { enough } = this.#events;
     const onEnough = (): void => this.#threads.stop(Infinity);
     enough?.addEventListener('abort', onEnough);
+    const stopQuotaWatch = this.#watchQuota();
     try {
       if (this.#signal.aborted) onAbort();
       for (let index = firstPhase(this.#spec.workload); index < this.#spec.workload.phases.length; index++) {
@@ -110,6 +113,7 @@ class Load {
       }
       if (!this.#signal.aborted) watched = (await this.#watchers?.finish(this.#revisions)) ?? null;
     } finally {
+      stopQuotaWatch?.();
       await this.#watchers?.close();
       clearInterval(watch);
       clearInterval(leaderWatch);
@@ -128,6 +132,14 @@ class Load {
       ...(this.#spec.part !== undefined && { reports }),
     };
     return watched === null ? outcome : { ...outcome, watch: watched.result };
+  }
+
+  #watchQuota(): (() => void) | undefined {
+    const { quota } = this.#events;
+    if (quota === undefined) return undefined;
+    const limit = (): void => this.#threads.limitWrites(quota);
+    limit();
+    return quota.watch(() => this.#threads.written, limit);
   }
 
   async #watchKeys(): Promise<void> {
@@ -193,8 +205,17 @@ class Load {
 
   #account(index: number, reports: readonly LanePhaseReport[]): void {
     for (const { load } of reports) this.#plannedBytesLeft -= load.plannedBytes;
+    if (reports.some(({ load }) => load.stop?.why === 'quota')) this.#earlyEnd ??= this.#nearQuota(index);
     if (reports.some(({ load }) => load.stop?.why === 'bytes')) this.#earlyEnd ??= boundUsedUp(this.#spec, index);
     if (index < 0) this.#earlyEnd ??= preloadFailure(reports);
+  }
+
+  #nearQuota(index: number): EarlyEnd {
+    const { quota } = this.#events;
+    assert(quota !== undefined, 'only the quota guard limits the lanes');
+    const usage = quota.describe(this.#threads.written);
+    const words = `writes were stopped in ${phaseName(this.#spec, index)} to avoid a NOSPACE alarm: ${usage}; ${quotaRemedy}`;
+    return { reason: 'quota-used-up', words };
   }
 
   #watch(): void {
@@ -222,13 +243,21 @@ function withoutPuts({ load, ...rest }: LanePhaseReport): LanePhaseReport {
 }
 
 /** The end at the limit of bytes. If that happens in a warm-up, nothing was measured, which is a failure. */
-function boundUsedUp({ workload, bound }: LoadSpec, index: number): EarlyEnd {
-  const { name, warmUp } = phaseAt(workload, index).phase;
-  const where = index < 0 ? 'the preload' : `${warmUp ? 'the warm-up' : 'phase'} "${name}"`;
-  const remedy = warmUp ? `; raise it, or write less there` : '';
+function boundUsedUp(spec: LoadSpec, index: number): EarlyEnd {
+  const { workload, bound } = spec;
   assert(bound !== null, 'lanes stop at a bound that there is');
-  const words = `${bound.name} was used up in ${where}${remedy}`;
-  return { reason: bound.name === quotaBound ? 'quota-used-up' : 'bound-used-up', words };
+  const usedUp = `was used up in ${phaseName(spec, index)}`;
+  if (bound.name === quotaBound) {
+    const words = `${bound.name} (${formatBytes(bound.bytes)}) ${usedUp}; shorten the load, or raise --quota-backend-bytes`;
+    return { reason: 'quota-used-up', words };
+  }
+  const remedy = phaseAt(workload, index).phase.warmUp ? `; raise it, or write less there` : '';
+  return { reason: 'bound-used-up', words: `${bound.name} ${usedUp}${remedy}` };
+}
+
+function phaseName({ workload }: LoadSpec, index: number): string {
+  const { name, warmUp } = phaseAt(workload, index).phase;
+  return index < 0 ? 'the preload' : `${warmUp ? 'the warm-up' : 'phase'} "${name}"`;
 }
 
 /** Fails if a key of the preload is missing, because reads of it would be measured as if it were there. */

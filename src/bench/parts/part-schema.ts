@@ -60,7 +60,7 @@ const load: z.ZodType<LaneReport> = phase
     ...{ members: phase.shape.members, failures: phase.shape.failures },
     ...{ plannedBytes: number, lastReplyUs: number, endUs: number, lastIntendedUs: number, stoodStillUs: number },
     scheduleUs: number.nullable(),
-    stop: z.object({ why: z.enum(['bytes', 'stopped']), atUs: number }).nullable(),
+    stop: z.object({ why: z.enum(['bytes', 'quota', 'stopped']), atUs: number }).nullable(),
     ...{ acknowledged: z.null(), revisions: z.null() },
   });
 

@@ -1,10 +1,15 @@
-/**
- * Estimates how much a workload can add to a database at most: puts x (key + value + 1 KiB). The KiB is for everything
- * else that a revision needs, such as page headers and half-filled pages. Freed pages are not subtracted.
- */
+/** Estimates how much a workload adds to a database, including the cleanup. Freed pages are not subtracted. */
 import { sum } from '../../base/sum.ts';
 import type { MixEntry } from '../workload/mix-schema.ts';
-import { type NamedKeys, pathOf, type Phase, prefixesOf, type SizeSpec, type Workload } from '../workload/workload.ts';
+import {
+  largestBytes,
+  type NamedKeys,
+  pathOf,
+  type Phase,
+  prefixesOf,
+  type SizeSpec,
+  type Workload,
+} from '../workload/workload.ts';
 import { expectedRequests } from './arrival.ts';
 import { operationOf } from './operations/operations.ts';
 import { plannedBytesPerPut } from './planned-data.ts';
@@ -29,6 +34,13 @@ export function plannedBytes(
 export function smallestBytes(workload: Workload): number {
   const puts = plannedPuts(workload, workload.phases.map(plannedRequests)) ?? [];
   return sum(puts, ({ keys, puts }) => puts * (leastBytes(keys.keys.sizeBytes) + leastBytes(keys.values)));
+}
+
+/** The longest key and value of the workload, without the key prefix. */
+export function largestRecordBytes(workload: Workload): number {
+  return Math.max(
+    ...prefixesOf(workload).map(({ keys, values }) => largestBytes(keys.sizeBytes) + largestBytes(values)),
+  );
 }
 
 /** How many keys are put below each prefix, with its preload; null if a phase that puts has no limit of requests. */

@@ -8,11 +8,12 @@ import { largestBytes, type PrefixKeys, type SizeSpec } from '../workload/worklo
 import type { KeyRevisions } from './lane-memory.ts';
 import { KeySource, ValueSource } from './keys-and-values.ts';
 import type { MovingKeys } from './moving-keys.ts';
+import { storedBytes } from './stored-bytes.ts';
 
 /** Each decision has its own stream of hashes, so that decisions are independent of each other. */
 export const Stream = { keys: 1, operation: 2, value: 3, valueSize: 4, arrival: 5 } as const;
 
-/** What a revision needs beside its key and value, such as page headers and half-filled pages. */
+/** The least that a put counts in addition to its key and value. `--max-bytes` has always counted this much. */
 const overheadBytesPerPut = 1024;
 
 export class PlannedData {
@@ -25,6 +26,7 @@ export class PlannedData {
   readonly moving: MovingKeys | null;
   readonly valueBytesMax: number;
   readonly plannedBytesPerPut: number;
+  readonly tombstoneBytes: number;
   readonly #values: ValueSource;
   readonly #valueSeed: number;
   readonly #valueSizeSeed: number;
@@ -50,6 +52,7 @@ export class PlannedData {
     this.#valueSizeSeed = mixSeed(seed, Stream.valueSize);
     this.valueBytesMax = largestBytes(values);
     this.plannedBytesPerPut = plannedBytesPerPut({ keys, values }, prefix.length);
+    this.tombstoneBytes = storedBytes(prefix.length + plannedBytesOf(keys.sizeBytes), 0);
   }
 
   valueBytes(index: number, sub: number): number {
@@ -78,9 +81,10 @@ export class Stamp {
   }
 }
 
-/** How much a put can add to a database at most. `prefixBytes` is the length of the prefix before every key. */
+/** How much a put and the later delete of its key add to a database. `prefixBytes` is the length of the key prefix. */
 export function plannedBytesPerPut({ keys, values }: Pick<PrefixKeys, 'keys' | 'values'>, prefixBytes: number): number {
-  return prefixBytes + plannedBytesOf(keys.sizeBytes) + plannedBytesOf(values) + overheadBytesPerPut;
+  const [key, value] = [prefixBytes + plannedBytesOf(keys.sizeBytes), plannedBytesOf(values)];
+  return Math.max(key + value + overheadBytesPerPut, storedBytes(key, value) + storedBytes(key, 0));
 }
 
 /** The largest; of percentiles the mean, because their largest is rare. */

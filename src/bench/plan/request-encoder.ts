@@ -11,6 +11,8 @@ export class RequestEncoder {
   method = '';
   row = 0;
   plannedBytes = 0;
+  /** The part of `plannedBytes` that is written only when its keys are deleted. */
+  cleanupBytes = 0;
   readonly #plan: Plan;
   readonly #stampOffsetUs: number;
   readonly #entries: readonly Entry[];
@@ -29,6 +31,7 @@ export class RequestEncoder {
       return {
         row: plan.rowOf[i]!,
         plannedBytes: operation.puts(entry) * data.plannedBytesPerPut,
+        cleanupBytes: operation.puts(entry) * data.tombstoneBytes,
         requests: operation.requests(entry, data, plan.lane),
       };
     });
@@ -43,11 +46,12 @@ export class RequestEncoder {
    */
   encode(index: number, dueUs: number): Uint8Array {
     this.#plan.stamp?.set(dueUs + this.#stampOffsetUs);
-    const { row, plannedBytes, requests } = this.#entries[this.#plan.entry(index)]!;
+    const { row, plannedBytes, cleanupBytes, requests } = this.#entries[this.#plan.entry(index)]!;
     const end = requests.write(this.#buffer, index);
     this.row = row;
     this.method = requests.method;
     this.plannedBytes = plannedBytes;
+    this.cleanupBytes = cleanupBytes;
     if (this.#view.length !== end) this.#view = this.#buffer.subarray(0, end);
     return this.#view;
   }
@@ -82,5 +86,6 @@ export class RequestEncoder {
 interface Entry {
   readonly row: number;
   readonly plannedBytes: number;
+  readonly cleanupBytes: number;
   readonly requests: Requests;
 }

@@ -5,7 +5,7 @@ import { jsonSummary } from '../../../src/checks/json-summary.ts';
 import { ratiosOf } from '../../../src/bench/result/ratios.ts';
 import type { RoundResult } from '../../../src/bench/result/result.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';
-import { serverSample, quotaBytes } from '../../../src/bench/experiment/server-scraper.ts';
+import { serverSample, quotaMetric } from '../../../src/bench/experiment/server-scraper.ts';
 import { parseExposition } from '../../../src/metrics/exposition.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 import { documentOf } from '../../tools/sample-report.ts';
@@ -184,8 +184,8 @@ describe("etcd's metrics", () => {
   });
 
   it('tell the quota, or that there is none', () => {
-    expect(quotaBytes(at([0, 0, 0], 0))).toBe(8_589_934_592);
-    expect(quotaBytes(parseExposition('etcd_server_quota_backend_bytes 0\n'))).toBeNull();
-    expect(quotaBytes(parseExposition(''))).toBeNull();
+    expect(quotaMetric(at([0, 0, 0], 0))).toBe(8_589_934_592);
+    expect(quotaMetric(parseExposition('etcd_server_quota_backend_bytes -1\n'))).toBe(-1);
+    expect(quotaMetric(parseExposition(''))).toBeNull();
   });
 });

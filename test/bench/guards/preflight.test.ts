@@ -171,7 +171,7 @@ describe('preflight', () => {
     const cluster = new FakeCluster();
     expect(await refusal(run(cluster, { workload: endless }))).toMatchObject({ code: 'UNBOUNDED', exitCode: 2 });
     const eighty = Math.floor((2 * 1024 ** 3 - 20_480) * 0.8);
-    const quota = { bound: { bytes: eighty, name: "the bound that the target's quota sets" } };
+    const quota = { bound: { bytes: eighty, name: 'the write budget below the quota' } };
     expect(await run(cluster, { workload: endless, disposable: true })).toMatchObject(quota);
     expect(await run(cluster, { workload: endless, maxBytes: 1e12 })).toMatchObject(quota);
     const asked = { bound: { bytes: 1e6, name: '--max-bytes' } };

@@ -1,0 +1,106 @@
+/** Opens the quota guard for a round against a user's cluster. It also watches members that --endpoints omits. */
+import type { Member } from '../../api/gen/etcdserverpb/cluster.ts';
+import type { StatusResponse } from '../../api/gen/etcdserverpb/maintenance.ts';
+import { Cluster, Maintenance } from '../../api/methods.ts';
+import { formatBytes } from '../../base/figures.ts';
+import type { TlsSettings } from '../../client/channel.ts';
+import type { Client } from '../../client/client.ts';
+import type { Endpoint } from '../../client/endpoint.ts';
+import type { User } from '../../client/token-source.ts';
+import { Scraper } from '../../metrics/scrape.ts';
+import { endpointOf, isLocal, urlsOf } from '../evidence/ask-servers.ts';
+import { ServerCalls } from '../evidence/server-calls.ts';
+import { type Caller, type FullStatus, type MemberCaller, unanswered } from '../guards/control.ts';
+import { QuotaGuard, reportedQuota, withAssumedQuotas } from '../guards/quota-guard.ts';
+import { largestRecordBytes } from '../plan/planned-bytes.ts';
+import type { Workload } from '../workload/workload.ts';
+import { quotaMetric } from './server-scraper.ts';
+
+export interface QuotaRequest {
+  readonly workload: Workload;
+  readonly parts: number;
+  readonly tls: TlsSettings | null;
+  readonly user: User | null;
+  readonly signal: AbortSignal;
+  /** One for each of `--endpoints`. The status is null if the member is down. */
+  readonly named: readonly {
+    readonly endpoint: Endpoint;
+    readonly caller: MemberCaller;
+    readonly status: FullStatus | null;
+    readonly quotaMetric: number | null;
+  }[];
+}
+
+interface Found {
+  readonly name: string;
+  readonly caller: Caller;
+  readonly status: StatusResponse;
+  readonly quotaBytes: number | null;
+}
+
+/** Advertised URLs are often unreachable from outside the cluster, and every round waits for them. */
+const findMsMax = 1_000;
+
+export class RoundQuota {
+  readonly #clients: Client[] = [];
+
+  /** Returns the guard, and a warning for each thing that it cannot see. */
+  async open(request: QuotaRequest): Promise<{ readonly guard: QuotaGuard; readonly warnings: readonly string[] }> {
+    const named = request.named.flatMap(({ caller, status, quotaMetric }) =>
+      status === null
+        ? []
+        : [
+            {
+              name: caller.url,
+              caller,
+              status: status.response,
+              quotaBytes: reportedQuota(status.response, quotaMetric),
+            },
+          ],
+    );
+    const list = await named[0]!.caller.unary(Cluster.MemberList, {}).catch(unanswered);
+    const omitted = (list?.members ?? []).filter(
+      (member) =>
+        !named.some(({ status }) => status.header?.member_id === member.ID) &&
+        !request.named.some(({ endpoint }) => urlsOf(member).includes(endpoint.url)),
+    );
+    const found = await Promise.all(omitted.map((member) => this.#find(member, request)));
+    const members = withAssumedQuotas([...named, ...found.filter((member) => member !== null)]);
+    const unreachable = omitted.filter((_, i) => found[i] === null).map(({ name, ID }) => name || ID.toString(16));
+    const assumed = members.filter(({ isQuotaAssumed }) => isQuotaAssumed);
+    const warnings = [
+      ...unreachable.map(
+        (name) => `cannot read the database size of member ${name}; add its client URL to --endpoints`,
+      ),
+      ...assumed.map(({ name, quotaBytes }) => {
+        const quota = quotaBytes === Infinity ? 'no quota' : formatBytes(quotaBytes);
+        return `${name} does not report its quota: assuming ${quota}; if it is smaller, set --max-bytes`;
+      }),
+    ];
+    return { guard: new QuotaGuard(members, largestRecordBytes(request.workload), request.parts), warnings };
+  }
+
+  close(): void {
+    for (const client of this.#clients) void client.close(); // a stalled member does not answer a close
+  }
+
+  async #find(member: Member, { named, tls, user, signal }: QuotaRequest): Promise<Found | null> {
+    // Seen from another host, a member's loopback URL leads to a different server.
+    const isNearby = named.some(({ endpoint }) => isLocal(endpoint));
+    const endpoints = urlsOf(member).flatMap((url) => endpointOf(url) ?? []);
+    const attempts = endpoints
+      .filter((endpoint) => isNearby || !isLocal(endpoint))
+      .map(async (endpoint): Promise<Found | null> => {
+        const isTrusted = !isLocal(endpoint) && (endpoint.secure || !named.some((each) => each.endpoint.secure));
+        const caller = new ServerCalls(user).client({ endpoint, tls, isTrusted });
+        this.#clients.push(caller);
+        const limit = AbortSignal.any([signal, AbortSignal.timeout(findMsMax)]);
+        const status = await caller.unary(Maintenance.Status, {}, { signal: limit }).catch(() => null);
+        if (status?.header?.member_id !== member.ID) return null;
+        const scraper = new Scraper(endpoint, tls);
+        const { exposition } = await scraper.scrape().finally(() => scraper.close());
+        return { name: endpoint.url, caller, status, quotaBytes: reportedQuota(status, quotaMetric(exposition)) };
+      });
+    return (await Promise.all(attempts)).find((each) => each !== null) ?? null;
+  }
+}
