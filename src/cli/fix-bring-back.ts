@@ -2,16 +2,15 @@
 import { nowMs, orAborted } from '../base/clock.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatBytes, formatCount } from '../base/figures.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
 import { shownPrefix } from '../bench/evidence/prefix-tallies.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
-import { quotaOf } from '../checks/cluster/quota.ts';
 import type { Client } from '../client/client.ts';
 import { clusterAt, type Past, snapshotAt } from '../fix/bring-back/key-store.ts';
 import { isCompaction } from '../fix/bring-back/last-revision.ts';
 import { awayWords, notesOn, restartWords, rowsOf } from '../fix/bring-back/plan-words.ts';
 import type { Lost } from '../fix/bring-back/plan.ts';
-import { bytesOf, demandRoom } from '../fix/bring-back/put-back.ts';
+import { bytesOf } from '../fix/bring-back/put-back.ts';
+import { WriteQuota } from '../fix/bring-back/quota.ts';
 import { Recovery } from '../fix/bring-back/recovery.ts';
 import { demandSameCluster, historyOf } from '../fix/bring-back/sources.ts';
 import { failureOf } from '../fix/fixed-cluster.ts';
@@ -40,6 +39,7 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
   const cluster = await clusterFrom(given);
   const progress = new Progress(stderrSink(), nowMs);
   let client: Client | null = null;
+  let quota: WriteQuota | null = null;
   try {
     progress.status('looks for what the cluster lacks');
     const backup = path === null ? null : await findBackup(path);
@@ -52,11 +52,16 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
     const past = saved?.past ?? (await historyOf(client, subject, revision));
     const recovery = await Recovery.plan({ subject, past, client, isRestarted: flags.has('restarted') });
     progress.clear();
-    if (recovery.left.length > 0) demandRoom(recovery.left, evidence);
-    if (!flags.has('json')) showPlan(recovery, { subject, past, evidence });
-    const isToDo = recovery.left.length > 0 && (flags.has('json') ? flags.has('yes') : await isAgreed(flags));
-    const code = isToDo ? await carryOut(recovery, request, { progress, interrupts }) : ExitCode.pass;
-    if (flags.has('json')) process.stdout.write(`${JSON.stringify(summaryOf(recovery, subject, past))}\n`);
+    if (recovery.left.length > 0) quota = await WriteQuota.open(cluster, evidence, recovery.left);
+    if (!flags.has('json')) showPlan(recovery, { subject, past, quotaNotes: quota?.notes ?? [] });
+    let code: number = ExitCode.pass;
+    try {
+      if (quota !== null && (flags.has('json') ? flags.has('yes') : await isAgreed(flags)))
+        code = await carryOut(recovery, request, { progress, interrupts, quota });
+    } finally {
+      // After a stop, a script needs to know which keys are left.
+      if (flags.has('json')) process.stdout.write(`${JSON.stringify(summaryOf(recovery, subject, past))}\n`);
+    }
     const isMissed = [...recovery.away.values()].some(({ remedy }) => remedy !== null);
     return code === ExitCode.pass && isMissed && flags.has('yes') ? ExitCode.fail : code;
   } catch (thrown) {
@@ -65,6 +70,7 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
       : failureOf(thrown);
   } finally {
     progress.clear();
+    quota?.close();
     await client?.close();
   }
 }
@@ -79,7 +85,11 @@ function revisionIn(flags: TypedFlags): number | null {
 
 function showPlan(
   { first, afterRestart, away, left, formerCount }: Recovery,
-  { subject, past, evidence }: { readonly subject: string; readonly past: Past; readonly evidence: ClusterEvidence },
+  {
+    subject,
+    past,
+    quotaNotes,
+  }: { readonly subject: string; readonly past: Past; readonly quotaNotes: readonly string[] },
 ): void {
   const lacks = left.length + away.size;
   const lacking = lacks === 0 ? 'none of them: there is nothing to do' : lacks.toLocaleString('en-US');
@@ -96,9 +106,7 @@ function showPlan(
   if (left.length === 0) return;
   process.stdout.write('\n');
   print('', 'Values come back byte for byte, at new revisions. No key that exists is overwritten.');
-  for (const note of notesOn(left, afterRestart.length > 0)) print('', note);
-  if (evidence.members.every((member) => quotaOf(member) === null))
-    print('', 'No /metrics page tells the quota, so nobody has looked whether this fits.');
+  for (const note of [...notesOn(left, afterRestart.length > 0), ...quotaNotes]) print('', note);
 }
 
 function putStep(lost: readonly Lost[]): { readonly words: string; readonly lines: readonly string[] } {
@@ -121,7 +129,11 @@ function showAway(away: Recovery['away']): void {
 async function carryOut(
   recovery: Recovery,
   { given: { flags }, waitMsMax }: Request,
-  { progress, interrupts }: { readonly progress: Progress; readonly interrupts: Interrupts },
+  {
+    progress,
+    interrupts,
+    quota,
+  }: { readonly progress: Progress; readonly interrupts: Interrupts; readonly quota: WriteQuota },
 ): Promise<number> {
   const say = (words: string): void => {
     progress.clear();
@@ -133,7 +145,7 @@ async function carryOut(
   if (!flags.has('json')) process.stdout.write('\n');
   interrupts.watch();
   try {
-    await orAborted(recovery.carryOut({ say, tell, waitMsMax, stop: interrupts.stop }), interrupts.abandon);
+    await orAborted(recovery.carryOut({ say, tell, waitMsMax, quota, stop: interrupts.stop }), interrupts.abandon);
   } catch (thrown) {
     say(`${backWords(recovery)}.`);
     throw afterChange(failureOf(thrown));

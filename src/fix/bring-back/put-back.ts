@@ -1,16 +1,12 @@
-/** Writes keys in transactions that never overwrite, and says before whether there is room. */
+/** Writes keys in transactions that never overwrite. */
 import { etcdErrors } from '../../api/errors.ts';
 import { Compare_CompareResult, Compare_CompareTarget, type TxnRequest } from '../../api/gen/etcdserverpb/kv.ts';
 import type { DeepPartial } from '../../api/message.ts';
 import { KV } from '../../api/methods.ts';
 import { equalBytes } from '../../base/bytes.ts';
 import { messageOf } from '../../base/failure.ts';
-import { formatBytes } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { isOutOfSpace, quotaOf } from '../../checks/cluster/quota.ts';
 import type { Client } from '../../client/client.ts';
-import { refused } from '../procedure.ts';
 import { callOptions } from './key-store.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { Lost } from './plan.ts';
@@ -19,29 +15,9 @@ import type { Lost } from './plan.ts';
 const batchKeysMax = 128;
 /** A third of the default of --max-request-bytes, so that other writers wait little. */
 const batchBytesMax = 512 * 1024;
-/** Its revisions, field tags, and its header in the page. */
-const recordBytes = 60;
-/** Pages are not filled to their end. */
-const pageSlack = 1.5;
 
 export function bytesOf(lost: readonly Lost[]): number {
   return sum(lost, ({ kv }) => kv.key.length + kv.value.length);
-}
-
-/** Throws a Failure if a member would reach its quota, at which the cluster refuses the writes of everybody. */
-export function demandRoom(lost: readonly Lost[], evidence: ClusterEvidence): void {
-  const remedy = 'make room with "bench fix space", or raise --quota-backend-bytes';
-  if (isOutOfSpace(evidence)) throw refused('the cluster takes no writes: its alarm NOSPACE is raised', remedy);
-  const needed = pageSlack * (bytesOf(lost) + recordBytes * lost.length);
-  for (const member of evidence.members) {
-    const [quota, status] = [quotaOf(member), member.status.value];
-    if (quota === null || status === null) continue;
-    // etcd adds a request to the size of the file, though it fills free pages first.
-    const fileBytes = Math.max(status.dbSizeBytes, status.dbSizeInUseBytes + needed);
-    if (fileBytes + Math.min(needed, batchBytesMax) < quota) continue;
-    const has = `${member.name} has ${formatBytes(status.dbSizeBytes)} of ${formatBytes(quota)}`;
-    throw refused(`it would not fit the quota: it needs about ${formatBytes(needed)}, and ${has}`, remedy);
-  }
 }
 
 /** What is written together. */

@@ -7,6 +7,7 @@ import type { Obstacle } from './obstacles.ts';
 import { restartWords } from './plan-words.ts';
 import { type Lost, lostOf, planFor } from './plan.ts';
 import { batchesOf, putBack, written } from './put-back.ts';
+import type { WriteQuota } from './quota.ts';
 import { awaitRestart, controllerManagerOf } from './restart.ts';
 import { select } from './subject.ts';
 
@@ -25,6 +26,7 @@ interface Context {
   readonly tell: (words: string) => void;
   readonly waitMsMax: number;
   readonly stop: AbortSignal;
+  readonly quota: WriteQuota;
 }
 
 /** Each key that the cluster lacked is in one of `first`, `afterRestart`, `back` and `away`. */
@@ -80,11 +82,13 @@ export class Recovery {
     return lost.filter((each) => !planned.has(each) && !away.has(each));
   }
 
-  async #putFirst({ tell, stop }: Context): Promise<void> {
+  async #putFirst({ tell, stop, quota }: Context): Promise<void> {
     for (const batch of batchesOf(this.first)) {
       if (stop.aborted) return;
       tell(`${formatCount(this.first.length, 'key')} to put back`);
-      for (const [lost, obstacle] of await putBack(this.#client, batch)) this.away.set(lost, obstacle);
+      const away = await quota.within(batch, stop, () => putBack(this.#client, batch));
+      if (away === null) return;
+      for (const [lost, obstacle] of away) this.away.set(lost, obstacle);
       this.back.push(...batch.filter((lost) => !this.away.has(lost)));
       this.first = this.first.slice(batch.length);
     }

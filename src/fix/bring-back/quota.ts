@@ -1,0 +1,109 @@
+/** Keeps `bring-back` below the backend quota: an estimate before the first write, and the measured size before each batch. */
+import { Maintenance } from '../../api/methods.ts';
+import { nowMs, sleep } from '../../base/clock.ts';
+import { formatBytes } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
+import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import {
+  defaultQuotaBytes,
+  type GuardedMember,
+  pollMs,
+  QuotaGuard,
+  reportedQuota,
+  withAssumedQuotas,
+} from '../../bench/guards/quota-guard.ts';
+import { storedBytes } from '../../bench/plan/stored-bytes.ts';
+import { isOutOfSpace, quotaOf } from '../../checks/cluster/quota.ts';
+import type { Client } from '../../client/client.ts';
+import type { FixedCluster } from '../fixed-cluster.ts';
+import { refused, stuck } from '../procedure.ts';
+import type { Lost } from './plan.ts';
+import { bytesOf } from './put-back.ts';
+
+/** How long a batch waits for the members to commit the earlier ones. */
+const commitMsMax = 3_000;
+/** `fix space` compacts the history that `--rev` reads. */
+const remedy =
+  'raise --quota-backend-bytes, or save a snapshot, run "bench fix space", and run this again with --from SNAPSHOT';
+
+export class WriteQuota {
+  /** What the guard cannot see. */
+  readonly notes: readonly string[];
+  readonly #guard: QuotaGuard;
+  readonly #written = { sent: 0, acknowledged: 0, cleanup: 0 };
+  readonly #stopWatch: () => void;
+  readonly #clients: readonly Client[];
+
+  /** Starts polling all reachable members. Throws a Failure if the keys are not expected to fit. */
+  static async open(cluster: FixedCluster, evidence: ClusterEvidence, lost: readonly Lost[]): Promise<WriteQuota> {
+    if (isOutOfSpace(evidence)) throw refused('the cluster rejects writes: the NOSPACE alarm is raised', remedy);
+    const attempts = evidence.members.map(async (member) => {
+      const caller = member.status.value === null ? null : await cluster.clientOf(member).catch(() => null);
+      const status = (await caller?.unary(Maintenance.Status, {}).catch(() => null)) ?? null;
+      if (caller !== null && status !== null)
+        return [{ name: member.name, caller, status, quotaBytes: reportedQuota(status, quotaOf(member)) }];
+      void caller?.close();
+      return [];
+    });
+    const members = withAssumedQuotas((await Promise.all(attempts)).flat()).map((member) =>
+      // Without an alarm, this size proves that the quota is not the default.
+      member.isQuotaAssumed && member.status.dbSize > defaultQuotaBytes ? { ...member, quotaBytes: Infinity } : member,
+    );
+    if (members.length === 0) throw stuck('no member reports its database size', 'run this again');
+    const quota = new WriteQuota(members, evidence, lost);
+    const needed = storedBytesOf(lost);
+    if (quota.#guard.fits(needed)) return quota;
+    quota.close();
+    const usage = quota.#guard.describe(quota.#written);
+    throw refused(`it would not fit the quota: the keys need about ${formatBytes(needed)}, and ${usage}`, remedy);
+  }
+
+  private constructor(
+    members: readonly (GuardedMember & { readonly caller: Client })[],
+    evidence: ClusterEvidence,
+    lost: readonly Lost[],
+  ) {
+    const largest = lost.reduce((most, each) => Math.max(most, bytesOf([each])), 0);
+    this.#guard = new QuotaGuard(members, largest);
+    this.#stopWatch = this.#guard.watch(() => this.#written);
+    this.#clients = members.map(({ caller }) => caller);
+    this.notes = evidence.members.flatMap(
+      ({ name }) =>
+        noteOn(
+          name,
+          members.find((member) => member.name === name),
+        ) ?? [],
+    );
+  }
+
+  /** Calls `write` when the batch fits; returns null if `stop` aborts first. Throws a Failure if it does not fit. */
+  async within<T>(batch: readonly Lost[], stop: AbortSignal, write: () => Promise<T>): Promise<T | null> {
+    const [bytes, untilMs] = [storedBytesOf(batch), nowMs() + commitMsMax];
+    while (this.#guard.allowance(this.#written) < bytes) {
+      if (nowMs() > untilMs)
+        throw stuck(`writes were stopped to avoid a NOSPACE alarm: ${this.#guard.describe(this.#written)}`, remedy);
+      await sleep(pollMs, stop);
+      if (stop.aborted) return null;
+    }
+    this.#written.sent += bytes;
+    const result = await write();
+    this.#written.acknowledged += bytes;
+    return result;
+  }
+
+  close(): void {
+    this.#stopWatch();
+    for (const client of this.#clients) void client.close(); // a stalled member does not answer a close
+  }
+}
+
+function storedBytesOf(lost: readonly Lost[]): number {
+  return sum(lost, ({ kv }) => storedBytes(kv.key.length, kv.value.length));
+}
+
+function noteOn(name: string, member: GuardedMember | undefined): string | null {
+  if (member === undefined) return `${name} is unreachable, so its database size is not watched.`;
+  if (!member.isQuotaAssumed) return null;
+  const { quotaBytes } = member;
+  return `${name} does not report its quota: assuming ${quotaBytes === Infinity ? 'that the keys fit' : formatBytes(quotaBytes)}.`;
+}
