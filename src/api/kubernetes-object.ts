@@ -39,6 +39,8 @@ const field = {
   leaseSpec: { holder: 1, renewTime: 4 },
   serviceSpec: { ports: 1, clusterIp: 3, healthCheckNodePort: 12, clusterIps: 18 },
   volumeSpec: { claim: 4, reclaimPolicy: 5 },
+  definitionSpec: { versions: 7 },
+  definitionVersion: { name: 1 },
   reference: { namespace: 2, name: 3, uid: 4 },
   servicePort: { nodePort: 5 },
   time: { seconds: 1 },
@@ -99,6 +101,25 @@ export function vitalClaimOf(value: Uint8Array): Pick<KubernetesObject, 'namespa
       ],
     }) ?? [];
   return policy === 'Retain' || uid === '' ? null : { namespace, name, uid };
+}
+
+/** The versions that a CustomResourceDefinition lists, served or not; null if they cannot be read. */
+export function versionsOfDefinition(value: Uint8Array): readonly string[] | null {
+  const versions = fromSpec(value, {
+    protobuf: (spec) =>
+      spec.messages(field.definitionSpec.versions).map((each) => each.text(field.definitionVersion.name)),
+    json: (spec) => listAt(spec, 'versions').map((each) => textAt(each, 'name')),
+  });
+  return versions?.length === 0 ? null : versions;
+}
+
+/** `v1` for a custom resource with the apiVersion `example.com/v1`; null if it cannot be read. */
+export function versionOfCustomResource(value: Uint8Array): string | null {
+  try {
+    return textAt(JSON.parse(utf8Text(value)), 'apiVersion').split('/')[1] ?? null;
+  } catch {
+    return null;
+  }
 }
 
 /** '' if nobody holds it; null if it cannot be read. */

@@ -4,6 +4,7 @@ import { KeyValue } from '../../src/api/gen/mvccpb/kv.ts';
 import { utf8 } from '../../src/base/bytes.ts';
 import { keyText, type Past } from '../../src/fix/bring-back/key-store.ts';
 import { objectKeyOf, possibleKeys } from '../../src/fix/bring-back/object-keys.ts';
+import { keysToCompare } from '../../src/fix/bring-back/obstacles.ts';
 import { awayWords, rowsOf } from '../../src/fix/bring-back/plan-words.ts';
 import { type Lost, lostOf, planFor } from '../../src/fix/bring-back/plan.ts';
 import { batchesOf } from '../../src/fix/bring-back/put-back.ts';
@@ -34,7 +35,9 @@ const short = ({ key }: Lost): string => key.replace('/registry/', '');
 async function planned(subject: string, before: readonly KeyValue[], now: readonly KeyValue[]) {
   const [past, present] = [storeOf(before), storeOf(now)];
   const { lacking } = await select(subject, past, present);
-  const { first, afterRestart, away } = await planFor(lacking.map(lostOf), await past.keys(['/']), present);
+  const [lost, keys] = [lacking.map(lostOf), await past.keys(['/'])];
+  const values = await past.read(keysToCompare(lost, keys));
+  const { first, afterRestart, away } = await planFor(lost, { keys, values }, present);
   const ids = Object.fromEntries([...away].map(([lost, { id }]) => [short(lost), id]));
   return { first: first.map(short), afterRestart: afterRestart.map(short), away: ids };
 }
@@ -214,6 +217,75 @@ it.each([
 ])('$what: $id', async ({ lost, gone = [], now = [], id }) => {
   const { first, away } = await planned(keyText(lost.key), [lost, ...gone, ...now], now);
   expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
+});
+
+describe('checks that depend on the content of a value', () => {
+  const encrypted = (kv: KeyValue, text = 'old'): KeyValue => ({
+    ...kv,
+    value: utf8(`k8s:enc:aescbc:v1:key1:${text}`),
+  });
+  const sibling = (kv: KeyValue): KeyValue => ({ ...kv, key: utf8(`${keyText(kv.key)}2`) });
+  const crd = (...names: string[]): KeyValue => {
+    const object = { apiVersion: 'apiextensions.k8s.io/v1beta1', kind: 'CustomResourceDefinition', metadata: {} };
+    const spec = { versions: names.map((name) => ({ name, served: false })) };
+    return { ...definition, value: utf8(JSON.stringify({ ...object, spec })) };
+  };
+  const protobufCrd = (name: string): KeyValue => ({
+    ...definition,
+    value: protobufObject({ kind: 'CustomResourceDefinition', name: 'x', spec: fieldOf(7, fieldOf(1, name)) }),
+  });
+  const [disk, data, ip] = [
+    encrypted(volume('Delete')),
+    encrypted(stored(claim)),
+    service('a', fieldOf(3, '10.96.0.7')),
+  ];
+  const [hiddenThing, hiddenIp, hiddenCrd] = [encrypted(thing), encrypted(ip), encrypted(definition)];
+
+  it.each([
+    { what: 'an encrypted volume', lost: disk, now: [sibling(disk)], id: 'claim-unknown' },
+    { what: 'a volume with an encrypted claim', lost: volume('Delete'), now: [data], id: 'claim-unknown' },
+    { what: 'a retained volume with an encrypted claim', lost: volume('Retain'), now: [data] },
+    { what: 'an encrypted Service, and a new one', lost: hiddenIp, now: [sibling(hiddenIp)], id: 'address-unknown' },
+    {
+      what: 'an encrypted Service, and an old one',
+      lost: hiddenIp,
+      then: [sibling(hiddenIp)],
+      now: [sibling(hiddenIp)],
+    },
+    {
+      what: 'a Service, and a new encrypted one',
+      lost: ip,
+      now: [service('b'), sibling(hiddenIp)],
+      id: 'address-unknown',
+    },
+    { what: 'a version that the CRD dropped', lost: thing, then: [crd('v1')], now: [crd('v2')], id: 'version-gone' },
+    { what: 'the same with a CRD in protobuf', lost: thing, now: [protobufCrd('v2')], id: 'version-gone' },
+    { what: 'a version that is listed but not served', lost: thing, then: [crd('v1')], now: [crd('v1', 'v2')] },
+    {
+      what: 'an encrypted object, a version dropped',
+      lost: hiddenThing,
+      then: [crd('v1', 'v2')],
+      now: [crd('v2'), sibling(hiddenThing)],
+      id: 'version-unknown',
+    },
+    {
+      what: 'an encrypted object, a version added',
+      lost: hiddenThing,
+      then: [crd('v1')],
+      now: [crd('v1', 'v2'), sibling(hiddenThing)],
+    },
+    {
+      what: 'an encrypted CRD that changed',
+      lost: thing,
+      then: [hiddenCrd],
+      now: [encrypted(definition, 'new')],
+      id: 'version-unknown',
+    },
+    { what: 'an encrypted CRD that did not change', lost: thing, then: [hiddenCrd], now: [hiddenCrd] },
+  ])('$what: $id', async ({ lost, then = [], now, id }) => {
+    const { first, away } = await planned(keyText(lost.key), [lost, ...then], now);
+    expect([first.length, Object.values(away)]).toEqual(id === undefined ? [1, []] : [0, [id]]);
+  });
 });
 
 it('says little about thousands of keys, and shows as text only what is text', () => {

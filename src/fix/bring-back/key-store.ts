@@ -30,7 +30,7 @@ export function keyText(key: Uint8Array): string {
 export const callOptions = { timeoutMs: 60_000 };
 /** etcd loads the values of a page too, and counts all keys behind it. */
 const keysPerPage = 2_000;
-const readsAtOnce = 32;
+export const readsAtOnce = 32;
 /** What is read is held in memory. */
 const readBytesMax = 1024 ** 3;
 
@@ -59,8 +59,10 @@ export function clusterAt(client: Client, revision: number): Past {
   };
 }
 
-/** Without values. */
-export async function* pagesBelow(client: Client, prefix: string, revision: number): AsyncGenerator<KeyValue[]> {
+/** etcd 3.7 answers a keys-only range from its index, which has no leases. */
+export type ListedKey = Pick<KeyValue, 'key' | 'mod_revision'>;
+
+export async function* pagesBelow(client: Client, prefix: string, revision: number): AsyncGenerator<ListedKey[]> {
   let key = Buffer.from(prefix, 'latin1');
   const range = { range_end: prefixEnd(key), revision, limit: keysPerPage, keys_only: true };
   for (;;) {

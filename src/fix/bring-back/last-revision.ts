@@ -8,7 +8,7 @@ import { KV } from '../../api/methods.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { messageOf } from '../../base/failure.ts';
 import type { Client } from '../../client/client.ts';
-import { callOptions, clusterAt, keyText, pagesBelow } from './key-store.ts';
+import { callOptions, clusterAt, keyText, type ListedKey, pagesBelow, readsAtOnce } from './key-store.ts';
 import { possibleKeys } from './object-keys.ts';
 import { objectKeysIn, objectNameIn } from './subject.ts';
 
@@ -66,12 +66,22 @@ export async function lastRevisionWith(
 /** How much a revision has of what is gone now. */
 type CountAt = (revision: number) => Promise<number>;
 
+/** Keys with a lease do not count: they expire all the time, and are never brought back. */
 async function goneBelow(prefix: string, client: Client): Promise<CountAt> {
   const present = new Set(await clusterAt(client, 0).keys([prefix]));
+  const isLeased = new Map<string, boolean>();
+  const idOf = ({ key, mod_revision }: ListedKey): string => `${mod_revision} ${keyText(key)}`;
   return async (revision) => {
     let count = 0;
-    for await (const page of pagesBelow(client, prefix, revision))
-      count += page.filter(({ key, lease }) => lease === 0n && !present.has(keyText(key))).length;
+    for await (const page of pagesBelow(client, prefix, revision)) {
+      const gone = page.filter(({ key }) => !present.has(keyText(key)));
+      const unread = gone.filter((each) => !isLeased.has(idOf(each))).map(({ key }) => keyText(key));
+      for (let at = 0; at < unread.length; at += readsAtOnce) {
+        for (const kv of await clusterAt(client, revision).read(unread.slice(at, at + readsAtOnce)))
+          isLeased.set(idOf(kv), kv.lease !== 0n);
+      }
+      count += gone.filter((each) => isLeased.get(idOf(each)) === false).length;
+    }
     return count;
   };
 }

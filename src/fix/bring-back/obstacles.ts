@@ -1,6 +1,13 @@
-/** Why a key stays away. */
-import { addressesOfService, encryptionOf, objectIn, vitalClaimOf } from '../../api/kubernetes-object.ts';
-import { coreRootOf, definitions, type ObjectKey, pluralOf } from './object-keys.ts';
+/** Why a key is not brought back. A check that cannot read a value, because it is encrypted, does not pass. */
+import {
+  addressesOfService,
+  encryptionOf,
+  objectIn,
+  versionOfCustomResource,
+  versionsOfDefinition,
+  vitalClaimOf,
+} from '../../api/kubernetes-object.ts';
+import { coreRootOf, definitions, type ObjectKey, objectKeyOf, pluralOf } from './object-keys.ts';
 import type { Lost } from './plan.ts';
 import type { PresentObjects } from './present-objects.ts';
 
@@ -21,6 +28,18 @@ export const stays = {
     remedy: null,
   },
 } as const satisfies Record<string, Obstacle>;
+
+const services = 'services/specs';
+
+/** The keys whose past values show that nothing relevant has changed, where the values themselves cannot be read. */
+export function keysToCompare(lost: readonly Lost[], formerKeys: readonly string[]): readonly string[] {
+  const places = lost.flatMap(({ place }) => place ?? []);
+  const hasService = places.some(({ resource }) => resource === services);
+  return [
+    ...new Set(places.flatMap((place) => definitionKeyOf(place) ?? [])),
+    ...(hasService ? formerKeys.filter((key) => objectKeyOf(key)?.resource === services) : []),
+  ];
+}
 
 /** `coming` are the keys that are written before it. */
 export async function obstacleOf(
@@ -44,6 +63,7 @@ export async function obstacleOf(
   }
   return (
     (await unreadable(place, encryptionOf(kv.value), present)) ??
+    (await droppedVersion(place, kv.value, present, coming)) ??
     (await givenAway(place, kv.value, present)) ??
     (await unclaimed(place, kv.value, present))
   );
@@ -65,8 +85,51 @@ interface Need {
 function needsOf(place: ObjectKey): readonly Need[] {
   const [root, { namespace }, plural] = [coreRootOf(place), place, pluralOf(place)];
   const inside: Need = { key: `${root}/namespaces/${namespace}`, kind: 'namespace', name: namespace };
-  const defined: Need = { key: `${root}/${definitions}/${plural}`, kind: 'crd', name: plural };
-  return [...(namespace === '' ? [] : [inside]), ...(plural.includes('.') ? [defined] : [])];
+  const key = definitionKeyOf(place);
+  return [
+    ...(namespace === '' ? [] : [inside]),
+    ...(key === null ? [] : [{ key, kind: 'crd', name: plural } as const]),
+  ];
+}
+
+/** Null for a built-in kind. */
+function definitionKeyOf(place: ObjectKey): string | null {
+  const plural = pluralOf(place);
+  return plural.includes('.') ? `${coreRootOf(place)}/${definitions}/${plural}` : null;
+}
+
+/** One object in a version that its CRD does not list breaks every list of that kind. */
+async function droppedVersion(
+  place: ObjectKey,
+  value: Uint8Array,
+  present: PresentObjects,
+  coming: ReadonlyMap<string, Lost>,
+): Promise<Obstacle | null> {
+  const key = definitionKeyOf(place);
+  const definition = key === null ? null : (coming.get(key)?.kv ?? (await present.read(key)));
+  if (key === null || definition === null) return null;
+  const [crd, version, listed] = [
+    `crd/${pluralOf(place)}`,
+    versionOfCustomResource(value),
+    versionsOfDefinition(definition.value),
+  ];
+  if (version !== null && listed !== null) {
+    if (listed.includes(version)) return null;
+    return {
+      id: 'version-gone',
+      why: `stored as ${version}, but ${crd} lists only ${listed.join(', ')}: listing this kind would fail`,
+      remedy: `add ${version} to the CRD's spec.versions and run this again, or recreate the object with kubectl`,
+    };
+  }
+  if (present.isUnchanged(definition)) return null;
+  const former = present.formerValue(key);
+  const possible = former === null ? null : versionsOfDefinition(former);
+  if (listed !== null && possible?.every((each) => listed.includes(each)) === true) return null;
+  return {
+    id: 'version-unknown',
+    why: `${crd} has changed, and encryption hides whether it still lists the version of this object`,
+    remedy: 'recreate the object with kubectl',
+  };
 }
 
 /** One value that an API server cannot read ends its lists and its watch of that kind. */
@@ -83,18 +146,35 @@ async function unreadable(place: ObjectKey, how: string | null, present: Present
 }
 
 async function givenAway(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
-  if (place.resource !== 'services/specs') return null;
-  const taken = await present.serviceAddresses(place);
-  const address = addressesOfService(value).find((each) => taken.has(each));
-  if (address === undefined) return null;
-  return { id: 'address-taken', why: `another Service has its ${address} now`, remedy: 'create it anew' };
+  if (place.resource !== services) return null;
+  const { taken, hasChanged, hasChangedEncrypted } = await present.serviceAddresses(place);
+  const addresses = addressesOfService(value);
+  const address = addresses.find((each) => taken.has(each));
+  if (address !== undefined)
+    return { id: 'address-taken', why: `another Service has its ${address} now`, remedy: 'create it anew' };
+  const isUnknown = encryptionOf(value) === null ? hasChangedEncrypted && addresses.length > 0 : hasChanged;
+  if (!isUnknown) return null;
+  return {
+    id: 'address-unknown',
+    why: 'encryption hides whether a newer Service has its cluster IP or node port',
+    remedy: 'recreate the Service with kubectl',
+  };
 }
+
+const unknownClaim: Obstacle = {
+  id: 'claim-unknown',
+  why: 'encryption hides whether the volume still has its claim; without the claim, its data could be deleted',
+  remedy: 'recreate the PersistentVolume with kubectl, with persistentVolumeReclaimPolicy: Retain',
+};
 
 /** The claim has to be there already: one that is only planned may stay away, or wait for the restart. */
 async function unclaimed(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
-  const claim = place.resource === 'persistentvolumes' ? vitalClaimOf(value) : null;
+  if (place.resource !== 'persistentvolumes') return null;
+  if (encryptionOf(value) !== null) return unknownClaim;
+  const claim = vitalClaimOf(value);
   if (claim === null) return null;
   const there = await present.read(`${place.root}/persistentvolumeclaims/${claim.namespace}/${claim.name}`);
+  if (there !== null && encryptionOf(there.value) !== null) return unknownClaim;
   const object = there === null ? null : objectIn(there.value);
   if (object?.uid === claim.uid && !object.isBeingDeleted) return null;
   return {

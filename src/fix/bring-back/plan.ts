@@ -5,7 +5,7 @@ import { type KeyStore, keyText } from './key-store.ts';
 import { definitions, type ObjectKey, objectKeyOf } from './object-keys.ts';
 import { obstacleOf, type Obstacle, stays } from './obstacles.ts';
 import { type Dependence, dependencesOf } from './owners.ts';
-import { PresentObjects } from './present-objects.ts';
+import { type Former, PresentObjects } from './present-objects.ts';
 
 /** A key that the cluster lacks. */
 export interface Lost {
@@ -30,9 +30,8 @@ export function lostOf(kv: KeyValue): Lost {
   return { key, kv, object, place: object !== null || encryptionOf(kv.value) !== null ? objectKeyOf(key) : null };
 }
 
-/** `formerKeys` are those that the past has of Kubernetes. */
-export async function planFor(lost: readonly Lost[], formerKeys: readonly string[], now: KeyStore): Promise<Plan> {
-  const present = await PresentObjects.of(now, formerKeys);
+export async function planFor(lost: readonly Lost[], former: Former, now: KeyStore): Promise<Plan> {
+  const present = await PresentObjects.of(now, former);
   const away = new Map<Lost, Obstacle>();
   const coming = new Map<string, Lost>();
   // What an object needs is judged before it.

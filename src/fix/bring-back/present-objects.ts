@@ -1,36 +1,54 @@
 /** What Kubernetes has in the cluster now. Its keys are listed once, and values are read when they are asked for. */
 import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { addressesOfService, encryptionOf } from '../../api/kubernetes-object.ts';
+import { equalBytes } from '../../base/bytes.ts';
 import { groupBy } from '../../base/group-by.ts';
-import type { KeyStore } from './key-store.ts';
+import { type KeyStore, keyText } from './key-store.ts';
 import { type ObjectKey, objectKeyOf } from './object-keys.ts';
 
 /** The first few objects of a kind mostly answer a question about it. */
 const sampleKeys = 16;
 
+/** What the past has of Kubernetes. */
+export interface Former {
+  readonly keys: readonly string[];
+  /** Those of `keysToCompare`. */
+  readonly values: readonly KeyValue[];
+}
+
+export interface ServiceAddresses {
+  /** The cluster IPs and node ports of the Services that can be read. */
+  readonly taken: ReadonlySet<string>;
+  /** Of the Services that were created or changed since the past. Only these can have taken an address. */
+  readonly hasChanged: boolean;
+  readonly hasChangedEncrypted: boolean;
+}
+
 export class PresentObjects {
   readonly #now: KeyStore;
   readonly #keys: ReadonlySet<string>;
   readonly #formerKeys: ReadonlySet<string>;
+  readonly #formerValues: ReadonlyMap<string, Uint8Array>;
   readonly #byKind: ReadonlyMap<string, readonly ObjectKey[]>;
   readonly #byName: ReadonlyMap<string, readonly ObjectKey[]>;
   readonly #values = new Map<string, Promise<KeyValue | null>>();
   readonly #encryptions = new Map<string, Promise<boolean>>();
-  readonly #addresses = new Map<string, Promise<ReadonlySet<string>>>();
+  readonly #addresses = new Map<string, Promise<ServiceAddresses>>();
 
-  private constructor(now: KeyStore, keys: readonly string[], formerKeys: readonly string[]) {
+  private constructor(now: KeyStore, keys: readonly string[], { keys: formerKeys, values }: Former) {
     const placesOf = (all: Iterable<string>): ObjectKey[] => [...all].flatMap((key) => objectKeyOf(key) ?? []);
     this.#now = now;
     this.#keys = new Set(keys);
     this.#formerKeys = new Set(formerKeys);
+    this.#formerValues = new Map(values.map(({ key, value }) => [keyText(key), value]));
     this.#byKind = groupBy(placesOf(keys), kindOf);
     this.#byName = groupBy(placesOf(new Set([...keys, ...formerKeys])), ({ name }) => name);
   }
 
-  /** Looks below the roots that `formerKeys` have. */
-  static async of(now: KeyStore, formerKeys: readonly string[]): Promise<PresentObjects> {
-    const roots = new Set(formerKeys.map((key) => key.slice(0, key.indexOf('/', 1) + 1)));
-    return new PresentObjects(now, await now.keys([...roots]), formerKeys);
+  /** Looks below the roots that `former` has. */
+  static async of(now: KeyStore, former: Former): Promise<PresentObjects> {
+    const roots = new Set(former.keys.map((key) => key.slice(0, key.indexOf('/', 1) + 1)));
+    return new PresentObjects(now, await now.keys([...roots]), former);
   }
 
   has(key: string): boolean {
@@ -51,6 +69,16 @@ export class PresentObjects {
     return this.has(key) ? once(this.#values, key, async () => (await this.#now.read([key]))[0] ?? null) : null;
   }
 
+  formerValue(key: string): Uint8Array | null {
+    return this.#formerValues.get(key) ?? null;
+  }
+
+  /** Works for encrypted values too: an API server does not rewrite an object that has not changed. */
+  isUnchanged({ key, value }: KeyValue): boolean {
+    const former = this.formerValue(keyText(key));
+    return former !== null && equalBytes(former, value);
+  }
+
   hasKindOf(place: ObjectKey): boolean {
     return this.#byKind.has(kindOf(place));
   }
@@ -63,12 +91,17 @@ export class PresentObjects {
     });
   }
 
-  /** The cluster IPs and node ports of all Services. `place` is that of one. */
-  serviceAddresses(place: ObjectKey): Promise<ReadonlySet<string>> {
+  /** `place` is that of any Service. */
+  serviceAddresses(place: ObjectKey): Promise<ServiceAddresses> {
     return once(this.#addresses, kindOf(place), async () => {
-      const taken = new Set<string>();
-      for await (const { value } of this.#ofKind(place)) for (const each of addressesOfService(value)) taken.add(each);
-      return taken;
+      const found = { taken: new Set<string>(), hasChanged: false, hasChangedEncrypted: false };
+      for await (const kv of this.#ofKind(place)) {
+        for (const each of addressesOfService(kv.value)) found.taken.add(each);
+        if (this.isUnchanged(kv)) continue;
+        found.hasChanged = true;
+        found.hasChangedEncrypted ||= encryptionOf(kv.value) !== null;
+      }
+      return found;
     });
   }
 

@@ -3,9 +3,10 @@ import { formatCount } from '../../base/figures.ts';
 import type { Client } from '../../client/client.ts';
 import { clusterAt, type Past } from './key-store.ts';
 import { coreRootOf } from './object-keys.ts';
-import type { Obstacle } from './obstacles.ts';
+import { keysToCompare, type Obstacle } from './obstacles.ts';
 import { restartWords } from './plan-words.ts';
 import { type Lost, lostOf, planFor } from './plan.ts';
+import type { Former } from './present-objects.ts';
 import { batchesOf, putBack, written } from './put-back.ts';
 import type { WriteQuota } from './quota.ts';
 import { awaitRestart, controllerManagerOf } from './restart.ts';
@@ -38,12 +39,12 @@ export class Recovery {
   back: Lost[] = [];
   readonly away = new Map<Lost, Obstacle>();
   readonly #client: Client;
-  readonly #formerKeys: readonly string[];
+  readonly #former: Former;
 
-  private constructor(client: Client, formerCount: number, formerKeys: readonly string[]) {
+  private constructor(client: Client, formerCount: number, former: Former) {
     this.#client = client;
     this.formerCount = formerCount;
-    this.#formerKeys = formerKeys;
+    this.#former = former;
   }
 
   /** Changes nothing. Reads all that it needs of the past, which may be compacted a moment later. */
@@ -51,8 +52,8 @@ export class Recovery {
     const { count, lacking } = await select(subject, past, clusterAt(client, 0));
     const lost = lacking.map(lostOf);
     const roots = new Set(lost.flatMap(({ place }) => (place === null ? [] : [place.root, coreRootOf(place)])));
-    const formerKeys = roots.size === 0 ? [] : await past.keys([...roots].map((root) => `${root}/`));
-    const recovery = new Recovery(client, count, formerKeys);
+    const keys = roots.size === 0 ? [] : await past.keys([...roots].map((root) => `${root}/`));
+    const recovery = new Recovery(client, count, { keys, values: await past.read(keysToCompare(lost, keys)) });
     await recovery.#plan(lost, isRestarted);
     return recovery;
   }
@@ -75,7 +76,7 @@ export class Recovery {
 
   /** Returns those that the cluster has by now. */
   async #plan(lost: readonly Lost[], isRestarted: boolean): Promise<readonly Lost[]> {
-    const { first, afterRestart, away } = await planFor(lost, this.#formerKeys, clusterAt(this.#client, 0));
+    const { first, afterRestart, away } = await planFor(lost, this.#former, clusterAt(this.#client, 0));
     [this.first, this.afterRestart] = isRestarted ? [[...first, ...afterRestart], []] : [first, afterRestart];
     for (const [each, obstacle] of away) this.away.set(each, obstacle);
     const planned = new Set(this.left);

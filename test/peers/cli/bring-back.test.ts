@@ -14,7 +14,7 @@ import { putBack } from '../../../src/fix/bring-back/put-back.ts';
 import { historyOf } from '../../../src/fix/bring-back/sources.ts';
 import { bench, type Ended, start, type Started } from '../../tools/bench.ts';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';
-import { fieldOf, ownerOf, protobufObject, type Shape } from '../../tools/kubernetes-objects.ts';
+import { fieldOf, jsonObject, ownerOf, protobufObject, type Shape } from '../../tools/kubernetes-objects.ts';
 import { etcd37 } from '../../tools/releases.ts';
 
 type Pair = readonly [key: string, value: Uint8Array];
@@ -148,6 +148,30 @@ it('finds the revision before keys were deleted one by one', async () => {
   const words = `the last revision with 2 deleted keys below found/ is ${whole}`;
   await expect(historyOf(small.client, 'found/', null)).rejects.toThrow(words);
   await expect(historyOf(small.client, 'found/a', null)).rejects.toThrow('no deletion of found/a was found');
+});
+
+it('ignores expired keys when it suggests a revision, although 3.7 lists keys without their lease', async () => {
+  const { ID } = await large.client.unary(Lease.LeaseGrant, { TTL: 3_600 });
+  await large.put([['mixed/config', utf8('old')]]);
+  for (const name of ['a', 'b', 'c']) await large.client.unary(KV.Put, { key: utf8(`mixed/lock-${name}`), lease: ID });
+  await large.client.unary(Lease.LeaseRevoke, { ID });
+  const newest = await large.put([['mixed/config', utf8('new')]]);
+  await large.delete('mixed/');
+  const words = `the last revision with 1 deleted key below mixed/ is ${newest}`;
+  await expect(historyOf(large.client, 'mixed/', null)).rejects.toThrow(words);
+});
+
+it('does not write a custom resource in a version that its CRD has dropped', async () => {
+  const definition = (name: string): Pair => [
+    '/registry/apiextensions.k8s.io/customresourcedefinitions/zones.example.com',
+    utf8(JSON.stringify({ apiVersion: 'apiextensions.k8s.io/v1beta1', spec: { versions: [{ name }] } })),
+  ];
+  const key = '/registry/example.com/zones/a';
+  const revision = await large.put([definition('v1'), [key, jsonObject({ kind: 'Zone', name: 'a' })]]);
+  await large.delete(key);
+  await large.put([definition('v2')]);
+  const { code, stdout } = await large.bringBack(key, '--rev', String(revision), '--yes', '--json').ended;
+  expect([code, JSON.parse(stdout)]).toMatchObject([1, { back: [], away: [{ id: 'version-gone' }] }]);
 });
 
 it('brings back 500 of 20,000 objects beside running writers, and changes nothing else', async () => {
