@@ -205,6 +205,7 @@ export class LaneHost {
       firstIndex: nextIndex,
       repeatsWrites: workload.repeatsWrites === true,
       watchers: index < 0 ? undefined : workload.watchers,
+      isPreload: index < 0,
       isDrill: workload.events.length > 0 && index >= 0,
       meters: phase.warmUp ? null : this.#metersOf(schedules && sliceOf(schedules.shown, slice), nextIndex),
     };

@@ -33,6 +33,8 @@ const drainUs = 2_000_000;
  * itself.
  */
 const replyGraceUs = 1_000_000;
+/** How long a preload waits for the quota guard to see a backend commit. */
+const quotaWaitUs = 3_000_000;
 /** How many requests one turn of the event loop sends before it reads replies. */
 const sendsPerTurnMax = 4_096;
 
@@ -52,6 +54,8 @@ export interface LanePhase {
   /** Records the acknowledged puts. */
   readonly isDrill?: boolean;
   readonly repeatsWrites?: boolean;
+  /** A closed loop that is not measured, so it can pause at the quota guard's limit. */
+  readonly isPreload?: boolean;
   readonly watchers?: Watchers | undefined;
   /** Null in a warm-up, and if `/metrics` is not served. */
   readonly meters?: PhaseMeters | null;
@@ -122,6 +126,7 @@ export class LaneRun {
   #requestBytes = 0;
   #plannedBytes = 0;
   #lastIntendedUs = 0;
+  #pausedSinceUs: number | null = null;
   #stop: { why: LaneStop; atUs: number } | null = null;
 
   constructor(setup: LaneSetup, phase: LanePhase, onEnd: (report: LaneReport) => void) {
@@ -264,13 +269,17 @@ export class LaneRun {
     const nowUs = this.#nowUs(); // read once, because the clock costs as much as a histogram
     const request = encoder.encode(index, schedules === null ? nowUs : intendedUs);
     const { plannedBytes } = encoder;
-    this.#sendIndex += setup.lanes;
     const isOverBound = this.#plannedBytes + plannedBytes > setup.plannedBytesMax;
     if (isOverBound || (plannedBytes > 0 && !setup.counters.admit(plannedBytes, encoder.cleanupBytes))) {
       this.#clients.putBack(client);
+      const mayPause = !isOverBound && this.#phase.isPreload === true;
+      if (mayPause && nowUs - (this.#pausedSinceUs ??= nowUs) < quotaWaitUs) return false; // the next tick tries again
+      this.#sendIndex += setup.lanes;
       this.#stopEarly(isOverBound ? 'bytes' : 'quota');
       return false;
     }
+    this.#pausedSinceUs = null;
+    this.#sendIndex += setup.lanes;
     this.#plannedBytes += plannedBytes;
     this.#sent++;
     this.#requestBytes += request.length;

@@ -69,8 +69,8 @@ async function refusal(
 }
 
 describe('planned bytes', () => {
-  // 20 bytes of prefix, keys of 256, values of at most 1,000, 1 KiB of overhead.
-  const perPut = 20 + 256 + 1_000 + 1_024;
+  // 20 bytes of prefix, keys of 256, values of at most 1,000: two revisions fit into a page, and ten tombstones.
+  const perPut = 2_068 + 414;
   it.each([
     { what: 'rate x time', phases: [phase({})], puts: 1_000 },
     { what: 'the mean of a ramp', phases: [phase({ arrival: open(0, 200) })], puts: 1_000 },
@@ -89,7 +89,7 @@ describe('planned bytes', () => {
     const pods = { ...workload([]), values: { kind: 'fixed', bytes: 9_000 }, preload: 10 } as const;
     const mix = [put, { ...put, weight: 3, prefix: 'pods' }];
     const planned = plannedBytes({ ...workload([phase({ mix })]), prefixes: { pods } }, 20);
-    expect(planned).toBe(250 * perPut + (750 + 10) * (20 + 'pods/'.length + 256 + 9_000 + 1_024));
+    expect(planned).toBe(250 * perPut + (750 + 10) * (10_260 + 414));
   });
 
   it('count the preload, and are unknown for a closed loop that only time ends', () => {

@@ -84,10 +84,10 @@ async function expectWritable(): Promise<void> {
 
 describe('bench run --endpoints', () => {
   const closed = '{ name: load, arrival: { model: closed }, duration: 60s }';
-  const nearQuota = /writes were stopped in .* to avoid a NOSPACE alarm: http\S+ uses [\d.]+ .B of its 64 MiB quota/;
+  const nearQuota = /writes were stopped in .* to avoid a NOSPACE alarm: http\S+ uses [\d.]+ .iB of its 64 MiB quota/;
 
   function run(bytes: number, rest: string, ...flags: readonly string[]): Started {
-    const input = `{ clients: 200, connections: 10, keys: { size: 256B, count: 100000 }, values: { size: ${bytes}B }, ${rest} }`;
+    const input = `{ clients: 200, connections: 10, timeout: 30s, keys: { size: 256B, count: 100000 }, values: { size: ${bytes}B }, ${rest} }`;
     const args = ['run', '-', '--endpoints', members[0]!.url, '--max-bytes', '10GB', '--out', out.path, '--json'];
     return start([...args, ...flags], { input });
   }
@@ -111,30 +111,37 @@ describe('bench run --endpoints', () => {
 
   it.each(cases)('yields to another writer: etcd $release.version, $bytes bytes', async ({ release, bytes }) => {
     await startCluster(release);
-    const count = Math.floor(50e6 / Math.max(storedBytes(286, bytes) + 400, bytes + 1_310));
-    const started = run(
-      bytes,
-      `phases: [{ name: load, arrival: { model: open, rate: ${count / 5} }, count: ${count} }]`,
-    );
+    // The other writer starts after the preflight check, and gets a head start.
+    const slow = '{ name: slow, warmUp: true, arrival: { model: open, rate: 1 }, duration: 2s }';
+    const started = run(bytes, `phases: [${slow}, ${closed}]`);
     await firstWrite('/quorumbench/', started);
     await consumeHeadroom();
     await expectStopped(started, nearQuota);
   });
 
-  it('stops the preload, although the size does not change for seconds', async () => {
-    await startCluster(etcd36, ['--backend-batch-interval=3s']);
-    const started = run(30_000, `preload: 1600, phases: [{ name: load, arrival: { model: open, rate: 1 }, count: 1 }]`);
-    await expectStopped(started, /stopped in the preload .* in flight/);
+  const preloaded = 'preload: 1600, phases: [{ name: load, arrival: { model: closed }, count: 1 }]';
+
+  it('pauses the preload until a backend commit', async () => {
+    await startCluster(etcd36, ['--backend-batch-interval=500ms']);
+    expect(JSON.parse((await run(30_000, preloaded).ended).stdout)).toMatchObject({ verdict: 'MEASURED' });
+  });
+
+  it('stops the preload if the size never changes', async () => {
+    await startCluster(etcd36, ['--backend-batch-interval=60s']);
+    await expectStopped(run(30_000, preloaded), /stopped in the preload .* in flight/);
   });
 
   it('completes a load that needs most of the headroom', async () => {
     await startCluster(etcd35);
-    const { code, stdout } = await run(
+    const { stdout } = await run(
       2_100,
-      'phases: [{ name: load, arrival: { model: open, rate: 2000 }, duration: 5s }]',
+      'phases: [{ name: load, arrival: { model: closed }, count: 10000 }]',
+      '--clients',
+      '4',
+      '--connections',
+      '2',
     ).ended;
-    expect(stdout).not.toContain('NOSPACE');
-    expect([0, 3]).toContain(code); // 3 if the host is too busy for this rate
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'MEASURED' });
     expect(await dbSize()).toBeGreaterThan(0.6 * quota);
   });
 
@@ -161,8 +168,8 @@ describe('bench run --endpoints', () => {
 
   it('does not limit a cluster whose quota is disabled', async () => {
     await startCluster(etcd35, ['--quota-backend-bytes=-1']);
-    const input =
-      '{ keys: { size: 32B }, values: { size: 1000000B }, phases: [{ name: load, arrival: { model: closed }, count: 3000 }] }';
+    const input = `{ clients: 1, connections: 1, keys: { size: 32B }, values: { size: 1000000B },
+      phases: [{ name: load, arrival: { model: open, rate: 5 }, count: 3000 }] }`;
     const started = start(['run', '-', '--endpoints', members[0]!.url, '--out', out.path], { input });
     await firstWrite('/quorumbench/', started);
     started.child.kill('SIGINT');
@@ -205,11 +212,11 @@ describe('bench fix bring-back', () => {
     'yields to another writer: etcd $release.version, $bytes bytes',
     async ({ release, bytes }) => {
       await startCluster(release);
-      const count = Math.floor(46e6 / storedBytes(10, bytes));
+      const count = Math.floor(41e6 / storedBytes(10, bytes));
       const started = bringBack(await lose(count, bytes));
       await firstWrite('/app/', started);
       started.child.kill('SIGSTOP'); // otherwise it may finish first
-      await putKeys('/other/', 1_200, 20_000).finally(() => started.child.kill('SIGCONT'));
+      await putKeys('/other/', 1_400, 20_000).finally(() => started.child.kill('SIGCONT'));
       const { code, stdout, stderr } = await started.ended;
       await expectWritable();
       expect([code, linesOf(stderr).at(-1)]).toEqual([
