@@ -79,6 +79,8 @@ export async function runExperiment(
       if (!infos.has(outcome.info.name)) infos.set(outcome.info.name, outcome.info);
       rounds.push(outcome.result);
       failure = outcome.failure === null ? null : failureOf(outcome.failure, spec, turn);
+      // A user's database keeps its size, so another round would only use up what is left.
+      if (target.kind === 'endpoints' && outcome.result.earlyEnd?.reason === 'quota-used-up') break;
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
       if (target.variant !== null && !signals.stop.aborted) {
