@@ -110,15 +110,18 @@ describe('bench run --endpoints', () => {
     },
   );
 
-  it.each(cases)('yields to another writer: etcd $release.version, $bytes bytes', async ({ release, bytes }) => {
-    await startCluster(release);
-    // The other writer starts after the preflight check, and gets a head start.
-    const slow = '{ name: slow, warmUp: true, arrival: { model: open, rate: 1 }, duration: 2s }';
-    const started = run(bytes, `phases: [${slow}, ${closed}]`);
-    await firstWrite('/quorumbench/', started);
-    await consumeHeadroom();
-    await expectStopped(started, nearQuota);
-  });
+  it.each(isMatrix ? cases : [cases[0]!, cases[2]!])(
+    'yields to another writer: etcd $release.version, $bytes bytes',
+    async ({ release, bytes }) => {
+      await startCluster(release);
+      // The other writer starts after the preflight check, and gets a head start.
+      const slow = '{ name: slow, warmUp: true, arrival: { model: open, rate: 1 }, duration: 2s }';
+      const started = run(bytes, `phases: [${slow}, ${closed}]`);
+      await firstWrite('/quorumbench/', started);
+      await consumeHeadroom();
+      await expectStopped(started, nearQuota);
+    },
+  );
 
   const preloaded = 'preload: 1600, phases: [{ name: load, arrival: { model: closed }, count: 1 }]';
 
@@ -132,7 +135,7 @@ describe('bench run --endpoints', () => {
     await expectStopped(run(30_000, preloaded), /stopped in the preload .* in flight/);
   });
 
-  it('completes a load that needs most of the headroom', async () => {
+  it.runIf(isMatrix)('completes a load that needs most of the headroom', async () => {
     await startCluster(etcd35);
     const { stdout } = await run(
       2_100,
