@@ -21,12 +21,10 @@ export function orStop(test: string, reason: string): string {
   return `{ ${test} || ! ${shellLine(['echo', `STOP: ${reason}`])}; }`;
 }
 
-const readAnswer = 'read -r answer';
-
 /** Waits for the user, and fails unless one of `answers` is typed. */
 export function prompt(question: string, answers: readonly string[]): string {
   const tests = answers.map((answer) => `test "$answer" = ${answer}`);
-  return `${shellLine(['printf', '%s ', question])} && ${readAnswer} && { ${tests.join(' || ')}; }`;
+  return `${shellLine(['printf', '%s ', question])} && read -r answer && ${orStop(tests.join(' || '), 'not confirmed')}`;
 }
 
 /**
@@ -38,7 +36,7 @@ export function failFast(lines: readonly string[]): readonly string[] {
   const isCommand = (line: string | undefined): boolean => line !== undefined && !isComment(line);
   return lines.flatMap((line, i) => {
     if (!isCommand(line)) return [line];
-    const resumes = !isCommand(lines[i - 1]) && lines.slice(0, i).some(isCommand) && !line.includes(readAnswer);
+    const resumes = !isCommand(lines[i - 1]) && lines.slice(0, i).some(isCommand);
     const pause = resumes ? [`${prompt('Did every step above succeed? Type yes to continue:', ['yes'])} &&`] : [];
     return [...pause, isCommand(lines[i + 1]) ? `${line} &&` : line];
   });

@@ -172,9 +172,13 @@ async function carryOutAll(
   if (next !== undefined) {
     const after = await cluster.look();
     const rest = next(after);
-    if (rest !== null) {
-      show(rest, after);
-      return carryOutAll(rest, after, settings, interrupts);
+    try {
+      if (rest !== null) {
+        show(rest, after);
+        return await carryOutAll(rest, after, settings, interrupts);
+      }
+    } catch (thrown) {
+      throw afterChange(thrown);
     }
   }
   process.stdout.write('Done.\n');

@@ -45,7 +45,7 @@ export function refused(why: string, remedy: string): Failure {
 }
 
 export function blocked({ reason, remedy }: Blocker): Failure {
-  return refused(reason, `${remedy} Then run this again`);
+  return refused(reason, `${remedy}. Then run this again`);
 }
 
 /** A step did not reach its goal. */

@@ -1,6 +1,6 @@
 /** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
 import { orStop, shellLine } from '../base/shell-line.ts';
-import { etcdHasStopped, fitsInto } from '../checks/repairs/host-commands.ts';
+import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 
@@ -48,14 +48,19 @@ export function restoreCommand(member: NamedMember, cluster: NewCluster): string
     ...(bumps(cluster) ? bumpFlags : []),
     ...(hasHash ? [] : ['--skip-hash-check']),
   ];
-  return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)}`;
+  return `${restoreTool(cluster)} snapshot restore ${snapshot} ${shellLine(flags)} && touch ${markerOf(cluster)}`;
+}
+
+/** Proves that DIR is complete, and not left over from another attempt. */
+function markerOf({ token }: NewCluster): string {
+  return `${token}.done`;
 }
 
 /** Moves DIR into place, and the old data into the subdirectory `kept`. An old WAL would replay its writes over the new data. */
-export function swapCommands(kept: string): readonly string[] {
+export function swapCommands(cluster: NewCluster, kept: string): readonly string[] {
   const keepWal = `mkdir "$WAL/${kept}" && find "$WAL" -maxdepth 1 -name "*.wal" -exec mv -t "$WAL/${kept}" {} +`;
   return [
-    'ls -d "$DATA/member" "$WAL" DIR/member/snap/db DIR/member/wal/*.wal',
+    `ls -d "$DATA/member" "$WAL" DIR/member ${markerOf(cluster)}`,
     etcdHasStopped(),
     fitsInto('DIR', '"$DATA"', 'enlarge the data volume'),
     `mkdir "$DATA/${kept}"`,
@@ -66,6 +71,7 @@ export function swapCommands(kept: string): readonly string[] {
     'mv DIR/member/wal/* "$WAL"',
     'chown -R --reference="$DATA" "$DATA/member" "$WAL"',
     'rmdir DIR/member/wal DIR/member DIR',
+    `rm ${markerOf(cluster)}`,
   ];
 }
 
@@ -83,10 +89,7 @@ export function forcedSnapshotCommands(
     'etcd --data-dir=. --force-new-cluster --quota-backend-bytes=-1',
     `--listen-client-urls=${socket} --advertise-client-urls=${socket} --listen-peer-urls=unix://peer:0`,
   ];
-  const etcdctl = [
-    'env -u ETCDCTL_ENDPOINTS -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY -u ETCDCTL_USER',
-    `etcdctl --endpoints=${socket}${hasUsers ? ' --user=root' : ''}`,
-  ];
+  const etcdctl = `${withoutClientSettings} etcdctl --endpoints=${socket}${hasUsers ? ' --user=root' : ''}`;
   const hasVersion = orStop(
     `etcd --version | grep -qF 'etcd Version: ${version}.'`,
     `this needs etcd ${version} in PATH`,
@@ -99,6 +102,6 @@ export function forcedSnapshotCommands(
     `{ ${etcd.join(' ')} 2>etcd.log & }`,
     `trap 'kill $!; wait' EXIT`,
     `until grep -q 'ready to serve client requests' etcd.log; do sleep 1; kill -0 $! || { tail etcd.log; exit 1; }; done`,
-    `${etcdctl.join(' ')} snapshot save ../${snapshot} )`,
+    `${etcdctl} snapshot save ../${snapshot} )`,
   ];
 }

@@ -2,6 +2,7 @@
  * Recovery from data directories. A quorum is started as it is. Otherwise the best directory becomes a new cluster: with its WAL,
  * through a forced start on a copy, or else from its database, as from a snapshot.
  */
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { capital, formatBytes, formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
@@ -100,9 +101,16 @@ function doubtWords(found: Found): readonly string[] {
 async function fromDatabase(found: Found, best: Stored, request: Request): Promise<WayBack> {
   const { directories, voters, newest } = found;
   const hasDoubt = voters > 1 || directories.length > 1 || (newest !== null && lackOf(best, newest, true) !== null);
+  const missingWal = directories.flatMap(({ path }) =>
+    existsSync(join(path, 'member/wal'))
+      ? []
+      : [
+          `${path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes: make a copy of the data directory that has a copy of the WAL as member/wal, and run this again on that.`,
+        ],
+  );
   const chosen = directories.length > 1 ? [`The database of ${labelOf(directories, best)} has the best data.`] : [];
   return {
-    words: [...chosen, ...(hasDoubt ? doubtWords(found) : [])],
+    words: [...missingWal, ...chosen, ...(hasDoubt ? doubtWords(found) : [])],
     copy: null,
     steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
   };

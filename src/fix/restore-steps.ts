@@ -5,6 +5,7 @@ import { type Distribution, isVendor, type Vendor } from '../checks/repairs/dist
 import {
   findData,
   forcedSnapshotKubeadm,
+  isNode,
   restartKubelet,
   startControlPlane,
   stopControlPlane,
@@ -81,8 +82,8 @@ function ownSteps(restore: Restore, isKubeadm: boolean): readonly string[] {
     ...numbered([
       stopStep(isKubeadm, isKubernetes),
       ...(folder === null ? [] : [forcedStep(folder, cluster, saved, isKubeadm)]),
-      restoreStep(cluster),
-      ...swapSteps(`before-${time}`, isKubeadm),
+      ...restoreSteps(cluster, isKubeadm),
+      ...swapSteps(cluster, `before-${time}`, isKubeadm),
       ...startSteps(isKubeadm, isKubernetes),
       ...rejoinSteps(cluster.members, saved),
     ]),
@@ -127,20 +128,25 @@ function forcedStep(folder: string, cluster: NewCluster, saved: SavedCluster, is
   ];
 }
 
-function restoreStep(cluster: NewCluster): Step {
+/** One step for each host: the line of another host would give it the wrong identity. */
+function restoreSteps(cluster: NewCluster, isKubeadm: boolean): readonly Step[] {
   const tool = restoreTool(cluster);
   const instead =
     tool === 'bench ctl'
       ? 'etcdutl 3.5.10 or later, and etcdctl 3.4.27 or later, accept the same arguments as "bench ctl".'
       : `If ${tool} is missing, "bench ctl" accepts the same arguments.`;
   return [
-    'Copy the snapshot to each host of the new cluster, and run the line for that host in the same directory.\n' +
-      `It only creates a directory called DIR. ${instead}`,
-    ...cluster.members.flatMap((member) => [`# ${member.name}`, restoreCommand(member, cluster)]),
+    [
+      `Copy the snapshot to each host of the new cluster. The restore there only creates a directory called DIR.\n${instead}`,
+    ],
+    ...cluster.members.map((member): Step => [
+      `Only on ${member.name}, in the directory that contains the snapshot:`,
+      ...failFast([...(isKubeadm ? [isNode(member.name)] : []), restoreCommand(member, cluster)]),
+    ]),
   ];
 }
 
-function swapSteps(kept: string, isKubeadm: boolean): readonly Step[] {
+function swapSteps(cluster: NewCluster, kept: string, isKubeadm: boolean): readonly Step[] {
   const wal = 'WAL=$DATA/member/wal';
   const places: Step = isKubeadm
     ? ['On each of these hosts, set DATA and WAL. Change WAL if etcd has a --wal-dir.', findData, wal]
@@ -157,8 +163,8 @@ function swapSteps(kept: string, isKubeadm: boolean): readonly Step[] {
     ],
     [
       `Move the new data into place. The old data is kept in $DATA/${kept}.\n` +
-        'If the first line reports a missing file, nothing has changed: correct DATA or WAL.',
-      ...failFast(swapCommands(kept)),
+        'If the first line reports a missing file, nothing has changed: correct DATA or WAL, or repeat the restore.',
+      ...failFast(swapCommands(cluster, kept)),
     ],
   ];
 }

@@ -39,7 +39,7 @@ export async function restoreInstructions({ path, members, now }: RestoreRequest
   const candidates = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
   const { file, hasHash } = backup;
   // Not next to the database: k3s moves that directory away before it reads the file.
-  const withHash = resolve(hasHash ? file : 'restore.db');
+  const withHash = resolve(hasHash ? file : `restore-${timeOf(now)}.db`);
   return [
     ...describeBackup(backup, saved),
     ...(hasHash || !candidates.some(isVendor) ? [] : checksumLines(file, withHash)),

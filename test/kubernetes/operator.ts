@@ -38,7 +38,7 @@ export class Operator {
     let block: string[] = [];
     for (const line of lines) {
       const step = manualStep(line);
-      if (step !== null) await this.carryOut(step);
+      if (step !== null) await this.carryOut(step, answer);
       if (line.startsWith('#')) continue;
       block.push(line);
       if (line.endsWith(' &&')) continue;
@@ -47,10 +47,10 @@ export class Operator {
     }
   }
 
-  async carryOut({ hosts, text }: ManualStep): Promise<void> {
+  async carryOut({ hosts, text }: ManualStep, answer = ''): Promise<void> {
     const script = text.includes('run the kubeadm join command') ? this.#joinCommand : text;
     if (script === text && !text.includes(' &&')) return;
-    const outputs = await Promise.all(hosts.map((host) => paste(host, script)));
+    const outputs = await Promise.all(hosts.map((host) => paste(host, script, `${answer}\n`)));
     this.#joinCommand = /^kubeadm join .*--control-plane.*$/m.exec(outputs.join())?.[0] ?? this.#joinCommand;
   }
 

@@ -22,7 +22,7 @@ it('replaces a member by the steps of bench check', async () => {
   await expect(paste('cp3', reset!)).rejects.toThrow(/^STOP: run the copy step first/m);
   const tooSmall = 'mkdir -p /mnt/small && mount -t tmpfs -o size=1m tmpfs /mnt/small && COPY_DIR=/mnt/small';
   await expect(paste('cp3', `${tooSmall}\n${copy}`)).rejects.toThrow(/^STOP: not enough free space/m);
-  await expect(paste('cp3', reset!)).rejects.toThrow(/^STOP: there is no verified copy/m);
+  await expect(paste('cp3', reset!)).rejects.toThrow(/no verified copy/);
   await mustRun('cp3', `umount /mnt/small; ls /var/lib/etcd/member/${marker}`);
 
   await new Operator().follow('cp1', lines, 'copy');
@@ -48,5 +48,17 @@ if (fullRun)
     await new Operator().replace('cp1', command);
     await waitUntilHealthy();
     expect(await isKept(marker)).toBe(true);
+    await expectNothingLost(keys);
+  });
+
+if (fullRun)
+  it('deletes data that cannot be copied only after its own confirmation', async () => {
+    const keys = await keysOn('cp2');
+    await withEtcdStopped('cp2', `${corrupt('unreadable')}; ln -s /missing /var/lib/etcd/member/broken`);
+    const lines = await advice('cp1', 'members', /kubeadm reset/);
+    const copyStep = lines.findIndex((line) => line.includes('cp -aL'));
+    await expect(new Operator().follow('cp1', lines)).rejects.toThrow('cp: cannot stat');
+    await new Operator().follow('cp1', lines.slice(copyStep + 1), 'data-loss');
+    await waitUntilHealthy();
     await expectNothingLost(keys);
   });

@@ -25,7 +25,7 @@ async function follow(steps: RestoreSteps, directory: string, isForced: boolean)
   await onEach(nodes, () => steps.block(/^mkdir -p \/etc\/kubernetes\/stopped/));
   if (isForced) await onEach(members, () => steps.forcedSnapshot);
   // Nodes have no etcdutl, so this is the printed alternative.
-  await onEach(members, (host) => steps.restoreOf(host).replace(/^etcdutl/, 'bench ctl'));
+  await onEach(members, (host) => steps.restoreOf(host).replace(/^etcdutl/m, 'bench ctl'));
   await onEach(members, () => `${steps.places}\n${steps.swap}`);
   await onEach(members, () => steps.block(/^find \/etc\/kubernetes\/stopped/));
   await onEach(nodes, () => steps.block(/^systemctl restart kubelet/));
@@ -51,11 +51,8 @@ it('restores a snapshot on all nodes, with a higher revision', async () => {
 
 if (fullRun)
   it('restarts from a member that lagged, and keeps the newer data of the others', { timeout: 900_000 }, async () => {
-    // With this flag and a kill, the newest writes of cp1 are only in its WAL.
-    await withEtcdStopped(
-      'cp1',
-      String.raw`sed -i 's/^    - etcd$/&\n    - --backend-batch-interval=1h/' /etc/kubernetes/etcd.yaml`,
-    );
+    const database = '/var/lib/etcd/member/snap/db';
+    await withEtcdStopped('cp1', `cp ${database} /var/tmp/older.db`);
     await waitUntilHealthy();
     const saved = await createConfigMap('cp1', 'saved');
     const stopEtcd = (node: NodeName): Promise<string> =>
@@ -78,12 +75,9 @@ if (fullRun)
       lines.find((step) => step?.text.includes(word))!,
     );
     const operator = new Operator();
-    await mustRun(
-      'cp1',
-      `etcd=$(pgrep -x etcd); kill -STOP $etcd; mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml
-       sed -i /--backend-batch-interval/d /etc/kubernetes/stopped/etcd.yaml; sleep 2; kill -KILL $etcd`,
-    );
     await operator.carryOut(stop!);
+    // As after a crash, the newest writes are only in the WAL.
+    await mustRun('cp1', `cp /var/tmp/older.db ${database}`);
     const printed = await paste('cp1', `cd /var/backups\n${restore!.text} --yes`);
     const steps = new RestoreSteps(printed);
     expect(steps.members).toEqual(['cp1']);

@@ -9,13 +9,11 @@ export class RestoreSteps {
 
   /** The members of the new cluster. */
   get members(): readonly string[] {
-    return [...this.block(/snapshot restore /).matchAll(/ --name=(\S+)/g)].map(([, name]) => name!);
+    return this.#blocks.flatMap((block) => /snapshot restore .* --name=(\S+)/.exec(block)?.[1] ?? []);
   }
 
   restoreOf(name: string): string {
-    return this.block(/snapshot restore /)
-      .split('\n')
-      .find((line) => line.includes(` --name=${name} `))!;
+    return this.block(new RegExp(`snapshot restore .* --name=${name} `));
   }
 
   get forcedSnapshot(): string {

@@ -162,7 +162,7 @@ const noSpace: Explanation<ClusterEvidence> = (evidence, troubles) => {
       id: 'large-file',
       trouble: 'fragmentation',
       members: namesIn(large),
-      words: `${what} ${blocker === null ? largeFileWords(large) : `the database of ${namesOf(large.members)} is at its quota; ${blocker.reason}`}`,
+      words: `${what} ${blocker === null ? largeFileWords(large) : `the database of ${namesOf(large.members)} is ${refused ? 'at' : 'near'} its quota; ${blocker.reason}`}`,
     };
   }
   const fullest = evidence.members

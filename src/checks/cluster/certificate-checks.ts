@@ -8,7 +8,7 @@ import { byHand, on } from '../repairs/plain.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { leaderLast } from '../repairs/upgrade.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';
-import { missedMembers } from './member-state.ts';
+import { hasMajority, missedMembers } from './member-state.ts';
 import { namesOf } from './remedies.ts';
 import type { ClusterCheck } from './needs.ts';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
@@ -77,16 +77,15 @@ function renewal({ of, days }: Ending, evidence: ClusterEvidence): Pick<Problem,
       remedy:
         'This is a CA, which "kubeadm certs renew" does not renew. Rotate it as the Kubernetes documentation describes.',
     };
-  const isExpired = days < 0;
   const down = missedMembers(evidence);
-  if (down.length > 0 && !isExpired)
+  if (down.length > 0 && days >= 0)
     return { remedy: `Start ${namesOf(down)} first: the renewal restarts each member, and quorum would be lost.` };
-  const steps = leaderLast(evidence, evidence.members).map(({ name }) =>
-    byHand(on(name), renewCertificates(!isExpired)),
-  );
+  // A member that is down may be down because of its certificate. The others can restart only once it is back.
+  const order = [...down, ...leaderLast(evidence, evidence.members).filter((member) => !down.includes(member))];
+  const steps = order.map(({ name }) => byHand(on(name), renewCertificates(hasMajority(evidence))));
   return {
     remedy:
-      'Renew the certificates and restart the control plane, on one node at a time. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.',
+      'Renew the certificates and restart the control plane, on one node at a time, and stop if that fails. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.',
     commands: printSteps(evidence, steps),
   };
 }

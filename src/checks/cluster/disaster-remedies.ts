@@ -30,12 +30,10 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
   return byDistribution(evidence, (distribution) => {
     if (isVendor(distribution)) {
       const task = { task: 'lostQuorum', affected: voters.map(namedMember), member: namedMember(survivor) } as const;
+      // That chart enables authentication, and no login works without a quorum.
+      const saving = distribution.id === 'bitnami' ? [] : [{ do: 'save', member: survivor } as const];
       const found = `# ${shellLine([survivor.name])} has the newest data of the members that respond. Writes that only the others have will be lost`;
-      return [
-        byHand('before you start', [found]),
-        { do: 'save', member: survivor },
-        ...vendorSteps(distribution, task),
-      ];
+      return [byHand('before you start', [found]), ...saving, ...vendorSteps(distribution, task)];
     }
     const isKubeadm = distribution.id === 'kubeadm';
     const restore = shellLine([`--initial-cluster=${clusterList([survivor], survivor)}`]);
@@ -46,6 +44,7 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
       ),
       byHand(on(survivor.name), [
         ...(voters.length > 1 ? [otherDirectories] : []),
+        ...(isKubeadm ? [] : [separateWal]),
         ...(isKubeadm ? [isStopped, findData] : []),
         `bench fix restore ${isKubeadm ? '"$DATA"' : 'DATA-DIR'} ${restore}`,
       ]),
@@ -53,6 +52,8 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
   });
 }
 
+const separateWal =
+  '# if etcd has a --wal-dir, pass a copy of the data directory that has a copy of the WAL as member/wal';
 const otherDirectories =
   '# copy every other data directory that is still readable to this host, and add its path to the next command';
 

@@ -92,7 +92,7 @@ export const fragmentation: ClusterCheck = check({
     const seen = `database files are mostly unused: ${each(fragmented, (words) => words)}`;
     const members = fragmented.map(([member]) => member);
     const found = { status: 'warn', members, evidence: seen } as const;
-    if (isOutOfSpace(evidence)) return { ...found, remedy: 'The commands for the alarm give it back.' };
+    if (isOutOfSpace(evidence)) return { ...found, remedy: 'See the advice for the alarm.' };
     const missed = missedMembers(evidence);
     if (!hasMajority(evidence)) return { ...found, remedy: 'Defragment when a majority runs again, and not before.' };
     if (missed.length > 0) return { ...found, remedy: defragLater(missed) };

@@ -1,5 +1,5 @@
 /** What makes room in a database, in words, with the steps of the repair as commands. */
-import { formatBytes, formatShare } from '../../base/figures.ts';
+import { capital, formatBytes, formatShare } from '../../base/figures.ts';
 import { comment, shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { isCorrupt } from './data-comparison.ts';
@@ -74,12 +74,12 @@ export function outOfSpaceAdvice(evidence: ClusterEvidence): Advice {
 }
 
 export const liveDataRemedy =
-  'Find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm.';
+  'find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm';
 
 /** Null if a defragmentation is safe and may help. */
 function adviceWithoutDefragmentation(evidence: ClusterEvidence, steps: readonly RepairStep[]): Advice | null {
   if (isFullOfLiveData(evidence))
-    return deletionAdvice(evidence) ?? { remedy: liveDataRemedy, commands: contentsCommands(evidence) };
+    return deletionAdvice(evidence) ?? { remedy: `${capital(liveDataRemedy)}.`, commands: contentsCommands(evidence) };
   const blocker = blockerOf(evidence, steps);
   if (blocker === null) return null;
   const commands = printSteps(evidence, steps);
@@ -88,7 +88,7 @@ function adviceWithoutDefragmentation(evidence: ClusterEvidence, steps: readonly
 }
 
 export function blockedRemedy({ reason, remedy }: Blocker): string {
-  return `Do not defragment now: ${reason}. ${remedy} Then run this check again.`;
+  return `Do not defragment now: ${reason}. ${capital(remedy)}. Then run this check again.`;
 }
 
 /** `Compact (the last 900 changes stay, about an hour), and defragment` */
@@ -137,7 +137,7 @@ function contentsHint(evidence: ClusterEvidence): readonly string[] {
 
 /** Before the quota is reached, writes still work, and must go on. */
 export function nearlyFullAdvice(evidence: ClusterEvidence): Advice {
-  if (isOutOfSpace(evidence)) return { remedy: 'The commands for the alarm help here too.', commands: [] };
+  if (isOutOfSpace(evidence)) return { remedy: 'See the advice for the alarm.', commands: [] };
   const obstacle = compactionObstacle(evidence);
   if (obstacle !== null) return { remedy: obstacle, commands: [] };
   const missed = missedMembers(evidence);

@@ -1,4 +1,5 @@
 /** Chooses the steps for whoever runs a cluster. If the possible distributions differ in them, it lists the steps of each candidate, none of them executable. */
+import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
 import { type Distribution, isKubernetes, isVendor } from './distribution.ts';
 import type { HandStep, RepairStep } from './repair.ts';
@@ -21,18 +22,37 @@ export function byDistribution(
 /** A command that could be pasted, or that `bench fix` runs, might be wrong for the other candidates. */
 function alternative(distributions: readonly Distribution[], step: RepairStep): HandStep {
   const names = distributions.map(({ name }) => name).join(' or ');
-  const hand = step.do === 'by-hand' ? step : { where: 'at another member', lines: [commandOf(step)], until: null };
+  const hand = step.do === 'by-hand' ? step : { where: 'where etcdctl works', lines: linesOf(step), until: null };
   const defragments = step.do === 'defragment' ? [step.member] : step.do === 'by-hand' ? step.defragments : undefined;
   const where = `if it is ${names}, ${hand.where}`;
   return { do: 'by-hand', where, lines: hand.lines, until: hand.until, ...(defragments && { defragments }) };
 }
 
-function commandOf(step: Exclude<RepairStep, HandStep>): string {
-  if (step.do === 'remove') return `etcdctl member remove ${step.member.id}`;
-  if (step.do === 'defragment') return `etcdctl defrag, for ${step.member.name}`;
-  if (step.do === 'add') return `etcdctl member add, with --peer-urls=${step.member.peerUrls.join()}`;
-  if (step.do === 'save') return `etcdctl snapshot save FILE, for ${step.member.name}`;
-  return step.do === 'move-leader' ? `etcdctl move-leader ${step.to.id}` : step.do;
+function linesOf(step: Exclude<RepairStep, HandStep>): readonly string[] {
+  const etcdctl = (...words: readonly string[]): string => shellLine(['etcdctl', ...words]);
+  switch (step.do) {
+    case 'remove': {
+      const check = step.needsCopy ? ['# continue only if the copy step has printed Copy verified'] : [];
+      return [...check, etcdctl('member', 'remove', step.member.id)];
+    }
+    case 'add': {
+      const kind = step.isLearner ? ['--learner'] : [];
+      return [etcdctl('member', 'add', step.member.name, ...kind, `--peer-urls=${step.member.peerUrls.join()}`)];
+    }
+    case 'save':
+      return [
+        etcdctl(`--endpoints=${step.member.endpoint ?? 'URL'}`, 'snapshot', 'save', 'FILE'),
+        '# continue only if bench check --backup FILE reports an intact snapshot',
+      ];
+    case 'defragment':
+      return [etcdctl(`--endpoints=${step.member.endpoint ?? 'URL'}`, '--command-timeout=10m', 'defrag')];
+    case 'move-leader':
+      return [etcdctl(`--endpoints=${step.from.endpoint ?? 'URL'}`, 'move-leader', step.to.id)];
+    case 'disarm':
+      return [etcdctl('alarm', 'disarm')];
+    case 'compact':
+      return [etcdctl('compact', '--physical', String(step.revision))];
+  }
 }
 
 /** Who runs etcd, and where its flags are set. Null for a standalone etcd. */

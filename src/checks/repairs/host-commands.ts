@@ -2,7 +2,7 @@
  * Commands for a root shell on a member's host. Each list is one `&&` chain, and checks its own preconditions, because bench cannot
  * see that host. `$DATA` is the data directory.
  */
-import { orStop } from '../../base/shell-line.ts';
+import { orStop, prompt } from '../../base/shell-line.ts';
 
 /** etcd holds a lock on its database for as long as it runs. `flock` would create a missing file, hence the `test`. */
 export function etcdHasStopped(dataDirectory = '$DATA', waitSeconds = 0): string {
@@ -17,7 +17,7 @@ export function fitsInto(source: string, target: string, remedy: string): string
 }
 
 /** Links to the newest verified copy, so that a later step can compare the data with it. */
-export const latestCopy = '/var/lib/etcd-copy-latest';
+const latestCopy = '/var/lib/etcd-copy-latest';
 
 /**
  * Copies `$DATA` and `others` to a new directory, and verifies the copy. It copies instead of moving, because the data directory
@@ -36,5 +36,11 @@ export function copyAndVerify(others: readonly string[] = []): readonly string[]
   ];
 }
 
+const acceptLoss = prompt('There is no verified copy of this data. Type data-loss to delete it anyway:', ['data-loss']);
+
 /** The precondition of every command that deletes `$DATA`. */
-export const copyIsCurrent = orStop(`diff -r "$DATA" ${latestCopy}/data`, 'there is no verified copy of this data');
+export const copiedOrGivenUp = `{ diff -r "$DATA" ${latestCopy}/data || { ${acceptLoss}; }; }`;
+
+/** etcdctl rejects a flag whose variable is set too. */
+export const withoutClientSettings =
+  'env -u ETCDCTL_ENDPOINTS -u ETCDCTL_CACERT -u ETCDCTL_CERT -u ETCDCTL_KEY -u ETCDCTL_USER';

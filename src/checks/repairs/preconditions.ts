@@ -14,6 +14,7 @@ import type { PrintedStep } from './repair.ts';
 export interface Blocker {
   readonly state: 'blocks';
   readonly id: 'spare-voter' | 'no-snapshot' | 'disk-space';
+  /** Neither has a capital letter or a final period. */
   readonly reason: string;
   readonly remedy: string;
 }
@@ -30,7 +31,7 @@ export interface Unknown {
   readonly id: 'no-snapshot' | 'disk-space' | 'reclaimable-space' | 'copy';
   /** How the operator can check it. */
   readonly check: string;
-  /** The step runs only after one of these. Empty if the cluster survives a failure of the step. */
+  /** The step runs only after one of these. Empty if the cluster survives a failure of the step, and nothing suggests one. */
   readonly confirmations: readonly Confirmation[];
 }
 
@@ -143,7 +144,7 @@ export function spareVoter({ evidence }: Pick<Subject, 'evidence'>): Blocker | n
   return {
     ...{ state: 'blocks', id: 'spare-voter' },
     reason: `quorum would be lost if a member failed during its defragmentation, because ${namesOf(down)} ${down.length === 1 ? 'is' : 'are'} down`,
-    remedy: `Start ${namesOf(down)} first.`,
+    remedy: `start ${namesOf(down)} first`,
   };
 }
 
@@ -155,7 +156,7 @@ function noSnapshot({ members }: Subject): Unmet | null {
       ...{ state: 'blocks', id: 'no-snapshot' },
       reason: `a snapshot (backup) is being streamed from ${namesOf(streaming)}, and a defragmentation would block all requests there until it ends`,
       remedy:
-        'Wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing.',
+        'wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing',
     };
   // With two client URLs etcd 3.6.4 counts the calls of only one; 3.6.14 counts both. Then an extra read transaction is the only trace.
   const doubtful = members.filter((member) => {
@@ -175,9 +176,18 @@ function copyBytes(evidence: ClusterEvidence, member: MemberEvidence): number {
   return Math.ceil(copyFactor * defragmentedBytesMax(evidence, member));
 }
 
+/** True if "in use" may predate the whole last compaction, so that the copy could be far smaller than that. */
+function isCopySizeOpen(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  return mayHideFreeSpace(member) && !hasReclaimableSpace(evidence, member);
+}
+
+function seemsTooSmall(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  return (member.diskFreeBytes ?? Infinity) < copyBytes(evidence, member);
+}
+
 function diskShortage(evidence: ClusterEvidence, members: readonly MemberEvidence[]): Blocker | null {
   const short = latest(evidence, members).filter(
-    (each) => (each.diskFreeBytes ?? Infinity) < copyBytes(evidence, each),
+    (each) => seemsTooSmall(evidence, each) && !isCopySizeOpen(evidence, each),
   );
   const [first] = short;
   if (first === undefined) return null;
@@ -185,7 +195,10 @@ function diskShortage(evidence: ClusterEvidence, members: readonly MemberEvidenc
   return {
     ...{ state: 'blocks', id: 'disk-space' },
     reason: `the disk of ${first.name} has ${formatBytes(first.diskFreeBytes!)} free, and a defragmentation writes a copy of up to ${needed}`,
-    remedy: `Enlarge the volume or delete unrelated files, until ${needed} are free on every member. A failed defragmentation leaves a member/snap/db.tmp.* file, which can be deleted too.`,
+    remedy: [
+      `enlarge the volume or delete unrelated files, until ${needed} are free on every member`,
+      `If a defragmentation has already failed, delete its member/snap/db.tmp.* file${survivesFullDisk(first) ? '' : ', and restart that member, which would otherwise crash at its next write'}`,
+    ].join('. '),
   };
 }
 
@@ -198,10 +211,11 @@ function diskSpace(subject: Subject): Unmet | null {
   if (doubtful.length === 0) return null;
   const needed = formatBytes(Math.max(...doubtful.map((member) => copyBytes(evidence, member))));
   const isFragile = !doubtful.every(survivesFullDisk);
-  const isSurvivable = !isFragile || quorumStateOf(evidence).lossesLeft > 0;
+  const isSuspect = doubtful.some((member) => seemsTooSmall(evidence, member) && isCopySizeOpen(evidence, member));
+  const mayGoOn = !isSuspect && (!isFragile || quorumStateOf(evidence).lossesLeft > 0);
   return {
-    ...{ state: 'unknown', id: 'disk-space', confirmations: isSurvivable ? [] : ['disk-space'] },
-    check: `${on(...doubtful.map(({ name }) => name))}, df -h DATA-DIR must show ${needed} available${compactsFirst(subject) ? ' (less after the compaction)' : ''} for the copy that defragmentation writes${isFragile ? '. If a defragmentation fails, restart that member at once, or this etcd version crashes' : ''}`,
+    ...{ state: 'unknown', id: 'disk-space', confirmations: mayGoOn ? [] : ['disk-space'] },
+    check: `${on(...doubtful.map(({ name }) => name))}, df -h DATA-DIR must show ${needed} available${compactsFirst(subject) || isSuspect ? ' (less if compaction has freed space)' : ''} for the copy that defragmentation writes${isFragile ? '. If a defragmentation fails, restart that member at once, or this etcd version crashes' : ''}`,
   };
 }
 

@@ -9,7 +9,7 @@ import { isDenial } from '../../troubles/find-trouble.ts';
 import { compareData } from '../cluster/data-comparison.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
 import { describeDistribution } from './by-distribution.ts';
-import { blockerOf, confirmationQuestion, unmetPreconditions } from './preconditions.ts';
+import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';
 
 /** Empty if no member is left that could run them. If a precondition is false, only a compaction remains: it is always safe. */
@@ -19,13 +19,20 @@ export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedS
   const helpers = changed.length === 0 ? ableEndpoints(evidence) : endpointsBeside(evidence, changed);
   if (changed.length > 0 && helpers.length === 0) return [];
   const distribution = steps.some((step) => step.do === 'by-hand') ? describeDistribution(evidence) : null;
-  const unknown = unmetPreconditions(evidence, steps).filter((each) => each.state === 'unknown');
+  // A removal depends on the manual step before it. All other checks come first, so that the commands form one chain.
+  const unknown = unknownIn(
+    evidence,
+    steps.filter((step) => step.do !== 'remove'),
+  );
   const lines = [
     ...(distribution === null ? [] : [comment(distribution)]),
     ...(steps.some((step) => step.do === 'remove' || step.do === 'add') ? [repeatHint] : []),
-    ...unknown.flatMap(({ check, confirmations }) => (confirmations.length === 0 ? [checkLine(check)] : [])),
+    ...unknown.map(({ check }) => checkLine(check)),
+    ...unknown.flatMap(promptFor),
     ...steps.flatMap((step) => [
-      ...confirmationLines(evidence, step),
+      ...(step.do === 'remove'
+        ? unknownIn(evidence, [step]).flatMap((each) => [checkLine(each.check), ...promptFor(each)])
+        : []),
       ...(step.do === 'by-hand' ? handLines(step) : [commandFor(evidence, step, helpers)]),
       ...(step.do === 'save' ? [proofLine(snapshotFile(evidence, step.member))] : []),
     ]),
@@ -57,14 +64,12 @@ function checkLine(check: string): string {
   return comment(`check first: ${check}`);
 }
 
-/** A prompt for each unknown precondition whose failure the cluster would not survive. */
-function confirmationLines(evidence: ClusterEvidence, step: PrintedStep): readonly string[] {
-  if (step.do === 'move-leader') return []; // the defragmentation that it prepares has the prompt
-  return unmetPreconditions(evidence, [step]).flatMap((each) =>
-    each.state === 'unknown' && each.confirmations.length > 0
-      ? [checkLine(each.check), prompt(confirmationQuestion(each), each.confirmations)]
-      : [],
-  );
+function unknownIn(evidence: ClusterEvidence, steps: readonly PrintedStep[]): readonly Unknown[] {
+  return unmetPreconditions(evidence, steps).filter((each) => each.state === 'unknown');
+}
+
+function promptFor(unknown: Unknown): readonly string[] {
+  return unknown.confirmations.length === 0 ? [] : [prompt(confirmationQuestion(unknown), unknown.confirmations)];
 }
 
 /** A chain of commands is one line, so that it is copied as a whole. */

@@ -59,6 +59,11 @@ it.each<[string, State, string]>([
   ['3.6.4 may hide a snapshot', { version: '3.6.4', backend: { readTransactions: 2 } }, 'unknown no-snapshot'],
   ['live data fills the file', { inUseMib: 990, freeMib: 100 }, 'pointless reclaimable-space'],
   ['3.5 may hide freed pages', stale, 'unknown reclaimable-space'],
+  [
+    '3.5 may hide so much that the copy fits',
+    { ...stale, freeMib: 500 },
+    'unknown reclaimable-space,confirm disk-space',
+  ],
   ['a defragmented follower is no smaller', { ...stale, isAfterFollower: true }, 'pointless reclaimable-space'],
 ])('a defragmentation when %s', (_, state, expected) => {
   const { evidence, steps, done } = scene(state);

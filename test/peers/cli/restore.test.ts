@@ -2,7 +2,7 @@
  * What `bench fix restore` prints is typed as it stands, on real clusters that have lost something. Afterwards every key is
  * there that the snapshot, or the directory that is left, has.
  */
-import { chownSync, cpSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chownSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
@@ -43,7 +43,7 @@ describe.concurrent('what is printed for a restore', () => {
       // 3.4 leaves the old members in the database.
       await site.etcdctl('snapshot save again.db');
       const again = await restoring(join(site.folder, 'again.db'));
-      expect(again.match(/^ +# infra\d$/gm)).toHaveLength(3);
+      expect(new RestoreSteps(again).members).toHaveLength(3);
     });
   });
 
@@ -133,9 +133,15 @@ describe.concurrent('after a lost quorum', () => {
         await Promise.all([second!.kill(), third!.kill()]);
 
         const { dataDir, walDir } = survivor!;
-        if (walDir !== null) symlinkSync(walDir, join(dataDir, 'member/wal'));
-        const { stdout: printed } = await start(['fix', 'restore', dataDir, '--yes'], { cwd: site.folder }).ended;
-        if (walDir !== null) rmSync(join(dataDir, 'member/wal'));
+        const restore = async (directory: string): Promise<string> =>
+          (await start(['fix', 'restore', directory, '--yes'], { cwd: site.folder }).ended).stdout;
+        const copy = join(site.folder, 'copy');
+        cpSync(dataDir, copy, { recursive: true });
+        if (walDir !== null) {
+          expect(await restore(dataDir)).toMatch(/has no member\/wal/);
+          cpSync(walDir, join(copy, 'member/wal'), { recursive: true });
+        }
+        const printed = await restore(copy);
         expect(printed).toMatch(/--force-new-cluster [^]* snapshot save [^]* --bump-revision[^]*Restart all clients/);
         await site.follow(printed);
         expect(await revisionOf(site, user)).toBeGreaterThan(before + 1);

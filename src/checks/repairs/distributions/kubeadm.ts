@@ -7,7 +7,7 @@
 import { orStop, shellLine } from '../../../base/shell-line.ts';
 import { about } from '../about.ts';
 import type { Replace } from '../distribution.ts';
-import { copyAndVerify, copyIsCurrent, etcdHasStopped } from '../host-commands.ts';
+import { copyAndVerify, copiedOrGivenUp, etcdHasStopped, withoutClientSettings } from '../host-commands.ts';
 import { byHand, on, until } from '../plain.ts';
 import { helperOf, nameOf } from './lines.ts';
 
@@ -32,8 +32,12 @@ const etcdIsHealthy = waitUntil(
   'etcd is not healthy',
 );
 
+/** Within one item of `volumes`, in whichever order its fields are. */
+const hostPathOfData =
+  '/volumes:/ { v = 1 } $1 == "-" { p = n = "" } v && $1 == "path:" { p = $2 } /name: etcd-data/ { n = 1 } p && n { print p; exit }';
+
 /** The host path of the volume, which differs from --data-dir after a restore as the Kubernetes documentation describes it. */
-export const findData = `DATA=$(grep -B3 'name: etcd-data' ${stopped}/etcd.yaml | sed -n 's/^ *path: //p')`;
+export const findData = `DATA=$(awk '${hostPathOfData}' ${stopped}/etcd.yaml)`;
 
 /** Can be repeated. Sets `$DATA`. */
 export const stopControlPlane: readonly string[] = [
@@ -56,7 +60,7 @@ function manifestHas(pattern: string): string {
   return shellLine(['grep', '-qsE', '--', pattern, `${manifests}/etcd.yaml`, `${stopped}/etcd.yaml`]);
 }
 
-function isNode(name: string): string {
+export function isNode(name: string): string {
   return orStop(manifestHas(`--name=${name.replace(/[^\w-]/g, '\\$&')}$`), `this host does not run the member ${name}`);
 }
 
@@ -67,7 +71,7 @@ export const replaceKubeadm: Replace = (members, member) => {
   return {
     preserve: [
       byHand(on(name), [
-        '# stop the control plane and copy its data (skip this if the host or its disk is lost)',
+        '# stop the control plane and copy its data (skip this if the host is lost)',
         ...[isNode(name), hasNoWalDirectory, ...stopControlPlane, ...copyAndVerify(['/etc/kubernetes'])],
       ]),
     ],
@@ -81,9 +85,9 @@ export const replaceKubeadm: Replace = (members, member) => {
         'kubeadm token create --print-join-command --certificate-key "$KEY"',
       ]),
       byHand(on(name), [
-        '# reset the node (skip this on a new host, and on a new disk run the copy step first)',
+        '# reset the node, which deletes its etcd data (skip this on a new host)',
         ...[isNode(name), orStop(`test ! -e ${manifests}/etcd.yaml`, 'run the copy step first'), findData],
-        ...[etcdHasStopped(), copyIsCurrent],
+        ...['test -d "$DATA"', etcdHasStopped(), copiedOrGivenUp],
         // That phase would empty /var/lib/etcd, whether or not it is the directory that was copied.
         'kubeadm reset -f --skip-phases=remove-etcd-member',
         'find "$DATA/" -mindepth 1 -delete',
@@ -94,7 +98,7 @@ export const replaceKubeadm: Replace = (members, member) => {
 };
 
 /**
- * Force-starts etcd on the copy in `folder`, and saves `snapshot`. The node has no etcd binary, so this is a temporary static pod. Its
+ * Force-starts etcd on the copy in `folder`, and saves `snapshot`. The node has neither etcd nor etcdctl, so this is a temporary static pod. Its
  * only clients would be the API servers, which are stopped.
  */
 export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonly string[] {
@@ -105,7 +109,7 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
     String.raw`-e 's/^    - etcd$/&\n    - --force-new-cluster/'`,
     `-e "s|path: $DATA\\$|path: $PWD/${folder}|"`,
   ];
-  const save = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
+  const save = `${withoutClientSettings} bench ctl --endpoints=https://127.0.0.1:2379 --cacert=${ca} --cert=${certificate} --key=${key} snapshot save ${snapshot}`;
   return [
     ...[isStopped, hasNoWalDirectory, findData, `test -d ${folder}/member`],
     `sed ${edits.join(' ')} ${stopped}/etcd.yaml >${stopped}/${pod}`,
@@ -116,10 +120,10 @@ export function forcedSnapshotKubeadm(folder: string, snapshot: string): readonl
   ];
 }
 
-/** `waits` for etcd to be healthy again, which it cannot be while the other members' certificates are expired too. */
+/** Can be repeated. `waits` for etcd to be healthy again, which it cannot be while the cluster has no quorum. */
 export function renewCertificates(waits: boolean): readonly string[] {
   return [
-    orStop(`test -e ${manifests}/etcd.yaml`, 'this host has no running control plane'),
+    orStop(manifestHas('--data-dir'), 'this host is not a control plane node'),
     'cp -a /etc/kubernetes "$(mktemp -d /var/lib/kubernetes-copy-XXXX)"',
     'kubeadm certs renew all',
     ...stopControlPlane,
