@@ -128,7 +128,7 @@ describe('without a quorum', () => {
     const { evidence } = quorumCases.find(({ what }) => what.startsWith('three of five are down, and b'))!;
     const text = commandsFor(evidence).join('\n');
     expect(text).toMatch(
-      /^# on a, b, c, d and e: stop etcd\n.*other data directory.*\n# on a: bench fix restore DATA-DIR /m,
+      /^# on a, b, c, d and e: stop etcd\n.*other data directory.*\n.*\n# on a: bench fix restore DATA-DIR /m,
     );
     expect(text).not.toContain('--force-new-cluster');
   });

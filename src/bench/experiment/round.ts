@@ -2,7 +2,6 @@
  * One round: start the target, check that a load does no harm, send it while watching the servers and the host, remove
  * our keys, and stop the target. The last two steps happen whatever goes wrong before.
  */
-import { dirname } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { nowMs } from '../../base/clock.ts';
@@ -26,6 +25,7 @@ import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
 import { readLeadership } from './member-logs.ts';
 import { RoundQuota } from './round-quota.ts';
+import { announce, targetInfo } from './target-info.ts';
 import { RoundWatch, type Watched } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
 import type { Meeting } from '../parts/meeting.ts';
@@ -84,7 +84,7 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
     user: running.disposable ? null : asked.user, // a server that bench has started knows nobody
   };
   try {
-    const info = targetInfo(spec, running);
+    const info = targetInfo(spec.target, running, spec.channel);
     if (spec.round === 0) announce(info, events.log); // later rounds start the same
     const unloaded = roundWithoutLoad(spec, running, startedAt);
     if (unloaded !== null) return { info, result: unloaded, failure: null };
@@ -383,31 +383,4 @@ async function dropServer(running: RunningTarget): Promise<CleanupResult> {
 function generatorFailure(thrown: unknown): Failure {
   const details = { exitCode: ExitCode.invalid, cause: thrown, remedy: 'please report it' };
   return new Failure(generatorBroke, `the load generator broke: ${messageOf(thrown)}`, details);
-}
-
-function targetInfo(spec: RoundSpec, running: RunningTarget): TargetInfo {
-  const { variant } = spec.target;
-  return {
-    ...(variant === null ? {} : { variant }),
-    name: spec.target.name,
-    kind: spec.target.kind,
-    endpoints: running.endpoints.map((endpoint) => endpoint.url),
-    transport: spec.channel.transport,
-    serverCommand: running.serverCommand,
-    storage: running.storage,
-    sharesHost: running.sharesHost,
-  };
-}
-
-function announce(info: TargetInfo, log: Log): void {
-  if (info.serverCommand === null) return;
-  const quota = info.serverCommand.find((argument) => argument.startsWith('--quota-backend-bytes='));
-  const { storage } = info;
-  const isCluster = info.endpoints.length > 1;
-  const place = (path: string): string => (isCluster ? `beside each other in ${dirname(path)}` : `in ${path}`);
-  const where =
-    storage === null ? '' : `, data ${place(storage.directory)} (${storage.fileSystem} on ${storage.device})`;
-  const program = info.serverCommand.filter((word) => !word.startsWith('--')).join(' ');
-  const members = isCluster ? `${info.endpoints.length} members of ` : '';
-  log.info(`started ${members}${program} ${quota} at ${info.endpoints.join(',')}${where}`);
 }
