@@ -68,7 +68,6 @@ if (fullRun)
     await eventually(() => etcdctl('cp2', ['put', missed, 'x']));
     const [keys, revision] = [await keysOn('cp2'), await revisionOn('cp2')];
     await Promise.all([stopEtcd('cp2'), stopEtcd('cp3')]);
-    await mustRun('cp1', 'nft delete table inet cut');
 
     const lines = (await advice('cp1', 'quorum-margin', /bench fix restore "\$DATA"/)).map(manualStep);
     const [stop, restore] = ['pgrep', 'bench fix restore'].map((word) =>
@@ -76,6 +75,7 @@ if (fullRun)
     );
     const operator = new Operator();
     await operator.carryOut(stop!);
+    await mustRun('cp1', 'nft delete table inet cut'); // not earlier: TCP would deliver the missed write
     // As after a crash, the newest writes are only in the WAL.
     await mustRun('cp1', `cp /var/tmp/older.db ${database}`);
     const printed = await paste('cp1', `cd /var/backups\n${restore!.text} --yes`);

@@ -160,7 +160,7 @@ describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (rel
   );
 });
 
-describe.concurrent.skipIf(refusal !== '')(`a full disk that bench cannot see ${refusal}`, () => {
+describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${refusal}`, () => {
   it.each(['bench fix', 'the pasted commands'])('costs one follower of 3.5.1 with %s, and never the quorum', (how) =>
     withCluster(etcd35, 3, async (site, client) => {
       await fill(client, 1_200);

@@ -22,11 +22,17 @@ function waitUntil(test: string, reason: string): string {
   return orStop(shellLine(['timeout', `${waitSeconds}`, 'sh', '-c', `until ${test}; do sleep 1; done`]), reason);
 }
 
-/** `pgrep` exits with 1 only if it has looked and found nothing. */
-const apiServerHasStopped = waitUntil(
-  'pgrep -x kube-apiserver >/dev/null; test $? = 1',
-  'kube-apiserver is still running',
-);
+/** The one on the host network: pods on this node may run API servers of their own. */
+const apiServer = '--ns 1 --nslist net -x kube-apiserver';
+
+/**
+ * Without a quorum the API server accepts requests and never responds, and the kubelet waits for it for minutes before it stops
+ * any pod. It has no state, so it is killed after a grace period. `pkill` exits with 1 only if it has looked and found nothing.
+ */
+const stopApiServer = [
+  `{ timeout 30 sh -c 'while pgrep ${apiServer} >/dev/null; do sleep 1; done' || true; }`,
+  waitUntil(`pkill -KILL ${apiServer}; test $? = 1`, 'kube-apiserver is still running'),
+];
 const etcdIsHealthy = waitUntil(
   'curl -fs "http://127.0.0.1:2381/health?exclude=NOSPACE" >/dev/null',
   'etcd is not healthy',
@@ -45,7 +51,7 @@ export const stopControlPlane: readonly string[] = [
   `find ${manifests} ${controlPlane} -exec mv -t ${stopped} {} +`,
   findData,
   'mkdir -p "$DATA"',
-  apiServerHasStopped,
+  ...stopApiServer,
   etcdHasStopped('$DATA', waitSeconds),
 ];
 
