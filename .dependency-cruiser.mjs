@@ -29,7 +29,6 @@ export default {
       'load',
       'guards',
       'parts',
-      'evidence',
       'record',
       'targets',
       'experiment',
@@ -88,9 +87,15 @@ export default {
     only('metrics-stands-low', under('metrics'), [under('base')], 'Both the node and the bench count and scrape.'),
     only('client-arrows', under('client'), ['base', 'wire', 'api'].map(under), 'The client is below all that uses it.'),
     only(
+      'collect-reads',
+      under('collect'),
+      ['base', 'wire', 'api', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics'].map(under),
+      'It gathers evidence for the checks and for the load generator, and knows neither.',
+    ),
+    only(
       'bench-measures',
       under('bench'),
-      ['base', 'wire', 'api', 'flags', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics'].map(under),
+      ['base', 'wire', 'api', 'flags', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics', 'collect'].map(under),
       'It never judges: no checks, no report, no cli.',
     ),
     only(
@@ -117,13 +122,13 @@ export default {
     only(
       'checks-judge',
       under('checks'),
-      ['base', 'api', 'flags', 'troubles', 'logs', 'client', 'metrics', 'bench'].map(under),
+      ['base', 'api', 'flags', 'troubles', 'logs', 'client', 'metrics', 'collect', 'bench'].map(under),
       'Evidence in, findings out; never prints.',
     ),
     only(
       'fix-changes',
       under('fix'),
-      ['base', 'api', 'bolt', 'wal', 'metrics', 'client', 'bench', 'checks'].map(under),
+      ['base', 'api', 'bolt', 'wal', 'metrics', 'client', 'collect', 'bench', 'checks'].map(under),
       'It changes clusters by what the checks see. Only cli shows it and asks.',
     ),
     {
@@ -132,7 +137,7 @@ export default {
       comment:
         'The server is one of the things that are measured: it knows nothing of those who measure, judge or show.',
       from: { path: under('node') },
-      to: { path: '^src/(client|bench|checks|fix|report|cli)/', reachable: true },
+      to: { path: '^src/(client|collect|bench|checks|fix|report|cli)/', reachable: true },
     },
     only('raft-stands-alone', under('node/raft'), ['base', 'wal'].map(under), 'Consensus is a function of its inputs.'),
     only(
@@ -241,12 +246,12 @@ export default {
       yargs: 'cli',
       'hdr-histogram-js': 'bench',
       unbash: 'checks',
-      zod: 'bench',
+      zod: '(bench|collect)',
       echarts: 'report',
       lmdb: 'node/disk',
       '@node-rs/crc32': 'node/disk',
     }).map(([npm, owner]) => ({
-      name: `${owner}-owns-${npm.replace(/\W+/g, '-')}`,
+      name: `owner-of-${npm.replace(/\W+/g, '-')}`,
       severity: 'error',
       comment: 'Only one folder imports the package, so that it can be replaced there.',
       from: { path: '^src/', pathNot: under(owner) },

@@ -13,7 +13,7 @@ const bundledPackages = ['echarts', 'tslib', 'unbash', 'yaml', 'zod', 'zrender']
 /** What is started by its name: the command, and the threads that `builtFile` finds. */
 const entries = [
   'cli/main',
-  'bench/evidence/log-thread',
+  'collect/log-thread',
   'bench/load/lane-thread',
   'bench/load/pacer-thread',
   'bench/load/watchers/watch-thread',

@@ -1,10 +1,10 @@
 /** Checks of a backup: whether a cluster can be restored from it, and how much would be lost. Only with `--backup`. */
 import { formatBytes, formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import type { MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { packedWords, type Packing } from '../base/packing.ts';
-import { type Seen, unseen } from '../bench/evidence/seen.ts';
+import { type Seen, unseen } from '../collect/seen.ts';
 import { backupRules } from '../troubles/rules.gen.ts';
 import { type Check, check, about } from './check.ts';
 

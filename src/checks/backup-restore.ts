@@ -1,9 +1,9 @@
 /** The check of a backup that was restored, with `--try`. */
 import { formatDurationMs } from '../base/duration.ts';
 import { formatCount, formatList } from '../base/figures.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import type { Seen } from '../bench/evidence/seen.ts';
-import type { Restored } from '../bench/evidence/tried-restore.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import type { Seen } from '../collect/seen.ts';
+import type { Restored } from '../collect/tried-restore.ts';
 import { backupRules } from '../troubles/rules.gen.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from './check.ts';
 

@@ -2,9 +2,9 @@
 import { formatBytes, formatCount, formatNumber } from '../base/figures.ts';
 import { packedWords } from '../base/packing.ts';
 import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import type { ContentsEvidence } from '../bench/evidence/contents.ts';
-import type { Seen } from '../bench/evidence/seen.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import type { ContentsEvidence } from '../collect/contents.ts';
+import type { Seen } from '../collect/seen.ts';
 import type { Answer } from './answer.ts';
 import { saveWords, snapshotChecks } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';

@@ -1,7 +1,7 @@
 /** The verdict on a cluster, a machine, a configuration or a backup, and the document that `--json` prints of it. */
 import { ExitCode } from '../base/failure.ts';
-import type { PrefixEvidence } from '../bench/evidence/prefix-tallies.ts';
-import type { TriedRestore } from '../bench/evidence/tried-restore.ts';
+import type { PrefixEvidence } from '../collect/prefix-tallies.ts';
+import type { TriedRestore } from '../collect/tried-restore.ts';
 import { effects } from '../troubles/rule.ts';
 import { type Answer, blockOf, type Cause, type Table } from './answer.ts';
 import type { Finding } from './check.ts';

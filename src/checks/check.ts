@@ -3,7 +3,7 @@
  * gathered before, without I/O, so that saved evidence can be judged again.
  */
 import { messageOf } from '../base/failure.ts';
-import type { Seen } from '../bench/evidence/seen.ts';
+import type { Seen } from '../collect/seen.ts';
 import type { Effect, Rule } from '../troubles/rule.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
 import { withLimits } from '../troubles/tell.ts';

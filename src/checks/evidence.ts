@@ -1,13 +1,13 @@
 /** The evidence of `bench check` of any kind, as plain JSON, which can be judged again. */
 import { unreachable } from '../base/assert.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import type { ClientsEvidence } from '../bench/evidence/client-tallies.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
-import type { DirectoryEvidence } from '../bench/evidence/directories.ts';
-import type { HostEvidence } from '../bench/evidence/host-facts.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import type { ClientsEvidence } from '../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import type { DirectoryEvidence } from '../collect/directories.ts';
+import type { HostEvidence } from '../collect/host-facts.ts';
 import { etcdFlags } from '../flags/flag-table.ts';
-import { found } from '../bench/evidence/seen.ts';
-import type { UpgradeEvidence } from '../bench/evidence/upgrade-evidence.ts';
+import { found } from '../collect/seen.ts';
+import type { UpgradeEvidence } from '../collect/upgrade-evidence.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { Answer } from './answer.ts';
 import { judgeBackup, type SnapshotEvidence } from './backup-verdict.ts';

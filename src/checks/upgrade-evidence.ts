@@ -7,11 +7,11 @@ import type {
   ClusterEvidence,
   HistoryEvidence,
   MemberEvidence,
-} from '../bench/evidence/cluster-evidence.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import type { ContentsEvidence } from '../bench/evidence/contents.ts';
-import type { HostEvidence } from '../bench/evidence/host-facts.ts';
-import { found, type Seen } from '../bench/evidence/seen.ts';
+} from '../collect/cluster-evidence.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import type { ContentsEvidence } from '../collect/contents.ts';
+import type { HostEvidence } from '../collect/host-facts.ts';
+import { found, type Seen } from '../collect/seen.ts';
 import type { ConfigEvidence } from './config/config-verdict.ts';
 import type { Setting, Settings } from './config/settings.ts';
 import type { Evidence } from './evidence.ts';

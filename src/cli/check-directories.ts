@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Failure } from '../base/failure.ts';
-import { isBareDirectory } from '../bench/evidence/backup.ts';
-import { type DirectoryEvidence, gatherDirectories } from '../bench/evidence/directories.ts';
+import { isBareDirectory } from '../collect/backup.ts';
+import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import type { TypedFlags } from './flags.ts';
 

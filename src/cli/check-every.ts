@@ -1,10 +1,10 @@
 /** `bench check --every`: how the cluster is looked at again and again. check-watch.ts says when, and tells what changes. */
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
-import { isLocal } from '../bench/evidence/ask-servers.ts';
-import { quickLook } from '../bench/evidence/quick-look.ts';
-import { type Place, ServerCalls } from '../bench/evidence/server-calls.ts';
-import { WatchedWork } from '../bench/evidence/watched-work.ts';
+import { isLocal } from '../collect/ask-servers.ts';
+import { quickLook } from '../collect/quick-look.ts';
+import { type Place, ServerCalls } from '../collect/server-calls.ts';
+import { WatchedWork } from '../collect/watched-work.ts';
 import type { Answer } from '../checks/answer.ts';
 import { judgeEvidence, withoutSecrets } from '../checks/evidence.ts';
 import type { Profile } from '../checks/profiles.ts';

@@ -2,9 +2,9 @@
 import { stat } from 'node:fs/promises';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import { readWhole } from '../base/files.ts';
-import { gatherBackup } from '../bench/evidence/backup.ts';
-import { snapshotContents } from '../bench/evidence/contents.ts';
-import { unseen } from '../bench/evidence/seen.ts';
+import { gatherBackup } from '../collect/backup.ts';
+import { snapshotContents } from '../collect/contents.ts';
+import { unseen } from '../collect/seen.ts';
 import type { SnapshotEvidence } from '../checks/backup-verdict.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
 import type { Evidence } from '../checks/evidence.ts';

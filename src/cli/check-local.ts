@@ -2,11 +2,11 @@
 import { basename } from 'node:path';
 import { trustedIn } from '../base/certificate-chain.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../bench/evidence/cluster-evidence.ts';
-import { hasStartedAt, ownPath, startOf } from '../bench/evidence/local-etcds.ts';
-import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../bench/evidence/member-log.ts';
-import { found, type Seen } from '../bench/evidence/seen.ts';
-import { read } from '../bench/evidence/tcp-sockets.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
+import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
+import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
+import { found, type Seen } from '../collect/seen.ts';
+import { read } from '../collect/tcp-sockets.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/joined/beside.ts';
 import { memberWith, servesAt } from '../checks/joined/whose.ts';

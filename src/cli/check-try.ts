@@ -1,9 +1,9 @@
 /** `bench check --backup --try`: restores the backup that the check has found, after all else was looked at. */
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
-import { found } from '../bench/evidence/seen.ts';
-import { type TriedRestore, untried } from '../bench/evidence/tried-restore.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
+import { found } from '../collect/seen.ts';
+import { type TriedRestore, untried } from '../collect/tried-restore.ts';
 import { tryBackup } from '../bench/targets/try-backup.ts';
 import { type BackupSubject, isOfOthers } from '../checks/backup-checks.ts';
 import type { Evidence } from '../checks/evidence.ts';

@@ -1,11 +1,11 @@
 /** Gathers what `bench check --upgrade-to` and `bench fix upgrade` judge, beside the usual evidence of a cluster. */
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
-import { endpointOf } from '../bench/evidence/ask-servers.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
-import { isHere } from '../bench/evidence/local-etcds.ts';
-import { gatherUpgrade } from '../bench/evidence/upgrade-gather.ts';
-import type { MemberDirectory } from '../bench/evidence/upgrade-stored-lists.ts';
+import { endpointOf } from '../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { isHere } from '../collect/local-etcds.ts';
+import { gatherUpgrade } from '../collect/upgrade-gather.ts';
+import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
 import { valueOf } from '../checks/config/settings.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import { memberWith } from '../checks/joined/whose.ts';

@@ -2,7 +2,7 @@
 import { nowMs, orAborted } from '../base/clock.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatBytes, formatCount } from '../base/figures.ts';
-import { shownPrefix } from '../bench/evidence/prefix-tallies.ts';
+import { shownPrefix } from '../collect/prefix-tallies.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import type { Client } from '../client/client.ts';
 import { clusterAt, type Past, snapshotAt } from '../fix/bring-back/key-store.ts';

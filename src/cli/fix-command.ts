@@ -3,7 +3,7 @@ import { nowMs, orAborted } from '../base/clock.ts';
 import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount, formatList } from '../base/figures.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { describeDistribution } from '../checks/repairs/by-distribution.ts';
 import {
   confirmationQuestion,

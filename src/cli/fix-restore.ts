@@ -1,6 +1,6 @@
 /** `bench fix restore`: of a snapshot, or of the data directories that are left. */
 import { ExitCode } from '../base/failure.ts';
-import { isBareDirectory } from '../bench/evidence/backup.ts';
+import { isBareDirectory } from '../collect/backup.ts';
 import { writeCopy } from '../fix/forced-copy.ts';
 import { restoreInstructions } from '../fix/restore.ts';
 import { wayBack } from '../fix/restore-directories.ts';

@@ -9,7 +9,7 @@ import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
-import { read } from '../bench/evidence/tcp-sockets.ts';
+import { read } from '../collect/tcp-sockets.ts';
 import { isOn, listOf, settingOf, valueOf } from '../checks/config/settings.ts';
 import { lasting, type LocalMember, localMembers, pathsOf, processesNamed, wordsOf } from './local-members.ts';
 

@@ -4,8 +4,8 @@
  */
 import { access, constants, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { type LocalEtcd, localEtcds, ownPath } from '../bench/evidence/local-etcds.ts';
-import { processIds, read } from '../bench/evidence/tcp-sockets.ts';
+import { type LocalEtcd, localEtcds, ownPath } from '../collect/local-etcds.ts';
+import { processIds, read } from '../collect/tcp-sockets.ts';
 import { launchesIn } from '../checks/config/formats/index.ts';
 import { variablesStart } from '../checks/config/formats/variables-file.ts';
 import type { Launch, OtherFiles, Placed } from '../checks/config/launch.ts';

@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline/promises';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
-import type { LocalEtcd } from '../bench/evidence/local-etcds.ts';
+import type { LocalEtcd } from '../collect/local-etcds.ts';
 
 /** "an etcd runs here (pid 812)". Null if there is none. */
 export function neighbourWords(etcds: readonly LocalEtcd[]): string | null {

@@ -1,7 +1,7 @@
 /** What a run says beside its answer: before the load what it takes and leaves out, and after it what is left. */
 import { formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { localEtcds } from '../bench/evidence/local-etcds.ts';
+import { localEtcds } from '../collect/local-etcds.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { removalCommand } from '../bench/guards/cleanup.ts';
 import type { RoundResult, TargetInfo } from '../bench/result/result.ts';

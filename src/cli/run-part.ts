@@ -5,7 +5,7 @@ import { utf8 } from '../base/bytes.ts';
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
-import { targetFailure } from '../bench/guards/control.ts';
+import { targetFailure } from '../client/control.ts';
 import { meetingPath } from '../bench/guards/preflight.ts';
 import type { PhaseReports } from '../bench/load/phase-result.ts';
 import { Meeting } from '../bench/parts/meeting.ts';

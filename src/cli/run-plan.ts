@@ -1,6 +1,6 @@
 /** What `bench run` is asked to do: flags and workload become a question and its targets. Nothing is started or written here. */
 import { Failure } from '../base/failure.ts';
-import { targetFailure } from '../bench/guards/control.ts';
+import { targetFailure } from '../client/control.ts';
 import { openControl } from '../bench/guards/control-clients.ts';
 import { checkGuards } from '../bench/guards/preflight.ts';
 import { readDisks } from '../bench/targets/disks.ts';

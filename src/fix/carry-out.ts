@@ -5,7 +5,7 @@ import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import {
   blockerOf,

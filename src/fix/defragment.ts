@@ -1,6 +1,6 @@
 /** Gives unused space back, one member after the other. */
 import { formatBytes } from '../base/figures.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
 import { defragDangers, defragmented, planDefragmentation, unusedBytes } from '../checks/repairs/defragmentation.ts';

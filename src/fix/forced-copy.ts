@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { Failure, systemReason } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { syncPath } from '../base/files.ts';
-import { bytesOf, copyFiles, type DataFile, filesOf } from '../bench/evidence/data-files.ts';
+import { bytesOf, copyFiles, type DataFile, filesOf } from '../collect/data-files.ts';
 import { roomUnder } from '../metrics/disk-room.ts';
 import { commitWholeLog, readWholeLog } from '../wal/whole-log.ts';
 import { refused, stuck } from './procedure.ts';

@@ -2,8 +2,8 @@
 import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
-import type { ClusterEvidence, MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
-import { withheld } from '../bench/evidence/server-calls.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { withheld } from '../collect/server-calls.ts';
 import { memberState, quorumStateOf } from '../checks/cluster/member-state.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';

@@ -3,8 +3,8 @@
  * what is still to do, so a procedure that was interrupted can be started again.
  */
 import { ExitCode, Failure } from '../base/failure.ts';
-import { withheld } from '../bench/evidence/server-calls.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import { withheld } from '../collect/server-calls.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';

@@ -1,8 +1,8 @@
 /** Finds the members to replace in the list of members, by what the user calls them. */
 import { formatList } from '../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { namesOf } from '../checks/cluster/remedies.ts';
-import { unseen } from '../bench/evidence/seen.ts';
+import { unseen } from '../collect/seen.ts';
 import { refused } from './procedure.ts';
 
 /** As the list had it, or would have it. */

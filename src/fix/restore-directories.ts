@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { capital, formatBytes, formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { bytesOf } from '../bench/evidence/data-files.ts';
-import { type DirectoryEvidence, gatherDirectories } from '../bench/evidence/directories.ts';
+import { bytesOf } from '../collect/data-files.ts';
+import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
 import { type Choice, choose, lackOf, nameIn, type Stored, type Whole } from '../checks/directories/choice.ts';
 import { writesAfter } from '../checks/directories/logs.ts';
 import {

@@ -5,7 +5,7 @@
 import { basename, resolve } from 'node:path';
 import { formatBytes, formatCount, formatNumber } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../bench/evidence/backup.ts';
+import type { BackupEvidence } from '../collect/backup.ts';
 import { unpackCommands } from '../checks/backup-checks.ts';
 import { isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';

@@ -7,8 +7,8 @@
 import { open } from 'node:fs/promises';
 import { Failure } from '../base/failure.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
-import { type BackupEvidence, gatherBackup } from '../bench/evidence/backup.ts';
-import { type KeyMark, keyMarksIn } from '../bench/evidence/distribution-marks.ts';
+import { type BackupEvidence, gatherBackup } from '../collect/backup.ts';
+import { type KeyMark, keyMarksIn } from '../collect/distribution-marks.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { refused } from './procedure.ts';
 

@@ -7,8 +7,8 @@ import { open, rename, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { messageOf } from '../base/failure.ts';
 import { formatBytes, formatNumber } from '../base/figures.ts';
-import { gatherBackup } from '../bench/evidence/backup.ts';
-import type { MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
+import { gatherBackup } from '../collect/backup.ts';
+import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { snapshotFile } from '../checks/repairs/print-steps.ts';
 import { type StepContext, stuck } from './procedure.ts';
 

@@ -1,6 +1,6 @@
 /** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
 import { formatShare } from '../base/figures.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
 import { liveDataRemedy } from '../checks/cluster/space-remedies.ts';

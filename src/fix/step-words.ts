@@ -1,7 +1,7 @@
 /** The steps of a repair as somebody reads them before he agrees. */
 import { formatDurationMs } from '../base/duration.ts';
 import { formatBytes, formatList } from '../base/figures.ts';
-import { type ClusterEvidence, statusOf } from '../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { defragMsOf } from '../checks/repairs/defragmentation.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { keptWords } from '../checks/repairs/space.ts';

@@ -4,8 +4,8 @@
  */
 import { nowMs, sleep } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import type { ClusterEvidence, MemberEvidence } from '../bench/evidence/cluster-evidence.ts';
-import { unanswered } from '../bench/guards/control.ts';
+import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { unanswered } from '../client/control.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { namesOf } from '../checks/cluster/remedies.ts';
 import { answering } from '../checks/repairs/print-steps.ts';

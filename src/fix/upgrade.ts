@@ -1,6 +1,6 @@
 /** Brings all members to another release, one after the other. Somebody replaces the programs; this says when, and watches. */
 import { formatList } from '../base/figures.ts';
-import type { ClusterEvidence } from '../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import type { Finding } from '../checks/check.ts';
 import { quorumStateOf } from '../checks/cluster/member-state.ts';
 import { namesOf } from '../checks/cluster/remedies.ts';

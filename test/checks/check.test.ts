@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { found, foundExcept, type Seen, unseen } from '../../src/bench/evidence/seen.ts';
+import { found, foundExcept, type Seen, unseen } from '../../src/collect/seen.ts';
 import { type Check, check, judgeAll, warnIf } from '../../src/checks/check.ts';
 
 const size: Check<Seen<number>> = check({

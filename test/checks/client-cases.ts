@@ -5,9 +5,9 @@ import type {
   MemberEvidence,
   ReadEvidence,
   ServiceCounts,
-} from '../../src/bench/evidence/cluster-evidence.ts';
-import type { ClientEvidence } from '../../src/bench/evidence/client-tallies.ts';
-import { found } from '../../src/bench/evidence/seen.ts';
+} from '../../src/collect/cluster-evidence.ts';
+import type { ClientEvidence } from '../../src/collect/client-tallies.ts';
+import { found } from '../../src/collect/seen.ts';
 import {
   away,
   type ClusterCase,

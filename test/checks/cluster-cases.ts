@@ -1,5 +1,5 @@
 /** A healthy cluster of three, and for every check of a cluster something that it must notice. */
-import type { BackupEvidence } from '../../src/bench/evidence/backup.ts';
+import type { BackupEvidence } from '../../src/collect/backup.ts';
 import type {
   CertificateEvidence,
   ClusterEvidence,
@@ -12,8 +12,8 @@ import type {
   StatusEvidence,
   UseEvidence,
   WorkEvidence,
-} from '../../src/bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../src/bench/evidence/seen.ts';
+} from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
 
 const mib = 1024 ** 2;
 

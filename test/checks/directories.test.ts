@@ -1,7 +1,7 @@
 /** Whose data a cluster starts from. test/peers/cli/whose-data.test.ts follows the answers on real members. */
 import { expect, it } from 'vitest';
-import type { DirectoryEvidence } from '../../src/bench/evidence/directories.ts';
-import { found, unseen } from '../../src/bench/evidence/seen.ts';
+import type { DirectoryEvidence } from '../../src/collect/directories.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
 import { judgeDirectories } from '../../src/checks/directories/directories-verdict.ts';
 

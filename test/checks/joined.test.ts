@@ -1,8 +1,8 @@
 /** A log or some settings explain a finding only if they are of that member and of that time, and never change the exit code. */
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvidence } from '../../src/bench/evidence/cluster-evidence.ts';
-import { ownersIn } from '../../src/bench/evidence/member-log.ts';
-import { found } from '../../src/bench/evidence/seen.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { ownersIn } from '../../src/collect/member-log.ts';
+import { found } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
 import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';

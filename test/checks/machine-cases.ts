@@ -1,7 +1,7 @@
 /** A machine that is ready for etcd, and what else one may be. */
 import type { CheckWord } from '../../src/checks/check-verdict.ts';
-import { found } from '../../src/bench/evidence/seen.ts';
-import type { DiskWindow } from '../../src/bench/evidence/disk-test.ts';
+import { found } from '../../src/collect/seen.ts';
+import type { DiskWindow } from '../../src/collect/disk-test.ts';
 import type { LoadEvidence, MachineEvidence } from '../../src/checks/machine/evidence.ts';
 
 const gib = 1024 ** 3;

@@ -1,6 +1,6 @@
 /** Clusters whose members are down, cut off, unstarted or elsewhere, with the first sentence about each. */
-import type { ClusterEvidence, MemberEvidence, OutsiderEvidence } from '../../src/bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../src/bench/evidence/seen.ts';
+import type { ClusterEvidence, MemberEvidence, OutsiderEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
 import { type ClusterCase, healthy } from './cluster-cases.ts';
 
 /**

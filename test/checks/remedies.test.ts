@@ -1,7 +1,7 @@
 /** Who may be replaced, and the lines that do it. */
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvidence, MemberEvidence } from '../../src/bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../src/bench/evidence/seen.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
 import { guidedFix, guidedReplacement, mayReplace } from '../../src/checks/cluster/remedies.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../src/checks/repairs/replacement.ts';

@@ -1,8 +1,8 @@
 /** What `bench check --upgrade-to` and `bench fix upgrade` make of evidence. test/peers/cli/upgrade*.test.ts have real clusters. */
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvidence } from '../../src/bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../src/bench/evidence/seen.ts';
-import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/bench/evidence/upgrade-evidence.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
+import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/collect/upgrade-evidence.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
 import { targetOf, wantedFor } from '../../src/checks/upgrade/route.ts';

@@ -1,7 +1,7 @@
 /** The commands that `bench check` prints are the steps that `bench fix` carries out. */
 import { expect, it } from 'vitest';
-import type { ClusterEvidence } from '../../src/bench/evidence/cluster-evidence.ts';
-import { found } from '../../src/bench/evidence/seen.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found } from '../../src/collect/seen.ts';
 import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
 import { withUniqueNames } from '../../src/checks/cluster/unique-names.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';

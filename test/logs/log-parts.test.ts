@@ -4,7 +4,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { createRandom } from '../../src/base/random.ts';
 import { filesIn } from '../../src/base/tar.ts';
-import { LogPartsReader } from '../../src/bench/evidence/log-parts.ts';
+import { LogPartsReader } from '../../src/collect/log-parts.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 
 const savedMs = Date.UTC(2026, 11, 20, 16);

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readLogs } from '../../src/bench/evidence/read-logs.ts';
+import { readLogs } from '../../src/collect/read-logs.ts';
 import { ways } from '../../src/troubles/table.gen.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 

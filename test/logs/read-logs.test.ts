@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readLogs } from '../../src/bench/evidence/read-logs.ts';
+import { readLogs } from '../../src/collect/read-logs.ts';
 import { toldOf } from '../tools/told.ts';
 import { judgeEvidence } from '../../src/checks/evidence.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';

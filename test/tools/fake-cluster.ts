@@ -5,7 +5,7 @@
 import type { DeepPartial } from '../../src/api/message.ts';
 import { KV, Maintenance, type UnaryMethod } from '../../src/api/methods.ts';
 import { compareBytes, utf8, utf8Text } from '../../src/base/bytes.ts';
-import type { MemberCaller } from '../../src/bench/guards/control.ts';
+import type { MemberCaller } from '../../src/client/control.ts';
 import { Code, StatusError } from '../../src/wire/status.ts';
 
 interface KeyRange {

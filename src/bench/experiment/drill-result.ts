@@ -5,7 +5,7 @@
 import { KV } from '../../api/methods.ts';
 import { prefixEnd, utf8 } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
-import { type Caller, type MemberCaller, unanswered } from '../guards/control.ts';
+import { type Caller, type MemberCaller, unanswered } from '../../client/control.ts';
 import type { AcknowledgedPuts } from '../load/recorder.ts';
 import type { LoadOutcome } from '../load/load-spec.ts';
 import { phaseAt, Plan } from '../plan/plan.ts';

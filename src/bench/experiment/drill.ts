@@ -9,7 +9,7 @@ import { nowMs, sleep } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { mixSeed } from '../../base/random.ts';
 import type { TlsSettings } from '../../client/channel.ts';
-import { targetFailure } from '../guards/control.ts';
+import { targetFailure } from '../../client/control.ts';
 import type { LoadProgress } from '../load/load-spec.ts';
 import type { EventResult, HistoryCall } from '../result/result.ts';
 import {

@@ -7,7 +7,7 @@ import { prefixEnd, utf8 } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { Failure } from '../../base/failure.ts';
 import type { Control } from '../guards/control-clients.ts';
-import { type MemberCaller, memberStatus, unanswered } from '../guards/control.ts';
+import { type MemberCaller, memberStatus, unanswered } from '../../client/control.ts';
 import { startNeighbour } from '../targets/neighbour.ts';
 import type { PeerNetwork } from '../targets/peer-network.ts';
 import type { Disturbance } from '../targets/peer-proxies.ts';

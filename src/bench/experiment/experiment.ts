@@ -7,7 +7,7 @@
 import { nowMs } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { Failure } from '../../base/failure.ts';
-import { interrupted } from '../guards/control.ts';
+import { interrupted } from '../../client/control.ts';
 import type { LoadProgress } from '../load/load-spec.ts';
 import type { Pair, RoundResult, RunFailure, TargetInfo } from '../result/result.ts';
 import { fileNameOf } from '../result/run-directory.ts';

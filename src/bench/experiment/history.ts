@@ -13,7 +13,7 @@ import { messageOf } from '../../base/failure.ts';
 import { ConnectFailure } from '../../client/connect-failure.ts';
 import { wasNotSent } from '../../client/retry-policy.ts';
 import type { Control } from '../guards/control-clients.ts';
-import { unanswered } from '../guards/control.ts';
+import { unanswered } from '../../client/control.ts';
 import type { HistoryCall } from '../result/result.ts';
 
 const clientsPerMember = 2;

@@ -5,7 +5,7 @@
 import { KV, Lease } from '../../api/methods.ts';
 import { prefixEnd, utf8, utf8Text } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
-import { type Caller, unanswered } from '../guards/control.ts';
+import { type Caller, unanswered } from '../../client/control.ts';
 import type { UpgradeResult } from '../result/upgrade-result.ts';
 
 const longSeconds = 24 * 3600;

@@ -9,7 +9,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
 import { hasLeases, removeKeys, revokeLeases } from '../guards/cleanup.ts';
-import { type FullStatus, interrupted, targetFailure } from '../guards/control.ts';
+import { type FullStatus, interrupted, targetFailure } from '../../client/control.ts';
 import type { User } from '../../client/token-source.ts';
 import { type Control, openControl } from '../guards/control-clients.ts';
 import { type LoadEvents, type LoadOutcome, loadPart, type LoadProgress, type LoadSpec } from '../load/load-spec.ts';

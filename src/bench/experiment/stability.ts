@@ -2,7 +2,7 @@
 import { Maintenance } from '../../api/methods.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Control } from '../guards/control-clients.ts';
-import type { MemberCaller } from '../guards/control.ts';
+import type { MemberCaller } from '../../client/control.ts';
 
 const steadySeconds = 3;
 /** How often the load reports its rate. */

@@ -9,7 +9,7 @@ import type { StoredMember } from '../../bolt/stored-members.ts';
 import { ConnectFailure } from '../../client/connect-failure.ts';
 import { wasNotSent } from '../../client/retry-policy.ts';
 import { StatusError } from '../../wire/status.ts';
-import type { Caller } from '../guards/control.ts';
+import type { Caller } from '../../client/control.ts';
 import type { UpgradeFault } from '../result/upgrade-result.ts';
 
 export interface ListedMember extends StoredMember {

@@ -12,7 +12,7 @@ import { concatBytes, prefixEnd, utf8 } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { messageOf } from '../../base/failure.ts';
 import type { CleanupResult } from '../result/result.ts';
-import { type Caller, countKeys } from './control.ts';
+import { type Caller, countKeys } from '../../client/control.ts';
 import { isLeaseOf } from '../plan/lane-memory.ts';
 import type { Workload } from '../workload/workload.ts';
 

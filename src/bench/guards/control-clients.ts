@@ -11,7 +11,7 @@ import type { User } from '../../client/token-source.ts';
 import type { Metadata } from '../../wire/contract.ts';
 import { Code, StatusError } from '../../wire/status.ts';
 import { idleLimitMs } from './cleanup.ts';
-import type { Caller, MemberCaller } from './control.ts';
+import type { Caller, MemberCaller } from '../../client/control.ts';
 
 export interface Control {
   /** Calls any member that is alive. Calls end early when `signal` aborts. */

@@ -19,7 +19,7 @@ import {
   type MemberCaller,
   memberStatus,
   type MemberStatus,
-} from './control.ts';
+} from '../../client/control.ts';
 import { defaultQuotaBytes } from './quota-guard.ts';
 import { quotaBound, type WriteBound } from '../load/load-spec.ts';
 import { openFilesMax } from '../../metrics/process-metrics.ts';

@@ -2,9 +2,9 @@
 import { Failure, messageOf } from '../../base/failure.ts';
 import type { Client } from '../../client/client.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
-import type { TrafficEvidence } from '../evidence/cluster-evidence.ts';
-import { isKind, prefixOf, shownPrefix } from '../evidence/prefix-tallies.ts';
-import { found, type Seen, unseen } from '../evidence/seen.ts';
+import type { TrafficEvidence } from '../../collect/cluster-evidence.ts';
+import { isKind, prefixOf, shownPrefix } from '../../collect/prefix-tallies.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { HotKeys } from './hot-keys.ts';
 import {
   defaultBytesPerSecMax,

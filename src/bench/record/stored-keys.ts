@@ -1,6 +1,6 @@
 /** What is stored below each prefix: how many keys, and how large they and their values are. No I/O. */
 import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
-import { parentOf, prefixOf, type Sample, shownPrefix } from '../evidence/prefix-tallies.ts';
+import { parentOf, prefixOf, type Sample, shownPrefix } from '../../collect/prefix-tallies.ts';
 import { Sizes } from './sizes.ts';
 
 export class StoredPrefix {

@@ -14,7 +14,7 @@ import { sum } from '../../base/sum.ts';
 import type { Client } from '../../client/client.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { StatusError } from '../../wire/status.ts';
-import { isKind, parentOf, prefixOf, shownPrefix } from '../evidence/prefix-tallies.ts';
+import { isKind, parentOf, prefixOf, shownPrefix } from '../../collect/prefix-tallies.ts';
 import { Sizes } from './sizes.ts';
 
 export interface TrafficOptions {

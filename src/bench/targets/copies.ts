@@ -9,8 +9,8 @@ import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Failure, systemReason } from '../../base/failure.ts';
 import { formatCount, formatList, formatNumber } from '../../base/figures.ts';
 import type { StoredMember } from '../../bolt/stored-members.ts';
-import { type DataDirectory, readDataDirectory } from '../evidence/data-directory.ts';
-import { copyFiles, type DataFile, filesOf, isHeld } from '../evidence/data-files.ts';
+import { type DataDirectory, readDataDirectory } from '../../collect/data-directory.ts';
+import { copyFiles, type DataFile, filesOf, isHeld } from '../../collect/data-files.ts';
 import { membersMax } from './started-cluster.ts';
 
 export interface Copy extends DataDirectory {

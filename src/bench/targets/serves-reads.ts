@@ -10,7 +10,7 @@ import { utf8 } from '../../base/bytes.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import { Client } from '../../client/client.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
-import { unanswered } from '../guards/control.ts';
+import { unanswered } from '../../client/control.ts';
 
 const timeoutMs = 1_000;
 

@@ -10,7 +10,7 @@ import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { sleep } from '../../base/clock.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
-import { interrupted } from '../guards/control.ts';
+import { interrupted } from '../../client/control.ts';
 import type { UpgradeFault } from '../result/upgrade-result.ts';
 import { ChildServer, cleanEnvironment } from './child-server.ts';
 import type { ClusterTls } from './cluster-certificates.ts';

@@ -13,10 +13,10 @@ import { ExitCode, Failure, messageOf, systemCodeOf, systemReason } from '../../
 import { formatShare } from '../../base/figures.ts';
 import { BoltFile, type BoltSource } from '../../bolt/bolt-file.ts';
 import type { Client } from '../../client/client.ts';
-import { type BackupEvidence, databaseOf } from '../evidence/backup.ts';
-import { type SavedKeys, savedKeys, servedKeys } from '../evidence/key-digest.ts';
-import { type Restored, type TriedRestore, untried } from '../evidence/tried-restore.ts';
-import { activeAlarms } from '../guards/control.ts';
+import { type BackupEvidence, databaseOf } from '../../collect/backup.ts';
+import { type SavedKeys, savedKeys, servedKeys } from '../../collect/key-digest.ts';
+import { type Restored, type TriedRestore, untried } from '../../collect/tried-restore.ts';
+import { activeAlarms } from '../../client/control.ts';
 import { TryRoom } from './try-room.ts';
 import { programFor, type TriedFile, type TryProgram, TryServer } from './try-server.ts';
 

@@ -2,8 +2,8 @@
 import { stat, statfs } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { formatBytes } from '../../base/figures.ts';
-import { localEtcds } from '../evidence/local-etcds.ts';
-import { type Untried, untried } from '../evidence/tried-restore.ts';
+import { localEtcds } from '../../collect/local-etcds.ts';
+import { type Untried, untried } from '../../collect/tried-restore.ts';
 
 const MiB = 2 ** 20;
 /** A server allocates the file of its log, and the next one. */

@@ -2,7 +2,7 @@
 import { capital, formatBytes, formatNumber, formatShare } from '../../base/figures.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { Explanation, Troubles } from '../check-verdict.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { blockerOf } from '../repairs/preconditions.ts';
 import { isFullOfLiveData, planSpace } from '../repairs/space.ts';

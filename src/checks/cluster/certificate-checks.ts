@@ -1,6 +1,6 @@
 /** Checks of the certificates of members and clients. */
 import { formatCount } from '../../base/figures.ts';
-import { foundExcept, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
 import { renewCertificates } from '../repairs/distributions/kubeadm.ts';
@@ -11,8 +11,8 @@ import { whoRuns } from '../repairs/who-runs-it.ts';
 import { hasMajority, missedMembers } from './member-state.ts';
 import { namesOf } from './remedies.ts';
 import type { ClusterCheck } from './needs.ts';
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { useAs } from '../../bench/evidence/member-probe.ts';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { useAs } from '../../collect/member-probe.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
 const dayMs = 24 * 3600 * 1e3;

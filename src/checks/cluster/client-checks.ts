@@ -1,8 +1,8 @@
 /** Checks of what clients do to a cluster: connections, watches and leases that they leave behind, watches that they do not read, and logins. */
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import { check } from '../check.ts';
-import type { BacklogEvidence, ClusterEvidence, UseEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import type { Seen } from '../../bench/evidence/seen.ts';
+import type { BacklogEvidence, ClusterEvidence, UseEvidence } from '../../collect/cluster-evidence.ts';
+import type { Seen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { sum } from '../../base/sum.ts';

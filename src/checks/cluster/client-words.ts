@@ -1,7 +1,7 @@
 /** What a client is, as far as its program or its address tells it. */
 import { formatNumber } from '../../base/figures.ts';
-import type { ClientEvidence, ProgramEvidence } from '../../bench/evidence/client-tallies.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClientEvidence, ProgramEvidence } from '../../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 
 /** Programs that stand for others. `ssh` is a tunnel. */
 const proxies =

@@ -1,7 +1,7 @@
 /** Tells who uses the members on this machine, from the evidence of `--traffic`: a sentence, and the figures. */
 import { capital, formatBytes, formatCount, formatList, formatShare } from '../../base/figures.ts';
-import type { ClientEvidence, ClientsEvidence } from '../../bench/evidence/client-tallies.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClientEvidence, ClientsEvidence } from '../../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { sum } from '../../base/sum.ts';
 import { nameWithId } from './member-state.ts';
 import type { CheckClients } from '../check-verdict.ts';

@@ -1,9 +1,9 @@
 /** Judges what fills the database, from the evidence of `--contents`: a sentence, a remedy, the figures, and one check. */
 import { formatBytes, formatCount, formatShare } from '../../base/figures.ts';
-import type { ContentsEvidence } from '../../bench/evidence/contents.ts';
-import { known, type Seen } from '../../bench/evidence/seen.ts';
-import type { PrefixEvidence } from '../../bench/evidence/prefix-tallies.ts';
-import { type ClusterEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import type { ContentsEvidence } from '../../collect/contents.ts';
+import { known, type Seen } from '../../collect/seen.ts';
+import type { PrefixEvidence } from '../../collect/prefix-tallies.ts';
+import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { type Check, check } from '../check.ts';

@@ -1,8 +1,8 @@
 /** Different data on different members: the check, the advice for the alarm CORRUPT, and the cause of both. */
 import { formatNumber } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
-import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { check, type CheckJudgement } from '../check.ts';
 import type { Explanation } from '../check-verdict.ts';

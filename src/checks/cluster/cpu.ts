@@ -1,12 +1,7 @@
 /** Whether members have CPU left. Slow syncs and late heartbeats are often nothing else. */
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
-import {
-  type ClusterEvidence,
-  cpuShare,
-  cpuShareMax,
-  type WorkEvidence,
-} from '../../bench/evidence/cluster-evidence.ts';
-import type { Seen } from '../../bench/evidence/seen.ts';
+import { type ClusterEvidence, cpuShare, cpuShareMax, type WorkEvidence } from '../../collect/cluster-evidence.ts';
+import type { Seen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { check } from '../check.ts';
 import type { Explanation } from '../check-verdict.ts';

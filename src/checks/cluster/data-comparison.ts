@@ -5,8 +5,8 @@
  * A majority proves who is many, not who is right. Two members that lost their disks make a new, empty cluster if they are started
  * with `--initial-cluster-state=new`, and only the odd one has the data. So nobody is odd who has keys that the majority lacks.
  */
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { hasEqualData, hasOtherData } from '../../bench/evidence/other-data.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { hasEqualData, hasOtherData } from '../../collect/other-data.ts';
 
 export interface DataComparison {
   /** The voters with equal data, if they are a majority of all voters and have every key; otherwise none. */

@@ -5,7 +5,7 @@ import {
   type MemberEvidence,
   type OutsiderEvidence,
   statusOf,
-} from '../../bench/evidence/cluster-evidence.ts';
+} from '../../collect/cluster-evidence.ts';
 import { byDistribution, describeDistribution } from '../repairs/by-distribution.ts';
 import { isVendor } from '../repairs/distribution.ts';
 import { findData, isStopped, stopControlPlane } from '../repairs/distributions/kubeadm.ts';

@@ -3,8 +3,8 @@
  * snapshot. It counts as a voter from the start.
  */
 import { formatCount } from '../../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence, SnapshotsEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import type { ClusterEvidence, MemberEvidence, SnapshotsEvidence } from '../../collect/cluster-evidence.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check } from '../check.ts';

@@ -1,8 +1,8 @@
 /** Finds the one client that is the reason for a trouble, from the evidence of `--traffic`. */
 import { formatBytes, formatNumber, formatShare } from '../../base/figures.ts';
-import type { ClientEvidence, ClientsEvidence } from '../../bench/evidence/client-tallies.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { known } from '../../bench/evidence/seen.ts';
+import type { ClientEvidence, ClientsEvidence } from '../../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { nameWithId } from './member-state.ts';
 import { allOf, check, type Finding, isFound, type Problem } from '../check.ts';

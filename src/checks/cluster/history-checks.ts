@@ -6,8 +6,8 @@ import {
   type HistoryEvidence,
   type MemberEvidence,
   statusOf,
-} from '../../bench/evidence/cluster-evidence.ts';
-import { known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+} from '../../collect/cluster-evidence.ts';
+import { known, type Seen, unseen } from '../../collect/seen.ts';
 import { historyRules } from '../../troubles/rules.gen.ts';
 import { hourWords } from './member-words.ts';
 import { check, warnIf } from '../check.ts';

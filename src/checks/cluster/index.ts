@@ -1,6 +1,6 @@
 /** All checks of a running cluster: first what stops it, then what slows it down, then what will be a problem later. */
 import type { Check } from '../check.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Profile } from '../profiles.ts';
 import { certificates } from './certificate-checks.ts';
 import { connections, leases, logins, slowWatchers, watchers } from './client-checks.ts';

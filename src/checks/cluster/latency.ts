@@ -4,8 +4,8 @@
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatList } from '../../base/figures.ts';
-import type { ClusterEvidence, LatencyEvidence, TimesEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import type { Seen } from '../../bench/evidence/seen.ts';
+import type { ClusterEvidence, LatencyEvidence, TimesEvidence } from '../../collect/cluster-evidence.ts';
+import type { Seen } from '../../collect/seen.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';

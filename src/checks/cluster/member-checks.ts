@@ -1,9 +1,9 @@
 /** Checks of each member: whether it runs, and whether the others can connect to it. */
 import { formatCount, formatList } from '../../base/figures.ts';
 import { comment, shellLine, withFlag } from '../../base/shell-line.ts';
-import { withheld } from '../../bench/evidence/server-calls.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../bench/evidence/seen.ts';
+import { withheld } from '../../collect/server-calls.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { found, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubleIn } from '../../troubles/find-trouble.ts';
 import { filled } from '../../troubles/tell.ts';

@@ -2,7 +2,7 @@
  * How each member is, from what it says itself and what the others see of it: a pure function of the evidence. No single
  * witness is enough. A member may be out of reach for this machine and work, or answer here and be cut off from the others.
  */
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 
 /**

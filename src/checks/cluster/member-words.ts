@@ -1,5 +1,5 @@
 /** Says how members are, and by whose word, in sentences for somebody who does not know this tool. */
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { formatCount } from '../../base/figures.ts';
 import {
   isAwake,

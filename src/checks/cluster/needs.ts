@@ -6,8 +6,8 @@ import {
   type ServiceEvidence,
   type StatusEvidence,
   statusOf,
-} from '../../bench/evidence/cluster-evidence.ts';
-import { found, foundExcept, known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+} from '../../collect/cluster-evidence.ts';
+import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
 import type { Check } from '../check.ts';
 import { quorumStateOf } from './member-state.ts';
 

@@ -1,6 +1,6 @@
 /** The check that every server that answers belongs to the cluster, and the way back for one that does not. */
 import { formatCount, formatNumber } from '../../base/figures.ts';
-import { type ClusterEvidence, type OutsiderEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type OutsiderEvidence } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import type { Check } from '../check.ts';
 import { describeDistribution } from '../repairs/by-distribution.ts';

@@ -1,6 +1,6 @@
 /** The addresses at which members look for each other, as the member list has them. */
-import { endpointOf, isLocal } from '../../bench/evidence/ask-servers.ts';
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import { endpointOf, isLocal } from '../../collect/ask-servers.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { onMachine } from '../repairs/plain.ts';
 import { newAddress } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';

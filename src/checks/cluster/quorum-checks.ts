@@ -2,9 +2,9 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
 import { comment } from '../../base/shell-line.ts';
-import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { check } from '../check.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';

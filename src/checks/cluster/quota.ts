@@ -1,5 +1,5 @@
 /** Each member's own quota. etcd refuses every write in the cluster as soon as one member has reached its own. */
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
 /** From this share on a quota is nearly reached. */

@@ -1,7 +1,7 @@
 /** Checks of what clients get when they read: whether each member answers them, and how much they ask for at once. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes } from '../../base/figures.ts';
-import { endpointOf, isLocal } from '../../bench/evidence/ask-servers.ts';
+import { endpointOf, isLocal } from '../../collect/ask-servers.ts';
 import {
   bulkBytes,
   bulkBytesMin,
@@ -9,8 +9,8 @@ import {
   type MemberEvidence,
   type ReadEvidence,
   statusOf,
-} from '../../bench/evidence/cluster-evidence.ts';
-import { unseen } from '../../bench/evidence/seen.ts';
+} from '../../collect/cluster-evidence.ts';
+import { unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { filled } from '../../troubles/tell.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';

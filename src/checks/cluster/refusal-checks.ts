@@ -5,7 +5,7 @@
  * a time-out or an election, which clients try again.
  */
 import { formatNumber } from '../../base/figures.ts';
-import type { CallsEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { CallsEvidence } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { allOf, check } from '../check.ts';

@@ -1,7 +1,7 @@
 /** Who may be replaced, and the guided repair that remedies name above the lines that do the same. */
 import { formatList } from '../../base/figures.ts';
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { valueOf } from '../../bench/guards/cleanup.ts';
 import type { Finding } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';

@@ -1,7 +1,7 @@
 /** Checks of the cluster's setup: its members and their versions. */
 import { formatCount } from '../../base/figures.ts';
 import { allOf, check, type Problem } from '../check.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { describeDistribution } from '../repairs/by-distribution.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planJoin } from './disaster-remedies.ts';

@@ -1,6 +1,6 @@
 /** Checks of the database's space: alarms, the quota, unused pages, and history that is not compacted. */
 import { formatBytes, formatCount, formatShare } from '../../base/figures.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { isCorrupt } from './data-comparison.ts';
 import { check, type CheckJudgement } from '../check.ts';

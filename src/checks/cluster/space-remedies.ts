@@ -1,7 +1,7 @@
 /** What makes room in a database, in words, with the steps of the repair as commands. */
 import { capital, formatBytes, formatShare } from '../../base/figures.ts';
 import { comment, shellLine } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { isCorrupt } from './data-comparison.ts';
 import type { CheckJudgement } from '../check.ts';
 import { defragPauses } from '../repairs/defragmentation.ts';

@@ -1,8 +1,8 @@
 /** Checks of the cluster's speed: elections, the network between members, and their clocks. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber } from '../../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { type Seen, unseen } from '../../bench/evidence/seen.ts';
+import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collect/cluster-evidence.ts';
+import { type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { hourWords } from './member-words.ts';
 import { nameWithId } from './member-state.ts';

@@ -7,8 +7,8 @@ import {
   type PrefixTrafficEvidence,
   statusOf,
   type TrafficEvidence,
-} from '../../bench/evidence/cluster-evidence.ts';
-import { known } from '../../bench/evidence/seen.ts';
+} from '../../collect/cluster-evidence.ts';
+import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check, type Finding, isFound } from '../check.ts';

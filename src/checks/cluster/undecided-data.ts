@@ -3,8 +3,8 @@
  * asked. Then nobody is removed, emptied or replaced. What each has is saved first, and somebody looks into it.
  */
 import { formatNumber } from '../../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import type { KeySetsEvidence, KeySideEvidence } from '../../bench/evidence/key-sets.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { KeySetsEvidence, KeySideEvidence } from '../../collect/key-sets.ts';
 import type { CheckJudgement } from '../check.ts';
 import { compareData } from './data-comparison.ts';
 import { restoreCommand } from './disaster-remedies.ts';

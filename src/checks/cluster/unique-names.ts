@@ -1,5 +1,5 @@
 /** One name for one member, in all that is said about a cluster. */
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 
 /** etcd allows two members with one name. Advice about one of them must not reach the other, nor its --initial-cluster. */
 export function withUniqueNames(evidence: ClusterEvidence): ClusterEvidence {

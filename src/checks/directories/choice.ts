@@ -3,7 +3,7 @@
  *
  * An acknowledged write is in the logs of a majority. So the newest log of any majority has all of them, and fewer logs prove nothing.
  */
-import type { DatabaseEvidence, DirectoryEvidence, LogEvidence } from '../../bench/evidence/directories.ts';
+import type { DatabaseEvidence, DirectoryEvidence, LogEvidence } from '../../collect/directories.ts';
 import { commonIndex, firstIndexOf, hasOwnHistory, lastOf, newestFirst, writesAfter } from './logs.ts';
 
 export type Logged = DirectoryEvidence & { readonly log: { readonly value: LogEvidence } };

@@ -1,6 +1,6 @@
 /** The verdict on data directories: whose data to start from, and whether an acknowledged write can be missing. */
 import { formatCount, formatNumber } from '../../base/figures.ts';
-import type { DirectoryEvidence } from '../../bench/evidence/directories.ts';
+import type { DirectoryEvidence } from '../../collect/directories.ts';
 import { directoriesRules as rules } from '../../troubles/rules.gen.ts';
 import type { Answer, Table } from '../answer.ts';
 import { type Check, type Finding, judgeAll } from '../check.ts';

@@ -1,6 +1,6 @@
 /** Compares the logs of two members, by Raft's rule: where both have an entry of the same term, they are equal up to it. */
 import { sum } from '../../base/sum.ts';
-import type { LogEvidence, Span } from '../../bench/evidence/directories.ts';
+import type { LogEvidence, Span } from '../../collect/directories.ts';
 
 export function lastOf({ terms }: LogEvidence): { readonly term: number; readonly index: number } {
   const { term, to } = terms.at(-1)!;

@@ -1,7 +1,7 @@
 /** What `bench check` and `bench fix restore` both say about data directories. */
 import { formatCount, formatList, formatNumber } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import type { DirectoryEvidence } from '../../bench/evidence/directories.ts';
+import type { DirectoryEvidence } from '../../collect/directories.ts';
 import { type Choice, type Lack, lackOf, nameIn, type Way, type Whole } from './choice.ts';
 import { writesAfter } from './logs.ts';
 

@@ -3,7 +3,7 @@
  * say why. What they tell beside that stands below the answer, and is no finding.
  */
 import { capital } from '../../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { Runner } from '../../logs/runners.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import type { Answer, Cause } from '../answer.ts';

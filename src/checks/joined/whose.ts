@@ -1,5 +1,5 @@
 /** Which member of a cluster a log or some settings are of. A name alone does not tell it: many etcds are called `default`. */
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { isKnown, listOf, type Settings, valueOf } from '../config/settings.ts';
 

@@ -1,9 +1,9 @@
 /** Checks whether a disk is fast, steady and free enough for etcd's log. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatNumber, formatPerSecond } from '../../base/figures.ts';
-import type { DiskWindow } from '../../bench/evidence/disk-test.ts';
+import type { DiskWindow } from '../../collect/disk-test.ts';
 import { disturbance } from '../../bench/result/other-users.ts';
-import { found, known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, known, type Seen, unseen } from '../../collect/seen.ts';
 import { machineRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { type Check, check, type CheckJudgement, warnIf } from '../check.ts';

@@ -1,6 +1,6 @@
 /** The evidence about a machine for etcd. Plain data, which machine-checks.ts and disk-checks.ts judge. */
-import type { DiskWindow, OtherWriters } from '../../bench/evidence/disk-test.ts';
-import type { HostEvidence } from '../../bench/evidence/host-facts.ts';
+import type { DiskWindow, OtherWriters } from '../../collect/disk-test.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { VerdictWord } from '../verdict.ts';
 
 /** The loads of `etcdctl check perf`, with the machines of etcd's hardware guide. */

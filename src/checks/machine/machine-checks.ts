@@ -2,7 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import { disturbance, stealFractionMax, stolenWords } from '../../bench/result/other-users.ts';
-import { known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { known, type Seen, unseen } from '../../collect/seen.ts';
 import { machineRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { type Check, check, warnIf } from '../check.ts';

@@ -1,6 +1,6 @@
 /** Chooses the steps for whoever runs a cluster. If the possible distributions differ in them, it lists the steps of each candidate, none of them executable. */
 import { shellLine } from '../../base/shell-line.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { type Distribution, isKubernetes, isVendor } from './distribution.ts';
 import type { HandStep, RepairStep } from './repair.ts';
 import { whoRuns } from './who-runs-it.ts';

@@ -1,5 +1,5 @@
 /** How large a member's database would be after a defragmentation, and how far its own figure can be trusted. */
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
 /** A defragmentation that frees a smaller share of the file does not get a cluster out of a full quota. */

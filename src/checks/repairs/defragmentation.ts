@@ -3,7 +3,7 @@
  * over before: the leases that clients keep alive would end while it stands still, and their keys would be deleted.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor } from './distribution.ts';

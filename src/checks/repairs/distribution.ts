@@ -5,7 +5,7 @@
  * bench has its own procedures only for the two setups that its tests run, standalone etcd and kubeadm. For all others it refers to
  * the vendor (distributions/vendors.ts).
  */
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { about } from './about.ts';
 import type { RepairStep } from './repair.ts';
 

@@ -1,5 +1,5 @@
 /** How an empty member joins the others: the flags for its first start. */
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { shellLine } from '../../base/shell-line.ts';
 
 export type Listed = Pick<MemberEvidence, 'name' | 'ownName' | 'peerUrls'>;

@@ -1,7 +1,7 @@
 /** Replaces a member of an etcd that somebody runs himself, and starts with flags. */
 import { formatList } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { itsData } from '../setting-words.ts';
 import type { Replace } from './distribution.ts';
 import { type Listed, startWords } from './initial-cluster.ts';

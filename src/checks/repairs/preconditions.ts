@@ -3,7 +3,7 @@
  * evaluates them again, on fresh evidence, just before it runs the step.
  */
 import { formatBytes, formatList } from '../../base/figures.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { missedMembers, quorumStateOf } from '../cluster/member-state.ts';
 import { isOutOfSpace, quotaShareOf } from '../cluster/quota.ts';
 import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';

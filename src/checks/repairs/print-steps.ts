@@ -3,7 +3,7 @@
  * host is a comment, so that pasting all lines runs nothing in the wrong place.
  */
 import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { compareData } from '../cluster/data-comparison.ts';

@@ -2,7 +2,7 @@
  * A repair as data: `bench check` prints its steps as commands, and `bench fix` carries them out. So both say the same, and a test
  * can follow a plan on a real cluster. preconditions.ts declares what must be true before each step.
  */
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 
 /** A member as `--initial-cluster` has it. */
 export interface NamedMember {

@@ -5,7 +5,7 @@
  * rejects a new member while a voter is down, so any other order would stop halfway.
  */
 import { shellLine } from '../../base/shell-line.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { compareData, isCorrupt } from '../cluster/data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from '../cluster/member-state.ts';
 import { byDistribution } from './by-distribution.ts';

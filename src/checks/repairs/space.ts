@@ -3,7 +3,7 @@
  * alarm. An hour of history stays, so that watchers that were away for less can go on where they were.
  */
 import { formatCount } from '../../base/figures.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { quorumStateOf, highestRevision } from '../cluster/member-state.ts';
 import {
   isAlarmLeft,

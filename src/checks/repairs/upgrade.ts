@@ -1,5 +1,5 @@
 /** The steps of an upgrade, and the restarts that it may need before. */
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../cluster/member-state.ts';
 import { isAt, versionOf } from '../upgrade/route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';

@@ -2,8 +2,8 @@
  * Who runs the members of a cluster, by what is known of it: names, URLs, certificates and keys. A sign of somebody who runs them is
  * worth more than the keys of a Kubernetes, which may use an etcd that somebody else runs.
  */
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import type { KeyMark } from '../../bench/evidence/distribution-marks.ts';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { KeyMark } from '../../collect/distribution-marks.ts';
 import { about } from './about.ts';
 import { type Distribution, type Kubernetes, plain } from './distribution.ts';
 

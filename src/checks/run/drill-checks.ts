@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber } from '../../base/figures.ts';
 import type { DrillResult, EventResult, HistoryCall, RoundResult } from '../../bench/result/result.ts';
 import { findViolation, type Operation } from '../linearizability.ts';
-import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check } from '../check.ts';

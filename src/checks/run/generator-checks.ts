@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
 import { cpuFractionFull, stealFractionMax, stolenWords } from '../../bench/result/other-users.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import { found, known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, known, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { check, warnIf } from '../check.ts';
 import { latePartsWords } from './parts-check.ts';

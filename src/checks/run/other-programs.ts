@@ -9,7 +9,7 @@ import {
   takeDisk,
 } from '../../bench/result/other-users.ts';
 import type { RunCause } from '../verdict.ts';
-import { known } from '../../bench/evidence/seen.ts';
+import { known } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { check } from '../check.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';

@@ -1,7 +1,7 @@
 /** Checks of the requests: how many failed, and whether they had to wait for a client. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
-import { known } from '../../bench/evidence/seen.ts';
+import { known } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { check } from '../check.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';

@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount } from '../../base/figures.ts';
 import type { TargetInfo } from '../../bench/result/result.ts';
 import { outagesOf, outageWords } from './outages.ts';
-import { found, foundExcept, known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { check, warnIf } from '../check.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';

@@ -1,6 +1,6 @@
 /** Checks of the rehearsal of an upgrade, and the words for its stages and its fault. */
 import { formatCount, formatList } from '../../base/figures.ts';
-import { found, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, type Seen, unseen } from '../../collect/seen.ts';
 import type { UpgradeFault, UpgradeStage } from '../../bench/result/upgrade-result.ts';
 import { type UpgradeSummary, upgradeSummary } from '../../bench/result/upgrade-summary.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';

@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import type { RoundResult, WatchResult } from '../../bench/result/result.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
-import { found, known, type Seen, unseen } from '../../bench/evidence/seen.ts';
+import { found, known, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check, warnIf } from '../check.ts';

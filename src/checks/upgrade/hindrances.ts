@@ -1,5 +1,5 @@
 /** What of a cluster's usual findings keeps a member from being stopped now. */
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import { judgeCluster } from '../cluster/cluster-verdict.ts';

@@ -1,5 +1,5 @@
 /** What the new release makes of the settings that the members have now. */
-import { unseen, found } from '../../bench/evidence/seen.ts';
+import { unseen, found } from '../../collect/seen.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, patchOf, releaseOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';

@@ -1,9 +1,9 @@
 /** Checks of what the new release reads at its start. Only a data directory has it: a backup has neither log nor raft snapshot. */
 import { formatCount, formatList, formatNumber } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
-import type { MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { foundExcept, type Seen, unseen } from '../../bench/evidence/seen.ts';
-import type { ReplayEvidence } from '../../bench/evidence/upgrade-evidence.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
+import type { ReplayEvidence } from '../../collect/upgrade-evidence.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { ageWords } from '../backup-checks.ts';
 import { check } from '../check.ts';

@@ -1,6 +1,6 @@
 /** Which releases lead from one version of etcd to another. A version is `3.6.14`, or `3.6` for any of this minor release. */
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../bench/evidence/cluster-evidence.ts';
-import type { UpgradeOptions } from '../../bench/evidence/upgrade-gather.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { UpgradeOptions } from '../../collect/upgrade-gather.ts';
 import { patchOf, releaseOf } from '../../flags/releases.ts';
 
 /** Without its `v`; null for what is no version of the releases that are known. */

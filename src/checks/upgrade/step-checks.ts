@@ -1,7 +1,7 @@
 /** Checks of the step itself: the releases on the way, the users, and the backup. */
 import { formatList } from '../../base/figures.ts';
 import { comment } from '../../base/shell-line.ts';
-import { foundExcept, unseen } from '../../bench/evidence/seen.ts';
+import { foundExcept, unseen } from '../../collect/seen.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { ageWords, saveWords } from '../backup-checks.ts';

@@ -1,8 +1,8 @@
 /** Compares the member list in the database with the running one. etcd before 3.5.26 did not keep the two equal, and never shows it. */
 import { formatBytes, formatCount, formatList } from '../../base/figures.ts';
-import type { ClusterEvidence, MemberEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import { unseen } from '../../bench/evidence/seen.ts';
-import type { StoredList } from '../../bench/evidence/upgrade-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { unseen } from '../../collect/seen.ts';
+import type { StoredList } from '../../collect/upgrade-evidence.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { check, type CheckJudgement } from '../check.ts';

@@ -1,6 +1,6 @@
 /** What the checks before an upgrade judge. */
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
-import type { UpgradeEvidence } from '../../bench/evidence/upgrade-evidence.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { Check } from '../check.ts';
 import type { Settings } from '../config/settings.ts';
 

@@ -3,7 +3,7 @@ import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { KV } from '../../api/methods.ts';
 import { prefixEnd } from '../../base/bytes.ts';
 import { formatBytes } from '../../base/figures.ts';
-import { type BackupEvidence, databaseOf } from '../../bench/evidence/backup.ts';
+import { type BackupEvidence, databaseOf } from '../../collect/backup.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import type { Client } from '../../client/client.ts';

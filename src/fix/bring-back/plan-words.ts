@@ -1,7 +1,7 @@
 /** What is said about a plan. It stays short for thousands of keys. */
 import { formatBytes, formatCount } from '../../base/figures.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { prefixOf, shownPrefix } from '../../bench/evidence/prefix-tallies.ts';
+import { prefixOf, shownPrefix } from '../../collect/prefix-tallies.ts';
 import { pluralOf } from './object-keys.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { Lost } from './plan.ts';

@@ -3,7 +3,7 @@ import { Maintenance } from '../../api/methods.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import {
   defaultQuotaBytes,
   type GuardedMember,

@@ -1,8 +1,8 @@
 /** Opens the past that the user names, and makes sure that it is one of this cluster. */
 import { objectIn } from '../../api/kubernetes-object.ts';
 import { formatCount } from '../../base/figures.ts';
-import type { BackupEvidence } from '../../bench/evidence/backup.ts';
-import type { ClusterEvidence } from '../../bench/evidence/cluster-evidence.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { isOfOthers } from '../../checks/backup-checks.ts';
 import type { Client } from '../../client/client.ts';
 import { refused } from '../procedure.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Cluster, Maintenance } from '../../../src/api/methods.ts';
-import { gatherCluster } from '../../../src/bench/evidence/gather-cluster.ts';
-import { memberStatus } from '../../../src/bench/guards/control.ts';
+import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
+import { memberStatus } from '../../../src/client/control.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { Code, StatusError } from '../../../src/wire/status.ts';
 import { FakeCluster } from '../../tools/fake-cluster.ts';

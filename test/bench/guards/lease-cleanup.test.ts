@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Lease, type UnaryMethod } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
-import type { Caller } from '../../../src/bench/guards/control.ts';
+import type { Caller } from '../../../src/client/control.ts';
 import { revokeLeases } from '../../../src/bench/guards/cleanup.ts';
 import { LeaseIds } from '../../../src/bench/plan/lane-memory.ts';
 

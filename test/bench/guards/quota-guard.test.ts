@@ -1,7 +1,7 @@
 /** When the guard stops counting a write as in flight. test/peers/cli/quota.test.ts runs it against real etcd. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { StatusResponse } from '../../../src/api/gen/etcdserverpb/maintenance.ts';
-import type { Caller } from '../../../src/bench/guards/control.ts';
+import type { Caller } from '../../../src/client/control.ts';
 import { pollMs, QuotaGuard, reportedQuota, withAssumedQuotas } from '../../../src/bench/guards/quota-guard.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -4,9 +4,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvidence, MemberEvidence } from '../../../src/bench/evidence/cluster-evidence.ts';
-import type { KeyMark } from '../../../src/bench/evidence/distribution-marks.ts';
-import { found, unseen } from '../../../src/bench/evidence/seen.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../../src/collect/cluster-evidence.ts';
+import type { KeyMark } from '../../../src/collect/distribution-marks.ts';
+import { found, unseen } from '../../../src/collect/seen.ts';
 import { planForcedStart } from '../../../src/checks/cluster/disaster-remedies.ts';
 import { about } from '../../../src/checks/repairs/about.ts';
 import { planDefragmentation } from '../../../src/checks/repairs/defragmentation.ts';

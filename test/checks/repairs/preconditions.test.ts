@@ -1,7 +1,7 @@
 /** Each precondition as true, false and unknown. test/peers/cli/preconditions.test.ts has the real failures. */
 import { expect, it } from 'vitest';
-import type { BackendEvidence } from '../../../src/bench/evidence/cluster-evidence.ts';
-import { found, unseen } from '../../../src/bench/evidence/seen.ts';
+import type { BackendEvidence } from '../../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../../src/collect/seen.ts';
 import { blockerOf, unmetPreconditions } from '../../../src/checks/repairs/preconditions.ts';
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
 import type { RepairStep } from '../../../src/checks/repairs/repair.ts';

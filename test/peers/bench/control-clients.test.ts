@@ -5,7 +5,7 @@ import { KV } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { removeKeys } from '../../../src/bench/guards/cleanup.ts';
 import { ClusterCaller, openControl } from '../../../src/bench/guards/control-clients.ts';
-import { countKeys } from '../../../src/bench/guards/control.ts';
+import { countKeys } from '../../../src/client/control.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings as channel } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';

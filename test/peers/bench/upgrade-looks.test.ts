@@ -4,7 +4,7 @@ import { KV, Lease } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { LeaseWitness } from '../../../src/bench/experiment/lease-witness.ts';
 import { unequalData } from '../../../src/bench/experiment/upgrade-looks.ts';
-import type { Caller } from '../../../src/bench/guards/control.ts';
+import type { Caller } from '../../../src/client/control.ts';
 import { Client } from '../../../src/client/client.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';

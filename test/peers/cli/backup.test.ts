@@ -4,7 +4,7 @@ import { copyFile, mkdtemp, readdir, readFile, rm, truncate, utimes, writeFile }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type BackupEvidence, gatherBackup } from '../../../src/bench/evidence/backup.ts';
+import { type BackupEvidence, gatherBackup } from '../../../src/collect/backup.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';

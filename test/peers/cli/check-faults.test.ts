@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { ioPriorityOf } from '../../../src/bench/evidence/host-facts.ts';
+import { ioPriorityOf } from '../../../src/collect/host-facts.ts';
 import { PeerNetwork } from '../../../src/bench/targets/peer-network.ts';
 import { etcdKind } from '../../../src/bench/targets/server-kind.ts';
 import { StartedCluster } from '../../../src/bench/targets/started-cluster.ts';

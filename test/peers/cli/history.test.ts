@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { gatherHistory } from '../../../src/bench/evidence/cluster-history.ts';
+import { gatherHistory } from '../../../src/collect/cluster-history.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { healthy } from '../../checks/cluster-cases.ts';
 import { bench } from '../../tools/bench.ts';

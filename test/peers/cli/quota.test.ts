@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
 import { prefixEnd, utf8 } from '../../../src/base/bytes.ts';
 import { sleep } from '../../../src/base/clock.ts';
-import { activeAlarms, countKeys } from '../../../src/bench/guards/control.ts';
+import { activeAlarms, countKeys } from '../../../src/client/control.ts';
 import { storedBytes } from '../../../src/bench/plan/stored-bytes.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { certificateAt } from '../../../src/bench/evidence/member-probe.ts';
+import { certificateAt } from '../../../src/collect/member-probe.ts';
 import { createChannel, defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { defaultTls } from '../../../src/client/tls.ts';

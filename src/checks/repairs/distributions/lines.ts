@@ -1,5 +1,5 @@
 /** How the steps of distributions refer to members. */
-import type { MemberEvidence } from '../../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import type { NamedMember } from '../repair.ts';
 
 /** Its `--name`, which most distributions take from the node. */

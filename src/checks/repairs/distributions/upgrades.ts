@@ -3,7 +3,7 @@
  * brings the etcd that is wanted.
  */
 import { shellLine } from '../../../base/shell-line.ts';
-import type { MemberEvidence } from '../../../bench/evidence/cluster-evidence.ts';
+import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
 import type { about } from '../about.ts';
 import { addressOf } from './lines.ts';
 

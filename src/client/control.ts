@@ -1,0 +1,142 @@
+/**
+ * The calls before and after a load: status, alarms, and the keys under a prefix. Also translates their errors into a
+ * message, a remedy and an exit code.
+ */
+import type { StatusResponse } from '../api/gen/etcdserverpb/maintenance.ts';
+import { KV, Maintenance, type UnaryMethod } from '../api/methods.ts';
+import type { DeepPartial } from '../api/message.ts';
+import { prefixEnd, utf8Text } from '../base/bytes.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
+import { ConnectFailure, failureOfConnect } from './connect-failure.ts';
+import { Code, StatusError } from '../wire/status.ts';
+
+/** Makes one call and waits for its answer. Rejects with a StatusError. The part of `Client` that is used here. */
+export interface Caller {
+  unary<Request, Response>(method: UnaryMethod<Request, Response>, request: DeepPartial<Request>): Promise<Response>;
+}
+
+export interface MemberCaller extends Caller {
+  readonly url: string;
+}
+
+export interface MemberStatus {
+  /** The endpoint of the member. */
+  readonly url: string;
+  readonly version: string;
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  readonly leaderId: bigint;
+  readonly dbSizeBytes: number;
+  readonly isLearner: boolean;
+}
+
+export interface FullStatus extends MemberStatus {
+  readonly response: StatusResponse;
+}
+
+export interface Alarm {
+  readonly memberId: bigint;
+  /** NOSPACE, CORRUPT, or the number of an unknown alarm. */
+  readonly name: string;
+}
+
+export async function memberStatus(member: MemberCaller): Promise<FullStatus> {
+  const status = await member.unary(Maintenance.Status, {}).catch((thrown: unknown) => {
+    throw refusalOfCall(Maintenance.Status, thrown);
+  });
+  return {
+    url: member.url,
+    version: status.version,
+    clusterId: status.header?.cluster_id ?? 0n,
+    memberId: status.header?.member_id ?? 0n,
+    leaderId: status.leader,
+    dbSizeBytes: status.dbSize,
+    isLearner: status.isLearner,
+    response: status,
+  };
+}
+
+/** All alarms that are raised in the cluster. */
+export async function activeAlarms(caller: Caller): Promise<Alarm[]> {
+  const names: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
+  const { alarms } = await caller.unary(Maintenance.Alarm, { action: 0, memberID: 0n, alarm: 0 });
+  return alarms.map(({ memberID, alarm }) => ({ memberId: memberID, name: names[alarm] ?? String(alarm) }));
+}
+
+/**
+ * Counts the keys that start with `prefix`. The read is linearizable, so it includes every write that was answered
+ * before.
+ */
+export async function countKeys(caller: Caller, prefix: Uint8Array): Promise<number> {
+  const { count } = await caller.unary(KV.Range, { key: prefix, range_end: prefixEnd(prefix), count_only: true });
+  return count;
+}
+
+/** One key that starts with `prefix`, and not with the longer prefix `except`, as text; null if there is none. */
+export async function anyKey(caller: Caller, prefix: Uint8Array, except?: Uint8Array): Promise<string | null> {
+  const end = prefixEnd(prefix);
+  const ranges = [
+    [prefix, except ?? end] as const,
+    ...(except === undefined ? [] : [[prefixEnd(except), end] as const]),
+  ];
+  for (const [key, range_end] of ranges) {
+    const { kvs } = await caller.unary(KV.Range, { key, range_end, limit: 1, keys_only: true });
+    if (kvs[0] !== undefined) return utf8Text(kvs[0].key);
+  }
+  return null;
+}
+
+/** Calls that etcd answers for root alone, whatever the user may do with keys. */
+const rootCalls: Readonly<Record<string, { readonly why: string; readonly remedy: string }>> = {
+  [Maintenance.Status.path]: {
+    why: 'etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 tell their status to root alone',
+    remedy: 'use --user root, or update etcd',
+  },
+  [Maintenance.HashKV.path]: { why: 'etcd tells the hash of its data to root alone', remedy: 'use --user root' },
+};
+
+/** The error of a call. If only root may make this call, it is a Failure that says so. */
+export function refusalOfCall({ path }: { readonly path: string }, thrown: unknown): unknown {
+  const call = rootCalls[path];
+  // Releases before 3.6 send "auth: permission denied" with the code Unknown.
+  const isDenied = thrown instanceof StatusError && /^(etcdserver|auth): permission denied$/.test(thrown.message);
+  if (call === undefined || !isDenied) return thrown;
+  return new Failure('AUTH', `${call.why}: ${thrown.message}`, { remedy: call.remedy, cause: thrown });
+}
+
+/** The Failure for an error of a call to the target; null for any other error, which is a bug. */
+export function targetFailure(thrown: unknown): Failure | null {
+  if (thrown instanceof Failure) return thrown;
+  if (thrown instanceof ConnectFailure) return failureOfConnect(thrown);
+  return thrown instanceof StatusError ? refusalOf(thrown) : null;
+}
+
+/** For calls that may get no answer. Throws any other error, which is a bug. */
+export function unanswered(thrown: unknown): null {
+  if (targetFailure(thrown) === null) throw thrown;
+  return null;
+}
+
+/** The server has refused the call, mostly because of wrong credentials. */
+function refusalOf(error: StatusError): Failure {
+  if (error.message === 'etcdserver: user name is empty' || error.code === Code.Unauthenticated) {
+    return new Failure('AUTH', `the target requires a user: ${error.message}`, { remedy: 'add --user NAME' });
+  }
+  if (error.message.startsWith('etcdserver: authentication failed')) {
+    return new Failure('AUTH', `the target refuses the user: ${error.message}`, { remedy: 'check --user' });
+  }
+  if (error.code === Code.PermissionDenied) {
+    return new Failure('AUTH', `the target refuses: ${error.message}`, {
+      remedy: 'use a user with readwrite permission on the prefix',
+    });
+  }
+  return new Failure('UNREACHABLE', `the target does not answer: ${error.goText}`, {
+    exitCode: ExitCode.unreachable,
+    remedy: 'check that it has a leader: etcdctl endpoint status',
+  });
+}
+
+/** The Failure for an interrupt before anything was written. */
+export function interrupted(): Failure {
+  return new Failure('INTERRUPTED', 'interrupted before the load began', { exitCode: ExitCode.interrupted });
+}

@@ -1,0 +1,383 @@
+/**
+ * Looks at each member of the cluster twice, a second apart: what it says of itself, and what it hears of the others. Looks
+ * once more if the leader is not clear, or has heard nothing of somebody.
+ */
+import { KV, Maintenance } from '../api/methods.ts';
+import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
+import { nowMs, sleep } from '../base/clock.ts';
+import type { TlsSettings } from '../client/channel.ts';
+import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
+import type { Exposition } from '../metrics/exposition.ts';
+import { targetFailure } from '../client/control.ts';
+import { type Asked, endpointOf, urlsOf } from './ask-servers.ts';
+import { askForAlarms } from './alarms.ts';
+import { type ChosenCluster, kindAtPeerUrl, type Server } from './chosen-cluster.ts';
+import {
+  type AlarmEvidence,
+  bulkBytes,
+  bulkBytesMin,
+  type CertificateEvidence,
+  cpuShare,
+  cpuShareMax,
+  type HashEvidence,
+  type MemberEvidence,
+  type ReadEvidence,
+  type ReadsEvidence,
+  type StatusEvidence,
+} from './cluster-evidence.ts';
+import { backlogOf, certificateAt, isConnected, isHanging, workSince } from './member-probe.ts';
+import { evidenceOf, hears, readPage, type Witness } from './member-witnesses.ts';
+import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { type Place, type ServerCaller, type ServerCalls, type ServerIds, whyOf, withheld } from './server-calls.ts';
+import { serviceOf, snapshotsTo } from './service-counts.ts';
+import { utf8 } from '../base/bytes.ts';
+import { clusterRules } from '../troubles/rules.gen.ts';
+import { Code, StatusError } from '../wire/status.ts';
+
+/** The pause between the two looks at each member. */
+const pauseMs = 1_000;
+/** An election takes about a second, and a leader with long heartbeat intervals hears the others less often. */
+const morePauseMs = 2_000;
+/** A member reads this much in about a second. */
+export const hashBytesMax = 100 * 1024 * 1024;
+const hashTimeoutMs = 30_000;
+
+/** A member of the list, and where it has answered. */
+export interface Known extends Witness {
+  readonly name: string;
+  readonly listed: Member;
+  /** Null if it did not answer. */
+  readonly status: Seen<StatusEvidence> | null;
+  /** Its metrics at the start. */
+  readonly page: Seen<Exposition>;
+}
+
+/** What the checks of members need. */
+export interface Around {
+  readonly calls: ServerCalls;
+  readonly asked: Asked;
+  readonly cluster: ChosenCluster<Server>;
+  readonly tls: TlsSettings | null;
+}
+
+interface AskOptions {
+  /** Larger databases are not hashed. */
+  readonly hashedBytesMax: number;
+  /** Asks for the alarms between two looks, so that each member has something to sync. */
+  readonly writesLog: boolean;
+}
+
+export interface AskedMembers {
+  readonly members: readonly MemberEvidence[];
+  readonly alarms: Seen<readonly AlarmEvidence[]>;
+}
+
+export async function askMembers(
+  known: readonly Known[],
+  { hashedBytesMax, writesLog }: AskOptions,
+  around: Around,
+): Promise<AskedMembers> {
+  const probing = Promise.all(known.map((member) => probe(member, around)));
+  const reading = Promise.all(known.map((member) => readFrom(member, around)));
+  const writer = writesLog ? writerAmong(known) : undefined;
+  const pause = async (ms: number): Promise<Seen<readonly AlarmEvidence[]>> => {
+    const asking =
+      writer === undefined ? notAsked : askForAlarms(idsOf(writer, around.cluster), writer.places, around.calls);
+    return (await Promise.all([asking, sleep(ms)]))[0];
+  };
+  const alarms = await pause(pauseMs);
+  const second = await lookAt(known, around);
+  const hashing = hashesOf(known, second, hashedBytesMax, around);
+  let last = second;
+  if (isUnclear(known, second)) {
+    await pause(morePauseMs);
+    last = await lookAt(known, around);
+  }
+  const [probes, hashes, reads] = await Promise.all([probing, hashing, reading]);
+  // The checks take the leader's two statuses for its writes in a second. If it does not answer, the newest are better.
+  const leader = known.findIndex(({ id }) => id === leaderIdIn(second));
+  const laters = (second[leader]?.status ?? null) === null ? last : second;
+  const members = known.map((member, i) => ({
+    id: member.id,
+    name: member.name,
+    clientUrls: member.listed.clientURLs,
+    peerUrls: member.listed.peerURLs,
+    isLearner: member.listed.isLearner,
+    ...probes[i]!,
+    status: member.status ?? unseen(whyNotFound(member, known, around.asked)),
+    later: laters[i]!.status,
+    metrics: evidenceOf(
+      [member.page, second[i]!.page, ...(last === second ? [] : [last[i]!.page])],
+      known.flatMap(({ id }) => (id === member.id ? [] : [id])),
+    ),
+    hash: hashes[i]!,
+    reads: reads[i]!,
+  }));
+  return { members, alarms };
+}
+
+const notAsked = unseen('not asked');
+
+/** The leader, or else a voter that knows one. */
+function writerAmong(known: readonly Known[]): Known | undefined {
+  const led = known.filter(({ listed, status }) => !listed.isLearner && (status?.value?.leaderId ?? null) !== null);
+  return led.find(({ id, status }) => status?.value?.leaderId === id) ?? led[0];
+}
+
+function lookAt(known: readonly Known[], { calls, cluster }: Around): Promise<readonly Look[]> {
+  return Promise.all(
+    known.map(async (member): Promise<Look> => {
+      if (member.places.length === 0) return { status: null, page: unseen('it does not answer') };
+      const asking = calls.onMember(idsOf(member, cluster), member.places, async (_member, status) => status);
+      const [status, page] = await Promise.all([asking.catch(() => null), readPage(member)]);
+      return { status, page };
+    }),
+  );
+}
+
+function readFrom(member: Known, { asked, calls, cluster }: Around): Promise<Seen<ReadsEvidence>> {
+  const { id, listed } = member;
+  if (member.places.length === 0) return Promise.resolve(unseen('it does not answer'));
+  // A proxy remembers answers, and asks any member for the others.
+  const own = asked.answers.filter(({ memberId, isProxied }) => memberId === id && !isProxied);
+  if (own.length === 0) return Promise.resolve(unseen('a grpc-proxy answers in its place'));
+  const places = own.map(({ place }) => place);
+  return readsAt({ clusterId: cluster.clusterId, memberId: id }, places, { calls, isLearner: listed.isLearner });
+}
+
+export function idsOf({ id }: Known, { clusterId }: Around['cluster']): ServerIds {
+  return { clusterId, memberId: id };
+}
+
+type Probes = Pick<
+  MemberEvidence,
+  'endpoint' | 'takesConnections' | 'clockAheadMs' | 'peerPortHasTls' | 'certificates'
+>;
+
+/** What it shows without a call: at its ports, if they are its own. */
+async function probe({ name, listed, places }: Known, { asked, tls }: Around): Promise<Probes> {
+  const urls = urlsOf(listed);
+  const silent = places.length > 0 ? [] : urls.filter((url) => asked.failures.has(url));
+  const shown = places[0]?.endpoint.url ?? silent[0];
+  const peer = endpointOf(listed.peerURLs[0] ?? '');
+  const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
+  const certificate = (of: Endpoint | null, port: string, isPeer: boolean): Promise<CertificateEvidence | null> =>
+    of === null
+      ? Promise.resolve(null)
+      : certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts });
+  const [clockAheadMs, takes, ...certificates] = await Promise.all([
+    peer === null ? unseen('it has no peer URL') : clockAhead(peer, tls),
+    Promise.all(silent.map((url) => isHanging(parseEndpoint(url), asked.failures.get(url)))),
+    certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
+    certificate(peer, 'peer port', true),
+  ]);
+  return {
+    endpoint: shown ?? urls[0] ?? null,
+    takesConnections: silent.length === 0 ? null : takes.includes(true),
+    clockAheadMs,
+    peerPortHasTls: peer === null || clockAheadMs.value !== null ? null : await speaksTls(peer),
+    certificates: certificates.filter((certificate) => certificate !== null),
+  };
+}
+
+/** Why a member has no status: the error at its own URL, or who answers there in its place. */
+function whyNotFound({ listed }: Known, known: readonly Known[], { answers, failures }: Asked): string {
+  const urls = urlsOf(listed);
+  if (urls.length === 0) return 'it never joined';
+  const failed = urls.find((url) => failures.has(url));
+  const failure = failed === undefined ? undefined : failures.get(failed);
+  if (failure !== undefined) return targetFailure(failure)?.code === 'AUTH' ? withheld : whyOf(failure);
+  const other = answers.find(({ place }) => urls.includes(place.endpoint.url));
+  const name = known.find(({ id }) => id === other?.memberId)?.name ?? 'another server';
+  return `${name} answers at its URL ${urls[0]!}`;
+}
+
+/**
+ * The hashes, all at the newest revision that a majority has. At that of a member that has lost writes, the others could not
+ * be compared, because they have compacted it.
+ */
+async function hashesOf(
+  known: readonly Known[],
+  looks: readonly Look[],
+  hashedBytesMax: number,
+  { calls, cluster, tls }: Around,
+): Promise<readonly Seen<HashEvidence>[]> {
+  const seen = looks.flatMap(({ status }) => status ?? []);
+  const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
+  const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
+  const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
+  return Promise.all(
+    known.map(async (member, i) => {
+      if (looks[i]!.status === null)
+        return tooLarge ? unseen('not asked') : hashWithoutLogin(member, revision, { cluster, tls });
+      if (tooLarge) return unseen('each member would read its whole database: --hash allows it');
+      try {
+        const { compact_revision: compactRevision, hash } = await calls.onMember(
+          idsOf(member, cluster),
+          member.places,
+          (caller) => caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs),
+        );
+        return found({ revision, compactRevision, hash });
+      } catch (thrown) {
+        const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
+        if (isWithheld) return unseen(withheld);
+        // Members that lost their data have other users, or none, and know no token of the others.
+        const isStranger = whyOf(thrown).endsWith('invalid auth token');
+        return isStranger ? hashWithoutLogin(member, revision, { cluster, tls }) : unseen(whyOf(thrown));
+      }
+    }),
+  );
+}
+
+/**
+ * From the peer port, also of a member that answers no client. It may hold other data than the rest, as when two others lost theirs
+ * and made a new cluster.
+ */
+async function hashWithoutLogin(
+  { listed }: Known,
+  revision: number,
+  { cluster, tls }: Pick<Around, 'cluster' | 'tls'>,
+): Promise<Seen<HashEvidence>> {
+  const url = listed.peerURLs[0] ?? '';
+  const peer = endpointOf(url);
+  if (peer === null) return unseen('it has no peer URL');
+  const list = await peerListAt(peer, tls);
+  if (list === null) return unseen('it does not answer');
+  return kindAtPeerUrl(list, url, cluster) === null
+    ? hashAtPeer(peer, revision, tls)
+    : unseen('another cluster answers');
+}
+
+/** What a member says at one moment. */
+interface Look {
+  readonly status: StatusEvidence | null;
+  readonly page: Seen<Exposition>;
+}
+
+/** A member with its page of the first look. */
+type Looked = Witness & Pick<Look, 'page'>;
+
+/**
+ * There is no leader, or it and another member have not heard each other, or two members are not connected, or a snapshot has not
+ * arrived, or events wait, or clients read so much, or syncs or the CPU are so slow, that one more look must tell whether it
+ * goes on.
+ */
+function isUnclear(known: readonly Looked[], looks: readonly Look[]): boolean {
+  const leaderId = leaderIdIn(looks);
+  if (leaderId === null || hasSlowSyncs(known, looks)) return true;
+  return known.some((member, i) => {
+    const { page } = looks[i]!;
+    const others = known.filter(({ id }) => id !== member.id);
+    const isDeaf = others.some(
+      ({ id }) => (member.id === leaderId || id === leaderId) && hears(member.page, page, id) === false,
+    );
+    // One that does not answer is a matter of its own.
+    const isApart = others.some(
+      ({ id, places }) => places.length > 0 && page.value !== null && !isConnected(page.value, id),
+    );
+    // A snapshot that fails again and again does so every second or two.
+    const isSending = others.some(
+      ({ id, places }) => places.length === 0 && page.value !== null && (snapshotsTo(page.value, id)?.failed ?? 0) > 0,
+    );
+    return isDeaf || isApart || isSending || isBusy(member.page, page);
+  });
+}
+
+/** etcd's own limit. What is faster is no finding. */
+const syncMsMax = clusterRules['wal-fsync-latency'].limits.ms;
+
+/** A member that has synced nothing while another one did may be busy with its first sync. */
+function hasSlowSyncs(known: readonly Looked[], looks: readonly Look[]): boolean {
+  const times = known.flatMap(({ page: before }, i) => {
+    const after = looks[i]!.page;
+    return before.value === null || after.value === null ? [] : (workSince(before.value, after.value).walFsync ?? []);
+  });
+  const most = Math.max(0, ...times.map(({ count }) => count));
+  return times.some(({ count, totalMs }) => (count === 0 ? most > 1 : totalMs / count > syncMsMax));
+}
+
+function isBusy(before: Seen<Exposition>, after: Seen<Exposition>): boolean {
+  if (before.value === null || after.value === null) return false;
+  if ((cpuShare(workSince(before.value, after.value)) ?? 0) >= cpuShareMax) return true;
+  const waiting = [before.value, after.value].map((page) => backlogOf(page)?.events ?? 0);
+  if (Math.min(...waiting) >= clusterRules['slow-watchers'].limits.eventsMin) return true;
+  const [lately] = serviceOf([before.value, after.value])?.lately ?? [];
+  return lately !== undefined && bulkBytes(lately) >= bulkBytesMin;
+}
+
+function leaderIdIn(looks: readonly Look[]): string | null {
+  return looks.map(({ status }) => status?.leaderId ?? null).find((id) => id !== null) ?? null;
+}
+
+const key = utf8('quorumbench/no-such-key');
+const firstTimeoutMs = 2_000;
+/** etcd 3.4 may lose a read when the leader changes, and answers nobody until that one has timed out after 7 s. */
+const secondTimeoutMs = 8_000;
+const readPauseMs = 300;
+
+/**
+ * Reads from each member, as clients do. A member may tell its status and answer no read: its status needs neither the leader
+ * nor its log.
+ *
+ * The reads look for one key that does not exist, and count it, so they cost nothing however large the database is.
+ * `places` are those where the member itself answers, and not a proxy.
+ */
+async function readsAt(
+  ids: ServerIds,
+  places: readonly Place[],
+  { calls, isLearner }: { readonly calls: ServerCalls; readonly isLearner: boolean },
+): Promise<Seen<ReadsEvidence>> {
+  // Without a token etcd refuses the user, but only after it has read.
+  const trusted = places.filter(({ isTrusted }) => isTrusted);
+  try {
+    return found(
+      await calls.onMember(ids, trusted.length === 0 ? places : trusted, async (member) => {
+        const [serializable, linearizable] = await Promise.all([
+          tryRead(member, true),
+          isLearner ? null : tryRead(member, false),
+        ]);
+        return { linearizable, serializable };
+      }),
+    );
+  } catch (thrown) {
+    return unseen(whyOf(thrown));
+  }
+}
+
+/** What is slow or fails once is tried again. */
+async function tryRead(member: ServerCaller, serializable: boolean): Promise<ReadEvidence> {
+  const first = await read(member, serializable, firstTimeoutMs);
+  if (first.outcome === 'answered') return first;
+  await sleep(readPauseMs);
+  return read(member, serializable, secondTimeoutMs);
+}
+
+async function read(member: ServerCaller, serializable: boolean, timeoutMs: number): Promise<ReadEvidence> {
+  const startMs = nowMs();
+  const end = (outcome: ReadEvidence['outcome'], why: string | null): ReadEvidence => ({
+    outcome,
+    ms: Math.round(nowMs() - startMs),
+    why,
+  });
+  try {
+    await member.unary(KV.Range, { key, serializable, count_only: true, limit: 1 }, timeoutMs);
+    return end('answered', null);
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError) || isCut(thrown)) throw thrown;
+    return end(outcomeOf(thrown), thrown.message);
+  }
+}
+
+/** Not an answer of etcd, but the end of the connection. */
+function isCut({ code, message }: StatusError): boolean {
+  return code === Code.Unavailable && !message.startsWith('etcdserver: ');
+}
+
+function outcomeOf({ code, message }: StatusError): ReadEvidence['outcome'] {
+  if (code === Code.DeadlineExceeded || message.startsWith('etcdserver: request timed out')) return 'late';
+  if (message === 'etcdserver: invalid auth token') return 'token-refused';
+  // "user name is empty", "permission denied", "revision of auth store is old": it looks at the user last.
+  const ofUser: readonly number[] = [Code.PermissionDenied, Code.InvalidArgument, Code.Unauthenticated];
+  return ofUser.includes(code) || message.endsWith('permission denied') ? 'answered' : 'failed';
+}

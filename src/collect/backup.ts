@@ -1,0 +1,207 @@
+/** Finds the newest backup in a file or a folder, and reads it: its age, its revision, whose it is, and whether it is damaged. */
+import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { Failure, messageOf, systemReason } from '../base/failure.ts';
+import { type Packing, packingOf } from '../base/packing.ts';
+import { BoltFile, type BoltSource } from '../bolt/bolt-file.ts';
+import { dataDirectoryAt } from './directories.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import type { TriedRestore } from './tried-restore.ts';
+import { readSnapshot, type SnapshotContent, unknownContent } from '../bolt/snapshot.ts';
+import { PassThrough, type Transform } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { constants, createGunzip, createInflateRaw, gunzipSync, inflateRawSync } from 'node:zlib';
+import { formatBytes } from '../base/figures.ts';
+import { filesIn } from '../base/tar.ts';
+
+export interface BackupEvidence extends SnapshotContent {
+  readonly file: string;
+  /** When the file was last written. A snapshot itself has no time. */
+  readonly savedAt: string;
+  readonly bytes: number;
+  /** How it is compressed or encrypted; null for a database as it is. */
+  readonly packing: Packing | null;
+  /** Why nobody looked into it; null if it was read. */
+  readonly unread: string | null;
+  /** From `--try`. */
+  readonly tried?: TriedRestore;
+}
+
+/** Enough to tell what a file is. */
+const headBytes = 64 * 1024;
+
+/** Throws a Failure BACKUP for a path that cannot be read. */
+export async function gatherBackup(path: string): Promise<Seen<BackupEvidence>> {
+  try {
+    const stats = await stat(path);
+    if (!stats.isDirectory() && !stats.isFile()) throw new Error('it is no file');
+    const file = stats.isDirectory() ? await newestIn(path) : path;
+    return file === null ? unseen(`${path} holds no snapshot (*.db)`) : found(await examine(file));
+  } catch (thrown) {
+    const remedy = 'give a snapshot, or a folder with snapshots';
+    throw new Failure('BACKUP', `--backup ${path} cannot be read: ${systemReason(thrown)}`, { remedy });
+  }
+}
+
+/** Whether it is a data directory, and no snapshot lies in it that would count instead. */
+export async function isBareDirectory(path: string): Promise<boolean> {
+  const directory = dataDirectoryAt(path);
+  if (directory === null) return false;
+  const newest = await newestIn(path).catch(() => null);
+  return newest === null || resolve(newest).startsWith(resolve(directory, 'member', 'snap'));
+}
+
+/** Some tools make a folder for each backup, so those in the folder are searched too. */
+async function newestIn(folder: string): Promise<string | null> {
+  const entries = await entriesOf(folder);
+  const deeper = entries.filter((entry) => entry.isFolder).map(({ path }) => entriesOf(path).catch(() => []));
+  const files = [...entries, ...(await Promise.all(deeper)).flat()].filter((entry) => entry.isFile);
+  for (const { path } of files.sort((a, b) => b.savedMs - a.savedMs)) if (await isSnapshot(path)) return path;
+  const database = join(folder, 'member', 'snap', 'db'); // of a data directory
+  return stat(database).then(
+    () => database,
+    () => null,
+  );
+}
+
+interface Entry {
+  readonly path: string;
+  readonly isFile: boolean;
+  readonly isFolder: boolean;
+  readonly savedMs: number;
+}
+
+async function entriesOf(folder: string): Promise<Entry[]> {
+  const entries = (await readdir(folder)).map(async (name): Promise<Entry[]> => {
+    const path = join(folder, name);
+    const stats = await stat(path).catch(() => null); // old backups are removed meanwhile
+    if (stats === null) return [];
+    return [{ path, isFile: stats.isFile(), isFolder: stats.isDirectory(), savedMs: stats.mtimeMs }];
+  });
+  return (await Promise.all(entries)).flat();
+}
+
+/**
+ * Every `.db` file counts. If it has other content, that backup has failed. etcdctl names a file `.part` until it is complete.
+ * An archive, and what only another program can unpack, counts by its name.
+ */
+async function isSnapshot(path: string): Promise<boolean> {
+  if (path.endsWith('.db') || path.endsWith('.part')) return path.endsWith('.db');
+  return opened(path, async (file) => {
+    const head = await headOf(file);
+    const content = packingOf(head) === null ? head : unpackedHead(head);
+    if (content === null || packingOf(content) !== null) return /etcd|snap|\.db\b/i.test(basename(path));
+    return BoltFile.open(content) !== null;
+  });
+}
+
+async function headOf(file: FileHandle): Promise<Buffer> {
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(headBytes), 0, headBytes, 0);
+  return buffer.subarray(0, bytesRead);
+}
+
+function examine(path: string): Promise<BackupEvidence> {
+  return opened(path, async (file) => {
+    const { size, mtime } = await file.stat();
+    const head = await headOf(file);
+    const about = { file: path, savedAt: mtime.toISOString(), bytes: size, packing: packingOf(head), unread: null };
+    if (about.packing === null) return { ...about, ...(await readSnapshot(file.fd, size)) };
+    try {
+      const { value: content, missing: unread } = await unpackedDatabase(file, head);
+      if (content === null) return { ...about, ...unknownContent, unread };
+      return { ...about, ...(await readSnapshot(content, content.length)) };
+    } catch (thrown) {
+      return { ...about, ...unknownContent, damage: `its ${about.packing} data are damaged: ${messageOf(thrown)}` };
+    }
+  });
+}
+
+/** Reads the database in a file, which may be packed. */
+export function databaseOf<T>(
+  { file: path, packing }: Pick<BackupEvidence, 'file' | 'packing'>,
+  read: (source: BoltSource) => T | Promise<T>,
+): Promise<T> {
+  return opened(path, async (file) => {
+    if (packing === null) return read(file.fd);
+    const { value, missing } = await unpackedDatabase(file, await headOf(file));
+    if (value === null) throw new Error(missing);
+    return read(value);
+  });
+}
+
+async function opened<T>(path: string, use: (file: FileHandle) => T | Promise<T>): Promise<T> {
+  const file = await open(path);
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
+/** The first bytes of what is in it; null if Node cannot unpack it. */
+function unpackedHead(head: Buffer): Buffer | null {
+  const options = { finishFlush: constants.Z_SYNC_FLUSH }; // the end is missing
+  try {
+    const packing = packingOf(head);
+    if (packing === 'gzip') return gunzipSync(head, options);
+    const start = packing === 'zip' ? deflatedAt(head) : null;
+    return start === null ? null : inflateRawSync(head.subarray(start), options);
+  } catch {
+    return null;
+  }
+}
+
+/** A larger database is not looked into, because it is unpacked in memory. */
+const unpackedBytesMax = 1024 ** 3;
+
+/** The database, or why nobody looked into it. Throws an Error if the packed data are damaged. */
+export async function unpackedDatabase(
+  file: FileHandle,
+  head: Buffer,
+  bytesMax = unpackedBytesMax,
+): Promise<Seen<Buffer>> {
+  const unpack = unpackerFor(head);
+  if (unpack === null) return unseen('bench cannot read that');
+  const content = await unpacked(file, unpack, bytesMax);
+  if (content === null) return unseen(`it has more than ${formatBytes(bytesMax)} when unpacked`);
+  if (packingOf(content) !== 'tar') return found(content);
+  for (const { content: inside } of filesIn(content)) if (BoltFile.open(inside) !== null) return found(inside);
+  return unseen('no snapshot was found in the archive');
+}
+
+interface Unpacker {
+  readonly start: number;
+  readonly stream: Transform;
+}
+
+function unpackerFor(head: Buffer): Unpacker | null {
+  const packing = packingOf(head);
+  if (packing === 'gzip') return { start: 0, stream: createGunzip() };
+  if (packing === 'tar') return { start: 0, stream: new PassThrough() };
+  const start = packing === 'zip' ? deflatedAt(head) : null;
+  return start === null ? null : { start, stream: createInflateRaw() };
+}
+
+/** Null if there is too much. */
+async function unpacked(file: FileHandle, { start, stream }: Unpacker, bytesMax: number): Promise<Buffer | null> {
+  const content = Buffer.allocUnsafeSlow(bytesMax); // the system gives memory only as it is filled
+  let bytes = 0;
+  const source = file.createReadStream({ start, autoClose: false });
+  const read = pipeline(source, stream, async (chunks: AsyncIterable<Buffer>) => {
+    for await (const chunk of chunks) {
+      bytes += chunk.length;
+      if (bytes > bytesMax) return;
+      chunk.copy(content, bytes - chunk.length);
+    }
+  });
+  await read.catch((thrown: unknown) => {
+    if (bytes <= bytesMax) throw thrown; // else it is Node's AbortError, because the rest was not read
+  });
+  return bytes > bytesMax ? null : content.subarray(0, bytes);
+}
+
+/** Where the data of the first file in a zip begin; null if they are encrypted, or not compressed as usual. */
+function deflatedAt(head: Buffer): number | null {
+  const [flags, method, nameBytes, extraBytes] = [6, 8, 26, 28].map((at) => head.readUInt16LE(at));
+  return (flags! & 1) === 0 && method === 8 ? 30 + nameBytes! + extraBytes! : null;
+}

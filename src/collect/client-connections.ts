@@ -1,0 +1,169 @@
+/**
+ * The connections that clients have to an etcd of this machine at one moment, and the programs that hold the other ends of them, if these
+ * run here too. The kernel tells the connections, and `ss` how many bytes each has carried.
+ */
+import { execFile } from 'node:child_process';
+import { readlink } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { promisify } from 'node:util';
+import { systemCodeOf } from '../base/failure.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import {
+  openFilesOf,
+  plainAddress,
+  processIds,
+  read,
+  socketsAmong,
+  type SocketEnd,
+  type TcpSocket,
+  tcpSockets,
+} from './tcp-sockets.ts';
+
+export interface Connection {
+  /** The same in two readings, and never that of another connection. */
+  readonly id: string;
+  readonly address: string;
+  readonly program: Program | null;
+  /** Since it was opened, as etcd sees it; null if it is not known. */
+  readonly bytes: Carried | null;
+  /** What etcd has sent and the client has not read. */
+  readonly unreadBytes: number;
+}
+
+export interface Program {
+  readonly pid: number;
+  readonly name: string;
+}
+
+export interface Carried {
+  readonly in: number;
+  readonly out: number;
+}
+
+export interface Reading {
+  readonly connections: readonly Connection[];
+  /** Why the bytes are not known; null if they are. */
+  readonly withoutBytes: string | null;
+}
+
+/** `pid` is that of the etcd, and `ports` are those for its clients. */
+export async function connectionsTo(pid: number, ports: ReadonlySet<number>): Promise<Reading> {
+  const [all, bytes] = await Promise.all([tcpSockets(pid), bytesAt(pid, ports)]);
+  const sockets = all.filter(({ local, state }) => state === 'open' && ports.has(local.port));
+  const others = await otherEnds(pid, new Set(sockets.map(({ local, remote }) => pairOf(remote, local))));
+  const connections = sockets.map((socket): Connection => {
+    const pair = pairOf(socket.remote, socket.local);
+    const { program = null, unreadBytes = 0 } = others.get(pair) ?? {};
+    return {
+      ...{ id: `${socket.inode} ${pair}`, address: socket.remote.address, program },
+      bytes: bytes.value?.get(pair) ?? null,
+      unreadBytes: socket.sendQueue + unreadBytes,
+    };
+  });
+  return { connections, withoutBytes: bytes.missing };
+}
+
+function pairOf(from: SocketEnd, to: SocketEnd): string {
+  return `${from.address} ${from.port} ${to.address} ${to.port}`;
+}
+
+/** A machine with more containers than this has those of its Kubernetes' host among the first. */
+const namespacesMax = 200;
+
+interface OtherEnd {
+  readonly program: Program;
+  readonly unreadBytes: number;
+}
+
+/** The other ends of these connections, by `pairOf`, in all network namespaces of this machine. */
+async function otherEnds(pid: number, pairs: ReadonlySet<string>): Promise<ReadonlyMap<string, OtherEnd>> {
+  const pids = await processIds();
+  const own = await namespaceOf(pid);
+  const spaces = new Map<string, number>([[own, pid]]);
+  for (const each of pids) {
+    const space = await namespaceOf(each);
+    if (space !== '' && !spaces.has(space) && spaces.size < namespacesMax) spaces.set(space, each);
+  }
+  const sockets = new Map<string, TcpSocket>();
+  for (const [space, member] of spaces) {
+    for (const socket of await tcpSockets(member)) {
+      // Each namespace has a loopback address of its own.
+      const isReachable = space === own || !/^(127\.|::1$)/.test(socket.local.address);
+      if (isReachable && pairs.has(pairOf(socket.local, socket.remote))) sockets.set(socket.inode, socket);
+    }
+  }
+  return sockets.size === 0 ? new Map() : ownersOf(sockets, pids);
+}
+
+/** '' if this user does not see it. */
+function namespaceOf(pid: number | 'self'): Promise<string> {
+  return readlink(`/proc/${pid}/ns/net`).catch(() => '');
+}
+
+/** `sockets` by inode. Looks at one process after the other, because there may be thousands. */
+async function ownersOf(
+  sockets: ReadonlyMap<string, TcpSocket>,
+  pids: readonly number[],
+): Promise<ReadonlyMap<string, OtherEnd>> {
+  const ends = new Map<string, OtherEnd>();
+  for (const pid of pids) {
+    const held = [...socketsAmong((await openFilesOf(pid)) ?? [])].flatMap((inode) => sockets.get(inode) ?? []);
+    if (held.length === 0) continue;
+    const program = { pid, name: programName((await read(`/proc/${pid}/cmdline`)).split('\0')) };
+    for (const { local, remote, receiveQueue: unreadBytes } of held) {
+      const pair = pairOf(local, remote);
+      if (!ends.has(pair)) ends.set(pair, { program, unreadBytes });
+    }
+  }
+  return ends;
+}
+
+/** Node loads the file behind these before the script. */
+const loaders = /^(-r|--require|--import|--loader)$/;
+
+/** With the script of an interpreter, and what makes a client of etcd another one. Other words may be secrets. */
+export function programName([program = '', ...words]: readonly string[]): string {
+  const name = basename(program.split(/:? /)[0]!); // some write what they do behind their name
+  const script = words.find(
+    (word, i) => /\.(py|[cm]?js|rb|pl|sh|jar)$/.test(word) && !loaders.test(words[i - 1] ?? ''),
+  );
+  const mode = words.find((word) => ['grpc-proxy', 'gateway', 'snapshot'].includes(word));
+  const more = /^etcd/.test(name) ? mode : script && basename(script);
+  return more === undefined ? name : `${name} ${more}`;
+}
+
+/** Each connection has some 600 bytes of text. */
+const textBytesMax = 256 * 1024 * 1024;
+const timeoutMs = 20_000;
+
+async function bytesAt(pid: number, ports: ReadonlySet<number>): Promise<Seen<ReadonlyMap<string, Carried>>> {
+  const filter = [...ports].flatMap((port) => ['or', 'sport', '=', `:${port}`]).slice(1);
+  const isNear = (await namespaceOf(pid)) === (await namespaceOf('self'));
+  const words = [...(isNear ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-tin', ...filter];
+  try {
+    const options = { maxBuffer: textBytesMax, timeout: timeoutMs };
+    const { stdout } = await promisify(execFile)(words[0]!, words.slice(1), options);
+    return found(parseBytes(stdout));
+  } catch (thrown) {
+    const isMissing = systemCodeOf(thrown) === 'ENOENT' || (thrown as { code?: unknown }).code === 127;
+    return unseen(isMissing ? `${isNear ? 'ss' : 'ss or nsenter'} is not installed` : 'ss does not tell them');
+  }
+}
+
+/**
+ * By `pairOf`, from the client to etcd. Releases of iproute2 differ in the columns before and after the two addresses, in the brackets of IPv6,
+ * and in whether the figures have a line of their own. A figure that is 0 is left out.
+ */
+export function parseBytes(text: string): ReadonlyMap<string, Carried> {
+  const records = text.split(/\n(?=\S)/).flatMap((record): [string, Carried][] => {
+    const [, local, localPort, remote, remotePort] = /(\S+):(\d+)\s+(\S+):(\d+)(?=\s|$)/.exec(record) ?? [];
+    if (local === undefined || remote === undefined) return [];
+    const end = (address: string, port = ''): SocketEnd => {
+      return { address: plainAddress(address.replace(/[[\]]/g, '')), port: Number(port) };
+    };
+    const count = (name: string): number => Number(new RegExp(`\\b${name}:(\\d+)`).exec(record)?.[1] ?? 0);
+    const carried = { in: count('bytes_received'), out: count('bytes_acked') };
+    return [[pairOf(end(remote, remotePort), end(local, localPort)), carried]];
+  });
+  return new Map(records);
+}

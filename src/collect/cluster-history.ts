@@ -1,0 +1,343 @@
+/**
+ * The last week of a cluster, from a Prometheus that scrapes it: the worst hour, how fast the database grows, and whether the
+ * revision went back. Makes eight queries. One that fails costs its own check only.
+ */
+import { Failure, messageOf, systemCodeOf } from '../base/failure.ts';
+import type {
+  HistoryEvidence,
+  HourEvidence,
+  MemberEvidence,
+  QueryFault,
+  RevisionFallEvidence,
+} from './cluster-evidence.ts';
+import { unescape as unescaped } from 'node:querystring';
+import { formatBytes } from '../base/figures.ts';
+import { withoutLogin } from '../base/login-in-url.ts';
+
+const hourSeconds = 3_600;
+const daySeconds = 24 * hourSeconds;
+
+/** Throws a Failure USAGE if `url` is none. If nothing can be learned, `failed.prometheus` says why. */
+export async function gatherHistory(url: string, members: readonly Scrapeable[]): Promise<HistoryEvidence> {
+  const prometheus = new Prometheus(url);
+  const end = Math.floor(Date.now() / 1e3);
+  const week = { start: end - 7 * daySeconds, end, step: hourSeconds };
+  const ids = members.map(({ id }) => id).join('|');
+  const unknown = (why: string, fault: QueryFault): HistoryEvidence => ({
+    ...nothing,
+    failed: { prometheus: `${prometheus.address} ${why}` },
+    faults: { prometheus: fault },
+  });
+  try {
+    // Over the week, because a member that is away now was there before.
+    const named = await prometheus.query(`etcd_server_id{server_id=~"${ids}"}`, week);
+    const targets = named.length <= members.length ? named : await withoutNamesakes(prometheus, named, members, end);
+    if (targets.length === 0) return unknown('does not scrape these members', 'unscraped');
+    const names = new Map(members.map(({ id, name }) => [id, name]));
+    const memberAt = new Map(targets.map(({ labels }) => [targetOf(labels), names.get(labels['server_id']!) ?? '']));
+    return await historyOf({ prometheus, week, ids, matchers: matchersOf(targets), memberAt });
+  } catch (thrown) {
+    return unknown(`cannot be asked: ${messageOf(thrown)}`, faultOf(thrown));
+  }
+}
+
+type Scrapeable = Pick<MemberEvidence, 'id' | 'name' | 'metrics'>;
+
+/** Servers that were started with defaults have equal ids in all clusters, but did not start at the same time. */
+async function withoutNamesakes(
+  prometheus: Prometheus,
+  targets: readonly Series[],
+  members: readonly Scrapeable[],
+  time: number,
+): Promise<readonly Series[]> {
+  const starts = await prometheus.query(`process_start_time_seconds{${matchersOf(targets)}}`, { time });
+  const startAt = new Map(starts.map(({ labels, samples }) => [targetOf(labels), samples[0]?.[1]]));
+  const own = targets.filter(({ labels }) => {
+    const member = members.find(({ id }) => id === labels['server_id']);
+    const [scraped, started] = [startAt.get(targetOf(labels)), member?.metrics.value?.startedAtSeconds ?? null];
+    return scraped === undefined || started === null || Math.abs(scraped - started) < 1;
+  });
+  return own.length === 0 ? targets : own; // all were restarted after the last scrape
+}
+
+const nothing = {
+  walFsyncMs: null,
+  backendCommitMs: null,
+  leaderChanges: null,
+  bytesPerDay: null,
+  growthHours: null,
+  revisionFall: null,
+} as const satisfies Partial<HistoryEvidence>;
+
+/** The cluster as this Prometheus knows it. */
+interface Scraped {
+  readonly prometheus: Prometheus;
+  readonly week: TimeRange;
+  /** The ids of the members, for a regular expression. */
+  readonly ids: string;
+  /** Select the targets that are members. */
+  readonly matchers: string;
+  /** The name of the member at each target. Two jobs may scrape the same one. */
+  readonly memberAt: ReadonlyMap<string, string>;
+}
+
+/** Identifies a target by the labels that Prometheus gives it. `instance` alone can be equal in two clusters. */
+function targetOf(labels: Series['labels']): string {
+  const own = Object.entries(labels).filter(([name]) => name !== '__name__' && name !== 'server_id');
+  return JSON.stringify(own.sort());
+}
+
+function matchersOf(targets: readonly Series[]): string {
+  const names = new Set(targets.flatMap(({ labels }) => Object.keys(labels)));
+  const matchers = [...names].flatMap((name) => {
+    if (name === '__name__' || name === 'server_id' || !/^\w+$/.test(name)) return [];
+    const values = new Set(targets.map(({ labels }) => (labels[name] ?? '').replace(/[\\.+*?()|[\]{}^$]/g, '\\$&')));
+    return [`${name}=~${JSON.stringify([...values].join('|'))}`];
+  });
+  return matchers.join();
+}
+
+async function historyOf(scraped: Scraped): Promise<HistoryEvidence> {
+  const failed: Record<string, string> = {};
+  const faults: Record<string, QueryFault> = {};
+  const learn = async <T>(check: string, what: Promise<T>): Promise<T | null> =>
+    what.catch((thrown: unknown) => {
+      failed[check] = messageOf(thrown);
+      faults[check] = faultOf(thrown);
+      return null;
+    });
+  const of = `{${scraped.matchers}}`;
+  // A p99 of fewer than 1,000 values says little.
+  const p99 = (histogram: string): string =>
+    `1000 * histogram_quantile(0.99, rate(${histogram}_bucket${of}[1h])) and increase(${histogram}_count${of}[1h]) >= 1000`;
+  const [walFsyncMs, backendCommitMs, leaderChanges, growth, revisionFall] = await Promise.all([
+    learn('worst-hour-disk', worstHour(scraped, p99('etcd_disk_wal_fsync_duration_seconds'))),
+    learn('worst-hour-disk', worstHour(scraped, p99('etcd_disk_backend_commit_duration_seconds'))),
+    learn('worst-hour-elections', worstHour(scraped, `increase(etcd_server_leader_changes_seen_total${of}[1h])`)),
+    learn('quota-forecast', growthOf(scraped)),
+    learn('revision-fall', revisionFallOf(scraped)),
+  ]);
+  return { ...nothing, walFsyncMs, backendCommitMs, leaderChanges, ...growth, revisionFall, failed, faults };
+}
+
+async function worstHour({ prometheus, week, memberAt }: Scraped, query: string): Promise<HourEvidence | null> {
+  const series = await prometheus.query(query, week);
+  const hours = series.flatMap(({ labels, samples }) =>
+    samples.map(([seconds, value]) => ({
+      member: memberAt.get(targetOf(labels)) ?? '',
+      value,
+      endedAt: timeOf(seconds),
+    })),
+  );
+  return hours.length === 0 ? null : hours.reduce((worst, hour) => (hour.value > worst.value ? hour : worst));
+}
+
+function timeOf(seconds: number): string {
+  return new Date(seconds * 1e3).toISOString();
+}
+
+type Growth = Pick<HistoryEvidence, 'bytesPerDay' | 'growthHours'>;
+
+/** The growth of the member with the longest history. Others may have joined, and copied the whole database, since then. */
+async function growthOf({ prometheus, week, ids, matchers }: Scraped): Promise<Growth | null> {
+  // A member reports 0 while it starts. Before it was at this target, another one may have been.
+  const series = await prometheus.query(
+    `etcd_mvcc_db_total_size_in_use_in_bytes{${matchers}} > 0
+      unless ignoring (server_id) etcd_server_id{${matchers},server_id!~"${ids}"}`,
+    week,
+  );
+  const spans = series.map(({ samples }) => ({ samples, seconds: samples.at(-1)![0] - samples[0]![0] }));
+  const longest = spans.reduce((best, span) => (span.seconds > best.seconds ? span : best), {
+    samples: [],
+    seconds: 0,
+  });
+  if (longest.seconds < daySeconds) return null;
+  return {
+    bytesPerDay: usualPace(longest.samples) * daySeconds,
+    growthHours: Math.round(longest.seconds / hourSeconds),
+  };
+}
+
+/** So many of the greatest rises and falls are no growth, but a restore, a large import or the deletion of it. */
+const steps = 2;
+
+/** Bytes a second. */
+function usualPace(samples: Series['samples']): number {
+  const changes = samples.slice(1).map(([seconds, bytes], i) => {
+    const [secondsBefore, bytesBefore] = samples[i]!;
+    return { seconds: seconds - secondsBefore, bytes: bytes - bytesBefore };
+  });
+  const usual = changes.sort((a, b) => a.bytes - b.bytes).slice(steps, -steps);
+  const sum = (of: (change: (typeof usual)[number]) => number): number =>
+    usual.reduce((all, each) => all + of(each), 0);
+  return sum(({ bytes }) => bytes) / sum(({ seconds }) => seconds);
+}
+
+/**
+ * A member's revision only falls when it gets older data. If most members fall, the cluster was restored; if one does, it was
+ * replaced.
+ */
+async function revisionFallOf({ prometheus, week, matchers }: Scraped): Promise<RevisionFallEvidence | null> {
+  const revision = `etcd_debugging_mvcc_current_revision{${matchers}}`;
+  const [hourly, highest] = await Promise.all([
+    prometheus.query(`${revision} > 1`, week), // it is 0 or 1 while a member starts
+    prometheus.query(`max_over_time(${revision}[7d])`, { time: week.end }),
+  ]);
+  if (hourly.length === 0)
+    throw new QueryError('noMetric', 'it has no etcd_debugging_mvcc_current_revision of these members');
+  const highestAt = new Map(highest.map(({ labels, samples }) => [targetOf(labels), samples[0]]));
+  const falls = hourly.flatMap(
+    ({ labels, samples }) => fallIn(samples, highestAt.get(targetOf(labels))?.[1] ?? 0) ?? [],
+  );
+  if (falls.length * 2 <= hourly.length) return null;
+  return falls.reduce((latest, fall) => (fall.endedAt > latest.endedAt ? fall : latest));
+}
+
+/** `highest` also knows what happened since the last whole hour. */
+function fallIn(samples: Series['samples'], highest: number): RevisionFallEvidence | null {
+  const last = samples.findLastIndex(([, revision], i) => i > 0 && revision < samples[i - 1]![1]);
+  if (last > 0) return { from: samples[last - 1]![1], to: samples[last]![1], endedAt: timeOf(samples[last]![0]) };
+  const [seconds, revision] = samples.at(-1)!;
+  return revision < highest ? { from: highest, to: revision, endedAt: timeOf(seconds) } : null;
+}
+
+interface Series {
+  readonly labels: Readonly<Record<string, string>>;
+  /** Times in Unix seconds with their values, of which NaN and infinite ones are left out. An instant query has one. */
+  readonly samples: readonly (readonly [number, number])[];
+}
+
+interface TimeRange {
+  readonly start: number;
+  readonly end: number;
+  readonly step: number;
+}
+
+const timeoutMs = 15_000;
+/** A week of hourly values of nine members has 100 KB. */
+const answerBytesMax = 32 * 1024 * 1024;
+/** Some errors repeat the whole query. */
+const reasonCharsMax = 200;
+
+/** Queries a Prometheus, or what has its HTTP API: Thanos, VictoriaMetrics, Grafana's proxy. */
+export class Prometheus {
+  /** Without the user and the password. */
+  readonly address: string;
+  readonly #base: URL;
+  readonly #headers: Readonly<Record<string, string>>;
+
+  /** Throws a Failure USAGE if `url` is none. */
+  constructor(url: string) {
+    if (!/^https?:/.test(url) || !URL.canParse(url)) {
+      throw new Failure('USAGE', `--prometheus ${withoutLogin(url)} is no URL`, { remedy: 'write http://HOST:9090' });
+    }
+    const base = new URL(url);
+    const login = `${unescaped(base.username)}:${unescaped(base.password)}`; // takes a lone % too
+    this.#headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+    [base.username, base.password] = ['', '']; // fetch refuses them
+    if (!base.pathname.endsWith('/')) base.pathname += '/';
+    this.#base = base;
+    this.address = `${base.origin}${base.pathname}`.replace(/\/$/, '');
+  }
+
+  /** An instant query, or one over a range. If it fails, it throws an error that says why. */
+  async query(query: string, time: { readonly time: number } | TimeRange): Promise<Series[]> {
+    const url = new URL('time' in time ? 'api/v1/query' : 'api/v1/query_range', this.#base);
+    url.search = this.#base.search; // it may name a tenant
+    for (const [name, value] of Object.entries({ query, ...time })) url.searchParams.set(name, String(value));
+    const [status, text] = await this.#get(url);
+    const answer = parsed(text);
+    if (answer === null)
+      throw new QueryError(faultAt(status) ?? 'path', `HTTP ${status} and a page that is no answer of a Prometheus`);
+    if (Array.isArray(answer)) return answer;
+    throw new QueryError(
+      faultAt(status) ?? (overLimit.test(answer) ? 'limit' : 'unreached'),
+      `HTTP ${status}, ${answer.slice(0, reasonCharsMax)}`,
+    );
+  }
+
+  async #get(url: URL): Promise<readonly [number, string]> {
+    try {
+      const response = await fetch(url, { headers: this.#headers, signal: AbortSignal.timeout(timeoutMs) });
+      return [response.status, await textOf(response)];
+    } catch (thrown) {
+      throw thrown instanceof QueryError ? thrown : unanswered(thrown);
+    }
+  }
+}
+
+async function textOf({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    bytes += chunk.length;
+    if (bytes > answerBytesMax)
+      throw new QueryError('limit', `its answer is larger than ${formatBytes(answerBytesMax)}`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+class QueryError extends Error {
+  readonly fault: QueryFault;
+
+  constructor(fault: QueryFault, message: string) {
+    super(message);
+    this.fault = fault;
+  }
+}
+
+function faultOf(thrown: unknown): QueryFault {
+  return thrown instanceof QueryError ? thrown.fault : 'unreached';
+}
+
+function faultAt(status: number): QueryFault | null {
+  if (status === 401 || status === 403) return 'login';
+  return status === 404 ? 'path' : null;
+}
+
+/** Prometheus, Thanos and VictoriaMetrics have no status for it, and each has its own words. */
+const overLimit = /too many|limit|exceed|larger than|timed out/i;
+
+function unanswered(thrown: unknown): QueryError {
+  if (thrown instanceof Error && thrown.name === 'TimeoutError')
+    return new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
+  const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
+  const code = systemCodeOf(cause);
+  // The error for a name with several addresses has only a code.
+  return new QueryError(
+    untrusted.test(code ?? '') ? 'certificate' : 'unreached',
+    messageOf(cause) || (code ?? 'no connection'),
+  );
+}
+
+/** OpenSSL's codes for a certificate whose authority is not known. */
+const untrusted = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/;
+
+interface Answer {
+  readonly data?: { readonly result?: readonly RawSeries[] };
+  readonly error?: string;
+  /** The error of Grafana, and of some proxies. */
+  readonly message?: string;
+}
+
+interface RawSeries {
+  readonly metric: Readonly<Record<string, string>>;
+  readonly value?: readonly [number, string];
+  readonly values?: readonly (readonly [number, string])[];
+}
+
+/** The series, or the error in the answer; null for any other page. */
+function parsed(text: string): Series[] | string | null {
+  try {
+    const { data, error, message } = JSON.parse(text) as Answer;
+    return data?.result?.map(seriesOf) ?? error ?? message ?? null;
+  } catch {
+    return null;
+  }
+}
+
+function seriesOf({ metric, value, values = value === undefined ? [] : [value] }: RawSeries): Series {
+  const samples = values.map(([seconds, number]) => [seconds, Number(number)] as const);
+  return { labels: { ...metric }, samples: samples.filter(([, number]) => Number.isFinite(number)) };
+}

@@ -1,0 +1,63 @@
+/** The files of a data directory, and copies of them. A copy has no links, through which a member could write to the original. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:fs';
+import { chmod, copyFile, mkdir, open, readdir, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { sum } from '../base/sum.ts';
+
+export interface DataFile {
+  /** Below the directory. */
+  readonly path: string;
+  readonly bytes: number;
+  readonly changedMs: number;
+}
+
+/** Without those that etcd has not finished, or has set aside. */
+export async function filesOf(directory: string): Promise<readonly DataFile[]> {
+  const files: DataFile[] = [];
+  for (const folder of ['member/snap', 'member/wal']) {
+    for (const name of (await readdir(join(directory, folder))).filter((each) =>
+      /^db$|\.(snap|snap\.db|wal)$/.test(each),
+    )) {
+      const file = await stat(join(directory, folder, name));
+      if (!file.isFile()) throw new Error(`${folder}/${name} is no file`);
+      files.push({ path: join(folder, name), bytes: file.size, changedMs: file.mtimeMs });
+    }
+  }
+  return files;
+}
+
+export function bytesOf({ files }: { readonly files: readonly DataFile[] }): number {
+  return sum(files, ({ bytes }) => bytes);
+}
+
+/**
+ * Whether an etcd runs on it; null if nobody can tell. etcd holds flock(2) on its database, which Node cannot ask for. It is seen from
+ * other containers too.
+ */
+export async function isHeld(directory: string): Promise<boolean | null> {
+  const file = await open(join(directory, 'member/snap/db'), 'r');
+  try {
+    const flock = spawn('flock', ['--shared', '--nonblock', '0'], { stdio: [file.fd, 'ignore', 'ignore'] });
+    const [code] = (await once(flock, 'exit').catch(() => [null])) as [number | null];
+    return code === 0 || code === 1 ? code === 1 : null;
+  } finally {
+    await file.close();
+  }
+}
+
+/** False if the directory has changed since `files` were listed. Ends early at the signal. The caller removes `to`. */
+export async function copyFiles(
+  { directory, files }: { readonly directory: string; readonly files: readonly DataFile[] },
+  to: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  for (const { path } of files) {
+    if (signal.aborted) return true;
+    await mkdir(dirname(join(to, path)), { recursive: true, mode: 0o700 });
+    await copyFile(join(directory, path), join(to, path), constants.COPYFILE_FICLONE);
+    await chmod(join(to, path), 0o600);
+  }
+  return JSON.stringify(await filesOf(directory)) === JSON.stringify(files);
+}

@@ -1,0 +1,171 @@
+/** What the data directories of members that are down hold. Log and database are read apart: one may be whole without the other. */
+import { existsSync } from 'node:fs';
+import { open, readdir } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { utf8Text } from '../base/bytes.ts';
+import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
+import { readWhole } from '../base/files.ts';
+import { BoltFile } from '../bolt/bolt-file.ts';
+import { metaKeys } from '../bolt/etcd-tables.ts';
+import { keptRevisions } from '../bolt/live-keys.ts';
+import { readSnapshot } from '../bolt/snapshot.ts';
+import type { StoredMember } from '../bolt/stored-members.ts';
+import { fileBytesMax } from '../wal/replayed-log.ts';
+import { decodeSnap, snapFileName } from '../wal/snap-format.ts';
+import { hex16 } from '../wal/wal-format.ts';
+import { readWholeLog, type Span, type TermSpan, type WholeLog } from '../wal/whole-log.ts';
+import { membersUpTo, storedMembers } from './data-directory.ts';
+import { isHeld } from './data-files.ts';
+import { found, type Seen, unseen } from './seen.ts';
+
+export type { Span };
+
+export interface DirectoryEvidence {
+  /** The folder that has `member`. */
+  readonly path: string;
+  /** An etcd holds it. */
+  readonly isRunning: boolean;
+  /** What is missing says why it is damaged. */
+  readonly log: Seen<LogEvidence>;
+  readonly database: Seen<DatabaseEvidence>;
+  /** Why etcd does not start on it, though both are whole. */
+  readonly misfit: string | null;
+}
+
+export interface LogEvidence {
+  readonly memberId: string;
+  readonly clusterId: string;
+  /** The last entry that it knows to be committed. */
+  readonly commitIndex: number;
+  /** See WholeLog. */
+  readonly terms: readonly TermSpan[];
+  readonly writes: readonly Span[];
+  /** At its commit index, and after its last entry. Empty if they cannot be read. */
+  readonly members: readonly [committed: readonly StoredMember[], last: readonly StoredMember[]];
+}
+
+export interface DatabaseEvidence {
+  readonly revision: number;
+  /** The last entry of the log that is in it. */
+  readonly appliedIndex: number;
+  /** From 3.7 on, etcd takes its raft snapshot from the log. */
+  readonly needsSnapFile: boolean;
+  /** What members have told about themselves. */
+  readonly members: readonly { readonly id: string; readonly name: string; readonly clientUrls: readonly string[] }[];
+}
+
+/** The data directory that `path` is, or whose `member` it is; null if it is none. */
+export function dataDirectoryAt(path: string): string | null {
+  const has = (folder: string): boolean => existsSync(join(folder, 'member/snap'));
+  if (has(path)) return path;
+  const above = dirname(resolve(path));
+  return basename(resolve(path)) === 'member' && has(above) ? above : null;
+}
+
+/** Throws a Failure BACKUP for a path that is no data directory, or that this user may not read. */
+export async function gatherDirectories(paths: readonly string[]): Promise<readonly DirectoryEvidence[]> {
+  const directories: DirectoryEvidence[] = [];
+  for (const given of paths) {
+    const refused = (why: string, remedy: string): Failure => new Failure('BACKUP', `${given} ${why}`, { remedy });
+    const path = dataDirectoryAt(given);
+    if (path !== null && existsSync(join(path, 'member/format')))
+      throw refused('is of bench node, not of etcd', 'start it: with --force-new-cluster too it keeps all of its log');
+    try {
+      if (path !== null) directories.push(await gatherDirectory(path));
+      else if (existsSync(given)) await readdir(given).catch(rethrowDenial);
+    } catch (thrown) {
+      throw refused(`cannot be read: ${systemReason(thrown)}`, 'run this as root, or as the user of etcd');
+    }
+    if (path === null)
+      throw refused(
+        existsSync(given) ? 'is no data directory: it has no member/snap' : 'does not exist',
+        'give the --data-dir of each member, or one snapshot alone',
+      );
+  }
+  return directories;
+}
+
+/** What nobody may read is not damaged. */
+function rethrowDenial(thrown: unknown): void {
+  if (['EACCES', 'EPERM'].includes(systemCodeOf(thrown) ?? '')) throw thrown;
+}
+
+async function tried<T>(read: Promise<T>, ifAbsent: string): Promise<Seen<T>> {
+  try {
+    return found(await read);
+  } catch (thrown) {
+    rethrowDenial(thrown);
+    return unseen(systemCodeOf(thrown) === 'ENOENT' ? ifAbsent : systemReason(thrown));
+  }
+}
+
+async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
+  const isRunning = (await isHeld(path).catch(() => null)) === true;
+  const noLog = 'member/wal is missing; if etcd has a --wal-dir, copy or link that there';
+  const log = await tried(readWholeLog(join(path, 'member/wal')), noLog);
+  const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
+  const start = log.value === null ? null : await startOf(path, log.value, own.value?.needsSnapFile ?? true);
+  // etcd renames the database that a leader has sent after it has written the snapshot, and at its next start.
+  const sent = join(path, `member/snap/${hex16(start ?? 0)}.snap.db`);
+  const isReplaced = own.value !== null && own.value.appliedIndex < (start ?? 0) && existsSync(sent);
+  const database = isReplaced ? await tried(readDatabase(sent), `${sent} is missing`) : own;
+  return {
+    ...{ path, isRunning, database },
+    log: log.value === null ? log : found(await logEvidence(path, log.value)),
+    misfit: log.value === null || database.value === null ? null : misfitOf(log.value, database.value, start),
+  };
+}
+
+/** The index of the raft snapshot that etcd starts from; null if none is left that the log continues. */
+async function startOf(
+  path: string,
+  { snapshots, hardState, terms }: WholeLog,
+  needsFile: boolean,
+): Promise<number | null> {
+  for (const snap of snapshots.toReversed()) {
+    if (snap.index > hardState.commit || snap.index < terms[0]!.from - 1) continue;
+    if (snap.index === 0 || !needsFile) return snap.index;
+    const bytes = await readWhole(join(path, 'member/snap', snapFileName(snap)), fileBytesMax).catch(rethrowDenial);
+    if (bytes !== undefined && decodeSnap(bytes) !== null) return snap.index;
+  }
+  return null;
+}
+
+function misfitOf({ terms }: WholeLog, { appliedIndex }: DatabaseEvidence, start: number | null): string | null {
+  if (start === null) return 'no raft snapshot (member/snap/*.snap) is left that its log continues';
+  if (appliedIndex < start) return `its database ends at entry ${appliedIndex}, before its raft snapshot at ${start}`;
+  const { to } = terms.at(-1)!;
+  return appliedIndex > to ? `its log ends at entry ${to}, before its database at ${appliedIndex}` : null;
+}
+
+async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
+  const { metadata, hardState, terms, writes } = log;
+  const membersAt = (index: number): Promise<readonly StoredMember[]> =>
+    membersUpTo(path, log, index).catch(async () => (await storedMembers(path)) ?? []);
+  return {
+    ...{ memberId: metadata.memberId.toString(16), clusterId: metadata.clusterId.toString(16) },
+    ...{ commitIndex: hardState.commit, terms, writes },
+    members: [await membersAt(hardState.commit), await membersAt(Infinity)],
+  };
+}
+
+async function readDatabase(path: string): Promise<DatabaseEvidence> {
+  const file = await open(path, 'r');
+  try {
+    const { damage } = await readSnapshot(file.fd, (await file.stat()).size);
+    if (damage !== null) throw new Error(damage);
+    const database = BoltFile.open(file.fd)!;
+    const meta = new Map([...database.records('meta')].map(({ key, value }) => [key.toString(), value]));
+    return {
+      revision: keptRevisions(database).newest,
+      appliedIndex: Number(meta.get(utf8Text(metaKeys.consistentIndex))?.readBigUInt64BE() ?? 0),
+      needsSnapFile: !(Number(meta.get('storageVersion')?.toString().split('.')[1]) >= 7),
+      members: [...database.records('members')].map(({ key, value }) => {
+        const { name, clientURLs } = JSON.parse(value.toString()) as { name?: string; clientURLs?: string[] | null };
+        return { id: key.toString(), name: name ?? '', clientUrls: clientURLs ?? [] };
+      }),
+    };
+  } finally {
+    await file.close();
+  }
+}

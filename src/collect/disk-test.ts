@@ -1,0 +1,150 @@
+/**
+ * Measures how long a disk takes for small synced writes, as etcd's log makes them: 2 KB and fdatasync, again and
+ * again. The file is filled with zeros first, as `bench node` does with its log.
+ *
+ * Calls are synchronous, so that delays of the event loop are not measured.
+ */
+import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { nowMs, sleep } from '../base/clock.ts';
+import type { HostSampler } from '../metrics/host-sampler.ts';
+import { parseProcessName, parseWrittenBytes } from '../metrics/proc-texts.ts';
+
+/** The result of some seconds of synced writes. */
+export interface DiskWindow {
+  readonly syncsPerSec: number;
+  readonly p99Ms: number;
+  readonly maxMs: number;
+  /** The share of all cores' time that was used, from 0 to 1; null if unknown. */
+  readonly cpuFraction: number | null;
+  readonly stealFraction: number | null;
+  /** What other programs wrote to the device; null if unknown. */
+  readonly otherBytesPerSec: number | null;
+}
+
+export interface DiskTestOptions {
+  /** The test creates this file. The caller removes it. */
+  readonly path: string;
+  readonly windows: number;
+  readonly windowMs: number;
+  /** Samples the device of the file. */
+  readonly sampler: HostSampler;
+  /** Ends the test after the current write. */
+  readonly signal: AbortSignal;
+  /** Called before each window. `nth` begins with 1. */
+  onWindow(nth: number): void;
+}
+
+/** The size of a segment of etcd's log. */
+const fileBytes = 64 * 1024 * 1024;
+const zeros = new Uint8Array(1024 * 1024);
+const append = new Uint8Array(2_048).fill(0x5a);
+/** The event loop runs this often, so that an interrupt is noticed. */
+const turnMs = 50;
+
+export async function testDisk(options: DiskTestOptions): Promise<DiskWindow[]> {
+  const file = openSync(options.path, 'w');
+  try {
+    for (let at = 0; at < fileBytes; at += zeros.length) writeSync(file, zeros, 0, zeros.length, at);
+    fdatasyncSync(file);
+    const windows: DiskWindow[] = [];
+    while (windows.length < options.windows && !options.signal.aborted) {
+      options.onWindow(windows.length + 1);
+      windows.push(await testWindow(file, options));
+    }
+    return windows;
+  } finally {
+    closeSync(file);
+  }
+}
+
+async function testWindow(file: number, { windowMs, sampler, signal }: DiskTestOptions): Promise<DiskWindow> {
+  const startMs = nowMs();
+  await sampler.sample(startMs);
+  const ownBefore = writtenBytes();
+  const tookMs: number[] = [];
+  let turnEndMs = startMs + turnMs;
+  for (let endMs = startMs; endMs - startMs < windowMs && !signal.aborted;) {
+    const beganMs = nowMs();
+    writeSync(file, append, 0, append.length, (tookMs.length * append.length) % fileBytes);
+    fdatasyncSync(file);
+    endMs = nowMs();
+    tookMs.push(endMs - beganMs);
+    if (endMs < turnEndMs) continue;
+    await nextTurn();
+    turnEndMs = endMs + turnMs;
+  }
+  const elapsedMs = nowMs() - startMs;
+  const { cpuFraction, stealFraction, diskWriteBytesPerSec } = await sampler.sample(nowMs());
+  const ownPerSec = ((writtenBytes() - ownBefore) * 1e3) / elapsedMs;
+  const otherBytesPerSec = diskWriteBytesPerSec === null ? null : Math.max(0, diskWriteBytesPerSec - ownPerSec);
+  return { ...summary(tookMs, elapsedMs), cpuFraction, stealFraction, otherBytesPerSec };
+}
+
+/** How many bytes this process has written to disks. */
+function writtenBytes(): number {
+  return process.resourceUsage().fsWrite * 512; // getrusage(2) counts blocks
+}
+
+function summary(tookMs: number[], elapsedMs: number): Pick<DiskWindow, 'syncsPerSec' | 'p99Ms' | 'maxMs'> {
+  tookMs.sort((a, b) => a - b);
+  const p99Ms = tookMs[Math.max(0, Math.ceil(tookMs.length * 0.99) - 1)] ?? 0;
+  return { syncsPerSec: (tookMs.length * 1e3) / elapsedMs, p99Ms, maxMs: tookMs.at(-1) ?? 0 };
+}
+
+/**
+ * Finds out who else writes to a disk, during its test and in the second before. The device tells how much is written,
+ * and /proc/PID/io by whom. Only root sees the programs of other users.
+ */
+export interface OtherWriters {
+  /** Written to the device before the test; null if unknown. */
+  readonly quietBytesPerSec: number | null;
+  /** The programs that wrote the most to any disk, from the second before the test to its end. */
+  readonly programs: readonly { readonly name: string; readonly bytesPerSec: number }[];
+}
+
+const quietMs = 1_000;
+const programsMax = 3;
+
+/**
+ * Resolves after the second before the test. Call the returned function when the test has ended. `sampler` samples the
+ * device.
+ */
+export async function watchWriters(sampler: HostSampler): Promise<() => Promise<OtherWriters>> {
+  const [before, startMs] = [await writtenByPid(), nowMs()];
+  await sampler.sample(startMs);
+  await sleep(quietMs);
+  const { diskWriteBytesPerSec } = await sampler.sample(nowMs());
+  return async () => {
+    const seconds = (nowMs() - startMs) / 1e3;
+    const programs = new Map<string, number>();
+    for (const [pid, { name, bytes }] of await writtenByPid()) {
+      const written = bytes - (before.get(pid)?.bytes ?? 0);
+      programs.set(name, (programs.get(name) ?? 0) + written / seconds);
+    }
+    const busiest = [...programs].filter(([, bytesPerSec]) => bytesPerSec > 0).sort(([, a], [, b]) => b - a);
+    return {
+      quietBytesPerSec: diskWriteBytesPerSec,
+      programs: busiest.slice(0, programsMax).map(([name, bytesPerSec]) => ({ name, bytesPerSec })),
+    };
+  };
+}
+
+interface Written {
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** By pid, without this process. */
+async function writtenByPid(): Promise<Map<string, Written>> {
+  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
+  const read = (pid: string, name: string): Promise<string> => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '');
+  const all = await Promise.all(
+    pids.map(async (pid): Promise<[string, Written][]> => {
+      const [bytes, name] = [parseWrittenBytes(await read(pid, 'io')), parseProcessName(await read(pid, 'stat'))];
+      return bytes === null || name === null || pid === String(process.pid) ? [] : [[pid, { name, bytes }]];
+    }),
+  );
+  return new Map(all.flat());
+}

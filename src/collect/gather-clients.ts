@@ -1,0 +1,125 @@
+/**
+ * Finds out who the clients are of those members that run on this machine: looks at their connections twice. It changes nothing and asks
+ * etcd nothing, so it works for one that hangs too.
+ */
+import { KV } from '../api/methods.ts';
+import { prefixEnd, utf8 } from '../base/bytes.ts';
+import { nowMs, sleep } from '../base/clock.ts';
+import type { Client } from '../client/client.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { endpointOf } from './ask-servers.ts';
+import { connectionsTo, type Reading } from './client-connections.ts';
+import { type ClientEvidence, clientsBetween, type ClientsEvidence } from './client-tallies.ts';
+import type { MemberEvidence } from './cluster-evidence.ts';
+import { etcdAt, hasStartedAt, isHere, type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { addressIn, read, tcpSockets } from './tcp-sockets.ts';
+
+interface LocalMember {
+  readonly id: string;
+  readonly etcd: LocalEtcd;
+  readonly ports: ReadonlySet<number>;
+}
+
+/** `apiServers` are the addresses that Kubernetes has for its own, as `apiServersAt` finds them. */
+export async function gatherClients(
+  members: readonly MemberEvidence[],
+  timeMs: number,
+  apiServers: ReadonlySet<string>,
+): Promise<Seen<ClientsEvidence>> {
+  const here = await membersHere(members);
+  if (here.value === null) return here;
+  const look = (): Promise<readonly Reading[]> => Promise.all(here.value.map(readingOf));
+  const startMs = nowMs();
+  const first = await look();
+  await sleep(timeMs);
+  const middleMs = nowMs();
+  const second = await look();
+  // Both looks take equally long, so this is the time between them.
+  const seconds = (middleMs - startMs) / 1e3;
+  const clients = await Promise.all(
+    here.value.map(async ({ id, etcd }, i) => {
+      const gateway = await gatewayOf(etcd.pid);
+      const hostOf = (address: string): ClientEvidence['host'] =>
+        apiServers.has(address) ? 'api-server' : address === gateway ? 'gateway' : null;
+      return clientsBetween(id, [first[i]!, second[i]!], hostOf);
+    }),
+  );
+  return found({ seconds, clients: clients.flat(), withoutBytes: second[0]!.withoutBytes });
+}
+
+/** Without the connections of this process, and those of etcd to itself: its HTTP API is a client of its gRPC. */
+async function readingOf({ etcd, ports }: LocalMember): Promise<Reading> {
+  const reading = await connectionsTo(etcd.pid, ports);
+  const own = [process.pid, ...(/^(etcd|bench node)$/.test(etcd.name) ? [etcd.pid] : [])];
+  return { ...reading, connections: reading.connections.filter(({ program }) => !own.includes(program?.pid ?? -1)) };
+}
+
+async function membersHere(members: readonly MemberEvidence[]): Promise<Seen<readonly LocalMember[]>> {
+  const etcds = await localEtcds();
+  const all = await Promise.all(members.map((member) => localMember(member, etcds)));
+  const seen = all.filter((each) => each !== null);
+  if (seen.length > 0) return found(seen);
+  if (etcds.some(({ files }) => files === null))
+    return { ...unseen('this user does not see the connections of etcd'), remedy: 'run it as root' };
+  return { ...unseen('no member runs on this machine'), remedy: 'run it on a member, as root' };
+}
+
+/**
+ * Null if it does not run here, or if this user does not see its sockets. One in a container may have its port elsewhere: then
+ * the time of its start tells which process it is.
+ */
+async function localMember(member: MemberEvidence, etcds: readonly LocalEtcd[]): Promise<LocalMember | null> {
+  const endpoint = member.later === null ? null : endpointOf(member.endpoint ?? '');
+  if (endpoint === null) return null;
+  const near = isHere(endpoint) ? (await etcdAt(endpoint, etcds)).value : null;
+  const etcd = near ?? (await etcdStartedAt(member.metrics.value?.startedAtSeconds ?? null, etcds));
+  if ((etcd?.files ?? null) === null) return null;
+  const ports = await clientPorts(member, endpoint, etcd!);
+  return { id: member.id, etcd: etcd!, ports };
+}
+
+async function etcdStartedAt(seconds: number | null, etcds: readonly LocalEtcd[]): Promise<LocalEtcd | null> {
+  for (const etcd of etcds) if (await hasStartedAt(etcd.pid, seconds)) return etcd;
+  return null;
+}
+
+/** The port at which others dial peers, if a container publishes it under another number. */
+const usualPeerPort = 2380;
+
+/** Those that clients are told, and where it has answered. If it listens at none of them, all others than those for peers. */
+async function clientPorts(
+  { clientUrls, peerUrls }: MemberEvidence,
+  { port }: Endpoint,
+  { pid, files }: LocalEtcd,
+): Promise<ReadonlySet<number>> {
+  const portsIn = (urls: readonly string[]): number[] => urls.flatMap((url) => endpointOf(url)?.port ?? []);
+  const sockets = (await tcpSockets(pid)).filter(
+    ({ state, inode }) => state === 'listening' && files!.sockets.has(inode),
+  );
+  const own = sockets.map(({ local }) => local.port);
+  const named = own.filter((each) => [port, ...portsIn(clientUrls)].includes(each));
+  const peers = [usualPeerPort, ...portsIn(peerUrls)];
+  return new Set(named.length > 0 ? named : own.filter((each) => !peers.includes(each)));
+}
+
+/** The address of the way out, as the kernel tells it; null without one. */
+async function gatewayOf(pid: number): Promise<string | null> {
+  const [, gateway] = /^\S+\s+00000000\s+([0-9A-F]{8})\s/m.exec(await read(`/proc/${pid}/net/route`)) ?? [];
+  return gateway === undefined || gateway === '00000000' ? null : addressIn(gateway);
+}
+
+/** Each API server keeps a key here, with the address that it has told the others. */
+const apiServerPrefixes = ['/registry/masterleases/', '/kubernetes.io/masterleases/'];
+
+/** None if it is no Kubernetes, or if this user may not read it. */
+export async function apiServersAt(client: Client, endpoint: Endpoint): Promise<Seen<ReadonlySet<string>>> {
+  const pages = await Promise.all(
+    apiServerPrefixes.map(async (prefix) => {
+      const range = { key: utf8(prefix), range_end: prefixEnd(utf8(prefix)), keys_only: true, serializable: true };
+      const { kvs } = await client.unary(KV.Range, range, { endpoint }).catch(() => ({ kvs: [] }));
+      return kvs.map(({ key }) => Buffer.from(key).toString().slice(prefix.length));
+    }),
+  );
+  return found(new Set(pages.flat()));
+}

@@ -1,0 +1,311 @@
+/**
+ * Gathers the evidence for all checks of a running cluster, within a few seconds and without a load: who answers where,
+ * what each member says of itself, and what the others see of it. It only reads.
+ *
+ * Promises: if a member does not answer, the others are checked all the same. Throws a Failure if no endpoint answers,
+ * or if the user is refused.
+ */
+import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
+import { etcdErrors } from '../api/errors.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
+import { targetFailure } from '../client/control.ts';
+import type { TlsSettings } from '../client/channel.ts';
+import type { Client } from '../client/client.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import type { User } from '../client/token-source.ts';
+import type { Exposition } from '../metrics/exposition.ts';
+import { alarmsIn, askForAlarms } from './alarms.ts';
+import { type Around, askMembers, hashBytesMax, idsOf, type Known } from './ask-members.ts';
+import { askServers, endpointOf, urlsOf } from './ask-servers.ts';
+import { gatherBackup } from './backup.ts';
+import { chooseCluster, type ChosenCluster, kindAtPeerUrl, outsiderOf, type Server } from './chosen-cluster.ts';
+import type {
+  AlarmEvidence,
+  CertificateEvidence,
+  ClusterEvidence,
+  MemberEvidence,
+  OutsiderEvidence,
+  TrafficEvidence,
+} from './cluster-evidence.ts';
+import type { ClientsEvidence } from './client-tallies.ts';
+import { gatherHistory } from './cluster-history.ts';
+import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
+import { type ContentsEvidence, type ContentsOptions, gatherContents } from './contents.ts';
+import { apiServersAt, gatherClients } from './gather-clients.ts';
+import { gatherKeySets } from './key-sets.ts';
+import { readPage } from './member-witnesses.ts';
+import { peerListAt } from './peer-port.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { type Answer, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
+import { Maintenance } from '../api/methods.ts';
+import { StatusError } from '../wire/status.ts';
+
+export interface GatherOptions {
+  readonly endpoints: readonly Endpoint[];
+  readonly tls: TlsSettings | null;
+  readonly user: User | null;
+  /** See ClusterEvidence. */
+  readonly ownCertificates: readonly CertificateEvidence[];
+  /** See ClusterEvidence. */
+  readonly command: readonly string[];
+  /** Compares the hashes of the members' data, whatever its size. Each member reads its whole database for that. */
+  readonly hashAll: boolean;
+  /** URL of a Prometheus that scrapes the members. */
+  readonly prometheus: string | null;
+  /** The path of a snapshot, or of a folder with snapshots. */
+  readonly backup: string | null;
+  /** Options for reading what fills the database; null to leave that out. */
+  readonly contents: Pick<ContentsOptions, 'timeMs' | 'onPage'> | null;
+  /** Watches what is written, at the member that it gets. */
+  readonly traffic?: (client: Client, endpoint: Endpoint) => Promise<Seen<TrafficEvidence>>;
+  /** For how long the connections of clients are watched, to members on this machine. */
+  readonly clientsMs?: number;
+  /** See ServerCalls. */
+  readonly logsInAtEach?: boolean;
+  /** Of a check that is repeated: it has their login, asks for no hashes, and nothing that goes through etcd's log. */
+  readonly repeated?: ServerCalls;
+}
+
+export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
+  const { endpoints, tls, user, ownCertificates, command, repeated } = options;
+  const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
+  const asked = await askServers(endpoints, tls, calls);
+  if (asked.answers.length === 0) {
+    const failure = asked.failures.get(endpoints[0]!.url);
+    throw (user === null ? null : withoutLogin(failure)) ?? targetFailure(failure) ?? failure;
+  }
+  const cluster = chooseCluster(await Promise.all(asked.answers.map(withPage)));
+  if (cluster === null) throw withoutList(asked.answers[0]!);
+  const around = { calls, asked, cluster, tls };
+  const known = cluster.members
+    .map((member) => knownMember(member, cluster))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  // Read first, so that the backup cannot be ahead of members that write on.
+  const backup = options.backup === null ? null : await gatherBackup(options.backup);
+  const urls = new Set(cluster.members.flatMap(urlsOf));
+  const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
+  const [{ members, alarms: firstAlarms }, more] = await Promise.all([
+    askMembers(known, { hashedBytesMax, writesLog: repeated === undefined }, around),
+    Promise.all(known.map((member) => outsiderInPlaceOf(member, around))),
+  ]);
+  const [alarms, downgrade, keyMarks] = await Promise.all([
+    repeated === undefined ? alarmsOf(firstAlarms, known, members, around) : found(alarmsIn(asked.answers)),
+    downgradeOf(known, members, around),
+    keyMarksOf(known, members, around),
+  ]);
+  return {
+    checkedAt: new Date().toISOString(),
+    members,
+    strangers: endpoints.flatMap(({ url }) =>
+      asked.failures.has(url) && !urls.has(url) ? [{ endpoint: url, why: whyOf(asked.failures.get(url)) }] : [],
+    ),
+    outsiders: [...cluster.outsiders, ...more.flatMap((outsider) => outsider ?? [])],
+    alarms,
+    downgrade,
+    keyMarks,
+    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members),
+    backup,
+    keySets: await gatherKeySets(known, members, around),
+    // One after the other: reading all keys delays what is watched.
+    ...(await watchedOf(known, members, around, options)),
+    contents: options.contents === null ? null : await contentsOf(known, members, around, options.contents),
+    ownCertificates,
+    command,
+  };
+}
+
+/** With its /metrics page. */
+interface PagedServer extends Server {
+  readonly page: Seen<Exposition>;
+}
+
+async function withPage(answer: Answer): Promise<PagedServer> {
+  const page = await readPage({ id: answer.memberId, places: [answer.place] });
+  return { ...answer, page, startedAtSeconds: page.value?.value('process_start_time_seconds') ?? null };
+}
+
+/** A wrong password has ended the check before. So a member that asks for a user did not answer the login in time. */
+function withoutLogin(thrown: unknown): Failure | null {
+  if (!(thrown instanceof StatusError) || thrown.message !== etcdErrors.USER_EMPTY.message) return null;
+  return new Failure('UNREACHABLE', 'the login gets no answer in time, and without it no member tells how it is', {
+    exitCode: ExitCode.unreachable,
+    remedy:
+      'a login needs a leader and a sync on a majority: give the logs of the members to --log, which says what they lack',
+  });
+}
+
+function withoutList({ place, isLearner }: Answer): Failure {
+  const { url } = place.endpoint;
+  const remedy = 'name a voter in --endpoints';
+  if (isLearner)
+    return new Failure('LEARNER', `${url} is a learner, which does not tell the other members`, { remedy });
+  return new Failure('MEMBERS', `${url} does not tell its members`, { remedy });
+}
+
+function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): Known {
+  const id = hex(listed.ID);
+  const own = answers.filter(({ memberId }) => memberId === id);
+  // Its own URL first, because another one may be that of a load balancer. But a password may not go everywhere.
+  const rank = ({ place }: Answer): number =>
+    (place.isTrusted ? 0 : 2) + (urlsOf(listed).includes(place.endpoint.url) ? 0 : 1);
+  const [first] = own.sort((a, b) => rank(a) - rank(b));
+  return {
+    id,
+    name: listed.name === '' ? (listed.peerURLs[0] ?? id) : listed.name,
+    listed,
+    places: own.map(({ place }) => place),
+    status: first?.status ?? null,
+    page: own.find(({ page }) => page.value !== null)?.page ?? unseen('it does not answer'),
+  };
+}
+
+/** Another server at a peer URL of a member that does not answer, such as one that was started as a new cluster. */
+async function outsiderInPlaceOf(
+  { id, listed, places }: Known,
+  { calls, cluster, tls }: Around,
+): Promise<OutsiderEvidence | null> {
+  if (places.length > 0 || cluster.outsiders.some(({ listedAs }) => listedAs === id)) return null;
+  for (const url of listed.peerURLs) {
+    const peer = endpointOf(url);
+    const own = peer === null ? null : await peerListAt(peer, tls);
+    const kind = own === null ? null : kindAtPeerUrl(own, url, cluster);
+    if (own === null || kind === null) continue;
+    const itself = own.members.find(({ peerURLs }) => peerURLs.includes(url));
+    for (const endpoint of itself?.clientURLs.flatMap((each) => endpointOf(each) ?? []) ?? []) {
+      const answer = await calls.identify({ endpoint, tls, isTrusted: false }).catch(() => null);
+      if (answer?.clusterId === own.clusterId) return outsiderOf(answer, kind, cluster.members);
+    }
+    const { name = '' } = itself ?? {};
+    const ownList = own.members.map((member) => (member.name === '' ? (member.peerURLs[0] ?? '') : member.name));
+    return { endpoint: url, kind, clusterId: own.clusterId, memberId: null, name, ownList, listedAs: id, status: null };
+  }
+  return null;
+}
+
+/** The place of a voter that has a leader and answers reads; -1 if there is none. */
+function ableMember(members: readonly MemberEvidence[]): number {
+  return members.findIndex(
+    ({ later, isLearner, reads }) =>
+      !isLearner && (later?.leaderId ?? null) !== null && reads?.value?.linearizable?.outcome !== 'late',
+  );
+}
+
+async function downgradeOf(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  { calls, cluster }: Around,
+): Promise<Seen<{ readonly to: string | null }>> {
+  const able = ableMember(members);
+  const version = members[able]?.later?.version;
+  if (version === undefined) return unseen('there is no leader');
+  return calls
+    .onMember(idsOf(known[able]!, cluster), known[able]!.places, (member) => downgradeAt(member, version))
+    .catch((thrown: unknown) => unseen(whyOf(thrown)));
+}
+
+/** Once more, if the member that was asked first gave no answer: the request goes through the log, which needs a leader. */
+async function alarmsOf(
+  first: Seen<readonly AlarmEvidence[]>,
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  { calls, cluster }: Around,
+): Promise<Seen<readonly AlarmEvidence[]>> {
+  if (first.value !== null) return first;
+  const able = known[ableMember(members)];
+  if (able === undefined) return unseen('without a leader they cannot be listed');
+  return askForAlarms(idsOf(able, cluster), able.places, calls);
+}
+
+/** From a voter that answers, also without a leader. Learners take no transactions. */
+async function keyMarksOf(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  { calls, cluster }: Around,
+): Promise<Seen<readonly KeyMark[]>> {
+  const at = members.findIndex(({ isLearner, later }) => !isLearner && later !== null);
+  const voter = known[at];
+  if (voter === undefined) return unseen('no voter answers');
+  const keys = members[at]!.metrics.value?.use.keys ?? null;
+  return calls
+    .onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys))
+    .catch((thrown: unknown) => unseen(whyOf(thrown)));
+}
+
+function contentsOf(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  around: Around,
+  options: Pick<ContentsOptions, 'timeMs' | 'onPage'>,
+): Promise<Seen<ContentsEvidence>> {
+  return atFollower(known, members, around, (client, endpoint, { metrics }) => {
+    // Without metrics the compacted revision is unknown. Then only the newest revision of each key counts.
+    const compactRevision = metrics.value?.compactRevision ?? Infinity;
+    return gatherContents(client, { ...options, endpoint, compactRevision });
+  });
+}
+
+/** What is written and who the clients are, watched at the same time. */
+async function watchedOf(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  around: Around,
+  { traffic, clientsMs }: GatherOptions,
+): Promise<Pick<ClusterEvidence, 'traffic' | 'clients'>> {
+  const clients = async (timeMs: number): Promise<Seen<ClientsEvidence>> => {
+    const apiServers = await atFollower(known, members, around, apiServersAt);
+    return gatherClients(members, timeMs, apiServers.value ?? new Set());
+  };
+  const [written, seen] = await Promise.all([
+    traffic === undefined ? null : atFollower(known, members, around, traffic),
+    clientsMs === undefined ? null : clients(clientsMs),
+  ]);
+  return { traffic: written, clients: seen };
+}
+
+/** Asks a follower if there is one, because the leader has the most to do. */
+async function atFollower<T>(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  { calls }: Around,
+  ask: (client: Client, endpoint: Endpoint, member: MemberEvidence) => Promise<Seen<T>>,
+): Promise<Seen<T>> {
+  const able = members.filter(({ later, isLearner }) => later !== null && !isLearner);
+  const member = able.find(({ id, later }) => later?.leaderId !== id) ?? able[0];
+  const place = known.find(({ id }) => id === member?.id)?.places[0];
+  if (member === undefined || place === undefined) return unseen('no member answers');
+  const client = calls.client(place);
+  try {
+    return await ask(client, place.endpoint, member);
+  } finally {
+    await client.close();
+  }
+}
+
+/**
+ * The release to which the cluster goes down, such as `3.5`; null if it does not. etcd 3.4 has no downgrades. `version`
+ * is that of the member.
+ */
+async function downgradeAt(member: ServerCaller, version: string): Promise<Seen<{ readonly to: string | null }>> {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major !== 3 || minor < 5) return found({ to: null });
+  if (minor === 5) return downgradeIn35(member);
+  const { downgradeInfo } = await member.unary(Maintenance.Status, {});
+  const target = downgradeInfo?.enabled === true ? downgradeInfo.targetVersion : null;
+  return found({ to: target === null ? null : target.split('.').slice(0, 2).join('.') });
+}
+
+/**
+ * The status of 3.5 does not tell it. VALIDATE asks whether a downgrade could be switched on, and writes nothing
+ * (downgradeValidate in etcd's v3_server.go): etcd refuses while there is one.
+ */
+async function downgradeIn35(member: ServerCaller): Promise<Seen<{ readonly to: string | null }>> {
+  try {
+    await member.unary(Maintenance.Downgrade, { action: 0, version: '3.4' });
+    return found({ to: null });
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError)) throw thrown;
+    return thrown.message === 'etcdserver: cluster has a downgrade job in progress'
+      ? found({ to: '3.4' })
+      : unseen(thrown.message);
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * All keys of a database as one digest, of a file or of a server, to compare the two. A file has them in the order of revisions and
+ * a server in that of keys, so the digest does not depend on the order. No values are kept.
+ */
+import { createHash } from 'node:crypto';
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { objectIn } from '../api/kubernetes-object.ts';
+import { KV } from '../api/methods.ts';
+import type { BoltFile } from '../bolt/bolt-file.ts';
+import { keptRevisions, liveRecords } from '../bolt/live-keys.ts';
+import type { Client } from '../client/client.ts';
+import { KeyRanges } from './contents.ts';
+
+export class KeyDigest {
+  keys = 0;
+  readonly #hashes = Buffer.alloc(32);
+
+  add({ key, value, create_revision, mod_revision, version, lease }: KeyValue): void {
+    const fields = `${key.length} ${create_revision} ${mod_revision} ${version} ${lease} `;
+    const hash = createHash('sha256').update(fields).update(key).update(value).digest();
+    for (let i = 0; i < hash.length; i++) this.#hashes[i]! ^= hash[i]!;
+    this.keys++;
+  }
+
+  equals(other: KeyDigest): boolean {
+    return this.keys === other.keys && this.#hashes.equals(other.#hashes);
+  }
+}
+
+export interface SavedKeys {
+  readonly digest: KeyDigest;
+  readonly revision: number;
+  /** The newest time in an object of Kubernetes, in Unix milliseconds; null if there is none. */
+  readonly newestMs: number | null;
+  /** So many of its keys fit into a page, even the largest ones. */
+  readonly pageKeys: number;
+}
+
+const pageKeysMax = 1_000;
+const pageBytesMax = 16 * 2 ** 20;
+/** A later time than the file's own is that of a wrong clock. */
+const clockSkewMs = 60_000;
+
+export function savedKeys(database: BoltFile, savedMs: number): SavedKeys {
+  const digest = new KeyDigest();
+  const sizes = new Uint32Array(33); // how many records have up to 2^i bytes
+  let newestMs = 0;
+  for (const record of liveRecords(database)) {
+    const kv = KeyValue.decode(record);
+    digest.add(kv);
+    sizes[32 - Math.clz32(record.length)]!++;
+    const changedMs = objectIn(kv.value)?.changedAt?.getTime() ?? 0;
+    if (changedMs <= savedMs + clockSkewMs) newestMs = Math.max(newestMs, changedMs);
+  }
+  const revision = keptRevisions(database).newest;
+  return { digest, revision, newestMs: newestMs === 0 ? null : newestMs, pageKeys: pageKeysOf(sizes) };
+}
+
+function pageKeysOf(sizes: Uint32Array): number {
+  let [keys, bytesLeft] = [0, pageBytesMax];
+  for (let i = sizes.length - 1; i >= 0; i--) {
+    const fitting = Math.floor(bytesLeft / 2 ** i);
+    if (fitting < sizes[i]!) return Math.max(1, Math.min(keys + fitting, pageKeysMax));
+    keys += sizes[i]!;
+    bytesLeft -= sizes[i]! * 2 ** i;
+  }
+  return pageKeysMax;
+}
+
+/** Reads at the revision of the file, because the server deletes keys whose leases end. */
+export async function servedKeys(
+  client: Client,
+  saved: SavedKeys,
+  { signal, onPage }: { readonly signal: AbortSignal; readonly onPage: (share: number) => void },
+): Promise<KeyDigest> {
+  const digest = new KeyDigest();
+  const ranges = new KeyRanges(saved.pageKeys);
+  const { header } = await client.unary(KV.Range, { key: ranges.range.key, count_only: true }, { signal });
+  // Older releases begin below the revision of a compaction that was not finished, if it has removed the newest record.
+  const revision = Math.min(saved.revision, header?.revision ?? 0);
+  while (!ranges.done) {
+    const range = { ...ranges.range, limit: saved.pageKeys, revision, serializable: true };
+    const { kvs, more } = await client.unary(KV.Range, range, { signal });
+    for (const kv of kvs) digest.add(kv);
+    ranges.advance({ keys: kvs.map(({ key }) => key), more });
+    onPage(digest.keys / Math.max(1, saved.digest.keys));
+  }
+  return digest;
+}

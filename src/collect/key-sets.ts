@@ -1,0 +1,173 @@
+/**
+ * Which keys does only one side have? Read when members hold different data, and never from a healthy cluster. A majority
+ * proves who is many, not who is right: two members that lost their disks can make a new, empty cluster beside the only one with
+ * the data. Revisions and counts of keys do not tell either.
+ *
+ * The keys stay in memory, for a moment. Only their number and the largest prefixes are kept.
+ */
+import { KV } from '../api/methods.ts';
+import { nowMs, sleep } from '../base/clock.ts';
+import { formatNumber } from '../base/figures.ts';
+import type { Client } from '../client/client.ts';
+import { targetFailure } from '../client/control.ts';
+import type { Around, Known } from './ask-members.ts';
+import type { MemberEvidence } from './cluster-evidence.ts';
+import { KeyRanges } from './contents.ts';
+import { hasOtherData } from './other-data.ts';
+import { isKind, type PrefixEvidence, prefixOf, shownPrefix } from './prefix-tallies.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { whyOf, withheld } from './server-calls.ts';
+
+export interface KeySetsEvidence {
+  /** The members with the same data are one side. The largest comes first. */
+  readonly sides: readonly KeySideEvidence[];
+  /**
+   * How many keys the first two sides have since the same revision. Members of one cluster share most of the old ones, also after
+   * some of them have lost writes.
+   */
+  readonly shared: number;
+}
+
+export interface KeySideEvidence {
+  readonly memberIds: readonly string[];
+  readonly keys: number;
+  /** How many of them the first of the other sides does not have. */
+  readonly own: number;
+  /** Where these are, the most first, without those that have no prefix. */
+  readonly prefixes: readonly Pick<PrefixEvidence, 'prefix' | 'isKind' | 'keys'>[];
+}
+
+/** Of one member. A million keys of 100 bytes need about 200 MB of memory. */
+const keysMax = 1_000_000;
+const bytesMax = 100 * 1024 * 1024;
+const timeMsMax = 30_000;
+const pageKeys = 1_000;
+const pageTimeoutMs = 10_000;
+const prefixesShown = 3;
+
+/** The revisions that made the keys. A key is Latin-1: a character for each byte. */
+type Keys = ReadonlyMap<string, number>;
+
+/** A side while its keys are known. */
+interface Side {
+  readonly members: readonly MemberEvidence[];
+  readonly known: Known;
+  readonly keys: Keys;
+}
+
+/** Null if no members that answer were seen to differ. */
+export async function gatherKeySets(
+  known: readonly Known[],
+  members: readonly MemberEvidence[],
+  around: Around,
+): Promise<Seen<KeySetsEvidence> | null> {
+  const groups = sidesOf(members.filter(({ isLearner, status }) => !isLearner && status.value !== null));
+  if (groups.length < 2) return null;
+  try {
+    const sides = await Promise.all(
+      groups.map(async (group): Promise<Side> => {
+        const asked = known.find(({ id }) => id === group[0]!.id)!;
+        return { members: group, known: asked, keys: await onSide(asked, around, readAllKeys) };
+      }),
+    );
+    const [largest, second] = [sides[0]!, sides[1]!];
+    return found({
+      sides: await Promise.all(sides.map((side) => sideEvidence(side, side === largest ? second : largest, around))),
+      shared: [...largest.keys].filter(([key, revision]) => second.keys.get(key) === revision).length,
+    });
+  } catch (thrown) {
+    return unseen(whyOf(thrown));
+  }
+}
+
+function sidesOf(members: readonly MemberEvidence[]): readonly (readonly MemberEvidence[])[] {
+  const groups: MemberEvidence[][] = [];
+  for (const member of members) {
+    const own = groups.find(([first]) => !hasOtherData(first!, member));
+    if (own === undefined) groups.push([member]);
+    else own.push(member);
+  }
+  return groups.sort((a, b) => b.length - a.length);
+}
+
+/** Each side may have users of its own, so each gets a login of its own. */
+async function onSide<T>({ id, places }: Known, { calls }: Around, use: (member: Client) => Promise<T>): Promise<T> {
+  const trusted = places.filter(({ isTrusted }) => isTrusted);
+  const client = await calls.clientOf(id, trusted.length === 0 ? places : trusted);
+  try {
+    return await use(client);
+  } catch (thrown) {
+    throw trusted.length === 0 && targetFailure(thrown)?.code === 'AUTH' ? new Error(withheld) : thrown;
+  } finally {
+    await client.close();
+  }
+}
+
+async function readAllKeys(member: Client): Promise<Keys> {
+  const keys = new Map<string, number>();
+  const ranges = new KeyRanges(pageKeys);
+  const endMs = nowMs() + timeMsMax;
+  let bytes = 0;
+  while (!ranges.done) {
+    const startMs = nowMs();
+    const range = { ...ranges.range, limit: pageKeys, keys_only: true, serializable: true };
+    const page = await member.unary(KV.Range, range, { timeoutMs: pageTimeoutMs });
+    for (const { key, create_revision: revision } of page.kvs) {
+      keys.set(Buffer.from(key).toString('latin1'), revision);
+      bytes += key.length;
+    }
+    if (keys.size > keysMax || bytes > bytesMax) throw new Error(`it has more than ${formatNumber(keysMax)} keys`);
+    if (nowMs() > endMs) throw new Error(`after ${timeMsMax / 1_000} s only ${formatNumber(keys.size)} keys were read`);
+    ranges.advance({ keys: page.kvs.map(({ key }) => key), more: page.more });
+    await sleep(ranges.done ? 0 : nowMs() - startMs); // clients have the other half of the time
+  }
+  return keys;
+}
+
+async function sideEvidence(side: Side, other: Side, around: Around): Promise<KeySideEvidence> {
+  const only = [...side.keys.keys()].filter((key) => !other.keys.has(key));
+  const own = only.length > recheckedMax ? only : await stillOwn(only, side, other, around);
+  const tallies = new Map<string, number>();
+  for (const key of own) {
+    const prefix = prefixOf(Buffer.from(key, 'latin1'));
+    if (prefix !== '') tallies.set(prefix, (tallies.get(prefix) ?? 0) + 1);
+  }
+  return {
+    memberIds: side.members.map(({ id }) => id),
+    keys: side.keys.size,
+    own: own.length,
+    prefixes: [...tallies]
+      .sort(([, a], [, b]) => b - a)
+      .slice(0, prefixesShown)
+      .map(([prefix, keys]) => ({ prefix: shownPrefix(prefix), isKind: isKind(prefix), keys })),
+  };
+}
+
+/** So many may have been made or deleted while the sides were read one page after the other. */
+const recheckedMax = 10_000;
+/** etcd takes up to 128 operations in a transaction. */
+const keysAtOnce = 100;
+
+/** First the other side is asked again, then this one: what was only written or deleted meanwhile is on both, or on none. */
+async function stillOwn(keys: readonly string[], side: Side, other: Side, around: Around): Promise<readonly string[]> {
+  if (keys.length === 0) return keys;
+  const there = await onSide(other.known, around, (member) => present(member, keys));
+  const lacking = keys.filter((key) => !there.has(key));
+  const here = await onSide(side.known, around, (member) => present(member, lacking));
+  return lacking.filter((key) => here.has(key));
+}
+
+async function present(member: Client, keys: readonly string[]): Promise<ReadonlySet<string>> {
+  const seen = new Set<string>();
+  for (let at = 0; at < keys.length; at += keysAtOnce) {
+    const some = keys.slice(at, at + keysAtOnce);
+    const success = some.map((key) => {
+      const value = { key: Buffer.from(key, 'latin1'), count_only: true, serializable: true };
+      return { request: { $case: 'request_range' as const, value } };
+    });
+    const { responses } = await member.unary(KV.Txn, { success }, { timeoutMs: pageTimeoutMs });
+    for (const [i, { response }] of responses.entries())
+      if (response?.$case === 'response_range' && response.value.count > 0) seen.add(some[i]!);
+  }
+  return seen;
+}

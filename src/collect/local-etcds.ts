@@ -1,0 +1,145 @@
+/**
+ * The servers of etcd that run on this machine: etcd itself, also in a container, those inside k3s and others, and `bench
+ * node`. All keep their database and a file of their log open, which root sees. Without root, names have to do.
+ */
+import { stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { basename } from 'node:path';
+import type { Endpoint } from '../client/endpoint.ts';
+import { parseProcessName, parseStartTicks, ticksPerSec } from '../metrics/proc-texts.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { openFilesOf, plainAddress, processIds, read, socketsAmong, tcpSockets } from './tcp-sockets.ts';
+
+export interface LocalEtcd {
+  readonly pid: number;
+  /** What people call it: `etcd`, `k3s-server`, `bench node`. */
+  readonly name: string;
+  /** Null if this user does not see its files. */
+  readonly files: EtcdFiles | null;
+}
+
+/** Paths below /proc, which lead into containers too. */
+export interface EtcdFiles {
+  readonly database: string;
+  readonly log: string;
+  /** The inodes of its sockets. */
+  readonly sockets: ReadonlySet<string>;
+}
+
+/** The oldest one first. */
+export async function localEtcds(): Promise<readonly LocalEtcd[]> {
+  const all = await Promise.all((await processIds()).map(etcdIn));
+  return all.filter((each) => each !== null);
+}
+
+/** Other programs may have the same files open for a moment, such as a backup. */
+const namesOfServers = /^(etcd|k3s|rke2|k0s|vcluster|node$|MainThread$|bench|quorumbench)/;
+
+async function etcdIn(pid: number): Promise<LocalEtcd | null> {
+  const processName = parseProcessName(await read(`/proc/${pid}/stat`)) ?? '';
+  if (!namesOfServers.test(processName)) return null;
+  const words = (await read(`/proc/${pid}/cmdline`)).split('\0');
+  const name = isBenchNode(words) ? 'bench node' : processName;
+  const open = await openFilesOf(pid);
+  if (open === null) return (await isServerByName(name, words)) ? { pid, name, files: null } : null;
+  const database = open.find(([, target]) => target.endsWith('/member/snap/db'))?.[0];
+  const log = open.find(([, target]) => target.endsWith('.wal'))?.[0];
+  if (database === undefined || log === undefined) return null;
+  return { pid, name, files: { database, log, sockets: socketsAmong(open) } };
+}
+
+function isBenchNode(words: readonly string[]): boolean {
+  return words.some((word, i) => /^(bench|quorumbench|main\.js)$/.test(basename(word)) && words[i + 1] === 'node');
+}
+
+/** k3s has an etcd only in some clusters. Then that listens where etcd does. */
+async function isServerByName(name: string, words: readonly string[]): Promise<boolean> {
+  if (name === 'etcd') return !['grpc-proxy', 'gateway'].includes(words[1] ?? '');
+  if (name.startsWith('k3s')) return (await listeners()).some(({ port }) => port === 2379);
+  return name === 'bench node';
+}
+
+/** A path below /proc as its process has it. */
+export function ownPath(path: string): string {
+  return path.replace(/^\/proc\/\d+\/root(?=\/)/, '');
+}
+
+/** When a process began, in Unix milliseconds; null if it has ended. */
+export async function startOf(pid: number): Promise<number | null> {
+  const bootedAt = Number(/^btime (\d+)/m.exec(await read('/proc/stat'))?.[1]);
+  const ticks = parseStartTicks(await read(`/proc/${pid}/stat`));
+  return ticks === null || Number.isNaN(bootedAt) ? null : (bootedAt + ticks / ticksPerSec) * 1e3;
+}
+
+/** Whether it is the process that tells this start in its metrics. To the tick: others may have started in the same second. */
+export async function hasStartedAt(pid: number, seconds: number | null): Promise<boolean> {
+  const startedMs = await startOf(pid);
+  if (seconds === null || startedMs === null) return false;
+  const off = startedMs / 1e3 - seconds;
+  // The kernel may tell the second before or after as the time of its own start.
+  return Math.abs(off) < 1.5 && Math.abs(off - Math.round(off)) < 0.5 / ticksPerSec;
+}
+
+/** The one of `etcds` that listens at an address of this machine. */
+export async function etcdAt(
+  {
+    host,
+    port,
+    socketPath,
+  }: { readonly host: string | null; readonly port: number; readonly socketPath: string | null },
+  etcds: readonly LocalEtcd[],
+): Promise<Seen<LocalEtcd>> {
+  const there =
+    socketPath === null ? (await listeners()).filter((each) => each.port === port) : await unixSocket(socketPath);
+  const exact = there.filter(({ address }) => host !== null && address !== null && isSame(address, host));
+  const sockets = exact.length > 0 ? exact : there;
+  const owner = etcds.find(({ files }) => sockets.some(({ inode }) => files?.sockets.has(inode)));
+  if (owner !== undefined) return found(owner);
+  const hidden = etcds.filter(({ files }) => files === null);
+  if (hidden.length === 0)
+    return unseen('no etcd of this machine listens there; it may be in a container, or behind a tunnel');
+  // The system tells everybody which user has a socket.
+  const users = await Promise.all(
+    hidden.map(({ pid }) =>
+      stat(`/proc/${pid}`).then(
+        ({ uid }) => String(uid),
+        () => '',
+      ),
+    ),
+  );
+  const likely = hidden.filter((_, i) => sockets.some(({ user }) => user === users[i]));
+  return likely.length === 1 ? found(likely[0]!) : unseen('only root sees which etcd listens there');
+}
+
+interface ListeningSocket {
+  /** Null for a unix socket. */
+  readonly address: string | null;
+  readonly port: number;
+  /** Null if the system does not tell it. */
+  readonly user: string | null;
+  readonly inode: string;
+}
+
+/** The TCP sockets that listen in this network namespace. */
+async function listeners(): Promise<readonly ListeningSocket[]> {
+  const sockets = (await tcpSockets()).filter(({ state }) => state === 'listening');
+  return sockets.map(({ local, user, inode }) => ({ ...local, user, inode }));
+}
+
+async function unixSocket(path: string): Promise<readonly ListeningSocket[]> {
+  const lines = (await read('/proc/net/unix')).split('\n').map((line) => line.trim().split(/\s+/));
+  const inodes = lines.flatMap((fields) => (fields[7] === path ? [fields[6]!] : []));
+  return inodes.map((inode) => ({ address: null, port: 0, user: null, inode }));
+}
+
+function isSame(address: string, host: string): boolean {
+  const name = host === 'localhost' ? '127.0.0.1' : host;
+  return isIP(name) !== 0 && plainAddress(name) === address;
+}
+
+/** Whether the address is one of this machine, as far as this network namespace has it. */
+export function isHere({ host, socketPath }: Pick<Endpoint, 'host' | 'socketPath'>): boolean {
+  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses?.map(({ address }) => address) ?? []);
+  return socketPath !== null || host === 'localhost' || own.includes(host ?? '');
+}

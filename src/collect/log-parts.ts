@@ -1,0 +1,111 @@
+/**
+ * Reads the parts of long logs in several threads, and joins what they tell in the order of the parts. The story is the same as
+ * if all had been read here.
+ */
+import { availableParallelism } from 'node:os';
+import { Worker } from 'node:worker_threads';
+import { builtFile } from '../base/files.ts';
+import { type LogStory, LogStoryReader, type StoryPart, takeLines } from '../logs/story.ts';
+import { Unwrapper } from '../logs/wrappings.ts';
+
+/** Takes the next part of a file, which ends with a line. */
+export type TakePart = (part: Buffer) => Promise<void>;
+
+/** What a thread gets. */
+export interface PartRequest {
+  readonly part: Uint8Array;
+  readonly origin: string;
+  readonly savedMs: number;
+}
+
+interface Pending {
+  readonly told: Promise<StoryPart | null>;
+  readonly unwrapper: Unwrapper;
+  /** Reads it here. */
+  readonly read: () => void;
+}
+
+/** Shorter logs are read before a thread has started. */
+const shortBytes = 8 * 1_048_576;
+/** More would need more than 200 MB. */
+const threadsMax = 2;
+/** Lines are soon garbage: with Node's default each thread keeps 25 MB more of them, and is no faster. */
+const resourceLimits = { maxYoungGenerationSizeMb: 8 };
+
+export class LogPartsReader {
+  readonly #story = new LogStoryReader();
+  readonly #threads: LogThread[] = [];
+  readonly #pending: Pending[] = [];
+  readonly #shortBytes: number;
+  #bytes = 0;
+  #sent = 0;
+
+  constructor(short = shortBytes) {
+    this.#shortBytes = short;
+  }
+
+  /** The same as that of `LogStoryReader`, for parts in place of lines. */
+  file(origin: string, savedMs: number): TakePart {
+    const unwrapper = new Unwrapper(savedMs);
+    const take = this.#story.file(origin, savedMs, unwrapper);
+    return async (part) => {
+      const read = (): void => takeLines(part, take);
+      this.#bytes += part.length;
+      const thread = this.#bytes > this.#shortBytes ? this.#nextThread() : null;
+      if (thread === null) return read();
+      this.#pending.push({ told: thread.read({ part, origin, savedMs }), unwrapper, read });
+      if (this.#pending.length > 2 * this.#threads.length) await this.#joinFirst();
+    };
+  }
+
+  async finish(): Promise<LogStory> {
+    while (this.#pending.length > 0) await this.#joinFirst();
+    return this.#story.story;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#threads.map((thread) => thread.close()));
+  }
+
+  #nextThread(): LogThread | null {
+    const count = Math.min(availableParallelism(), threadsMax);
+    if (count === 1) return null;
+    while (this.#threads.length < count) this.#threads.push(new LogThread());
+    return this.#threads[this.#sent++ % count]!;
+  }
+
+  async #joinFirst(): Promise<void> {
+    const { told, unwrapper, read } = this.#pending.shift()!;
+    const part = await told;
+    if (part === null || unwrapper.isOpen) read();
+    else this.#story.join(part);
+  }
+}
+
+class LogThread {
+  readonly #worker = new Worker(builtFile('collect/log-thread.js'), { resourceLimits });
+  readonly #waiting: ((told: StoryPart | null) => void)[] = [];
+  #hasEnded = false;
+
+  constructor() {
+    this.#worker.on('message', (told: StoryPart | null) => this.#waiting.shift()!(told));
+    this.#worker.on('error', () => {}); // what it could not read is read here, and fails here if it must
+    this.#worker.on('exit', () => {
+      this.#hasEnded = true;
+      for (const tell of this.#waiting) tell(null);
+    });
+  }
+
+  /** Replies come in the order of the requests. */
+  read(request: PartRequest): Promise<StoryPart | null> {
+    if (this.#hasEnded) return Promise.resolve(null);
+    return new Promise((resolve) => {
+      this.#waiting.push(resolve);
+      this.#worker.postMessage(request);
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate();
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Finds the log of an etcd of this machine, and reads its end: in a file, in the folder of its pod or container, or in the journal. For one
+ * that runs, the process tells where that is, so that the log is its own.
+ */
+import { execFile } from 'node:child_process';
+import { createReadStream } from 'node:fs';
+import { readdir, readlink, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
+import type { LogStory } from '../logs/story.ts';
+import { ownPath } from './local-etcds.ts';
+import { type LogSource, readLogSources } from './read-logs.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { read } from './tcp-sockets.ts';
+
+/** What tells where a log is. */
+export interface LogHints {
+  /** Null if it does not run. */
+  readonly pid: number | null;
+  /** Those that its settings name, as paths for this process. */
+  readonly files: readonly string[];
+  /** Else it is on stderr. */
+  readonly isOnStdout: boolean;
+  /** What starts it, if it does not run: a unit of systemd, or a static pod. */
+  readonly unit: string | null;
+  readonly isStaticPod: boolean;
+}
+
+/** Files with the oldest first, or what selects its lines in the journal. */
+export type LogPlace =
+  | { readonly shown: string; readonly files: readonly string[] }
+  | { readonly shown: string; readonly journal: readonly string[] };
+
+const dayMs = 86_400_000;
+/** Of all files together, and of the journal. An etcd in trouble writes gigabytes a day, and their end says the same. */
+const bytesMax = 64 * 2 ** 20;
+const journalLinesMax = 50_000;
+const journalMs = 15_000;
+
+export async function logPlaceOf({ pid, files, isOnStdout, unit, isStaticPod }: LogHints): Promise<Seen<LogPlace>> {
+  const [file] = files;
+  if (file !== undefined) return found({ shown: ownPath(file), files: [file] });
+  if (pid !== null) return placeOfProcess(pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
+  if (isStaticPod) return placeOfPod(/^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/);
+  return unit === null ? unseen('nothing tells where it is') : found(journalOf('-u', unit));
+}
+
+async function placeOfProcess(pid: number, output: string): Promise<Seen<LogPlace>> {
+  const target = await readlink(output).catch(() => null);
+  if (target !== null && (await stat(output).catch(() => null))?.isFile())
+    return found({ shown: target, files: [output] });
+  if (target?.startsWith('/dev/')) return unseen(`it goes to ${target}`);
+  const { pod, container, unit } = ownersIn(await read(`/proc/${pid}/cgroup`));
+  if (pod !== null) return placeOfPod(new RegExp(`_${pod}$`));
+  if (container !== null) {
+    const file = `/var/lib/docker/containers/${container}/${container}-json.log`;
+    const isThere = await stat(file).then(Boolean, (thrown: unknown) => systemCodeOf(thrown) === 'EACCES');
+    return found(isThere ? { shown: file, files: [file] } : journalOf(`CONTAINER_ID_FULL=${container}`));
+  }
+  if (unit !== null) return found(journalOf('-u', unit));
+  return unseen(target === null ? 'only root sees where it is' : 'it goes to another program');
+}
+
+/** What the control groups of a process say of it. systemd writes the dashes of a pod's id as underscores. */
+export function ownersIn(cgroup: string): Readonly<Record<'pod' | 'container' | 'unit', string | null>> {
+  return {
+    pod: /[/-]pod([0-9a-f_-]{32,36})\b/.exec(cgroup)?.[1]?.replaceAll('_', '-') ?? null,
+    container: /[/:-]([0-9a-f]{64})(?:\.scope)?(?:\/container)?$/m.exec(cgroup)?.[1] ?? null,
+    unit: /\/system\.slice\/(?:[^/\n]+\.slice\/)*([^/\n]+\.service)/.exec(cgroup)?.[1] ?? null,
+  };
+}
+
+function journalOf(...journal: readonly string[]): LogPlace {
+  return { shown: `journalctl ${journal.join(' ')}`, journal };
+}
+
+const pods = '/var/log/pods';
+
+/** The kubelet begins a file for each start, and a folder for each change of the manifest. */
+async function placeOfPod(name: RegExp): Promise<Seen<LogPlace>> {
+  try {
+    const files: { readonly path: string; readonly savedMs: number }[] = [];
+    for (const pod of (await readdir(pods)).filter((each) => name.test(each))) {
+      const containers = (await readdir(join(pods, pod))).filter((each) => each.includes('etcd'));
+      const folder = join(pods, pod, containers.includes('etcd') ? 'etcd' : (containers[0] ?? ''));
+      for (const path of (await readdir(folder)).map((each) => join(folder, each))) {
+        const file = await stat(path).catch(() => null);
+        if (file?.isFile()) files.push({ path, savedMs: file.mtimeMs });
+      }
+    }
+    const [newest, ...older] = files.sort((a, b) => b.savedMs - a.savedMs);
+    if (newest === undefined) return unseen(`${pods} has none`);
+    const wanted = [newest, ...older.filter(({ savedMs }) => Date.now() - savedMs < dayMs)];
+    return found({ shown: join(newest.path, '..'), files: wanted.map(({ path }) => path).reverse() });
+  } catch (thrown) {
+    return unseen(`${pods}: ${systemReason(thrown)}`);
+  }
+}
+
+/** `origin` names the member where its lines do not. */
+export async function readLogAt(place: LogPlace, origin: string): Promise<Seen<LogStory>> {
+  try {
+    const sources = 'files' in place ? await endsOf(place.files, origin) : [await journal(place, origin)];
+    const story = await readLogSources(sources);
+    if (story.members.length > 0) return found(story);
+    return unseen(`${place.shown} has no line of etcd${process.getuid?.() === 0 ? '' : ' for this user'}`);
+  } catch (thrown) {
+    return unseen(thrown instanceof Failure ? thrown.message : `${place.shown}: ${systemReason(thrown)}`);
+  }
+}
+
+async function endsOf(files: readonly string[], origin: string): Promise<readonly LogSource[]> {
+  const sources: LogSource[] = [];
+  let leftBytes = bytesMax;
+  for (const path of files.toReversed()) {
+    const file = await stat(path);
+    const { size, mtimeMs: savedMs } = file;
+    if (!file.isFile() || size === 0) continue;
+    const isPacked = path.endsWith('.gz');
+    // Logs pack to a tenth, and a packed one has no end that can be read alone.
+    const bytes = isPacked ? 10 * size : size;
+    if (leftBytes <= 0 || (isPacked && bytes > leftBytes)) break;
+    const part = { start: Math.max(0, size - leftBytes), end: size - 1 };
+    sources.unshift({ path, savedMs, origin, open: () => createReadStream(path, part) });
+    leftBytes -= bytes;
+  }
+  return sources;
+}
+
+/** Its last lines, whenever they were written: those of an etcd that ended last week say why. */
+async function journal(place: Extract<LogPlace, { journal: unknown }>, origin: string): Promise<LogSource> {
+  // Local times without a zone, as etcd 3.4 has them in some of its lines.
+  const words = [
+    '--no-pager',
+    '--quiet',
+    '--all',
+    '-o',
+    'short-precise',
+    '-n',
+    String(journalLinesMax),
+    ...place.journal,
+  ];
+  const { stdout } = await promisify(execFile)('journalctl', words, {
+    ...{ encoding: 'buffer', maxBuffer: 4 * bytesMax, timeout: journalMs },
+  }).catch((thrown: Error & { readonly killed?: boolean; readonly stderr?: Buffer }) => {
+    const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'it has failed';
+    const why = systemCodeOf(thrown) === 'ENOENT' ? 'it is not installed' : thrown.killed ? 'it takes too long' : said;
+    throw new Failure('LOG_FILE', `${place.shown}: ${why}`);
+  });
+  return { path: place.shown, savedMs: Date.now(), origin, open: () => Readable.from([stdout]) };
+}

@@ -1,0 +1,310 @@
+/**
+ * Calls to whoever answers at an address. An answer belongs to the member whose ids are in its header. Behind a load
+ * balancer each connection may reach another member, and idle ones are cut, so each question has a connection of its own.
+ */
+import { Cluster, KV, Maintenance, type UnaryMethod } from '../api/methods.ts';
+import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
+import type { ResponseHeader } from '../api/gen/etcdserverpb/header.ts';
+import type { StatusResponse } from '../api/gen/etcdserverpb/maintenance.ts';
+import type { DeepPartial } from '../api/message.ts';
+import { utf8 } from '../base/bytes.ts';
+import { sleep } from '../base/clock.ts';
+import { Failure, messageOf } from '../base/failure.ts';
+import type { ChannelSettings, TlsSettings } from '../client/channel.ts';
+import { Client } from '../client/client.ts';
+import { ConnectFailure } from '../client/connect-failure.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { tokenIsBad } from '../client/retry-policy.ts';
+import type { User } from '../client/token-source.ts';
+import type { Metadata } from '../wire/contract.ts';
+import { Code, StatusError } from '../wire/status.ts';
+import { type Caller, refusalOfCall, targetFailure } from '../client/control.ts';
+import type { StatusEvidence } from './cluster-evidence.ts';
+import { found, type Seen, unseen } from './seen.ts';
+
+/** An address, and how to connect to it. */
+export interface Place {
+  readonly endpoint: Endpoint;
+  readonly tls: TlsSettings | null;
+  /** The user's password and token may go there. */
+  readonly isTrusted: boolean;
+}
+
+/** Which server answered. Hexadecimal, as etcdctl prints ids. */
+export interface ServerIds {
+  readonly clusterId: string;
+  readonly memberId: string;
+}
+
+/** What a server says of itself. */
+export interface Answer extends ServerIds {
+  readonly place: Place;
+  readonly isLearner: boolean;
+  readonly status: Seen<StatusEvidence>;
+  /** Its own list of members. Null if it does not give one, as a learner. */
+  readonly list: readonly Member[] | null;
+  /** It came through a grpc-proxy, which answers with a list of its own, and asks another member each time. */
+  readonly isProxied: boolean;
+  /** What its status says is wrong, such as `memberID:1 alarm:NOSPACE`. */
+  readonly errors: readonly string[];
+}
+
+/** Makes calls on one connection. */
+export interface ServerCaller extends Caller {
+  unary<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: DeepPartial<Request>,
+    timeoutMs?: number,
+  ): Promise<Response>;
+}
+
+const connectTimeoutMs = 2_000;
+const callTimeoutMs = 3_000;
+/** A load balancer that chose a dead member closes the connection at once. */
+const triesMax = 4;
+const pauseMs = 30;
+/** With three members behind a load balancer that chooses at random, one call in 130 does not find its member. */
+const findsMax = 12;
+const loginsMax = 2;
+
+export class ServerCalls {
+  readonly #user: User | null;
+  #token: Metadata = [];
+  /** By URL, of places that refuse the common one; null if their refusal is passed on. */
+  readonly #ownTokens: Map<string, Metadata> | null;
+
+  /** `logsInAtEach` is for the time of an upgrade: members of 3.5 refuse a token of 3.4. */
+  constructor(user: User | null, logsInAtEach = false) {
+    this.#user = user;
+    this.#ownTokens = logsInAtEach && user !== null ? new Map() : null;
+  }
+
+  get hasUser(): boolean {
+    return this.#user !== null;
+  }
+
+  /**
+   * Fetches the token that all later calls to trusted places have. Without a quorum there is none, and the rest is asked
+   * all the same. Throws a Failure if the user is refused.
+   */
+  async login(places: readonly Place[]): Promise<void> {
+    if (this.#user === null || (await this.#isLoggedIn(places))) return;
+    for (const place of places.slice(0, loginsMax)) {
+      const client = this.client(place);
+      try {
+        this.#token = await client.metadata();
+        return;
+      } catch (thrown) {
+        const failure = targetFailure(thrown);
+        if (failure?.code === 'AUTH') throw failure;
+      } finally {
+        void client.close();
+      }
+    }
+  }
+
+  /**
+   * Whether all places take the token of an earlier login, which costs etcd 100 ms and goes through its log. A member that has
+   * restarted may not know it.
+   */
+  async #isLoggedIn(places: readonly Place[]): Promise<boolean> {
+    if (this.#token.length === 0) return false;
+    const read = { key: utf8('quorumbench/no-such-key'), serializable: true, count_only: true };
+    const refusals = places.map((place) =>
+      this.#onConnection(place, (server) => server.unary(KV.Range, read)).then(() => false, isBadToken),
+    );
+    return !(await Promise.all(refusals)).includes(true);
+  }
+
+  /** A client for many calls to one place. It logs in by itself. */
+  client({ endpoint, tls, isTrusted }: Place): Client {
+    const user = isTrusted ? this.#user : null;
+    return new Client({ endpoints: [endpoint], channel: channelWith(tls), user, timeoutMs: callTimeoutMs });
+  }
+
+  /** The same for a client that is connected to this member. It logs in there, also if the members do not have the same users. */
+  async clientOf(memberId: string, places: readonly Place[]): Promise<Client> {
+    let failure: unknown = new Error('it did not answer again');
+    for (let finds = 0; finds < findsMax; finds++) {
+      const client = this.client(places[finds % places.length]!);
+      try {
+        const { header } = await client.unary(Maintenance.Status, {});
+        if (hex(header?.member_id) === memberId) return client;
+      } catch (thrown) {
+        failure = thrown;
+      }
+      await client.close();
+    }
+    throw failure;
+  }
+
+  /** Asks who answers there. Rejects with the last error. */
+  async identify(place: Place): Promise<Answer> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await this.#onConnection(place, (server) => introduction(place, server));
+      } catch (thrown) {
+        if (tries >= triesMax || !isCut(thrown)) throw thrown;
+        await sleep(tries * pauseMs);
+      }
+    }
+  }
+
+  /**
+   * Calls one member, at one of the places where it has answered. While another server answers there, it tries again on a
+   * new connection, up to a limit.
+   */
+  async onMember<T>(
+    ids: ServerIds,
+    places: readonly Place[],
+    use: (member: ServerCaller, status: StatusEvidence | null) => Promise<T>,
+  ): Promise<T> {
+    let failure: unknown = new Error('it did not answer again');
+    for (let finds = 0; finds < findsMax; finds++) {
+      try {
+        return await this.#onConnection(places[finds % places.length]!, async (server) => {
+          const member = only(ids, server);
+          // First, because another call may cost the wrong member much.
+          const status = await member.unary(Maintenance.Status, {}).catch(unlessRefused);
+          return use(member, status === null ? null : statusEvidence(status));
+        });
+      } catch (thrown) {
+        if (thrown !== otherServer) failure = thrown;
+        if (thrown !== otherServer && !isCut(thrown)) break;
+        // At random, so that those who look for different members do not always meet the same ones.
+        await sleep(Math.random() * pauseMs);
+      }
+    }
+    throw failure;
+  }
+
+  async #onConnection<T>(place: Place, use: (server: ServerCaller) => Promise<T>): Promise<T> {
+    const { endpoint, tls, isTrusted } = place;
+    const channel = channelWith(tls);
+    const client = new Client({ endpoints: [endpoint], channel, user: null, timeoutMs: callTimeoutMs, attemptsMax: 1 });
+    const metadata = (): Metadata => (isTrusted ? (this.#ownTokens?.get(endpoint.url) ?? this.#token) : []);
+    try {
+      return await use({
+        unary: (method, request, timeoutMs = callTimeoutMs) => {
+          const call = () => client.unary(method, request, { metadata: metadata(), timeoutMs });
+          return call()
+            .catch((thrown: unknown) => this.#loginAfter(thrown, place).then(call))
+            .catch((thrown: unknown) => {
+              throw refusalOfCall(method, thrown);
+            });
+        },
+      });
+    } finally {
+      void client.close(); // a server that hangs does not answer a close
+    }
+  }
+
+  /** Fetches a token of this place, or throws the same again. */
+  async #loginAfter(thrown: unknown, place: Place): Promise<void> {
+    if (this.#ownTokens === null || !place.isTrusted || !isBadToken(thrown)) throw thrown;
+    const client = this.client(place);
+    this.#ownTokens.set(place.endpoint.url, await client.metadata().finally(() => void client.close()));
+  }
+}
+
+/** Why a member that asks for a login tells nothing. */
+export const withheld = 'a password goes to a local URL only if --endpoints names it';
+
+async function introduction(place: Place, server: ServerCaller): Promise<Answer> {
+  const [status, list] = await Promise.allSettled([
+    server.unary(Maintenance.Status, {}),
+    server.unary(Cluster.MemberList, {}),
+  ]);
+  if (status.status === 'rejected') {
+    // Without a login it would look as if nobody leads. A user who may not see it is a Failure.
+    const isRefused = targetFailure(status.reason)?.code === 'AUTH';
+    if ((isRefused && place.isTrusted) || status.reason instanceof Failure) throw status.reason;
+    const ids = list.status === 'rejected' ? null : idsOf(list.value);
+    if (ids === null || list.status === 'rejected') throw status.reason;
+    const { members } = list.value;
+    const isLearner = members.some((member) => member.isLearner && hex(member.ID) === ids.memberId);
+    const why = isRefused ? withheld : whyOf(status.reason);
+    return { ...ids, place, isLearner, status: unseen(why), list: members, isProxied: false, errors: [] };
+  }
+  const ids = idsOf(status.value);
+  if (ids === null) throw new StatusError(Code.Internal, 'the answer does not say which member it is from');
+  const { isLearner } = status.value;
+  // Learners have no list for anybody, and newer releases have one for users only.
+  if (list.status === 'rejected' && place.isTrusted && !isLearner) throw list.reason;
+  const members = list.status === 'fulfilled' ? list.value.members : [];
+  const isProxied = members.some(({ ID }) => ID === 0n);
+  const isItsOwn = !isProxied && list.status === 'fulfilled' && isSame(idsOf(list.value) ?? ids, ids);
+  return {
+    ...ids,
+    place,
+    isLearner,
+    status: found(statusEvidence(status.value)),
+    list: isItsOwn ? members : null,
+    isProxied,
+    errors: status.value.errors,
+  };
+}
+
+const otherServer = new Error('another server has answered');
+
+/** Takes no answer but that of one member. */
+function only(ids: ServerIds, server: ServerCaller): ServerCaller {
+  return {
+    unary: async (method, request, timeoutMs) => {
+      const response = await server.unary(method, request, timeoutMs);
+      const from = idsOf(response);
+      if (from !== null && !isSame(from, ids)) throw otherServer;
+      return response;
+    },
+  };
+}
+
+function channelWith(tls: TlsSettings | null): ChannelSettings {
+  return { transport: 'wire', tls, connectTimeoutMs, keepAliveMs: 0, maxReceiveBytes: 2 ** 31 - 1 };
+}
+
+function isBadToken(thrown: unknown): boolean {
+  return thrown instanceof StatusError && tokenIsBad({ message: thrown.message, hadToken: true });
+}
+
+function unlessRefused(thrown: unknown): null {
+  if (targetFailure(thrown)?.code === 'AUTH') return null;
+  throw thrown;
+}
+
+/** The connection ended at once. The next one may reach another member. */
+function isCut(thrown: unknown): boolean {
+  return thrown instanceof ConnectFailure
+    ? thrown.kind === 'closed' || thrown.kind === 'refused'
+    : thrown instanceof StatusError && thrown.code === Code.Unavailable && !thrown.message.startsWith('etcdserver: ');
+}
+
+function statusEvidence(status: StatusResponse): StatusEvidence {
+  return {
+    version: status.version,
+    leaderId: status.leader === 0n ? null : hex(status.leader),
+    term: status.raftTerm,
+    appliedIndex: status.raftAppliedIndex,
+    revision: status.header?.revision ?? 0,
+    dbSizeBytes: status.dbSize,
+    dbSizeInUseBytes: status.dbSizeInUse,
+  };
+}
+
+/** The header of an answer. Null without one: only Alarm of etcd 3.4 has none. */
+function idsOf(response: unknown): ServerIds | null {
+  const { header } = response as { readonly header?: ResponseHeader };
+  return header === undefined ? null : { clusterId: hex(header.cluster_id), memberId: hex(header.member_id) };
+}
+
+export function isSame(a: ServerIds, b: ServerIds): boolean {
+  return a.clusterId === b.clusterId && a.memberId === b.memberId;
+}
+
+export function hex(id: bigint | undefined): string {
+  return (id ?? 0n).toString(16);
+}
+
+export function whyOf(thrown: unknown): string {
+  return thrown instanceof ConnectFailure ? thrown.why : messageOf(thrown);
+}

@@ -1,0 +1,103 @@
+/** Takes from a member's /metrics page what it did for clients: writes that it refused, and how much it sent. */
+import type { Exposition } from '../metrics/exposition.ts';
+import type { ServiceCounts, ServiceEvidence, SnapshotsEvidence } from './cluster-evidence.ts';
+
+const handled = 'grpc_server_handled_total';
+const writeMethods = ['Put', 'DeleteRange', 'Txn'];
+
+/** `pages` are of one member, the oldest first. Null if the last one has no counts of calls. */
+export function serviceOf(pages: readonly Exposition[]): ServiceEvidence | null {
+  const last = pages.at(-1);
+  if (last === undefined || last.sum(handled) === null) return null;
+  const all = pages.map(totalsOf);
+  const lately = all.slice(1).map((totals, i) => countsBetween(all[i]!, totals));
+  return {
+    sinceStart: countsBetween(nothing, all.at(-1)!),
+    lately,
+    leaderMoves: last.value(handled, { grpc_method: 'MoveLeader', grpc_code: 'OK' }) ?? 0,
+  };
+}
+
+/** The writes of clients between two pages of a member. */
+export function writesSince(before: Exposition, after: Exposition): ServiceCounts['writes'] {
+  return countsBetween(totalsOf(before), totalsOf(after)).writes;
+}
+
+type Totals = ReturnType<typeof totalsOf>;
+
+const nothing: Totals = {
+  writes: [],
+  requests: 0,
+  reads: 0,
+  sentBytes: 0,
+  backupMessages: 0,
+  events: 0,
+  puts: 0,
+  putBytes: 0,
+};
+
+function totalsOf(page: Exposition) {
+  const writes = page.samples(handled).flatMap(({ labels, value }) => {
+    const { grpc_method: method = '', grpc_code: code = '' } = labels;
+    return value > 0 && writeMethods.includes(method) ? [{ method, code, count: value }] : [];
+  });
+  return {
+    writes,
+    requests: page.sum(handled) ?? 0,
+    /** Answers that have keys in them. */
+    reads: ['Range', 'Txn'].reduce((sum, method) => sum + (page.sum(handled, { grpc_method: method }) ?? 0), 0),
+    sentBytes: page.value('etcd_network_client_grpc_sent_bytes_total') ?? 0,
+    backupMessages: page.value('grpc_server_msg_sent_total', { grpc_method: 'Snapshot' }) ?? 0,
+    events: page.value('etcd_debugging_mvcc_events_total') ?? 0,
+    puts: page.value('etcd_mvcc_put_total') ?? 0,
+    putBytes: page.value('etcd_debugging_mvcc_total_put_size_in_bytes') ?? 0,
+  };
+}
+
+function countsBetween(before: Totals, after: Totals): ServiceCounts {
+  const writes = after.writes.map(({ method, code, count }) => {
+    const earlier = before.writes.find((call) => call.method === method && call.code === code)?.count ?? 0;
+    return { method, code, count: Math.max(0, count - earlier) };
+  });
+  return {
+    writes: writes.filter(({ count }) => count > 0),
+    sentBytes: Math.max(0, after.sentBytes - before.sentBytes),
+    smallBytesMax: smallBytesMax(before, after),
+  };
+}
+
+/** etcd sends a backup in pieces of 32 KiB. */
+const backupMessageBytes = 33 * 1024;
+/** A header, and the rest of an answer without keys. */
+const answerBytes = 200;
+
+/**
+ * The metrics count requests and events, not their bytes, so the mean size of a put stands for those. Keys that are watched
+ * may be much larger than others, and an event may have the value before it too.
+ */
+function smallBytesMax(before: Totals, after: Totals): number {
+  const since = (field: 'requests' | 'reads' | 'backupMessages' | 'events'): number =>
+    Math.max(0, after[field] - before[field]);
+  const keyBytes = after.putBytes / Math.max(1, after.puts);
+  return (
+    since('requests') * answerBytes +
+    since('reads') * 2 * keyBytes +
+    since('events') * (answerBytes + 2 * 10 * keyBytes) +
+    since('backupMessages') * backupMessageBytes
+  );
+}
+
+/** Null for a peer to which no snapshot was sent since the start. */
+export function snapshotsTo(page: Exposition, id: string): SnapshotsEvidence | null {
+  const value = (name: string): number | null => page.value(`etcd_network_snapshot_send_${name}`, { To: id });
+  const [inFlight, arrived, failed] = [value('inflights_total'), value('success'), value('failures')];
+  if (inFlight === null && arrived === null && failed === null) return null;
+  return { inFlight: inFlight ?? 0, arrived: arrived ?? 0, failed: failed ?? 0 };
+}
+
+/** The same, with what has failed since an earlier page. */
+export function snapshotsSince(before: Exposition | null, after: Exposition, id: string): SnapshotsEvidence | null {
+  const sent = snapshotsTo(after, id);
+  if (before === null || sent === null) return sent;
+  return { ...sent, failedLately: sent.failed - (snapshotsTo(before, id)?.failed ?? 0) };
+}

@@ -1,0 +1,75 @@
+/**
+ * Gathers what decides an upgrade and shows in no status: the stored member list, what members replay at their start, and whether
+ * there are users. It only reads, and asks nobody for /health, which etcd 3.4 answers with a request of API v2.
+ */
+import { join } from 'node:path';
+import type { DeepPartial } from '../api/message.ts';
+import { Auth, type UnaryMethod } from '../api/methods.ts';
+import { messageOf, systemReason } from '../base/failure.ts';
+import { readReplayedLog } from '../wal/replayed-log.ts';
+import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import { hex } from './server-calls.ts';
+import type { ReplayEvidence, UpgradeEvidence } from './upgrade-evidence.ts';
+import { gatherStoredLists, type MemberDirectory, type SnapshotSource } from './upgrade-stored-lists.ts';
+
+export interface UpgradeOptions {
+  readonly to: string;
+  /** What matters on this way. */
+  readonly wanted: Readonly<Record<Exclude<keyof UpgradeEvidence, 'to'>, boolean>>;
+  /** Of the members on this machine. */
+  readonly directories: readonly MemberDirectory[];
+  readonly cluster: SnapshotSource & {
+    on<Q, R>(member: MemberEvidence, method: UnaryMethod<Q, R>, request: DeepPartial<Q>): Promise<R>;
+  };
+  /** Shows what takes time. */
+  readonly tell: (words: string) => void;
+}
+
+export async function gatherUpgrade(evidence: ClusterEvidence, options: UpgradeOptions): Promise<UpgradeEvidence> {
+  const { to, wanted, directories, cluster, tell } = options;
+  const replays = [];
+  for (const { id, name } of wanted.replays ? evidence.members : []) {
+    const directory = directories.find(({ memberId }) => memberId === id);
+    if (directory !== undefined) tell(`reading the log of ${name}`);
+    replays.push({ memberId: id, replay: directory === undefined ? unseen(notHere) : await replayIn(directory) });
+  }
+  return {
+    to,
+    stored: wanted.stored ? await gatherStoredLists(evidence, options) : null,
+    replays: wanted.replays ? replays : null,
+    hasUsers: wanted.hasUsers ? await hasUsers(evidence, cluster) : null,
+  };
+}
+
+const notHere = 'its data directory is not on this machine, or only root reads it';
+
+async function replayIn({ memberId, path, walPath }: MemberDirectory): Promise<Seen<ReplayEvidence>> {
+  try {
+    const log = await readReplayedLog(join(path, 'member/snap'), walPath ?? join(path, 'member/wal'));
+    if (hex(log.memberId) !== memberId) return unseen(`${path} has the log of another member`);
+    const v2Requests: Record<string, number> = {};
+    for (const { method, isOwn } of log.v2Requests) if (!isOwn) v2Requests[method] = (v2Requests[method] ?? 0) + 1;
+    return found({
+      snapshotAt: log.snapshotAt?.toISOString() ?? null,
+      v2Keys: log.v2Keys,
+      entries: log.entries,
+      ownV2Requests: log.v2Requests.filter(({ isOwn }) => isOwn).length,
+      v2Requests,
+    });
+  } catch (thrown) {
+    return unseen(`${path} cannot be read: ${systemReason(thrown)}`);
+  }
+}
+
+/** etcd 3.4 cannot be asked whether they are on. It lists them to root, and to everybody while they are off. */
+async function hasUsers({ members }: ClusterEvidence, cluster: UpgradeOptions['cluster']): Promise<Seen<boolean>> {
+  const voter = members.find(({ later, isLearner }) => !isLearner && (later?.leaderId ?? null) !== null);
+  if (voter === undefined) return unseen('without a leader they cannot be listed');
+  try {
+    return found((await cluster.on(voter, Auth.UserList, {})).users.length > 0);
+  } catch (thrown) {
+    const words = messageOf(thrown);
+    return /permission denied|user name (is empty|not found)/.test(words) ? found(true) : unseen(words);
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Reads the stored member lists where it costs least: in the data directories of this machine, in a backup, or else in new snapshots.
+ * Each member has its own, and they differ: one that is upgraded last has missed what the others stored at their start.
+ */
+import { randomBytes } from 'node:crypto';
+import { open, rm, statfs } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemReason } from '../base/failure.ts';
+import { formatBytes } from '../base/figures.ts';
+import { type StoredMember, storedMembersIn } from '../bolt/stored-members.ts';
+import { hashBytesMax } from './ask-members.ts';
+import { type BackupEvidence, databaseOf } from './backup.ts';
+import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
+import { found, type Seen, unseen } from './seen.ts';
+import type { StoredList } from './upgrade-evidence.ts';
+
+export interface MemberDirectory {
+  readonly memberId: string;
+  readonly path: string;
+  /** Its `--wal-dir`; null without one. */
+  readonly walPath: string | null;
+}
+
+export interface SnapshotSource {
+  snapshot(member: MemberEvidence): AsyncIterable<Uint8Array>;
+}
+
+interface Sources {
+  readonly directories: readonly MemberDirectory[];
+  readonly cluster: SnapshotSource;
+  readonly tell: (words: string) => void;
+}
+
+export async function gatherStoredLists(
+  { backup, members }: ClusterEvidence,
+  sources: Sources,
+): Promise<Seen<readonly StoredList[]>> {
+  const own = (await Promise.all(sources.directories.map(inDirectory))).flat();
+  if (backup !== null && own.length > 0) return found(own);
+  if (backup !== null) return backup.value === null ? unseen(backup.missing) : inBackup(backup.value, members);
+  const isRead = ({ id }: MemberEvidence): boolean =>
+    own.some(({ from }) => 'memberId' in from && from.memberId === id);
+  const able = members.filter((member) => member.later !== null && !member.isLearner && !isRead(member));
+  // So much the usual check reads of each member too, for its hash.
+  const areSmall = able.every(({ later }) => later!.dbSizeBytes <= hashBytesMax);
+  const saved: Seen<StoredList[]>[] = [];
+  for (const member of areSmall ? able : own.length > 0 ? [] : likeliest(able))
+    saved.push(await inSnapshot(member, sources));
+  const lists = [...own, ...saved.flatMap(({ value }) => value ?? [])];
+  return lists.length > 0 ? found(lists) : (saved[0] ?? unseen('no member answers'));
+}
+
+/** The follower that has started last. */
+function likeliest(members: readonly MemberEvidence[]): readonly MemberEvidence[] {
+  const leads = ({ id, later }: MemberEvidence): number => Number(later?.leaderId === id);
+  const uptime = ({ metrics }: MemberEvidence): number => metrics.value?.uptimeSeconds ?? 0;
+  return members.toSorted((a, b) => leads(a) - leads(b) || uptime(a) - uptime(b)).slice(0, 1);
+}
+
+/** None if it cannot be read: `bench node` has a database of another kind, and its snapshots are etcd's. */
+async function inDirectory({ memberId, path }: MemberDirectory): Promise<readonly StoredList[]> {
+  const members = await membersIn({ file: join(path, 'member/snap/db'), packing: null }).catch(() => null);
+  return members === null ? [] : [{ from: { kind: 'directory', memberId }, members }];
+}
+
+function membersIn(file: Pick<BackupEvidence, 'file' | 'packing'>): Promise<readonly StoredMember[]> {
+  return databaseOf(file, storedMembersIn);
+}
+
+async function inBackup(backup: BackupEvidence, listed: readonly MemberEvidence[]): Promise<Seen<StoredList[]>> {
+  const { file, savedAt, memberIds } = backup;
+  const remedy = 'Leave out --backup: then a new snapshot is read.';
+  if (memberIds === null) return { ...unseen(`${file} cannot be read`), remedy };
+  if (!listed.some(({ id }) => memberIds.includes(id)))
+    return { ...unseen(`${file} has none of these members`), remedy };
+  return found([{ from: { kind: 'backup', file, savedAt }, members: await membersIn(backup) }]);
+}
+
+/** A database may grow while it is sent, and the disk is not to be filled. */
+const roomFactor = 2;
+
+/** The file has no name, so it is gone however this process ends. */
+async function inSnapshot(member: MemberEvidence, { cluster, tell }: Sources): Promise<Seen<StoredList[]>> {
+  const remedy = 'Give a new snapshot in --backup, or run this on a member with --endpoints local.';
+  const size = member.later?.dbSizeBytes ?? 0;
+  const path = join(tmpdir(), `quorumbench-${randomBytes(8).toString('hex')}.db`);
+  try {
+    const { bavail, bsize } = await statfs(tmpdir());
+    if (bavail * bsize < roomFactor * size)
+      return { ...unseen(`${tmpdir()} has too little room for a snapshot of ${formatBytes(size)}`), remedy };
+    const file = await open(path, 'wx+', 0o600);
+    try {
+      await rm(path);
+      let bytes = 0;
+      for await (const chunk of cluster.snapshot(member)) {
+        bytes += chunk.length;
+        if (bytes > roomFactor * size) throw new Error(`it is larger than its database of ${formatBytes(size)}`);
+        await file.writeFile(chunk);
+        tell(`reading a snapshot of ${member.name}: ${formatBytes(bytes)} of ${formatBytes(size)}`);
+      }
+      return found([{ from: { kind: 'snapshot', memberId: member.id, bytes }, members: storedMembersIn(file.fd) }]);
+    } finally {
+      await file.close();
+    }
+  } catch (thrown) {
+    return { ...unseen(`no snapshot of ${member.name} could be read: ${systemReason(thrown)}`), remedy };
+  }
+}

@@ -1,0 +1,34 @@
+import { X509Certificate } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { lacksForClients, lacksForPeers } from '../../src/collect/member-probe.ts';
+import { type LeafOptions, TestCa } from '../tools/certificates.ts';
+
+const commonNameAlone: LeafOptions = { commonName: 'infra1.lan', dnsNames: [], ipAddresses: [] };
+
+async function certificateWith(leaf: LeafOptions): Promise<X509Certificate> {
+  return new X509Certificate((await (await TestCa.create()).issue(leaf)).certPem);
+}
+
+it.each<{ what: string; leaf: LeafOptions; host: string; lacks: readonly string[] }>([
+  { what: 'an address that it has', leaf: {}, host: '127.0.0.1', lacks: [] },
+  { what: 'a name that a wildcard has', leaf: { dnsNames: ['*.etcd.lan'] }, host: 'infra1.etcd.lan', lacks: [] },
+  { what: 'another address', leaf: {}, host: '10.0.0.5', lacks: ['the name 10.0.0.5'] },
+  { what: 'any use', leaf: { usage: 'any', keyUsage: 'keyEncipherment' }, host: 'localhost', lacks: [] },
+  { what: 'a client alone', leaf: { usage: 'client' }, host: 'localhost', lacks: ['the use as a server'] },
+  { what: 'a server alone', leaf: { usage: 'server' }, host: 'localhost', lacks: ['the use as a client'] },
+  {
+    what: 'a name that is only its CN',
+    leaf: commonNameAlone,
+    host: 'infra1.lan',
+    lacks: ['the subject alternative name infra1.lan (the CN does not count)'],
+  },
+])('a certificate is looked at by other members: $what', async ({ leaf, host, lacks }) => {
+  expect(lacksForPeers(await certificateWith(leaf), host)).toEqual(lacks);
+});
+
+it('a client of this process notices another name, and not that a name is only the CN', async () => {
+  const certificate = await certificateWith(commonNameAlone);
+  expect(lacksForClients(certificate, 'infra1.lan')).toHaveLength(1);
+  expect(lacksForClients(certificate, 'infra2.lan')).toEqual([]);
+  expect(lacksForClients(await certificateWith({}), 'localhost')).toEqual([]);
+});

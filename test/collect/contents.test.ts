@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { compareBytes, equalBytes, utf8, utf8Text } from '../../src/base/bytes.ts';
+import { KeyRanges } from '../../src/collect/contents.ts';
+
+const pageKeys = 100;
+
+/** Reads all keys as etcd answers them, and counts those that it walks over. */
+function readAll(keys: readonly string[]) {
+  const sorted = keys.map(utf8).sort(compareBytes);
+  const ranges = new KeyRanges(pageKeys);
+  const seen: string[] = [];
+  let [walked, requests] = [0, 0];
+  while (!ranges.done) {
+    const { key, range_end: end } = ranges.range;
+    const isOpen = equalBytes(end, Uint8Array.of(0));
+    const [from, to] = [placeOf(key, sorted), isOpen ? sorted.length : placeOf(end, sorted)];
+    const page = sorted.slice(from, Math.min(to, from + pageKeys));
+    seen.push(...page.map(utf8Text));
+    ranges.advance({ keys: page, more: to - from > pageKeys });
+    walked += to - from;
+    requests++;
+  }
+  return { seen, sorted: sorted.map(utf8Text), walked, requests };
+}
+
+/** How many keys are below this one. */
+function placeOf(key: Uint8Array, sorted: readonly Uint8Array[]): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (compareBytes(sorted[middle]!, key) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+const cluster = ['events', 'leases', 'pods', 'secrets'].flatMap((kind, nth) =>
+  Array.from({ length: 2_000 * (nth + 1) }, (_, i) => `/registry/${kind}/team-${i % 40}/${kind}-${i * 7_919}`),
+);
+
+it.each([
+  ['none', []],
+  ['one', ['a']],
+  ['kinds of Kubernetes', cluster],
+  ['long ones that differ late', Array.from({ length: 500 }, (_, i) => `${'x'.repeat(100)}${i}`)],
+  ['the first and the last', ['\0', '\0\0', '\x7f'.repeat(70)]],
+])('reads each key once: %s', (_, keys) => {
+  const { seen, sorted } = readAll(keys);
+  expect(seen).toEqual(sorted);
+});
+
+it('has etcd walk over a key a few times, not once for each page', () => {
+  const { walked, requests } = readAll(cluster);
+  expect(walked / cluster.length).toBeLessThan(15);
+  expect(requests / (cluster.length / pageKeys)).toBeLessThan(15);
+});
