@@ -34,14 +34,14 @@ export default {
       'experiment',
     ),
     ...inOrder('checks', 'run', 'cause', 'decision', 'machine', 'cluster', 'compare', 'config', 'log'),
-    ...inOrder('checks/config', 'text', 'start', 'formats'),
+    ...inOrder('config', 'text', 'start', 'formats'),
     {
       name: 'readers-return-data',
       severity: 'error',
       comment:
         'A reader says what stands in a file. The stages after it, which formats/index.ts puts in order, judge that.',
-      from: { path: under('checks/config/(text|formats)'), pathNot: '/formats/index\\.ts$' },
-      to: { path: '^src/checks/(config/(start/|[^/]+$)|[^/]+$)', pathNot: '/launch\\.ts$' },
+      from: { path: under('config/(text|formats)'), pathNot: '/formats/index\\.ts$' },
+      to: { path: under('config/start') },
     },
     ...inOrder('node', 'raft', 'state', 'config', 'logging', 'rpc', 'loop', 'duties', 'http', 'peer', 'start'),
     {
@@ -57,6 +57,12 @@ export default {
       under('flags'),
       [under('base')],
       "etcd's flags, for the server and for those that set or judge them.",
+    ),
+    only(
+      'config-parses',
+      under('config'),
+      ['base', 'flags'].map(under),
+      'It finds what starts an etcd in a file. Judging that is for the checks.',
     ),
     only('wire-knows-no-etcd', under('wire'), [under('base')], 'HTTP/2 and gRPC framing serve any service.'),
     only('api-is-codecs', under('api'), [under('base')], 'Bytes to objects and back, nothing else.'),
@@ -122,7 +128,7 @@ export default {
     only(
       'checks-judge',
       under('checks'),
-      ['base', 'api', 'flags', 'troubles', 'logs', 'client', 'metrics', 'collect', 'bench'].map(under),
+      ['base', 'api', 'flags', 'troubles', 'logs', 'config', 'client', 'metrics', 'collect', 'bench'].map(under),
       'Evidence in, findings out; never prints.',
     ),
     only(
@@ -245,7 +251,7 @@ export default {
       systeminformation: 'metrics',
       yargs: 'cli',
       'hdr-histogram-js': 'bench',
-      unbash: 'checks',
+      unbash: 'config',
       zod: '(bench|collect)',
       echarts: 'report',
       lmdb: 'node/disk',

@@ -8,10 +8,10 @@ import { Failure, systemReason } from '../base/failure.ts';
 import { readWhole } from '../base/files.ts';
 import { formatCount } from '../base/figures.ts';
 import { decodeText } from '../base/text-file.ts';
-import { launchesIn } from '../checks/config/formats/index.ts';
-import { plainSight } from '../checks/config/formats/plain-sight.ts';
+import { launchesIn } from '../config/formats/index.ts';
+import { plainSight } from '../config/formats/plain-sight.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
-import type { Launch, OtherFiles } from '../checks/config/launch.ts';
+import type { Launch, OtherFiles } from '../config/launch.ts';
 import { settingsOf } from '../checks/config/settings.ts';
 
 export const configBytesMax = 1024 * 1024;

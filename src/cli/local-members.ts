@@ -6,12 +6,12 @@ import { access, constants, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { type LocalEtcd, localEtcds, ownPath } from '../collect/local-etcds.ts';
 import { processIds, read } from '../collect/tcp-sockets.ts';
-import { launchesIn } from '../checks/config/formats/index.ts';
-import { variablesStart } from '../checks/config/formats/variables-file.ts';
-import type { Launch, OtherFiles, Placed } from '../checks/config/launch.ts';
+import { launchesIn } from '../config/formats/index.ts';
+import { variablesStart } from '../config/formats/variables-file.ts';
+import type { Launch, OtherFiles, Placed } from '../config/launch.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
-import { launchesOf } from '../checks/config/start/launches.ts';
-import { assignmentOf } from '../checks/config/text/words.ts';
+import { launchesOf } from '../config/start/launches.ts';
+import { assignmentOf } from '../config/text/words.ts';
 import { ofProcess } from '../checks/joined/settings-reasons.ts';
 import { filesAround, machineFiles } from './config-files.ts';
 

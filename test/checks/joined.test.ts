@@ -6,7 +6,7 @@ import { found } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
 import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
-import { emptyLaunch } from '../../src/checks/config/start/launches.ts';
+import { emptyLaunch } from '../../src/config/start/launches.ts';
 import { type Evidence, forOthers, judgeEvidence } from '../../src/checks/evidence.ts';
 import type { Beside, SilenceEvidence } from '../../src/checks/joined/beside.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';

@@ -11,7 +11,7 @@ import { judgeUpgrade } from '../../src/checks/upgrade/upgrade-verdict.ts';
 import { upgradeProcedure } from '../../src/fix/upgrade.ts';
 import { away, healthy, newStatus } from './cluster-cases.ts';
 import { kubeadmPod } from './config-cases.ts';
-import { launchesOf } from './config/launches.ts';
+import { launchesOf } from '../config/launches.ts';
 
 const clean: ReplayEvidence = {
   ...{ snapshotAt: '2026-05-01T09:00:00.000Z', entries: 4_000 },

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { launchesIn } from '../../src/checks/config/formats/index.ts';
-import type { Unread } from '../../src/checks/config/launch.ts';
+import { launchesIn } from '../../src/config/formats/index.ts';
+import type { Unread } from '../../src/config/launch.ts';
 import { configurationsIn, filesAround, filesBelow, launchesBelow } from '../../src/cli/config-files.ts';
 
 let root: string;

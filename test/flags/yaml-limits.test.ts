@@ -1,7 +1,7 @@
 /** Texts that would keep the parser of YAML busy: refused before it sees them. Its own refusals have other words. */
 import { expect, it } from 'vitest';
-import { launchesIn } from '../../src/checks/config/formats/index.ts';
-import { amongFiles } from '../../src/checks/config/text/written-files.ts';
+import { launchesIn } from '../../src/config/formats/index.ts';
+import { amongFiles } from '../../src/config/text/written-files.ts';
 import { parseConfigYaml } from '../../src/flags/config-yaml.ts';
 import { excessIn } from '../../src/flags/yaml-limits.ts';
 

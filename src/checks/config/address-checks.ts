@@ -2,7 +2,7 @@
 import { formatCount, formatList } from '../../base/figures.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import type { Check, CheckJudgement } from '../check.ts';
-import { hasBlank, isOpen, variableOf } from './launch.ts';
+import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { judgeProblems, type Problem, told, toldAs, typedWords } from './places.ts';
 import { isKnown, isOn, listOf, type Setting, type Settings, settingOf, valueOf } from './settings.ts';
 

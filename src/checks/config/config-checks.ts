@@ -6,7 +6,7 @@ import { configRules } from '../../troubles/rules.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import { addressChecks, type ConfigCheck, isOnOneMachine } from './address-checks.ts';
 import { meantFlag, possibleReleases } from './start-faults.ts';
-import { hasBlank, isOpen, variableOf } from './launch.ts';
+import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { judgeProblems, type Problem, told, typedWords } from './places.ts';
 import { isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { fileLines, flagWords, hourlyCompaction } from '../setting-words.ts';

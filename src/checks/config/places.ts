@@ -2,7 +2,7 @@
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import type { CheckJudgement } from '../check.ts';
-import { type Placed, variableOf } from './launch.ts';
+import { type Placed, variableOf } from '../../config/launch.ts';
 import type { Setting } from './settings.ts';
 
 /** `etcd.yaml:12: ` */

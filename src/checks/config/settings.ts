@@ -11,8 +11,8 @@ import {
   type Placed,
   type Variable,
   variableOf,
-} from './launch.ts';
-import { configLines } from './text/config-file.ts';
+} from '../../config/launch.ts';
+import { configLines } from '../../config/text/config-file.ts';
 
 export interface Setting extends Placed {
   /** Of the flag, without dashes; as it was written if etcd has no such flag. */

@@ -13,7 +13,7 @@ import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import type { Check, CheckJudgement } from '../check.ts';
-import { isOpen, type Placed, unclosed, variableOf } from './launch.ts';
+import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
 import { placeWords, typedWords } from './places.ts';
 import { isKnown, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { nearestWords } from '../../base/nearest-words.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { settingsOf } from '../../../src/checks/config/settings.ts';
 import { verdictOn } from '../config-cases.ts';
-import { launchesOf } from './launches.ts';
-import { kindOf, launchesIn, wordsOf } from './yaml-launches.ts';
+import { launchesOf } from '../../config/launches.ts';
+import { kindOf, launchesIn, wordsOf } from '../../config/yaml-launches.ts';
 
 const local = 'local: { imageTag: 3.5.21-0, extraArgs: { quota-backend-bytes: "8589934592" } }';
 const kubeadm = `kind: ClusterConfiguration\napiVersion: kubeadm.k8s.io/v1beta3\netcd: { ${local} }\n`;

@@ -1,7 +1,7 @@
 /** Settings of etcd in files whose format has no reader, and in templates. */
 import { describe, expect, it } from 'vitest';
 import { verdictOn } from '../config-cases.ts';
-import { launchesOf, startsIn } from './launches.ts';
+import { launchesOf, startsIn } from '../../config/launches.ts';
 
 describe('settings in plain sight', () => {
   it.each([

@@ -1,8 +1,8 @@
 /** From what starts an etcd to the settings that it takes. */
 import { describe, expect, it } from 'vitest';
-import type { Launch, Placed } from '../../../src/checks/config/launch.ts';
+import type { Launch, Placed } from '../../../src/config/launch.ts';
 import { isKnown, isOn, listOf, settingOf, settingsOf, valueOf } from '../../../src/checks/config/settings.ts';
-import { emptyLaunch } from '../../../src/checks/config/start/launches.ts';
+import { emptyLaunch } from '../../../src/config/start/launches.ts';
 
 function launch(parts: Partial<Launch>): Launch {
   return { ...emptyLaunch, format: 'a unit', file: 'etcd.service', ...parts };

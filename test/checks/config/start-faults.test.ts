@@ -1,6 +1,6 @@
 /** Whether etcd starts, from what people started it with. Real etcds prove the rest: test/peers/checks/start-faults.test.ts. */
 import { describe, expect, it } from 'vitest';
-import type { Launch } from '../../../src/checks/config/launch.ts';
+import type { Launch } from '../../../src/config/launch.ts';
 import { settingsOf } from '../../../src/checks/config/settings.ts';
 import { type StartFault, startFaults } from '../../../src/checks/config/start-faults.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { verdictOn } from '../config-cases.ts';
-import { type Files, launchesOf, startsIn } from './launches.ts';
+import { type Files, launchesOf, startsIn } from '../../config/launches.ts';
 
 const unit = (...lines: readonly string[]): string =>
   ['[Unit]', 'Description=kv', '', '[Service]', ...lines].join('\n');

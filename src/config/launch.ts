@@ -2,7 +2,7 @@
  * The plain data between the stages of formats/index.ts: what a file starts (`Start`), and the etcd in it (`Launch`), of which
  * settings.ts makes the settings.
  */
-import { etcdFlags } from '../../flags/flag-table.ts';
+import { etcdFlags } from '../flags/flag-table.ts';
 
 /** A text, and where it stands. */
 export interface Placed {

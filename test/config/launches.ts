@@ -1,7 +1,7 @@
 /** What the readers find in a file, as short texts to compare. */
-import { launchesIn } from '../../../src/checks/config/formats/index.ts';
-import { amongFiles } from '../../../src/checks/config/text/written-files.ts';
-import type { Launch } from '../../../src/checks/config/launch.ts';
+import { launchesIn } from '../../src/config/formats/index.ts';
+import { amongFiles } from '../../src/config/text/written-files.ts';
+import type { Launch } from '../../src/config/launch.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

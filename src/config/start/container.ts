@@ -1,6 +1,6 @@
 /** Which etcd a container starts: the same rules for compose files, `docker run`, quadlets and Pods. */
 import { type Command, type Container, type Launch, type Placed, type Variable, variableOf } from '../launch.ts';
-import { etcdFlags } from '../../../flags/flag-table.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
 import { etcdCommand } from './command-line.ts';
 import { isShared, passedVariable, storageOf } from '../text/docker-options.ts';
 import { merged, programOf } from '../text/words.ts';

@@ -1,6 +1,6 @@
 /** What is found in a text of YAML, in a form that is quick to compare. */
-import { Failure } from '../../../src/base/failure.ts';
-import type { Launch } from '../../../src/checks/config/launch.ts';
+import { Failure } from '../../src/base/failure.ts';
+import type { Launch } from '../../src/config/launch.ts';
 import { type Files, launchesOf } from './launches.ts';
 
 /** `files` are those that the text may name. */

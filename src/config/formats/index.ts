@@ -4,15 +4,15 @@
  *     text  ->  parts: words, lines, YAML, the commands of a script            text/
  *           ->  Start: a command, a container, or settings of etcd             a reader for each format, here
  *           ->  Launch: the etcd in it, with its flags, variables and file     start/
- *           ->  Settings, by the rules of its release                          settings.ts
+ *           ->  Settings, by the rules of its release                          checks/config/settings.ts
  *           ->  findings                                                       the checks
  *
  * The types are in launch.ts. A file that writes others on a machine goes through it again for each of them.
  */
-import { Failure } from '../../../base/failure.ts';
-import { type PastedSign, readPasted } from '../../../base/text-file.ts';
-import { parseConfigYaml } from '../../../flags/config-yaml.ts';
-import { excessIn } from '../../../flags/yaml-limits.ts';
+import { Failure } from '../../base/failure.ts';
+import { type PastedSign, readPasted } from '../../base/text-file.ts';
+import { parseConfigYaml } from '../../flags/config-yaml.ts';
+import { excessIn } from '../../flags/yaml-limits.ts';
 import type { Kind, Launch, OtherFiles, Placed, Reading, WrittenFile } from '../launch.ts';
 import { launchesOf } from '../start/launches.ts';
 import { withoutTemplates } from '../text/templates.ts';

@@ -2,7 +2,7 @@
  * Settings of etcd that stand in plain sight in a file whose format has no reader: the values of a Helm chart, a job of Nomad, a resource
  * of an operator, Terraform. Nothing tells what else they get, so only what is there is judged.
  */
-import { type EtcdFlag, etcdFlags } from '../../../flags/flag-table.ts';
+import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { flagsByVariable, type Launch, type Placed, type Start, type Variable } from '../launch.ts';
 import { linesBefore } from '../text/words.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { variablesIn } from '../../../src/checks/config/text/variable-lines.ts';
+import { variablesIn } from '../../src/config/text/variable-lines.ts';
 import { launchesOf } from './launches.ts';
 
 const valuesOf = (text: string) =>

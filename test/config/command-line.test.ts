@@ -1,8 +1,8 @@
 /** Which words of a command line are etcd's. */
 import { describe, expect, it } from 'vitest';
-import { etcdCommand } from '../../../src/checks/config/start/command-line.ts';
-import { etcdIn } from '../../../src/checks/config/start/container.ts';
-import type { Placed } from '../../../src/checks/config/launch.ts';
+import { etcdCommand } from '../../src/config/start/command-line.ts';
+import { etcdIn } from '../../src/config/start/container.ts';
+import type { Placed } from '../../src/config/launch.ts';
 
 function placed(words: readonly string[]): Placed[] {
   return words.map((text) => ({ text, file: 'a.yaml', line: 10 }));

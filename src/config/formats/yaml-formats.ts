@@ -8,9 +8,9 @@ import { readKubeadm } from './kubeadm.ts';
 import { readPods } from './kubernetes.ts';
 import { startsOfTools } from './kubernetes-tools.ts';
 import { chartTemplate, kindOfDocuments, kindOfText, template } from './yaml-kinds.ts';
-import { parseConfigYaml } from '../../../flags/config-yaml.ts';
-import { fileEntries, foldKey, isMap } from '../../../flags/file-keys.ts';
-import { etcdFlags } from '../../../flags/flag-table.ts';
+import { parseConfigYaml } from '../../flags/config-yaml.ts';
+import { fileEntries, foldKey, isMap } from '../../flags/file-keys.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
 
 /** Later readings are for texts whose earlier ones start no etcd. */
 export async function* readYaml(text: string, path: string, others: OtherFiles): AsyncGenerator<Reading> {

@@ -1,7 +1,7 @@
 /** The lines of etcd's own configuration file, in YAML or JSON. */
 import { type Document, isMap as isYamlMap, isScalar, LineCounter } from 'yaml';
-import { parseConfigYaml } from '../../../flags/config-yaml.ts';
-import { fileEntries, isMap } from '../../../flags/file-keys.ts';
+import { parseConfigYaml } from '../../flags/config-yaml.ts';
+import { fileEntries, isMap } from '../../flags/file-keys.ts';
 import type { Placed } from '../launch.ts';
 import { maskedTemplates } from './templates.ts';
 
