@@ -2,18 +2,15 @@
 import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { Maintenance } from '../../src/api/methods.ts';
 import { sleep } from '../../src/base/clock.ts';
 import { readHandLine } from '../tools/hand-lines.ts';
 import { type Member, top } from './member.ts';
-import { type Scene, until } from './scene.ts';
+import type { Scene } from './scene.ts';
 
 export class Operator {
   /** The members whose data he has moved away. */
   readonly emptied: string[] = [];
   readonly #scene: Scene;
-  /** What `member add` has printed last. */
-  #initialCluster = '';
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -35,10 +32,8 @@ export class Operator {
   }
 
   async #obey(member: Member, words: string): Promise<void> {
-    const { tool, movesData, flags } = readHandLine(words, this.#initialCluster);
+    const { tool, movesData, flags } = readHandLine(words);
     if ((tool === null && !movesData && flags === null) || /\bif\b/i.test(words.split('its data')[0]!)) return;
-    if (words.startsWith('as soon as it serves'))
-      await until(() => this.#scene.ask([member], (c) => c.unary(Maintenance.Status, {})));
     await member.stop();
     if (tool !== null) await this.#type(tool.replace('DIR', member.dataDirectory).replace('SNAPSHOT', 'snapshot.db'));
     if (movesData) {
@@ -56,12 +51,11 @@ export class Operator {
     const env = { PATH: `${dirname(release.etcdctl)}:${process.env['PATH']}`, ETCDCTL_API: '3' };
     for (let left = 3; ; left--) {
       try {
-        const { stdout } = await promisify(execFile)('sh', ['-c', line], {
+        await promisify(execFile)('sh', ['-c', line], {
           env: { ...env, ...login },
           cwd: top,
           timeout: 20_000,
         });
-        this.#initialCluster = /^ETCD_INITIAL_CLUSTER="(.*)"$/m.exec(stdout)?.[1] ?? this.#initialCluster;
         return;
       } catch (thrown) {
         if (left === 0 || !/timed out|deadline exceeded|no leader|unhealthy cluster/.test(String(thrown))) throw thrown;

@@ -8,14 +8,13 @@ export interface HandLine {
   readonly flags: readonly string[] | null;
 }
 
-/** `initialCluster` is what `member add` has printed, for words that name the flag without a value. */
-export function readHandLine(words: string, initialCluster: string): HandLine {
+export function readHandLine(words: string): HandLine {
   const [, start] = /\bstart (?:etcd|it)\b(.*)$/.exec(words) ?? [];
   const flags = start === undefined ? null : (start.split(' without ')[0]!.match(/--[\w-]+(=[^\s']+)?/g) ?? []);
   return {
     tool: /\brun (.*)$/.exec(words)?.[1] ?? null,
     copiesData: /\bcopy its data\b/.test(words),
     movesData: /\bmove (away its data|its data directory away)\b/.test(words),
-    flags: flags?.map((flag) => (flag === '--initial-cluster' ? `${flag}=${initialCluster}` : flag)) ?? null,
+    flags,
   };
 }

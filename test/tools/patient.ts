@@ -59,8 +59,6 @@ export class Patient {
   readonly #release: Release;
   readonly #members: Map<string, Etcd>;
   readonly #acknowledged: string[] = [];
-  /** What `member add` has printed last. */
-  #initialCluster = '';
 
   private constructor(release: Release, members: readonly Etcd[]) {
     this.#release = release;
@@ -170,7 +168,7 @@ export class Patient {
   /** Does what a comment says. */
   async #obey(name: string, words: string): Promise<void> {
     const { dataDir, walDir } = this.member(name);
-    const { tool, copiesData, movesData, flags } = readHandLine(words, this.#initialCluster);
+    const { tool, copiesData, movesData, flags } = readHandLine(words);
     await this.member(name).stop(true);
     if (tool !== null) await this.#shell(tool.replace('DIR', dataDir).replace('SNAPSHOT', `${dataDir}.snapshot`));
     for (const path of [dataDir, ...(walDir !== null && words.includes('--wal-dir') ? [walDir] : [])]) {
@@ -197,7 +195,6 @@ export class Patient {
       running.child.stdin!.end(input);
       try {
         const { stdout } = await running;
-        this.#initialCluster = /^ETCD_INITIAL_CLUSTER="(.*)"$/m.exec(stdout)?.[1] ?? this.#initialCluster;
         return stdout;
       } catch (thrown) {
         const words = String(thrown);

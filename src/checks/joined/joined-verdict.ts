@@ -4,7 +4,6 @@
  */
 import { capital } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import type { Runner } from '../../logs/runners.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import type { Answer, Cause } from '../answer.ts';
 import type { Finding } from '../check.ts';
@@ -46,7 +45,7 @@ export function joinCluster(answer: Answer, gathered: Seen): Answer {
 function withRunner(log: MemberLog, evidence: ClusterEvidence): MemberLog {
   const [first, ...others] = whoRuns(evidence);
   if (log.runner !== undefined || first === undefined || !isKubernetes(first)) return log;
-  return { ...log, runner: others.length === 0 ? (first.id as Runner) : 'static-pod' };
+  return { ...log, runner: others.length === 0 ? first.id : 'static-pod' };
 }
 
 /** A member, with what is known beside its answers. */
