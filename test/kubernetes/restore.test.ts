@@ -60,14 +60,15 @@ if (fullRun)
         node,
         'mkdir -p /etc/kubernetes/stopped; mv /etc/kubernetes/{manifests,stopped}/etcd.yaml; while pgrep -x etcd; do sleep 0.2; done',
       );
-    // cp1 is partitioned from its peers, and keeps running.
+    // cp1 is partitioned from its peers, and keeps running. With a reset, TCP does not deliver the missed write later.
     const partition =
-      'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 2380 drop; add rule inet cut in tcp sport 2380 drop';
+      'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 2380 reject with tcp reset; add rule inet cut in tcp sport 2380 reject with tcp reset';
     await mustRun('cp1', `nft '${partition}'`);
     const missed = `/missed-${Date.now()}`;
     await eventually(() => etcdctl('cp2', ['put', missed, 'x']));
     const [keys, revision] = [await keysOn('cp2'), await revisionOn('cp2')];
     await Promise.all([stopEtcd('cp2'), stopEtcd('cp3')]);
+    await mustRun('cp1', 'nft delete table inet cut');
 
     const lines = (await advice('cp1', 'quorum-margin', /bench fix restore "\$DATA"/)).map(manualStep);
     const [stop, restore] = ['pgrep', 'bench fix restore'].map((word) =>
@@ -75,7 +76,6 @@ if (fullRun)
     );
     const operator = new Operator();
     await operator.carryOut(stop!);
-    await mustRun('cp1', 'nft delete table inet cut'); // not earlier: TCP would deliver the missed write
     // As after a crash, the newest writes are only in the WAL.
     await mustRun('cp1', `cp /var/tmp/older.db ${database}`);
     const printed = await paste('cp1', `cd /var/backups\n${restore!.text} --yes`);
