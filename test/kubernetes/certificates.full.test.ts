@@ -7,8 +7,13 @@ const pki = '/etc/kubernetes/pki/etcd';
 
 /** Signs etcd's server certificate again, for five days from `when`. etcd reads it at each handshake. */
 function reissue(node: NodeName, when: string): Promise<string> {
-  const sign = `openssl x509 -in server.crt -CA ca.crt -CAkey ca.key -days 5 -out short.crt`;
-  return mustRun(node, `cd ${pki}; faketime '${when}' ${sign}; mv short.crt server.crt`);
+  return mustRun(
+    node,
+    `cd ${pki}
+     openssl x509 -x509toreq -in server.crt -key server.key -copy_extensions copy |
+       faketime '${when}' openssl x509 -req -CA ca.crt -CAkey ca.key -copy_extensions copy -days 5 -out short.crt
+     mv short.crt server.crt`,
+  );
 }
 
 async function expectRenewed(node: NodeName): Promise<void> {
