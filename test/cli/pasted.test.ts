@@ -73,7 +73,7 @@ describe('from our pages', () => {
   });
 
   it('no block has a placeholder in capitals', () => {
-    expect(those(/(?<!-X|kill)[ @/][A-Z][A-Z-]+(?=[\s/]|$)|\/[A-Z](?=\s)/, blocks)).toEqual([]);
+    expect(those(/(?<!-X|kill)[ @/](?!EXIT$)[A-Z][A-Z-]+(?=[\s/]|$)|\/[A-Z](?=\s)/m, blocks)).toEqual([]);
   });
 
   it('a shell reads them', () => {
