@@ -135,19 +135,20 @@ describe('bench run --endpoints', () => {
     await expectStopped(run(30_000, preloaded), /stopped in the preload .* in flight/);
   });
 
-  it.runIf(isMatrix)('completes a load that needs most of the headroom', async () => {
-    await startCluster(etcd35);
-    const { stdout } = await run(
-      2_100,
-      'phases: [{ name: load, arrival: { model: closed }, count: 10000 }]',
-      '--clients',
-      '4',
-      '--connections',
-      '2',
-    ).ended;
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'MEASURED' });
-    expect(await dbSize()).toBeGreaterThan(0.6 * quota);
-  });
+  if (isMatrix)
+    it('completes a load that needs most of the headroom', async () => {
+      await startCluster(etcd35);
+      const { stdout } = await run(
+        2_100,
+        'phases: [{ name: load, arrival: { model: closed }, count: 10000 }]',
+        '--clients',
+        '4',
+        '--connections',
+        '2',
+      ).ended;
+      expect(JSON.parse(stdout)).toMatchObject({ verdict: 'MEASURED' });
+      expect(await dbSize()).toBeGreaterThan(0.6 * quota);
+    });
 
   it('rejects a load that fits only without page rounding', async () => {
     await startCluster(etcd35);
