@@ -111,7 +111,9 @@ async function defragment(
     await cluster.on(member, Maintenance.Defragment, {}, defragmentMsMax);
   } catch (thrown) {
     if (thrown instanceof Failure && thrown.code === 'FIX_REFUSED') throw thrown;
-    const restart = survivesFullDisk(member) ? '' : `, restart etcd there (this version crashes at its next write)`;
+    const restart = survivesFullDisk(member)
+      ? ''
+      : `, restart etcd there (this version crashes at its next read or write)`;
     throw stuck(
       `defragmenting ${member.name} failed: ${messageOf(thrown).replace(/^.* desc = /, '')}`,
       `defragment no other member. On ${member.name}, check the free disk space, delete any member/snap/db.tmp.* file${restart}, and run this again`,

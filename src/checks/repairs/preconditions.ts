@@ -197,7 +197,7 @@ function diskShortage(evidence: ClusterEvidence, members: readonly MemberEvidenc
     reason: `the disk of ${first.name} has ${formatBytes(first.diskFreeBytes!)} free, and a defragmentation writes a copy of up to ${needed}`,
     remedy: [
       `enlarge the volume or delete unrelated files, until ${needed} are free on every member`,
-      `If a defragmentation has already failed, delete its member/snap/db.tmp.* file${survivesFullDisk(first) ? '' : ', and restart that member, which would otherwise crash at its next write'}`,
+      `If a defragmentation has already failed, delete its member/snap/db.tmp.* file${survivesFullDisk(first) ? '' : ', and restart that member, which would otherwise crash at its next read or write'}`,
     ].join('. '),
   };
 }
@@ -219,7 +219,7 @@ function diskSpace(subject: Subject): Unmet | null {
   };
 }
 
-/** Before 3.4.35 and 3.5.17, a member whose defragmentation has failed crashes at its next write, and looks healthy until then. */
+/** Before 3.4.35 and 3.5.17, a member whose defragmentation has failed crashes at its next read or write, and looks healthy until then. */
 export function survivesFullDisk(member: MemberEvidence): boolean {
   const [minor = 0, patch = 0] = (statusOf(member)?.version ?? '').split('.').slice(1).map(Number);
   return minor >= 6 || (minor === 5 && patch >= 17) || (minor === 4 && patch >= 35);

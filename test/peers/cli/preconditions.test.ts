@@ -91,7 +91,7 @@ function paste(site: Site, report: string): Promise<string> {
 
 let deletions = 0;
 
-/** Deletes a key first, which NOSPACE allows: a member whose defragmentation has failed crashes only at its next write. */
+/** Deletes a key first, which NOSPACE allows: a member whose defragmentation has failed crashes only when it next touches a key. */
 async function respondingMembers(site: Site): Promise<number> {
   await site.etcdctl(`del /reports/${deletions++ % 100}`);
   await sleep(1_000);
