@@ -5,6 +5,7 @@ import { faultsIn } from './faults.ts';
 import { readRules, type Rules } from './read-rules.ts';
 import { type Harmless, readHarmless, readTroubles, type TroubleFile } from './read-troubles.ts';
 import { readWays, type Ways } from './read-ways.ts';
+import { textModule } from './text-modules.ts';
 
 /** These files are no troubles. */
 const others = { harmless: 'harmless.yaml', ways: 'ways.yaml' };
@@ -14,8 +15,8 @@ export function files(sources: ReadonlyMap<string, string>, manual = ''): Readon
   const harmless = readHarmless(sources.get(others.harmless) ?? '[]');
   const ways = readWays(sources.get(others.ways) ?? '{}');
   const isOfChecks = ([name]: readonly [string, string]): boolean => name.startsWith('checks/');
-  const isTrouble = (file: readonly [string, string]): boolean =>
-    !isOfChecks(file) && !Object.values(others).includes(file[0]);
+  const isTrouble = ([name]: readonly [string, string]): boolean =>
+    !name.includes('/') && !Object.values(others).includes(name);
   const troubles = readTroubles(new Map([...sources].filter(isTrouble)), ways);
   const faults = faultsIn(troubles);
   if (faults.length > 0) throw new Error(faults.join('\n'));
@@ -23,6 +24,7 @@ export function files(sources: ReadonlyMap<string, string>, manual = ''): Readon
   return new Map([
     ['src/troubles/table.gen.ts', tableOf(troubles, harmless, ways)],
     ['src/troubles/rules.gen.ts', rulesOf(rules)],
+    ...[...sources].flatMap(([name, yaml]) => (name.startsWith('text/') ? [textModule(name, yaml)] : [])),
     ['docs/troubles.md', documentOf(troubles)],
     ['docs/check.md', withCheckTables(manual, rules)],
   ]);
