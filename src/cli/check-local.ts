@@ -8,8 +8,8 @@ import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/
 import { found, type Seen } from '../collect/seen.ts';
 import { read } from '../collect/tcp-sockets.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
-import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/joined/beside.ts';
-import { memberWith, servesAt } from '../checks/joined/whose.ts';
+import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
+import { memberWith, servesAt } from '../checks/state/whose.ts';
 import { runnerOfPath } from '../logs/runners.ts';
 import type { LogStory, MemberLog } from '../logs/story.ts';
 import { machineFiles } from './config-files.ts';

@@ -3,7 +3,7 @@ import { nowMs, orAborted } from '../base/clock.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatBytes, formatCount } from '../base/figures.ts';
 import { shownPrefix } from '../collect/prefix-tallies.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
 import type { Client } from '../client/client.ts';
 import { clusterAt, type Past, snapshotAt } from '../fix/bring-back/key-store.ts';
 import { isCompaction } from '../fix/bring-back/last-revision.ts';

@@ -121,6 +121,8 @@ export interface MemberEvidence {
   /** The same a second later; null if it did not answer again. */
   readonly later: StatusEvidence | null;
   readonly metrics: Seen<MetricsEvidence>;
+  /** The raw scrapes from which `metrics` is computed, oldest first. Bundles before format 5 do not have them. */
+  readonly scrapes?: readonly ScrapeArtifact[];
   /** From its peer port, if it answers no client. */
   readonly hash: Seen<HashEvidence>;
   readonly reads?: Seen<ReadsEvidence>;
@@ -134,6 +136,14 @@ export interface MemberEvidence {
   readonly diskFreeBytes?: number;
   /** The certificates of its client port and its peer port, if they have TLS. */
   readonly certificates: readonly CertificateEvidence[];
+}
+
+/** One response of /metrics. */
+export interface ScrapeArtifact {
+  /** Unix time. */
+  readonly atMs: number;
+  /** In the Prometheus text format. */
+  readonly text: string;
 }
 
 export interface StatusEvidence {

@@ -6,7 +6,7 @@ import { utf8 } from '../base/bytes.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
 import {
   blockerOf,
   confirmations,

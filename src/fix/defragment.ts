@@ -1,8 +1,8 @@
 /** Gives unused space back, one member after the other. */
 import { formatBytes } from '../base/figures.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
-import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
+import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import { defragDangers, defragmented, planDefragmentation, unusedBytes } from '../checks/repairs/defragmentation.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { demandMajority, type Procedure } from './procedure.ts';

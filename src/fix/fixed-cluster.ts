@@ -9,8 +9,8 @@ import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts'
 import { withLocalLimits } from '../collect/host-facts.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { targetFailure } from '../client/control.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
-import { withUniqueNames } from '../checks/cluster/unique-names.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
+import { withUniqueNames } from '../checks/state/unique-names.ts';
 import type { Client } from '../client/client.ts';
 import { onlyRoot, stuck } from './procedure.ts';
 

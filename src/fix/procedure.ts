@@ -5,7 +5,7 @@
 import { ExitCode, Failure } from '../base/failure.ts';
 import { withheld } from '../collect/server-calls.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import type { FixedCluster } from './fixed-cluster.ts';

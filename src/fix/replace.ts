@@ -1,7 +1,7 @@
 /** Replaces members by empty ones, which get the data from the others. */
 import { formatList } from '../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { memberState } from '../checks/cluster/member-state.ts';
+import { memberState } from '../checks/state/member-state.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { planReplacement } from '../checks/repairs/replacement.ts';
 import { demandMajority, type Procedure } from './procedure.ts';

@@ -1,8 +1,8 @@
 /** Refuses to replace members where that would lose data, or could not be finished. */
 import { formatList } from '../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
-import { compareData } from '../checks/cluster/data-comparison.ts';
-import { memberState, quorumStateOf } from '../checks/cluster/member-state.ts';
+import { compareData } from '../checks/state/data-comparison.ts';
+import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
 import { whoWords, wordsFor } from '../checks/cluster/member-words.ts';
 import { isOnlyEndpoint } from '../checks/cluster/remedies.ts';
 import { differenceWords } from '../checks/cluster/undecided-data.ts';

@@ -1,8 +1,8 @@
 /** Frees space in a database at or near its quota. If the last hour of history does not fit, that is compacted too. */
 import { formatShare } from '../base/figures.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
-import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/cluster/quota.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
+import { isOutOfSpace, quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import { liveDataRemedy } from '../checks/cluster/space-remedies.ts';
 import { defragmented } from '../checks/repairs/defragmentation.ts';
 import { spareVoter } from '../checks/repairs/preconditions.ts';

@@ -2,13 +2,13 @@
 import { formatList } from '../base/figures.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import type { Finding } from '../checks/check.ts';
-import { quorumStateOf } from '../checks/cluster/member-state.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
 import { namesOf } from '../checks/cluster/remedies.ts';
 import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
 import { whoRuns } from '../checks/repairs/who-runs-it.ts';
 import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
-import { lowestMinor, minorOf, versionOf } from '../checks/upgrade/route.ts';
+import { lowestMinor, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../checks/upgrade/upgrade-verdict.ts';
 import { demandMajority, type Procedure, refused } from './procedure.ts';

@@ -7,8 +7,9 @@ import { blockOf } from '../../src/checks/answer.ts';
 import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
 import { emptyLaunch } from '../../src/config/start/launches.ts';
-import { type Evidence, forOthers, judgeEvidence } from '../../src/checks/evidence.ts';
-import type { Beside, SilenceEvidence } from '../../src/checks/joined/beside.ts';
+import { type Evidence, judgeEvidence } from '../../src/checks/evidence.ts';
+import { forOthers } from '../../src/checks/redaction.ts';
+import type { Beside, SilenceEvidence } from '../../src/checks/beside.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
 

@@ -5,7 +5,7 @@ import { found, unseen } from '../../src/collect/seen.ts';
 import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/collect/upgrade-evidence.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
-import { targetOf, wantedFor } from '../../src/checks/upgrade/route.ts';
+import { targetOf, wantedFor } from '../../src/checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../../src/checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../../src/checks/upgrade/upgrade-verdict.ts';
 import { upgradeProcedure } from '../../src/fix/upgrade.ts';

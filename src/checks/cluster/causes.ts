@@ -7,11 +7,11 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { blockerOf } from '../repairs/preconditions.ts';
 import { isFullOfLiveData, planSpace } from '../repairs/space.ts';
 import { clientTroubles } from './heavy-client.ts';
-import { isDisplaced, quorumStateOf, highestRevision } from './member-state.ts';
+import { isDisplaced, quorumStateOf, highestRevision } from '../state/member-state.ts';
 import { marginWords, stateWords, unstartedVoters } from './member-words.ts';
 import { refusedMembers } from './certificate-checks.ts';
 import { latencies } from './latency.ts';
-import { corruptMember } from './corruption.ts';
+import { compareData, isCorrupt } from '../state/data-comparison.ts';
 import { fullCpu } from './cpu.ts';
 import { roundTrips } from './speed-checks.ts';
 import { clusterContents, fillingWords } from './contents.ts';
@@ -25,7 +25,7 @@ import {
   quotaShareOf,
   smallQuota,
   type SmallQuota,
-} from './quota.ts';
+} from '../state/quota.ts';
 import { namesOf } from './remedies.ts';
 import { largeFileWords } from './space-remedies.ts';
 
@@ -227,6 +227,18 @@ const heavyClient: ClusterExplanation = (evidence, troubles) => {
     words: client.evidence,
     tells: [client.id],
     explains: [client.id, ...explained],
+  };
+};
+
+const corruptMember: Explanation<ClusterEvidence> = (evidence, troubles) => {
+  const { odd } = compareData(evidence);
+  if (!troubles.has('corruption') || !isCorrupt(evidence)) return null;
+  const who = odd.length === 0 ? 'Members hold different data' : `The data of ${namesOf(odd)} differ from the others'`;
+  return {
+    id: 'corruption',
+    members: troubles.get('corruption')?.members ?? [],
+    words: `${who}, and etcd refuses every write since it noticed; reads go on, and may be wrong`,
+    explains: ['corruption', 'alarms'],
   };
 };
 

@@ -8,7 +8,7 @@ import { byHand, on } from '../repairs/plain.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { leaderLast } from '../repairs/upgrade.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';
-import { hasMajority, missedMembers } from './member-state.ts';
+import { hasMajority, missedMembers } from '../state/member-state.ts';
 import { namesOf } from './remedies.ts';
 import type { ClusterCheck } from './needs.ts';
 import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';

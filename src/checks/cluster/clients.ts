@@ -3,7 +3,7 @@ import { capital, formatBytes, formatCount, formatList, formatShare } from '../.
 import type { ClientEvidence, ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { sum } from '../../base/sum.ts';
-import { nameWithId } from './member-state.ts';
+import { nameWithId } from '../state/member-state.ts';
 import type { CheckClients } from '../check-verdict.ts';
 import { whatItIs, whoWords } from './client-words.ts';
 

@@ -13,7 +13,7 @@ import { clusterContents, objectSize } from './contents.ts';
 import { cpu, tellsCpu } from './cpu.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { firstSnapshots, waitsForSnapshot, withoutWaiting } from './first-snapshot.ts';
-import { isDisplaced, memberState, quorumStateOf, runs } from './member-state.ts';
+import { isDisplaced, memberState, quorumStateOf, runs } from '../state/member-state.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
 import { heavyClient } from './heavy-client.ts';
@@ -23,7 +23,7 @@ import { etcdctl } from '../repairs/print-steps.ts';
 import { withPasswordHint } from './remedies.ts';
 import { upgradeNotes } from './setup-checks.ts';
 import { clusterTraffic, heavyWriter } from './traffic.ts';
-import { withUniqueNames } from './unique-names.ts';
+import { withUniqueNames } from '../state/unique-names.ts';
 
 /** `host` has the facts about the machine of a member. */
 export function judgeCluster(

@@ -1,13 +1,12 @@
-/** Different data on different members: the check, the advice for the alarm CORRUPT, and the cause of both. */
+/** Different data on different members: the check, and the advice for the CORRUPT alarm. */
 import { formatNumber } from '../../base/figures.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { check, type CheckJudgement } from '../check.ts';
-import type { Explanation } from '../check-verdict.ts';
-import { compareData, type DataComparison, isCorrupt } from './data-comparison.ts';
-import { hasMajority, quorumStateOf } from './member-state.ts';
+import { compareData, type DataComparison } from '../state/data-comparison.ts';
+import { hasMajority, quorumStateOf } from '../state/member-state.ts';
 import { type ClusterCheck, compared } from './needs.ts';
 import { etcdctl, etcdctlOn, snapshotFile } from '../repairs/print-steps.ts';
 import { mayReplace, namesOf, replacementCommands } from './remedies.ts';
@@ -139,15 +138,3 @@ function aloneAdvice(evidence: ClusterEvidence, only: MemberEvidence, seen: stri
     ],
   };
 }
-
-export const corruptMember: Explanation<ClusterEvidence> = (evidence, troubles) => {
-  const { odd } = compareData(evidence);
-  if (!troubles.has('corruption') || !isCorrupt(evidence)) return null;
-  const who = odd.length === 0 ? 'Members hold different data' : `The data of ${namesOf(odd)} differ from the others'`;
-  return {
-    id: 'corruption',
-    members: troubles.get('corruption')?.members ?? [],
-    words: `${who}, and etcd refuses every write since it noticed; reads go on, and may be wrong`,
-    explains: ['corruption', 'alarms'],
-  };
-};

@@ -15,7 +15,7 @@ import type { PrintedStep } from '../repairs/repair.ts';
 import { planReplacement } from '../repairs/replacement.ts';
 import { vendorSteps } from '../repairs/vendor-steps.ts';
 import { itsData } from '../setting-words.ts';
-import { highestRevision } from './member-state.ts';
+import { highestRevision } from '../state/member-state.ts';
 
 /**
  * For a quorum that is lost for good. Only the WALs show who has the newest acknowledged writes, so the members are stopped and

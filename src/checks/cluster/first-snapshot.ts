@@ -8,7 +8,7 @@ import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check } from '../check.ts';
-import { memberState, quorumStateOf, runs } from './member-state.ts';
+import { memberState, quorumStateOf, runs } from '../state/member-state.ts';
 import { whoWords, wordsFor } from './member-words.ts';
 import { asked, type ClusterCheck, withLeader } from './needs.ts';
 

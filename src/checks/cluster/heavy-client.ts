@@ -4,7 +4,7 @@ import type { ClientEvidence, ClientsEvidence } from '../../collect/client-talli
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { nameWithId } from './member-state.ts';
+import { nameWithId } from '../state/member-state.ts';
 import { allOf, check, type Finding, isFound, type Problem } from '../check.ts';
 import { isApiServer, isProxy, whoWords } from './client-words.ts';
 import { mostOf, shareOf } from './clients.ts';

@@ -13,7 +13,7 @@ import { hourWords } from './member-words.ts';
 import { check, warnIf } from '../check.ts';
 import type { Profile } from '../profiles.ts';
 import { type ClusterCheck, inMetrics } from './needs.ts';
-import { quotaOf } from './quota.ts';
+import { quotaOf } from '../state/quota.ts';
 import { contentsCommands } from './space-remedies.ts';
 
 /** What Prometheus has of the last week for the check `id`, or `missing`. */

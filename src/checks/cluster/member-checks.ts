@@ -10,7 +10,7 @@ import { filled } from '../../troubles/tell.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { check } from '../check.ts';
 import { refusedMembers } from './certificate-checks.ts';
-import { compareData } from './data-comparison.ts';
+import { compareData } from '../state/data-comparison.ts';
 import {
   isAwake,
   isDisplaced,
@@ -23,7 +23,7 @@ import {
   quorumStateOf,
   runs,
   viewsOf,
-} from './member-state.ts';
+} from '../state/member-state.ts';
 import { outOfReachWords, stateWords, wordsFor } from './member-words.ts';
 import { alone, type ClusterCheck, told } from './needs.ts';
 import { isLocalUrl, newUrlsOf } from './peer-address.ts';

@@ -11,7 +11,7 @@ import {
   memberState,
   quorumStateOf,
   viewsOf,
-} from './member-state.ts';
+} from '../state/member-state.ts';
 import { namesOf } from './remedies.ts';
 
 /** `a, b and c`. Those that never started have no name. */

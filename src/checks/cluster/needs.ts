@@ -9,7 +9,7 @@ import {
 } from '../../collect/cluster-evidence.ts';
 import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
 import type { Check } from '../check.ts';
-import { quorumStateOf } from './member-state.ts';
+import { quorumStateOf } from '../state/member-state.ts';
 
 export type ClusterCheck = Check<ClusterEvidence>;
 

@@ -9,7 +9,7 @@ import type { PrintedStep } from '../repairs/repair.ts';
 import { planReplacement } from '../repairs/replacement.ts';
 import { itsData } from '../setting-words.ts';
 import { planJoin, planReturn } from './disaster-remedies.ts';
-import { memberState, highestRevision } from './member-state.ts';
+import { memberState, highestRevision } from '../state/member-state.ts';
 import { mayReplace } from './remedies.ts';
 
 export const outsiders: Check<ClusterEvidence> = {

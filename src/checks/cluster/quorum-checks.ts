@@ -9,7 +9,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';
 import { isInside } from './member-checks.ts';
-import { isOutOfReach, mayWorkApart, memberState, quorumStateOf } from './member-state.ts';
+import { isOutOfReach, mayWorkApart, memberState, quorumStateOf } from '../state/member-state.ts';
 import { apartWords, marginWords, whoWords, wordsFor } from './member-words.ts';
 import { type ClusterCheck, statuses, told, type Told, withLeader } from './needs.ts';
 import { isHidden, showSteps } from './peer-address.ts';

@@ -16,7 +16,7 @@ import { filled } from '../../troubles/tell.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
 import { sum } from '../../base/sum.ts';
 import { allOf, check, type Problem } from '../check.ts';
-import { quorumStateOf, viewsOf } from './member-state.ts';
+import { quorumStateOf, viewsOf } from '../state/member-state.ts';
 import { whoWords, wordsFor } from './member-words.ts';
 import { type ClusterCheck, services, told, withLeader } from './needs.ts';
 import { isNamed } from './remedies.ts';

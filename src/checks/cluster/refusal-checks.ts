@@ -10,7 +10,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { allOf, check } from '../check.ts';
 import { type ClusterCheck, services } from './needs.ts';
-import { isOutOfSpace } from './quota.ts';
+import { isOutOfSpace } from '../state/quota.ts';
 
 interface Reason {
   readonly code: string;

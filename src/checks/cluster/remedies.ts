@@ -6,8 +6,8 @@ import { valueOf } from '../../bench/guards/cleanup.ts';
 import type { Finding } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { awayBeside, planReplacement } from '../repairs/replacement.ts';
-import { compareData } from './data-comparison.ts';
-import { hasMajority, memberState, quorumStateOf } from './member-state.ts';
+import { compareData } from '../state/data-comparison.ts';
+import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 
 /**
  * `bench fix`, as a comment above the commands that it carries out itself, so that nobody pastes both. Empty where it would

@@ -5,7 +5,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { describeDistribution } from '../repairs/by-distribution.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planJoin } from './disaster-remedies.ts';
-import { isDisplaced, memberState, quorumStateOf } from './member-state.ts';
+import { isDisplaced, memberState, quorumStateOf } from '../state/member-state.ts';
 import { stateWords, survivalWords, unstartedVoters, whoWords, wordsFor } from './member-words.ts';
 import { asked, type ClusterCheck } from './needs.ts';
 import { troubles, ways } from '../../troubles/table.gen.ts';

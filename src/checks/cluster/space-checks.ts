@@ -2,14 +2,14 @@
 import { formatBytes, formatCount, formatShare } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
-import { isCorrupt } from './data-comparison.ts';
+import { isCorrupt } from '../state/data-comparison.ts';
 import { check, type CheckJudgement } from '../check.ts';
 import { fillingWords, clusterContents } from './contents.ts';
 import { corruptAlarmAdvice } from './corruption.ts';
 import { flagWords, hourlyCompaction } from '../setting-words.ts';
-import { hasMajority, missedMembers, nameWithId } from './member-state.ts';
+import { hasMajority, missedMembers, nameWithId } from '../state/member-state.ts';
 import { any, asked, type ClusterCheck, inMetrics, statuses } from './needs.ts';
-import { isAlarmLeft, isOutOfSpace, isUseOld, quotaShareOf, quotaShareWarn } from './quota.ts';
+import { isAlarmLeft, isOutOfSpace, isUseOld, quotaShareOf, quotaShareWarn } from '../state/quota.ts';
 import {
   defragDangers,
   defragmented,

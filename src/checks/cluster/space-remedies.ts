@@ -2,7 +2,7 @@
 import { capital, formatBytes, formatShare } from '../../base/figures.ts';
 import { comment, shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { isCorrupt } from './data-comparison.ts';
+import { isCorrupt } from '../state/data-comparison.ts';
 import type { CheckJudgement } from '../check.ts';
 import { defragPauses } from '../repairs/defragmentation.ts';
 import { onMachine } from '../repairs/plain.ts';
@@ -12,7 +12,7 @@ import type { RepairStep } from '../repairs/repair.ts';
 import { isFullOfLiveData, keptWords, largerQuota, planSpace, restOfHistory } from '../repairs/space.ts';
 import { fileLines, flagWords } from '../setting-words.ts';
 import { clusterContents, keyBytes } from './contents.ts';
-import { hasMajority, missedMembers } from './member-state.ts';
+import { hasMajority, missedMembers } from '../state/member-state.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -24,7 +24,7 @@ import {
   quotaShareWarn,
   smallQuota,
   type SmallQuota,
-} from './quota.ts';
+} from '../state/quota.ts';
 import { guidedFix, namesOf } from './remedies.ts';
 
 type Advice = Required<Pick<CheckJudgement, 'remedy' | 'commands'>>;

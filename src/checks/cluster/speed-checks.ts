@@ -5,7 +5,7 @@ import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collec
 import { type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { hourWords } from './member-words.ts';
-import { nameWithId } from './member-state.ts';
+import { nameWithId } from '../state/member-state.ts';
 import { check, warnIf } from '../check.ts';
 import { alone, type ClusterCheck, compared, inMetrics } from './needs.ts';
 

@@ -15,7 +15,7 @@ import { check, type Finding, isFound } from '../check.ts';
 import type { CheckTraffic } from '../check-verdict.ts';
 import { resourceOf } from './contents.ts';
 import type { ClusterCheck } from './needs.ts';
-import { quotaOf } from './quota.ts';
+import { quotaOf } from '../state/quota.ts';
 
 /** A key or a prefix that writes more than all others together. */
 interface Writer extends Pick<PrefixTrafficEvidence, 'prefix' | 'isKind'> {

@@ -6,7 +6,7 @@ import { formatNumber } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { KeySetsEvidence, KeySideEvidence } from '../../collect/key-sets.ts';
 import type { CheckJudgement } from '../check.ts';
-import { compareData } from './data-comparison.ts';
+import { compareData } from '../state/data-comparison.ts';
 import { restoreCommand } from './disaster-remedies.ts';
 import { wordsFor } from './member-words.ts';
 import { onMachine } from '../repairs/plain.ts';

@@ -2,7 +2,7 @@
 import { formatCount, formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import type { Answer, Block, Remarks } from '../answer.ts';
-import type { Beside } from './beside.ts';
+import type { Beside } from '../beside.ts';
 import { endOf } from './certificate-reasons.ts';
 import type { Logs } from './log-reasons.ts';
 import type { Reason } from './reason.ts';

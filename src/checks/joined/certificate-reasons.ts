@@ -1,7 +1,7 @@
 /** A certificate that has ended, or ends soon: when, which file, and how it is renewed where that file lies. */
 import { type Runner, runnerOfPath } from '../../logs/runners.ts';
 import { renewCertificates } from '../repairs/distributions/kubeadm.ts';
-import type { CertificateFile } from './beside.ts';
+import type { CertificateFile } from '../beside.ts';
 import type { Reason } from './reason.ts';
 
 type Renewal = Pick<Reason, 'remedy' | 'commands'>;

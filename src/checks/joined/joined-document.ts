@@ -4,7 +4,7 @@ import type { Finding } from '../check.ts';
 import { type CheckCause, checkDocument, type CheckVerdict } from '../check-verdict.ts';
 import { type LogDocument, logDocument } from '../log/log-document.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
-import type { Beside, LocalEvidence } from './beside.ts';
+import type { Beside, LocalEvidence } from '../beside.ts';
 import { troublesIn } from './settings-reasons.ts';
 
 export interface JoinedDocument extends CheckVerdict {

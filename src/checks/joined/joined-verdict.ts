@@ -7,18 +7,18 @@ import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evid
 import type { MemberLog } from '../../logs/story.ts';
 import type { Answer, Cause } from '../answer.ts';
 import type { Finding } from '../check.ts';
-import { memberState, runs } from '../cluster/member-state.ts';
-import { withUniqueNames } from '../cluster/unique-names.ts';
+import { memberState, runs } from '../state/member-state.ts';
+import { withUniqueNames } from '../state/unique-names.ts';
 import { type Settings, valueOf } from '../config/settings.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';
 import { besideBlocks } from './below.ts';
-import type { Beside, CertificateFile } from './beside.ts';
+import type { Beside, CertificateFile } from '../beside.ts';
 import { endOf, foreignPeer } from './certificate-reasons.ts';
 import { Logs } from './log-reasons.ts';
 import { firstOf, type Reason, withReasons } from './reason.ts';
 import { whyBy, whyNoStart } from './settings-reasons.ts';
-import { memberWith, sortLogs } from './whose.ts';
+import { memberWith, sortLogs } from '../state/whose.ts';
 
 interface Seen extends Beside {
   readonly evidence: ClusterEvidence;

@@ -6,7 +6,7 @@ import type { MemberLog } from '../../logs/story.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { type Answer, blockOf, type TimedCause } from '../answer.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
-import type { Beside, LocalMemberEvidence } from './beside.ts';
+import type { Beside, LocalMemberEvidence } from '../beside.ts';
 import type { Reason } from './reason.ts';
 
 const hourMs = 3_600_000;

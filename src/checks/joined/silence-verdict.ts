@@ -7,12 +7,12 @@ import { findingOf } from '../check.ts';
 import { checkAnswer } from '../check-verdict.ts';
 import { valueOf } from '../config/settings.ts';
 import { besideBlocks } from './below.ts';
-import type { Beside, SilenceEvidence } from './beside.ts';
+import type { Beside, SilenceEvidence } from '../beside.ts';
 import { endOf } from './certificate-reasons.ts';
 import { Logs } from './log-reasons.ts';
 import { firstOf, type Reason, withReasons } from './reason.ts';
 import { whyNoStart } from './settings-reasons.ts';
-import { servesAt, sortLogs } from './whose.ts';
+import { servesAt, sortLogs } from '../state/whose.ts';
 
 interface Seen extends Beside {
   readonly evidence: SilenceEvidence;

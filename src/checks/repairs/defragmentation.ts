@@ -4,7 +4,7 @@
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../cluster/member-state.ts';
+import { quorumStateOf } from '../state/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor } from './distribution.ts';
 import { vendorGuides } from './distributions/vendors.ts';

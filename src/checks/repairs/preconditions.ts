@@ -4,8 +4,8 @@
  */
 import { formatBytes, formatList } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { missedMembers, quorumStateOf } from '../cluster/member-state.ts';
-import { isOutOfSpace, quotaShareOf } from '../cluster/quota.ts';
+import { missedMembers, quorumStateOf } from '../state/member-state.ts';
+import { isOutOfSpace, quotaShareOf } from '../state/quota.ts';
 import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { on } from './plain.ts';
 import type { PrintedStep } from './repair.ts';

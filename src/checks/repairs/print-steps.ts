@@ -6,8 +6,8 @@ import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shel
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
-import { compareData } from '../cluster/data-comparison.ts';
-import { quorumStateOf } from '../cluster/member-state.ts';
+import { compareData } from '../state/data-comparison.ts';
+import { quorumStateOf } from '../state/member-state.ts';
 import { describeDistribution } from './by-distribution.ts';
 import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';

@@ -6,8 +6,8 @@
  */
 import { shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { compareData, isCorrupt } from '../cluster/data-comparison.ts';
-import { hasMajority, memberState, quorumStateOf } from '../cluster/member-state.ts';
+import { compareData, isCorrupt } from '../state/data-comparison.ts';
+import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor, type Replace, type Replacement, type Vendor } from './distribution.ts';
 import { replaceKubeadm } from './distributions/kubeadm.ts';

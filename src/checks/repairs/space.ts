@@ -4,7 +4,7 @@
  */
 import { formatCount } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf, highestRevision } from '../cluster/member-state.ts';
+import { quorumStateOf, highestRevision } from '../state/member-state.ts';
 import {
   isAlarmLeft,
   isOutOfSpace,
@@ -13,7 +13,7 @@ import {
   quotaShareWarn,
   smallQuota,
   type SmallQuota,
-} from '../cluster/quota.ts';
+} from '../state/quota.ts';
 import { flagWords } from '../setting-words.ts';
 import { hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { defragmentSteps, hasUnusedSpace, learnerSteps } from './defragmentation.ts';

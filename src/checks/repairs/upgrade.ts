@@ -1,7 +1,7 @@
 /** The steps of an upgrade, and the restarts that it may need before. */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { quorumStateOf } from '../cluster/member-state.ts';
-import { isAt, versionOf } from '../upgrade/route.ts';
+import { quorumStateOf } from '../state/member-state.ts';
+import { isAt, versionOf } from '../state/upgrade-route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';
 import { on, onMachine } from './plain.ts';

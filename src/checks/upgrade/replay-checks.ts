@@ -10,7 +10,7 @@ import { check } from '../check.ts';
 import type { Told } from '../cluster/needs.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planRaftSnapshots } from '../repairs/upgrade.ts';
-import { lowestMinor, minorOf, versionOf } from './route.ts';
+import { lowestMinor, minorOf, versionOf } from '../state/upgrade-route.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 
 /** The first release on the way that refuses something: 6 or 7. Later steps are judged when the cluster is there. */

@@ -8,7 +8,7 @@ import { ageWords, saveWords } from '../backup-checks.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { asked } from '../cluster/needs.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';
-import { bridges, firstSound, isAt, minorOf, stopsTo, versionOf } from './route.ts';
+import { bridges, firstSound, isAt, minorOf, stopsTo, versionOf } from '../state/upgrade-route.ts';
 import type { UpgradeCheck } from './subject.ts';
 
 interface Running {

@@ -8,7 +8,7 @@ import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { check, type CheckJudgement } from '../check.ts';
 import { planRestarts } from '../repairs/upgrade.ts';
 import { printSteps } from '../repairs/print-steps.ts';
-import { bridges, lowestMinor, minorOf, versionOf } from './route.ts';
+import { bridges, lowestMinor, minorOf, versionOf } from '../state/upgrade-route.ts';
 import { nameIn, type UpgradeCheck } from './subject.ts';
 
 export const storedMembers: UpgradeCheck = check({

@@ -13,7 +13,7 @@ import {
   withAssumedQuotas,
 } from '../../bench/guards/quota-guard.ts';
 import { storedBytes } from '../../bench/plan/stored-bytes.ts';
-import { isOutOfSpace, quotaOf } from '../../checks/cluster/quota.ts';
+import { isOutOfSpace, quotaOf } from '../../checks/state/quota.ts';
 import type { Client } from '../../client/client.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { refused, stuck } from '../procedure.ts';

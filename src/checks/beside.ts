@@ -1,9 +1,9 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
-import type { CertificateEvidence } from '../../collect/cluster-evidence.ts';
-import type { Seen } from '../../collect/seen.ts';
-import type { ConnectFailureKind } from '../../client/connect-failure.ts';
-import type { LogStory } from '../../logs/story.ts';
-import type { ConfigEvidence } from '../config/config-verdict.ts';
+import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
+import type { Seen } from '../collect/seen.ts';
+import type { ConnectFailureKind } from '../client/connect-failure.ts';
+import type { LogStory } from '../logs/story.ts';
+import type { ConfigEvidence } from './config/config-verdict.ts';
 
 export interface Beside {
   /** The settings of members: of `--config`, or of those on this machine. */
