@@ -6,17 +6,21 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { filesIn } from '../src/base/tar.ts';
+import type { RunResult } from '../src/bench/result/result.ts';
 import type { Answer } from '../src/checks/answer.ts';
 import { checkDocument } from '../src/checks/check-verdict.ts';
 import { judgeCluster } from '../src/checks/cluster/cluster-verdict.ts';
 import { type Evidence, judgeEvidence } from '../src/checks/evidence.ts';
 import { judgeMachine } from '../src/checks/machine/machine-verdict.ts';
+import { judgeRun } from '../src/checks/run-verdict.ts';
 import { LogStoryReader } from '../src/logs/story.ts';
+import { lateCases, refusalCases, runWith } from './checks/cause-cases.ts';
 import { clientCases } from './checks/client-cases.ts';
 import { clusterCases } from './checks/cluster-cases.ts';
 import { configCases, verdictOn } from './checks/config-cases.ts';
 import { machineCases } from './checks/machine-cases.ts';
 import { quorumCases } from './checks/quorum-cases.ts';
+import { checkCases, run, verdictCases } from './checks/run-cases.ts';
 import { toldOf } from './tools/told.ts';
 
 /** Some log formats have no year. */
@@ -41,6 +45,12 @@ function ofLogs(files: Files): string {
     exitCode,
     ...causes.map(({ id, trouble, member }) => describeCause(id, trouble, member ? [member] : [])),
   ].join(' ');
+}
+
+function ofRun(result: RunResult): string {
+  const { exitCode, targets } = judgeRun(result);
+  const causes = targets.flatMap((target) => target.causes);
+  return [exitCode, ...causes.map(({ id, members }) => describeCause(id, null, members))].join(' ');
 }
 
 /** The files of an archive, by directory. */
@@ -76,6 +86,13 @@ it('are in the golden file', async () => {
         ? []
         : [`bundle, ${title}: ${ofAnswer(judgeEvidence(JSON.parse(evidence) as Evidence))}`];
     }),
+    ...verdictCases.map(({ what, changes }) => `run, ${what}: ${ofRun(run(changes))}`),
+    ...checkCases.map(({ id, what, changes }) => `run, ${id} ${what}: ${ofRun(run(changes))}`),
+    ...lateCases.map(({ what, scene }) => `late requests, ${what}: ${ofRun(runWith(scene))}`),
+    ...refusalCases.map(
+      ({ code, message }) =>
+        `rejected requests, "${message}": ${ofRun(runWith({ failures: [{ code, message, count: 9 }] }))}`,
+    ),
   ];
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/diagnoses.txt');
 });
