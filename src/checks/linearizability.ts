@@ -6,6 +6,7 @@
  * Operations on different keys are independent, so each key is checked alone. A transaction joins its keys.
  */
 import { assert } from '../base/assert.ts';
+import { groupBy } from '../base/group-by.ts';
 
 /** The value and the version of a key; null if it does not exist. */
 export type Found = { readonly value: string; readonly version: number } | null;
@@ -40,14 +41,7 @@ function groupsOf(operations: readonly Operation[]): Map<readonly string[], Oper
     const joined = [...new Set(keys.flatMap((key) => groupOf.get(key) ?? [key]))];
     for (const key of joined) groupOf.set(key, joined);
   }
-  const groups = new Map<readonly string[], Operation[]>();
-  for (const operation of operations) {
-    const keys = groupOf.get(operation.keys[0]!)!;
-    const group = groups.get(keys);
-    if (group === undefined) groups.set(keys, [operation]);
-    else group.push(operation);
-  }
-  return groups;
+  return groupBy(operations, ({ keys }) => groupOf.get(keys[0]!)!);
 }
 
 type State = readonly Found[];

@@ -5,6 +5,7 @@
 import { Failure } from '../base/failure.ts';
 import type { Rule } from '../troubles/rule.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
+import { text } from '../troubles/text/host.gen.ts';
 
 export interface Profile {
   /** A few words for `--help`. */
@@ -24,17 +25,17 @@ const { 'wal-fsync-latency': fsync, 'backend-commit-latency': commit } = cluster
 
 export const profiles = {
   etcd: {
-    help: 'local SSDs',
+    help: text.profiles.etcd,
     fsync: { ms: fsync.limits.ms, source: fsync.source },
     commit: { ms: commit.limits.ms, source: commit.source },
   },
   cloud: {
-    help: 'network disks',
+    help: text.profiles.cloud,
     fsync: { ms: 20, source: 'Red Hat, OpenShift 4.21, "Effects of disk latency on etcd"' },
     commit: { ms: 30, source: 'kube-burner-ocp, alerts for OpenShift in clouds' },
   },
   alerts: {
-    help: 'only what etcd wants somebody to be called for',
+    help: text.profiles.alerts,
     fsync: { ms: 500, source: 'etcd-mixin (etcdHighFsyncDurations)' },
     commit: { ms: 250, source: 'etcd-mixin (etcdHighCommitDurations)' },
   },
@@ -49,5 +50,5 @@ export function limitedBy({ ms, source }: Limit, rule: Rule): Rule {
 export function profileNamed(name: string): Profile {
   const found = Object.entries(profiles).find(([known]) => known === name);
   if (found !== undefined) return found[1];
-  throw new Failure('USAGE', `--profile ${name} must be ${Object.keys(profiles).join(', ')}`);
+  throw new Failure('USAGE', text.profiles.unknown({ name, known: Object.keys(profiles).join(', ') }));
 }

@@ -7,6 +7,7 @@ import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { Thresholds } from '../../src/bench/workload/workload.ts';
 import { whyAgain } from '../../src/checks/decision/bad-moment.ts';
 import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { runRules } from '../../src/troubles/rules.gen.ts';
 import { during, runWith } from './cause-cases.ts';
 
 type Who = 'generator' | 'steal' | 'program' | 'server';
@@ -158,6 +159,6 @@ it('advises no faster disk for one that was slow while other programs filled the
   const member = (second: number) => ({ cpuSecondsTotal: second / 100, ...disk(second) });
   expect(judgeRun(runWith({ late: [8, 10], host: burst, member })).targets[0]).toMatchObject({
     verdict: 'INCONCLUSIVE',
-    causes: [{ id: 'wal-fsync-latency', remedy: 'Stop other programs on this machine, and repeat.' }],
+    causes: [{ id: 'wal-fsync-latency', remedy: runRules['other-programs'].remedy }],
   });
 });

@@ -47,7 +47,7 @@ describe('stops of the generator', () => {
   it('are said, though they are no p99', () => {
     const { status, evidence } = lagOf(run({ stoodStillMs: 2510 }))!;
     expect(status).toBe('warn');
-    expect(evidence).toContain('stood still for 2.51 s in one round');
+    expect(evidence).toContain('stalled for 2.51 s in one round');
   });
 
   it('are nothing when they are short', () => {
@@ -63,21 +63,22 @@ describe('stops of the generator', () => {
     const judged = judgedRate(result, 2000);
     expect(judged.verdict).toBe(verdict);
     // The generator is never the reason for a FAIL.
-    expect(judged.cause.includes('the generator stood still for 2.51 s')).toBe(verdict === 'INVALID');
+    expect(judged.targets[0]!.causes.some(({ id }) => id === 'generator-stopped')).toBe(verdict === 'INVALID');
+    expect(judged.cause.includes('stalled for 2.51 s')).toBe(verdict === 'INVALID');
   });
 
   it('count in all, however short each was', () => {
     const many = { ...noSlip, eventLoopLagMsMax: 30, stoodStillMs: 1000 };
     const { verdict, cause } = judgedRate(run(many, closed), 1600);
     expect(verdict).toBe('INVALID');
-    expect(cause).toContain('stood still for 1 s');
+    expect(cause).toContain('stalled for 1 s');
   });
 
   it('count below one in a hundred, and are not called too much to send', () => {
     const few = { ...noSlip, eventLoopLagMsMax: 50, stoodStillMs: 50 };
     const { verdict, cause } = judgedRate(run(few, closed), 1505);
     expect(verdict).toBe('INVALID');
-    expect(cause).toContain('the generator stood still for 50 ms');
+    expect(cause).toContain('stalled for 50 ms');
     expect(judgedRate(run(few, closed), 1510).verdict).toBe('FAIL');
   });
 
@@ -90,11 +91,11 @@ describe('stops of the generator', () => {
   it('explain what was not sent', () => {
     const { cause, verdict } = documentOf(run({ stoodStillMs: 1010 }, { planned: 5000, released: 4500 }));
     expect(verdict).toBe('INVALID');
-    expect(cause).toContain('the generator stood still for 1.01 s');
+    expect(cause).toContain('stalled for 1.01 s');
   });
 
   it.each([
-    { slipMs: 70, why: /the generator stood still for 70 ms/ },
+    { slipMs: 70, why: /stalled for 70 ms/ },
     { slipMs: 300, why: /more than bench can send/ },
   ])('of 71 ms at most explain a slip of $slipMs ms or not', ({ slipMs, why }) => {
     const stopped = { eventLoopLagMsMax: 71, stoodStillMs: 70, scheduleSlip: hundredOf(slipMs) };

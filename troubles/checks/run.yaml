@@ -1,11 +1,11 @@
 # The checks of a run. They never fail it; only the thresholds of its workload do. src/troubles/rule.ts says what the fields are.
 
 members:
-  title: Every member answered throughout
-  threshold: no member away
+  title: Every member responded throughout
+  threshold: no member unavailable
   trouble: member-silent
-  why: While a member is away the others carry its load, and one more loss may end the quorum.
-  remedy: Look in the log of the member that was away for the reason.
+  why: While a member is unavailable, the others serve its clients, and one more failure may cause quorum loss.
+  remedy: Check the server log of the unavailable member for the reason.
 
 leader-changes:
   title: The leader did not change
@@ -29,44 +29,44 @@ backend-commit-latency:
   trouble: slow-commits
 
 storage:
-  title: The data was on a disk such as a cluster has
+  title: The data was on a local disk
   threshold: no tmpfs, no overlay, no network file system
-  why: On tmpfs an fsync costs nothing, on a network file system it costs too much.
-  remedy: Repeat with --out on a local disk. etcd needs one.
+  why: On tmpfs, fsync takes no time. On a network file system, it is too slow.
+  remedy: Repeat the run with --out on a local disk, which etcd requires.
 
 cpu-steal:
-  title: Other virtual machines left the CPU to this one
+  title: CPU steal was low
   threshold: up to {stealFractionMax} steal
   limits:
     stealFractionMax: machine.cpu-steal.stealFractionMax
-  why: Server and generator stand still while other virtual machines run, whatever their settings.
-  remedy: Use a machine with dedicated CPUs, or repeat at a quieter time.
+  why: The server and the load generator stall while other virtual machines use the CPU, regardless of their configuration.
+  remedy: Use a host with dedicated CPUs, or repeat the run at a quieter time.
 
 host-cpu:
-  title: The machine had CPU to spare
+  title: The host had CPU to spare
   threshold: under {cpuFractionFull} busy
   limits:
     cpuFractionFull: 0.9
-  why: Without an idle core, requests and replies wait for one, and latency measures that wait.
+  why: Without an idle core, requests and responses wait for the CPU, and the latency includes that wait.
 
 other-programs:
-  title: No other program took much of this machine
-  threshold: under a quarter of the cores, and under 10 MiB a second to the disk
-  why: What others take is missing to the server, so the same run gives other figures without them.
-  remedy: Stop other programs on this machine, and repeat.
+  title: No other process put a heavy load on this host
+  threshold: under a quarter of the cores, and under 10 MiB per second of disk writes
+  why: Other processes compete with the server for CPU and disk, so the results differ from those on an idle host.
+  remedy: Stop other processes on this host, and repeat the run.
 
 schedule-slip:
-  title: Requests left on time
+  title: Requests were sent on schedule
   threshold: up to {slipMsMax} ms late at p99, at most {behindFractionMax} never sent
   limits:
     slipMsMax: 5
     # Above this share the load was not the planned one, and says nothing about the target.
     behindFractionMax: 0.01
-  why: Latency counts from the planned time, so requests that leave late make the target look worse than it is.
-  remedy: Run bench on an idle machine with more cores, or lower the rate.
+  why: Latency is measured from the scheduled time, so requests that are sent late make the target look slower than it is.
+  remedy: Run bench on an idle host with more cores, or lower the rate.
 
 gc-pause:
-  title: Garbage collection in the generator was short
+  title: Garbage collection in the load generator was short
   threshold: no pause above {gcPauseMsMax} ms
   limits:
     gcPauseMsMax: 20
@@ -74,92 +74,116 @@ gc-pause:
   remedy: Lower --clients or the size of values.
 
 event-loop-lag:
-  title: The generator was never blocked for long
-  threshold: blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in all, or {stoodStillMsMin} ms
+  title: The load generator was never blocked for long
+  threshold: blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in total, or {stoodStillMsMin} ms
   limits:
     lagMsMax: 5
     # A p99 does not show a few long stops. So their total counts, as a share of the round, from 100 ms on.
     stoodStillFractionMax: 0.01
     stoodStillMsMin: 100
-  why: A blocked generator sends late and reads replies late.
-  remedy: Run bench on a machine with idle cores.
+  why: A blocked load generator sends requests late and reads responses late.
+  remedy: Run bench on a host with idle cores.
 
 errors:
   title: Every request succeeded
   threshold: no errors, as in etcdctl check perf
-  why: 'Latency shows requests that were answered, or that hung: those that were refused at once are missing in it.'
-  remedy: Look for the reason in the server's log.
+  why: Latency covers requests that succeeded or hung. It excludes requests that were rejected immediately.
+  remedy: Check the server log for the reason.
   remedies:
     DeadlineExceeded: Lower the rate until the server keeps up.
-    Unavailable: Look for elections and restarts in the server's log.
+    Unavailable: Check the server log for elections and restarts.
     ResourceExhausted: Run `etcdctl alarm list`. If it shows no NOSPACE, lower the rate.
-    Unauthenticated: 'Let tokens live longer than the load (etcd: `--auth-token=jwt,…,ttl=1h`; the default is 5 minutes).'
+    Unauthenticated: 'Set the token TTL longer than the run (etcd: `--auth-token=jwt,…,ttl=1h`; the default is 5 minutes).'
     PermissionDenied: Grant the user readwrite on the prefix of the run (--prefix).
-    drill: A drill costs requests; its report says which event stopped writes for how long.
+    drill: Failed requests are expected in a drill. The report shows which event stopped writes, and for how long.
 
 clients:
   title: A client was free for every request
   threshold: under {busyFraction} of the clients busy
   limits:
     busyFraction: 0.95
-  why: When all clients wait for replies, more requests cannot leave, however fast the server is.
-  remedy: Repeat with more --clients. If the rate stays the same, the server is the limit.
+  why: While all clients wait for responses, no more requests can be sent, however fast the server is.
+  remedy: Repeat with more --clients. If the rate stays the same, the server is the bottleneck.
 
 parts:
-  title: All parts have sent their share
+  title: All parts sent their share of the load
   threshold: up to {missingShareMax} of the load missing
   limits:
     # With less of the load the result says nothing about the planned one.
     missingShareMax: 0.25
-  why: The servers had less to do than planned.
-  remedy: See in the log of that part why, and repeat.
+  why: The servers received less load than planned.
+  remedy: Check the log of the missing part for the reason, and repeat the run.
 
 lost-writes:
-  title: Every acknowledged write is still there
-  threshold: 'none may be lost: etcd acknowledges what a majority has on its disks'
+  title: No acknowledged write was lost
+  threshold: 'none may be lost: etcd acknowledges a write once a quorum has it on disk'
   effect: wrong-data
-  why: A write that is lost after its acknowledgement is lost for the application too.
-  remedy: Look for disks that acknowledge a sync before it is done.
+  why: Applications do not retry an acknowledged write, so its loss is permanent.
+  remedy: Check for disks that acknowledge an fsync before the data is durable.
 
 one-order:
-  title: Reads and writes have one order
-  threshold: etcd promises that a read finds the last write, whichever member is asked
+  title: Reads and writes are linearizable
+  threshold: etcd guarantees that a read returns the latest write, on any member
   effect: wrong-data
-  why: A member that answers from the past, or a second leader, breaks locks and elections that are built on etcd.
-  remedy: Keep result.json, which has all calls, and report it to the makers.
+  why: Stale reads or a second leader break the locks and elections that are built on etcd.
+  remedy: Keep result.json, which records all calls, and report the bug to the server's maintainers.
 
 equal-members:
   title: All members catch up after the drill
   threshold: within 30 s after one more write
-  why: A member that does not catch up is no reserve for the next failure.
-  remedy: Look into the log of the member that is behind, and compare `etcdctl endpoint status --cluster`.
+  why: A member that does not catch up provides no fault tolerance for the next failure.
+  remedy: Check the server log of the member that is behind, and compare `etcdctl endpoint status --cluster`.
 
 events:
-  title: Every watcher got every event once, in order
-  threshold: etcd promises it, also after a watcher has gone on at another member
+  title: Every watcher received every event once, in order
+  threshold: etcd guarantees this, even after a watcher resumes on another member
   effect: wrong-data
   why: A controller or a cache that misses an event stays wrong until it lists all keys again.
   # After a compaction, with watchers that are behind, and at members that are behind: etcd-io/etcd 17529, 20221.
-  remedy: 'Update etcd: before 3.4.38 and 3.5.22, watches can lose events or get them twice.'
+  remedy: Upgrade etcd. Before 3.4.38 and 3.5.22, watches can lose or duplicate events.
 
 compacted-events:
-  title: No event was compacted before its watcher could get it
+  title: No event was compacted before its watcher received it
   threshold: none
   why: The client has to list all keys again, which is a heavy request when many clients do it at once.
-  remedy: 'Keep more history: a longer --auto-compaction-retention.'
+  remedy: Increase --auto-compaction-retention to keep more history.
 
 watch-progress:
-  title: Progress notifications came after the events that they promise
-  threshold: 'none early: etcd 3.4.25, 3.5.8 and later keep to it'
+  title: Progress notifications arrived after the events that they cover
+  threshold: 'none early: etcd 3.4.25, 3.5.8 and later guarantee this'
   effect: wrong-data
-  why: A client that believes the notification, and then goes on from there, misses these events.
-  remedy: Update etcd to 3.4.25, 3.5.8 or later.
+  why: A client that resumes from the revision in the notification misses these events.
+  remedy: Upgrade etcd to 3.4.25, 3.5.8 or later.
 
 event-reading:
-  title: Bench read events as they came
-  threshold: without CPU time for it in at most {delayedFractionMax} of the load
+  title: The load generator read events promptly
+  threshold: short of CPU time during at most {delayedFractionMax} of the load
   limits:
     # Above this share, late events say more about bench than about the server.
     delayedFractionMax: 0.05
-  why: Events that wait for bench look as if the server had sent them late.
-  remedy: Use fewer watchers or a lower rate, or a machine with more cores.
+  why: Events that bench reads late look as if the server had sent them late.
+  remedy: Use fewer watchers or a lower rate, or a host with more cores.
+
+new-release:
+  title: Every member starts with the new version, and keeps its member list
+  threshold: also after a Raft snapshot and another restart
+  effect: no-writes
+  why: If a second member fails to start, the cluster loses quorum.
+
+way-back:
+  title: Members can be rolled back to the old version
+  threshold: while one member runs the old version; after "downgrade enable" in 3.6 and later
+  why: Without a rollback, only a restore from backup recovers from a bug in the new version.
+
+equal-data:
+  title: All members have the same data
+  threshold: equal key hashes before the upgrade and after each stage
+  effect: wrong-data
+  why: Clients get different responses from different members.
+
+leases:
+  title: No lease expires early
+  threshold: 'none: a new leader resets each lease to its full TTL'
+  effect: wrong-data
+  why: The holder of a lock or session loses it without noticing.
+  remedy: Keep the run directory, and report the bug to the server's maintainers.

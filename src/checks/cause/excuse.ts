@@ -1,8 +1,8 @@
 /**
- * Whether a threshold that failed might have held without what hindered the load (hindrances.ts).
+ * Whether a failed threshold might have passed without the delays that are not the server's fault (hindrances.ts).
  *
- * A hindrance excuses only what it can do: requests of its own time, late by about as much as it took, and no more of them than
- * were due meanwhile. So a server that is too slow at other times too, or by far more, still fails.
+ * A hindrance excuses only the requests that were due while it lasted, and only a delay of about its own duration. A server
+ * that is also too slow at other times, or much slower than that, still fails.
  */
 import { minOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
@@ -10,24 +10,24 @@ import { recordedValues } from '../../bench/measure/histogram.ts';
 import { meanRate } from '../../bench/measure/statistics.ts';
 import type { EncodedHistogram, PhaseResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
-import type { Span } from '../run/span.ts';
+import { phasesOf, secondMs, type Span } from '../run/span.ts';
 import { type Broken, shareAboveLimit } from '../run/thresholds.ts';
 import { behindMs, type Hindrance, lostMs, mostBetween } from './hindrances.ts';
 import { countAbove, countOf, isTimeout, type Load, type Trouble, troubleOf } from './trouble.ts';
 
-const secondMs = 1_000;
 /** A request waits for the hindrance, and then for those that were due before it. */
 const delayFactor = 2;
 /** Requests are late for so many times as long as the hindrance lasted. */
 const reachFactor = 3;
 
-/** Whether the threshold might have held without these hindrances, or without the delay of the generator. */
+/** Whether the threshold might have passed without these hindrances, or without the delay of the generator. */
 export function isExcused(broken: Broken, load: Load, hindrances: readonly Hindrance[]): boolean {
   const { id, limit } = broken;
   if (broken.holdsWithoutSlip === true) return true;
   if (hindrances.length === 0) return false;
   if (id === 'rate') return unhinderedPerSec(load, hindrances) > limit;
-  if (id === 'error-rate') return unhinderedErrors(load, hindrances) <= limit * requestsOf(load);
+  if (id === 'error-rate')
+    return unhinderedErrors(load, hindrances) <= limit * (load.summary.completed + load.summary.errors);
   const areEvents = id.startsWith('event-');
   const latency = areEvents ? load.summary.watch?.latency : load.summary.latency;
   if (latency === undefined) return false;
@@ -36,17 +36,13 @@ export function isExcused(broken: Broken, load: Load, hindrances: readonly Hindr
   return unhinderedAbove(limit, latency, phases) <= shareAboveLimit(id) * latency.count;
 }
 
-/** Tells requests that the hindrances may have held up for as long as they waited. */
+/** Matches the requests whose entire wait the hindrances can explain. */
 export function heldUpBy(load: Load, hindrances: readonly Hindrance[]): (trouble: Trouble) => boolean {
   const delayIn = delayOf(load, hindrances);
   return (trouble) =>
     trouble.kind === 'failed'
       ? mayBeGivenUp(trouble, delayIn(trouble), load)
       : delayIn({ ...trouble, fromMs: trouble.toMs - 1 }) >= Math.max(1, trouble.waitedMs);
-}
-
-function requestsOf({ summary }: Load): number {
-  return summary.completed + summary.errors;
 }
 
 interface HinderedPhase {
@@ -64,14 +60,13 @@ function hinderedPhases(
   hindrances: readonly Hindrance[],
   timelineOf: (phase: PhaseResult) => Timeline | undefined,
 ): readonly HinderedPhase[] {
-  return rounds.flatMap((round) => {
-    const own = hindrances.filter((each) => each.round === round.round);
-    return measuredPhases(round).flatMap((phase) => {
-      const timeline = timelineOf(phase);
-      if (timeline === undefined) return [];
-      const perSec = (sum(timeline.buckets, endedIn) * secondMs) / Math.max(1, phase.elapsedMs);
-      return { round: round.round, offsetMs: phase.offsetMs, timeline, perSec, behind: behindMs(own, phase, timeline) };
-    });
+  return phasesOf(rounds).flatMap((phase) => {
+    const { round, offsetMs, elapsedMs } = phase;
+    const timeline = timelineOf(phase);
+    if (timeline === undefined) return [];
+    const own = hindrances.filter((each) => each.round === round);
+    const perSec = (sum(timeline.buckets, endedIn) * secondMs) / Math.max(1, elapsedMs);
+    return { round, offsetMs, timeline, perSec, behind: behindMs(own, phase, timeline) };
   });
 }
 
@@ -101,10 +96,10 @@ function overReached(
   );
 }
 
-/** Hindrances come and go. If this share of the requests is too slow, the server is so without them too. */
+/** Hindrances come and go. If this share of the requests is too slow, the server is slow without them too. */
 const nearlyAll = 0.99;
 
-/** How many requests would have been above the limit all the same. */
+/** How many requests would have been above the limit anyway. */
 function unhinderedAbove(limitMs: number, latency: EncodedHistogram, phases: readonly HinderedPhase[]): number {
   const counted = sum([...recordedValues(latency)], ({ us, count }) => (us > limitMs * 1e3 ? count : 0));
   const above = Math.max(1, counted); // the histogram rounds down
@@ -117,7 +112,7 @@ function unhinderedAbove(limitMs: number, latency: EncodedHistogram, phases: rea
   return Math.max((above * tooLate) / estimated, above - overReached(latency, phases, () => 1));
 }
 
-/** The share of the requests of a bucket for which each of its figures stands. */
+/** The share of the requests of a bucket that each of its percentiles represents. */
 const weights = [
   ['p50Ms', 0.7],
   ['p90Ms', 0.25],
@@ -163,10 +158,10 @@ function unhinderedErrors(load: Load, hindrances: readonly Hindrance[]): number 
   return Math.round(load.summary.errors - countOf(failed.filter(heldUpBy(load, hindrances))));
 }
 
-/** After so long members elect a leader, connections count as lost, and bench gives up what waits for a client. */
+/** After this delay members elect a leader, connections count as lost, and bench cancels queued requests. */
 const givenUpMs = 2_000;
 
-/** No hindrance makes a server refuse a request. */
+/** No hindrance makes a server reject a request. */
 function mayBeGivenUp(trouble: Trouble, delayMs: number, { workload }: Load): boolean {
   if (delayMs >= givenUpMs) return isTimeout(trouble) || trouble.code === 'Unavailable' || trouble.code === 'Canceled';
   return trouble.code === 'DeadlineExceeded' && delayMs >= workload.requestTimeoutMs;
@@ -175,12 +170,9 @@ function mayBeGivenUp(trouble: Trouble, delayMs: number, { workload }: Load): bo
 /** The most that hindrances may have added to a request in a span. */
 function delayOf(load: Load, hindrances: readonly Hindrance[]): (span: Span) => number {
   const phases = hinderedPhases(load, hindrances, ({ timeline }) => timeline);
-  return ({ round, fromMs, toMs }) =>
-    phases
-      .filter((phase) => phase.round === round)
-      .reduce(
-        (most, { behind, offsetMs }) =>
-          Math.max(most, delayFactor * mostBetween(behind, fromMs - offsetMs, toMs - offsetMs)),
-        0,
-      );
+  return ({ round, fromMs, toMs }) => {
+    const own = phases.filter((phase) => phase.round === round);
+    const lags = own.map(({ behind, offsetMs }) => mostBetween(behind, fromMs - offsetMs, toMs - offsetMs));
+    return delayFactor * Math.max(0, ...lags);
+  };
 }

@@ -1,7 +1,8 @@
-/** Suspects for what the operating system refused to a server, such as room on its disk, and for why a server ended. */
+/** Suspects for operating system errors, such as a full disk, and for servers that exited. */
 import type { RoundResult, ServerFault } from '../../bench/result/result.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { tellOfRun } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import { isRefusal } from './refusals.ts';
 import { concerns, type CauseContext, type Suspect } from './suspect.ts';
@@ -22,7 +23,7 @@ const troubleOf: Readonly<Record<ServerFault['kind'], TroubleId>> = {
   ended: 'unknown-end',
 };
 
-/** Null if the operating system refused nothing, and no server ended by itself. */
+/** Null if there was no operating system error, and no server exited by itself. */
 export function faultCause(rounds: readonly RoundResult[]): RunCause | null {
   const [fault] = rounds.flatMap(({ faults = [] }) => faults);
   return fault === undefined ? null : lastingCause(fault.kind, fault.endpoint, described(fault, rounds));
@@ -40,20 +41,12 @@ export function faultSuspects({ rounds }: CauseContext): readonly Suspect[] {
 
 /** `the disk of infra2 is full (no space left on device)` */
 export function faultSentence({ kind, words }: Pick<ServerFault, 'kind' | 'words'>, who: string): string {
-  return tellOfRun(troubleOf[kind], { who }).words + (words === '' ? '' : ` (${words})`);
+  return text.fault.cause({ problem: tellOfRun(troubleOf[kind], { who }).words, error: words });
 }
 
-function described(
-  fault: ServerFault,
-  [round]: readonly RoundResult[],
-): Pick<Suspect, 'id' | 'member' | 'words' | 'remedy'> {
+function described(fault: ServerFault, [round]: readonly RoundResult[]): Omit<Suspect, 'spans' | 'explains'> {
   const { kind, endpoint, log } = fault;
-  const who = round?.server.series.length === 1 ? 'the server' : endpoint;
-  const where = log === undefined ? '' : ` Its log is ${log}, in the folder of the run.`;
-  return {
-    id: kind,
-    member: endpoint,
-    words: faultSentence(fault, who),
-    remedy: tellOfRun(troubleOf[kind]).remedy + where,
-  };
+  const words = faultSentence(fault, round?.server.series.length === 1 ? text.server : endpoint);
+  const remedy = text.fault.remedy({ remedy: tellOfRun(troubleOf[kind]).remedy, log });
+  return { id: kind, member: endpoint, words, remedy };
 }

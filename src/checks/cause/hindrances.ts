@@ -1,17 +1,16 @@
 /**
- * What held up a load and is not the server: stops of the generator, other virtual machines, other programs. Each costs time.
- * Requests pile up meanwhile, so they are late until the server has caught up.
+ * Delays that are not the server's fault: stalls of the load generator, CPU steal, other processes. Requests queue up
+ * meanwhile, so they are late until the server has caught up.
  */
-import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf } from '../../base/extremes.ts';
-import { formatNumber, formatShare } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import { crowdedTimes, isFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { PhaseResult, RoundResult, Timeline } from '../../bench/result/result.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { joined, type Span, whenWords } from '../run/span.ts';
+import { describePeriod, joined, phasesOf, secondMs, slotOf, type Span, whenWords, withSpans } from '../run/span.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import type { Load } from './trouble.ts';
 
@@ -25,38 +24,27 @@ export interface Hindrance extends Span {
   readonly isEven?: boolean;
 }
 
-const secondMs = 1_000;
-
-export const stoppedRemedy = 'Repeat the run. If it happens again, run bench on a machine with idle cores.';
+export const stoppedRemedy = text.generatorStalled.remedy;
 
 export function generatorStops({ rounds }: Load): readonly Hindrance[] {
-  return rounds.flatMap((round) =>
-    measuredPhases(round).flatMap(({ generator, offsetMs }) =>
-      generator.seconds.flatMap(({ stoodStillMs }, second): Hindrance[] => {
-        const fromMs = offsetMs + second * secondMs;
-        const span = { round: round.round, fromMs, toMs: fromMs + secondMs };
-        return stoodStillMs === 0 ? [] : [{ ...span, id: 'generator-stopped', share: stoodStillMs / secondMs }];
-      }),
+  return phasesOf(rounds).flatMap((phase) =>
+    phase.generator.seconds.flatMap(({ stoodStillMs }, second) =>
+      stoodStillMs === 0 ? [] : { ...slotOf(phase, second), id: 'generator-stopped', share: stoodStillMs / secondMs },
     ),
   );
 }
 
-/** Other virtual machines, and other programs while no core was idle. */
+/** CPU steal, and other processes while no core was idle. */
 export function neighbours({ rounds, target, environment }: LoadOnHost): readonly Hindrance[] {
   return rounds.flatMap((round) => [
-    ...steal(round),
+    ...withSpans(round.round, round.host.samples).flatMap(([sample, span]): Hindrance[] => {
+      const share = sample.stealFraction ?? 0;
+      return share > stealFractionMax ? [{ ...span, id: 'cpu-steal', share, isEven: isFull(sample) }] : [];
+    }),
     ...crowdedTimes(round, target, environment.cpuCount).map((time): Hindrance => {
       return { ...time, round: round.round, id: 'other-programs' };
     }),
   ]);
-}
-
-function steal({ round, host: { samples } }: RoundResult): readonly Hindrance[] {
-  return samples.flatMap((sample, i): Hindrance[] => {
-    const share = sample.stealFraction ?? 0;
-    const span = { round, fromMs: samples[i - 1]?.atMs ?? 0, toMs: sample.atMs };
-    return share > stealFractionMax ? [{ ...span, id: 'cpu-steal', share, isEven: isFull(sample) }] : [];
-  });
 }
 
 /** A server with a fifth of its time to spare catches up by so much in a second. */
@@ -76,7 +64,7 @@ export function behindMs(
   for (const { fromMs, toMs, share } of hindrances.filter(({ isEven }) => isEven !== true)) {
     const end = Math.min(length, Math.ceil((toMs - offsetMs) / secondMs - 1e-9));
     const first = Math.max(0, Math.floor((fromMs - offsetMs) / secondMs + 1e-9));
-    // They do not add up: a generator stands still because others run.
+    // They do not add up: the generator stalls because other processes run.
     for (let at = first; at < end; at++) lost[at] = Math.max(lost[at]!, share * secondMs);
   }
   let leftMs = 0;
@@ -99,13 +87,10 @@ export function lostMs(hindrances: readonly Hindrance[], round: RoundResult): nu
     sum(measuredPhases(round), ({ offsetMs, elapsedMs }) =>
       Math.max(0, Math.min(toMs, offsetMs + elapsedMs) - Math.max(fromMs, offsetMs)),
     );
-  // A stop is counted in full, also in a last second that is not whole.
+  // A stall counts in full, even in a partial last second.
   const lostTo = (each: Hindrance): number => each.share * (each.id === 'generator-stopped' ? secondMs : within(each));
   const own = hindrances.filter((each) => each.round === round.round);
-  return maxOf(
-    byKind(own).map((kind) => sum(kind, lostTo)),
-    0,
-  );
+  return Math.max(0, ...byKind(own).map((kind) => sum(kind, lostTo)));
 }
 
 function byKind(hindrances: readonly Hindrance[]): readonly (readonly Hindrance[])[] {
@@ -125,9 +110,9 @@ export function hindranceCause(hindrances: readonly Hindrance[], { rounds, envir
   const { id } = worst[0]!;
   const { cpuCount } = environment;
   const words = {
-    'generator-stopped': `the generator stood still for ${formatDurationMs(totalMs(worst))}${when === 'throughout' ? ' in all' : ` ${when}`}`,
-    'cpu-steal': `other virtual machines took up to ${formatShare(most)} of the CPU ${when} (steal)`,
-    'other-programs': `other programs used up to ${formatNumber(most * cpuCount)} of ${cpuCount} cores ${when}, and none was idle`,
+    'generator-stopped': text.generatorStalled.cause({ totalMs: totalMs(worst), when: describePeriod(large, rounds) }),
+    'cpu-steal': text.steal({ stolenShare: most, when }),
+    'other-programs': text.otherProcesses({ cores: most * cpuCount, cpuCount, when }),
   }[id];
   const remedy = id === 'generator-stopped' ? stoppedRemedy : runRules[id].remedy;
   const { fromMs, toMs } = joined(large)[0]!;

@@ -1,13 +1,13 @@
-/** Suspects for requests that the server has refused with a reason. */
+/** Suspects for requests that the server rejected with a reason. */
 import { formatBytes } from '../../base/figures.ts';
-import type { Workload } from '../../bench/workload/workload.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { tellOfRun } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { CauseContext, Suspect } from './suspect.ts';
 import type { Trouble } from './trouble.ts';
 
-/** The troubles that a run has words for, with the ids of their causes. */
+/** The problems that a run can report, with the ids of their causes. */
 const causeIds: Partial<Record<TroubleId, string>> = {
   'large-request': 'request-too-large',
   quota: 'space-quota',
@@ -17,9 +17,9 @@ const causeIds: Partial<Record<TroubleId, string>> = {
   'too-many-requests': 'too-many-requests',
 };
 
-/** Null for another answer. Bench logs in again by itself, so what goes wrong then is a matter of the token, too. */
-function refusalIn(answer: string): TroubleId | null {
-  const id = errorIn(answer)?.id;
+/** Null for any other error. Bench authenticates again by itself, so a failure to do so is also a token problem. */
+function refusalIn(error: string): TroubleId | null {
+  const id = errorIn(error)?.id;
   if (id === 'no-user' || id === 'login-refused') return 'old-token';
   return id !== undefined && id in causeIds ? id : null;
 }
@@ -27,18 +27,20 @@ function refusalIn(answer: string): TroubleId | null {
 /** With these codes the message says what the client saw, and not why. */
 const symptoms = new Set(['Unavailable', 'DeadlineExceeded', 'Canceled', 'Aborted', 'Internal', 'Unknown']);
 
-/** Whether the server has refused the requests with a reason. */
+/** Whether the server rejected the requests with a reason. */
 export function isRefusal({ kind, code, message }: Trouble): boolean {
   return kind === 'failed' && (!symptoms.has(code) || refusalIn(message) !== null);
 }
 
 /** One suspect for each reason. */
-export function refusalSuspects({ trouble, workload }: CauseContext): readonly Suspect[] {
-  const reasonOf = (each: Trouble): string => refusalIn(answerOf(each)) ?? answerOf(each);
-  const answers = new Map(trouble.filter(isRefusal).map((each) => [reasonOf(each), answerOf(each)]));
-  return [...answers].map(([reason, answer]) => {
-    const known = refusalIn(answer);
-    const unknown = { words: `the server answered "${answer}"`, remedy: `Look for "${answer}" in the server's log.` };
+export function refusalSuspects({ trouble, workload: { values } }: CauseContext): readonly Suspect[] {
+  const errorOf = ({ message, code }: Trouble): string => message || code;
+  const reasonOf = (each: Trouble): string => refusalIn(errorOf(each)) ?? errorOf(each);
+  const errors = new Map(trouble.filter(isRefusal).map((each) => [reasonOf(each), errorOf(each)]));
+  const size = values.kind === 'fixed' ? formatBytes(values.bytes) : text.rejected.valuesUpTo(values);
+  return [...errors].map(([reason, error]) => {
+    const known = refusalIn(error);
+    const unknown = { words: text.rejected.cause({ error }), remedy: text.rejected.remedy({ error }) };
     // Without a token bench sends nothing, so that other requests time out without being sent.
     const stopsAll = known === 'old-token';
     return {
@@ -46,15 +48,7 @@ export function refusalSuspects({ trouble, workload }: CauseContext): readonly S
       member: null,
       spans: [],
       explains: (each) => (stopsAll && each.endpoint === null) || (isRefusal(each) && reasonOf(each) === reason),
-      ...(known === null ? unknown : tellOfRun(known, { size: valueWords(workload.values) })),
+      ...(known === null ? unknown : tellOfRun(known, { size })),
     };
   });
-}
-
-function answerOf({ message, code }: Trouble): string {
-  return message === '' ? code : message;
-}
-
-function valueWords(values: Workload['values']): string {
-  return values.kind === 'fixed' ? formatBytes(values.bytes) : `up to ${formatBytes(values.maxBytes)}`;
 }

@@ -1,118 +1,84 @@
-/** Suspects in the resources of bench and of the server: stops, CPU and disk. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { maxOf } from '../../base/extremes.ts';
-import { formatShare } from '../../base/figures.ts';
+/** Suspects in the resources of bench and of the server: stalls, CPU and disk. */
+import { sum } from '../../base/sum.ts';
 import { cpuFractionFull, isFull, stealFractionMax } from '../../bench/result/other-users.ts';
-import type { HostSample, PhaseResult, ServerSample } from '../../bench/result/result.ts';
-import { measuredPhases } from '../../bench/result/run-summary.ts';
+import type { HostSample, RoundResult } from '../../bench/result/result.ts';
 import { whileMeasured } from '../../bench/result/server-summary.ts';
 import { machineRules, runRules } from '../../troubles/rules.gen.ts';
-import { sum } from '../../base/sum.ts';
-import { cpuRemedy, cpuWords } from '../run/generator-checks.ts';
-import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
+import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
+import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
+import { describePeriod, overlaps, samplesOf, secondMs, sharedMs, type Span, withSpans } from '../run/span.ts';
 import { stoppedRemedy } from './hindrances.ts';
-import { shortage, type Shortage, type CauseContext, type Suspect } from './suspect.ts';
-import { sharedMs, type Span } from '../run/span.ts';
+import { type CauseContext, shortage, type Shortage, type Suspect } from './suspect.ts';
+import { generatorDelays } from './trouble.ts';
 
-const secondMs = 1_000;
-
-/** Bench itself was stopped: by a signal, by the host, or by its garbage collection. */
+/** Bench itself was paused: by a signal, by the host, or by its garbage collection. */
 export function standstill(context: CauseContext): readonly Suspect[] {
-  const stops = context.rounds.flatMap((round) =>
-    measuredPhases(round).flatMap((phase) => stopsOf(round.round, phase)),
-  );
-  const totalMs = sum(stops, ({ waitMs }) => waitMs);
-  // Many short stops on a full machine come from the machine.
-  const longestMs = context.summary.generator.eventLoopLagMsMax ?? 0;
-  if ((context.summary.generator.hostCpuFraction ?? 0) >= cpuFractionFull && longestMs < totalMs / 2) return [];
-  return shortage(context, stops, {
+  const stalls = generatorStalls(context);
+  const totalMs = sum(stalls, ({ waitMs }) => waitMs);
+  const { hostCpuFraction, eventLoopLagMsMax } = context.summary.generator;
+  // Many short stalls on a saturated host are caused by the host.
+  if ((hostCpuFraction ?? 0) >= cpuFractionFull && (eventLoopLagMsMax ?? 0) < totalMs / 2) return [];
+  return shortage(context, stalls, {
     id: 'generator-stopped',
-    member: null,
-    led: true,
     ofGenerator: true,
-    words: (_, when) =>
-      `the generator stood still for ${formatDurationMs(totalMs)}${when === 'throughout' ? '' : ` ${when}`}`,
+    words: ({ spans }) => text.generatorStalled.cause({ totalMs, when: describePeriod(spans, context.rounds) }),
     remedy: stoppedRemedy,
   });
 }
 
-function stopsOf(round: number, { generator, offsetMs, elapsedMs }: PhaseResult): readonly Shortage[] {
-  const { seconds, stoodStillMs } = generator;
-  const lengthMs = seconds.length > 0 ? secondMs : elapsedMs; // results before format 3 have only the sum
-  return (seconds.length > 0 ? seconds : [{ stoodStillMs }]).map((second, i) => {
-    const fromMs = offsetMs + i * lengthMs;
-    return { round, fromMs, toMs: fromMs + lengthMs, waitMs: second.stoodStillMs };
-  });
+function generatorStalls({ rounds }: CauseContext): readonly Shortage[] {
+  return generatorDelays(rounds).map(([{ stoodStillMs }, span]) => ({ ...span, waitMs: stoodStillMs }));
 }
 
-/** On a full machine each step of a request waits for a core. In total that takes tens of milliseconds, not seconds. */
+/** On a saturated host each step of a request waits for a core. In total that takes tens of milliseconds, not seconds. */
 const fullHostWaitMs = 150;
 
-/** Other virtual machines. */
 export function stolenCpu(context: CauseContext): readonly Suspect[] {
   const { cpuCount } = context.environment;
-  const stolen = hostShortages(context, (sample) => {
+  const stolen = hostSamples(context).map(([sample, span]) => {
     const share = sample.stealFraction ?? 0;
-    return share > stealFractionMax && !isFull(sample) ? share * cpuCount * secondMs : 0;
+    return { ...span, waitMs: share > stealFractionMax && !isFull(sample) ? share * cpuCount * secondMs : 0 };
   });
   return shortage(context, stolen, {
     id: 'cpu-steal',
-    member: null,
-    led: true,
-    words: (mostMs, when) =>
-      `other virtual machines took up to ${formatShare(mostMs / cpuCount / secondMs)} of the CPU ${when} (steal)`,
+    words: ({ mostMs, when }) => text.steal({ stolenShare: mostMs / cpuCount / secondMs, when }),
     remedy: runRules['cpu-steal'].remedy,
   });
 }
 
-/** `waitMs`: how long requests may wait in a second of a full machine. */
+/** `waitMs`: how long requests may wait in one second on a saturated host. */
 export function fullHost(context: CauseContext, waitMs = fullHostWaitMs): readonly Suspect[] {
-  const { summary, target } = context;
-  const busy = summary.generator.hostCpuFraction ?? 0;
-  const full = hostShortages(context, (sample) => (isFull(sample) ? waitMs : 0));
-  // While bench was stopped, the server may have been stopped too.
-  const worse = full.map((span) =>
-    span.waitMs === 0 ? span : { ...span, waitMs: Math.max(waitMs, stoodStillMs(context, span)) },
-  );
-  return shortage(context, worse, {
+  const busy = context.summary.generator.hostCpuFraction ?? 0;
+  const usage = busy < cpuFractionFull ? null : describeCpuUsage(context, busy);
+  const stalls = generatorStalls(context);
+  // While bench was stalled, the server may have been stalled too.
+  const waits = saturatedTimes(context).map((span) => {
+    const meanwhile = stalls.filter((stall) => sharedMs(stall, span) > secondMs / 2);
+    return { ...span, waitMs: Math.max(waitMs, ...meanwhile.map((stall) => stall.waitMs)) };
+  });
+  return shortage(context, waits, {
     id: 'host-cpu',
-    member: null,
-    led: true,
-    words: (_, when) => {
-      const users = busy < cpuFractionFull ? '' : ` (${cpuWords(context, busy)})`;
-      return `the CPUs of ${target.sharesHost ? 'this machine' : "bench's machine"} were full ${when}${users}`;
-    },
+    words: ({ when }) => text.cpuSaturated({ sharesHost: context.target.sharesHost, when, usage }),
     remedy: cpuRemedy(context),
   });
 }
 
-function stoodStillMs({ rounds }: CauseContext, span: Span): number {
-  const stops = rounds.flatMap((round) => measuredPhases(round).flatMap((phase) => stopsOf(round.round, phase)));
-  return maxOf(
-    stops.filter((stop) => sharedMs(stop, span) > secondMs / 2).map((stop) => stop.waitMs),
-    0,
-  );
+function saturatedTimes(context: CauseContext): readonly Span[] {
+  return hostSamples(context).flatMap(([sample, span]) => (isFull(sample) ? span : []));
 }
 
-/** When the machine of the members was full, so that a sync waited for a core, too. Empty if they run elsewhere. */
-function fullTimes(context: CauseContext): readonly Span[] {
-  if (!context.target.sharesHost) return [];
-  return hostShortages(context, (sample) => (isFull(sample) ? 1 : 0)).filter(({ waitMs }) => waitMs > 0);
+function hostSamples({ rounds }: CauseContext): readonly [HostSample, Span][] {
+  return rounds.flatMap((round) => measuredSamples(round, round.host.samples));
 }
 
-function hostShortages({ rounds }: CauseContext, waitMsOf: (sample: HostSample) => number): readonly Shortage[] {
-  return rounds.flatMap((round) => {
-    const { samples } = round.host;
-    const measured = new Set(whileMeasured(samples, round));
-    return samples.flatMap((sample, i) => {
-      const span = { round: round.round, fromMs: samples[i - 1]?.atMs ?? 0, toMs: sample.atMs };
-      return measured.has(sample) ? { ...span, waitMs: waitMsOf(sample) } : [];
-    });
-  });
+function measuredSamples<T extends { readonly atMs: number }>(round: RoundResult, samples: readonly T[]): [T, Span][] {
+  const measured = new Set(whileMeasured(samples, round));
+  return withSpans(round.round, samples).filter(([sample]) => measured.has(sample));
 }
 
-/** A write waits for the current sync and then for its own, and the same again on a follower. */
+/** A write waits for the current fsync and then for its own, and the same again on a follower. */
 const syncsPerWrite = 4;
 
 export function slowDisk(context: CauseContext): readonly Suspect[] {
@@ -123,37 +89,26 @@ export function slowDisk(context: CauseContext): readonly Suspect[] {
 }
 
 function slowWrites(context: CauseContext, endpoint: string, { rule, what, field }: DiskFigure): readonly Suspect[] {
-  const series = context.rounds.map((round) => {
-    const samples = round.server.series.find((each) => each.endpoint === endpoint)?.samples ?? [];
-    return { round: round.round, samples, measured: new Set(whileMeasured(samples, round)) };
-  });
-  const full = fullTimes(context);
-  const slow = series.flatMap(({ round, samples, measured }) => {
+  const { rounds, target } = context;
+  const limitMs = rule.limits.ms;
+  // On a saturated host an fsync also waits for a core.
+  const saturated = target.sharesHost ? saturatedTimes(context) : [];
+  const slow = rounds.flatMap((round) => {
     let ms = 0;
-    return samples.flatMap((sample, i) => {
-      if (!measured.has(sample)) return [];
-      ms = sample[field] ?? ms; // no new value: the last sync may still be in progress
-      if (ms <= rule.limits.ms) return [];
-      const fromMs = (samples[i - 1]?.atMs ?? 0) - ms / 2; // a sync is counted when it ends
-      const span = { round, fromMs, toMs: sample.atMs, waitMs: syncsPerWrite * ms };
-      return ms < fullHostWaitMs && full.some((time) => sharedMs(time, span) > 0) ? [] : span;
+    return measuredSamples(round, samplesOf(round, endpoint)).flatMap(([sample, since]) => {
+      ms = sample[field] ?? ms; // no new value: the last fsync may still be in progress
+      const span = { ...since, fromMs: since.fromMs - ms / 2, waitMs: syncsPerWrite * ms }; // it is counted when it ends
+      return ms <= limitMs || (ms < fullHostWaitMs && overlaps(span, saturated)) ? [] : span;
     });
   });
-  const where = context.target.endpoints.length === 1 ? '' : ` of ${endpoint}`;
+  const member = target.endpoints.length === 1 ? null : endpoint;
   const writers = diskWriters(context);
   return shortage(context, slow, {
     id: writers === null ? rule.id : 'other-writers',
     member: endpoint,
-    led: series.some(({ samples }) => samples.some(leads)),
-    words: (mostMs, when) => {
-      const rose = `${what} p99${where} rose to ${formatDurationMs(mostMs / syncsPerWrite)} ${when}`;
-      return `${writers === null ? '' : `${writers}, and `}${rose} (etcd wants under ${rule.limits.ms} ms)`;
-    },
+    // A member that does not report its role may be the leader.
+    led: rounds.some((round) => samplesOf(round, endpoint).some(({ isLeader }) => isLeader !== false)),
+    words: ({ mostMs, when }) => text.slowDisk({ writers, what, member, p99Ms: mostMs / syncsPerWrite, when, limitMs }),
     remedy: writers === null ? rule.remedy : machineRules['other-writers'].remedy,
   });
-}
-
-/** If no member reports a leader, this one may be it. */
-function leads({ isLeader }: ServerSample): boolean {
-  return isLeader !== false;
 }

@@ -1,10 +1,8 @@
 /** A possible cause of failed or late requests, and which of them it explains. */
 import { median } from '../../bench/measure/statistics.ts';
-import type { PhaseResult } from '../../bench/result/result.ts';
-import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { sum } from '../../base/sum.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { sharedMs, type Span, whenWords } from '../run/span.ts';
+import { overlaps, phasesOf, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
 import { type Trouble, isTimeout } from './trouble.ts';
 
 export interface Suspect {
@@ -24,10 +22,7 @@ export interface Suspect {
 /** The evidence, and the trouble to explain. */
 export interface CauseContext extends RunEvidence {
   readonly trouble: readonly Trouble[];
-  /**
-   * All clients were busy while requests were late. So requests waited for a client, and their latency grew more and
-   * more.
-   */
+  /** All clients were busy while requests were late, so requests queued for a client and their latency kept growing. */
   readonly queued: boolean;
 }
 
@@ -42,13 +37,8 @@ export function waitedDuring(trouble: Trouble, spans: readonly Span[]): boolean 
   return ms >= (trouble.toMs - trouble.fromMs) / 2;
 }
 
-/**
- * Whether these requests may have waited for this member: they were sent to it, or it was the leader, which delays all.
- */
-export function concerns(
-  trouble: Trouble,
-  { endpoint, led }: { readonly endpoint: string | null; readonly led: boolean },
-): boolean {
+/** Whether these requests may have waited for this member: they were sent to it, or it was the leader. */
+export function concerns(trouble: Trouble, { endpoint, led }: { endpoint: string | null; led: boolean }): boolean {
   return led || trouble.endpoint === endpoint || trouble.endpoint === null;
 }
 
@@ -57,11 +47,13 @@ export interface Shortage extends Span {
   readonly waitMs: number;
 }
 
-export interface About extends Omit<Suspect, 'spans' | 'explains' | 'words'> {
-  /** `mostMs`: the longest wait. `when`: `from 0:08 to 0:10`. */
-  readonly words: (mostMs: number, when: string) => string;
+export interface About extends Pick<Suspect, 'id' | 'remedy'> {
+  /** `mostMs`: the longest wait. `when`: the spans as text, `from 0:08 to 0:10`. */
+  readonly words: (seen: { mostMs: number; when: string; spans: readonly Span[] }) => string;
+  /** Default: null, for a shortage that affects all members. */
+  readonly member?: string | null;
   /** Whether requests to all members waited for this one. */
-  readonly led: boolean;
+  readonly led?: boolean;
   /** It affected only bench, so no server gave up a request because of it. */
   readonly ofGenerator?: boolean;
 }
@@ -73,26 +65,23 @@ export interface About extends Omit<Suspect, 'spans' | 'explains' | 'words'> {
 export function shortage(
   context: CauseContext,
   shortages: readonly Shortage[],
-  { led, words, ofGenerator = false, ...about }: About,
+  { id, remedy, words, member = null, led = member === null, ofGenerator = false }: About,
 ): readonly Suspect[] {
   const neededMs = (median(context.trouble.filter(isLate).map((trouble) => waitOf(context, trouble))) ?? 0) / 2;
   const spans = shortages.filter(({ waitMs }) => waitMs > 0 && waitMs >= neededMs);
   if (spans.length === 0 || wasHarmless(context, spans)) return [];
+  const mostMs = Math.max(...spans.map(({ waitMs }) => waitMs));
+  const explains = (trouble: Trouble): boolean =>
+    (ofGenerator ? trouble.kind !== 'failed' || trouble.code === 'DeadlineExceeded' : isLate(trouble)) &&
+    concerns(trouble, { endpoint: member, led }) &&
+    waitedDuring(trouble, spans);
   return [
-    {
-      ...about,
-      spans,
-      words: words(Math.max(...spans.map(({ waitMs }) => waitMs)), whenWords(spans, context.rounds)),
-      explains: (trouble) =>
-        (ofGenerator ? trouble.kind !== 'failed' || trouble.code === 'DeadlineExceeded' : isLate(trouble)) &&
-        concerns(trouble, { endpoint: about.member, led }) &&
-        waitedDuring(trouble, spans),
-    },
+    { id, member, remedy, spans, explains, words: words({ mostMs, spans, when: whenWords(spans, context.rounds) }) },
   ];
 }
 
 /** Requests that failed for another reason than a time-out did not wait too long. */
-function isLate(trouble: Trouble): boolean {
+export function isLate(trouble: Trouble): boolean {
   return trouble.kind !== 'failed' || isTimeout(trouble);
 }
 
@@ -109,17 +98,13 @@ const wellShareMin = 0.1;
 
 /** Whether it was the same for most of the time in which requests were fast. */
 function wasHarmless({ rounds, trouble }: CauseContext, shortages: readonly Shortage[]): boolean {
-  const meanwhile = shortages.filter((span) => trouble.some((each) => sharedMs(each, span) > 0));
+  const meanwhile = shortages.filter((span) => overlaps(span, trouble));
   const usualMs = median(meanwhile.map(({ waitMs }) => waitMs)) ?? 0;
   const bad = shortages.filter(({ waitMs }) => waitMs >= asBad * usualMs);
-  const steps = rounds.flatMap((round) => measuredPhases(round).flatMap((phase) => stepsOf(round.round, phase)));
-  const well = steps.filter((step) => !trouble.some((each) => sharedMs(each, step) > 0));
+  const steps = phasesOf(rounds).flatMap((phase) =>
+    Array.from({ length: Math.floor(phase.scheduledMs / stepMs) }, (_, i) => slotOf(phase, i, stepMs)),
+  );
+  const well = steps.filter((step) => !overlaps(step, trouble));
   const same = well.filter((step) => bad.some((span) => sharedMs(span, step) > stepMs / 2));
   return well.length >= wellShareMin * steps.length && same.length > well.length / 2;
-}
-
-function stepsOf(round: number, { offsetMs, scheduledMs }: PhaseResult): readonly Span[] {
-  return Array.from({ length: Math.floor(scheduledMs / stepMs) }, (_, i) => {
-    return { round, fromMs: offsetMs + i * stepMs, toMs: offsetMs + (i + 1) * stepMs };
-  });
 }

@@ -1,9 +1,8 @@
 /** The requests that broke a threshold, when they waited, and for which member. A cause has to explain them. */
-import type { PhaseResult, RoundResult, TimeBucket } from '../../bench/result/result.ts';
-import { measuredPhases } from '../../bench/result/run-summary.ts';
+import type { PhaseResult, RoundResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { sum } from '../../base/sum.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { sharedMs, type Span } from '../run/span.ts';
+import { overlaps, type Phase, phasesOf, secondMs, slotOf, type Span } from '../run/span.ts';
 
 /** Requests of one kind that waited at the same time. */
 export interface Trouble extends Span {
@@ -20,21 +19,15 @@ export interface Trouble extends Span {
   readonly waitedMs: number;
 }
 
-/** A threshold that does not hold, with the id of its finding. */
+/** A failed threshold, with the id of its finding. */
 export interface Breach {
   readonly id: string;
   readonly limit: number;
 }
 
-interface Phase {
-  readonly round: number;
-  readonly phase: PhaseResult;
-}
-
 /** The evidence about the requests. */
 export type Load = Pick<RunEvidence, 'rounds' | 'summary' | 'workload'>;
 
-const secondMs = 1_000;
 const unfailed = { endpoint: null, code: '', message: '' };
 
 export function troubleOf({ rounds, summary, workload }: Load, breaches: readonly Breach[]): readonly Trouble[] {
@@ -53,7 +46,7 @@ export function troubleOf({ rounds, summary, workload }: Load, breaches: readonl
     ...(lateMs.length > 0 ? phases.flatMap((phase) => lateRequests(phase, Math.min(...lateMs))) : []),
     ...breaches
       .filter(({ id }) => id.startsWith('event-'))
-      .flatMap(({ limit }) => phases.flatMap((phase) => lateEvents(phase, limit))),
+      .flatMap(({ limit }) => phases.flatMap((phase) => lateIn(phase, phase.events?.timeline, limit))),
     ...(byFailure ? [] : missing),
   ];
 }
@@ -73,18 +66,11 @@ const busyFraction = 0.8;
 const idleClients = 0.25;
 
 /** Whether all clients waited for replies in most of the seconds in which requests were late. */
-export function clientsWereBusy(load: Load, trouble: readonly Trouble[]): boolean {
-  const { rounds, workload, summary } = load;
+export function clientsWereBusy({ rounds, workload, summary }: Load, trouble: readonly Trouble[]): boolean {
   if (summary.model === 'closed') return true;
-  const busy = phasesOf(rounds).flatMap(({ round, phase }) =>
-    clientsInUse(phase).flatMap((clients, second) => {
-      const fromMs = phase.offsetMs + second * secondMs;
-      const span = { round, fromMs, toMs: fromMs + secondMs };
-      return trouble.some((each) => sharedMs(each, span) > 0)
-        ? clients > busyFraction * workload.clients - idleClients
-        : [];
-    }),
-  );
+  const busy = phasesOf(rounds)
+    .flatMap((phase) => clientsInUse(phase).filter((_, second) => overlaps(slotOf(phase, second), trouble)))
+    .map((clients) => clients > busyFraction * workload.clients - idleClients);
   return busy.filter(Boolean).length > busy.length / 2;
 }
 
@@ -96,35 +82,30 @@ function clientsInUse({ members, service, elapsedMs }: PhaseResult): readonly nu
   return first.waitedMs.map((_, second) => sum(members, ({ waitedMs }) => waitedMs[second] ?? 0) / secondMs);
 }
 
-/** The seconds in which bench itself was late. */
-export function lateSeconds(rounds: readonly RoundResult[]): readonly Trouble[] {
-  return phasesOf(rounds).flatMap(({ round, phase }) => {
+type Delay = readonly [Phase['generator']['seconds'][number], Span];
+
+/** The delays of the load generator in each second. Results before format 3 have one value for the whole phase. */
+export function generatorDelays(rounds: readonly RoundResult[]): readonly Delay[] {
+  return phasesOf(rounds).flatMap((phase): Delay[] => {
     const { seconds, scheduleSlip, stoodStillMs } = phase.generator;
-    const worst = [{ slipMsMax: scheduleSlip?.summary.max ?? 0, stoodStillMs }];
-    const lengthMs = seconds.length > 0 ? secondMs : phase.elapsedMs; // results before format 3 have only the worst value
-    return (seconds.length > 0 ? seconds : worst).flatMap((second, i) => {
-      const lateMs = Math.max(second.slipMsMax, second.stoodStillMs);
-      if (lateMs < 1) return [];
-      const fromMs = phase.offsetMs + i * lengthMs;
-      const span = { round, fromMs, toMs: fromMs + lengthMs };
-      // Each second can add at most a second to the delay.
-      return { ...unfailed, ...span, kind: 'late', count: lateMs, waitedMs: Math.min(secondMs, lateMs) } as const;
-    });
+    if (seconds.length > 0) return seconds.map((second, i) => [second, slotOf(phase, i)]);
+    return [[{ slipMsMax: scheduleSlip?.summary.max ?? 0, stoodStillMs }, slotOf(phase, 0, phase.elapsedMs)]];
   });
 }
 
-function phasesOf(rounds: readonly RoundResult[]): readonly Phase[] {
-  return rounds.flatMap((round) => measuredPhases(round).map((phase) => ({ round: round.round, phase })));
+/** The seconds in which bench itself was late. */
+export function lateSeconds(rounds: readonly RoundResult[]): readonly Trouble[] {
+  return generatorDelays(rounds).flatMap(([{ slipMsMax, stoodStillMs }, span]) => {
+    const count = Math.max(slipMsMax, stoodStillMs);
+    // Each second can add at most a second to the delay.
+    return count < 1 ? [] : { ...unfailed, ...span, kind: 'late', count, waitedMs: Math.min(secondMs, count) };
+  });
 }
 
-function failedRequests({ round, phase }: Phase, timeoutMs: number): Trouble[] {
-  if (phase.failures.length === 0) return failuresByCode({ round, phase }, timeoutMs);
+function failedRequests(phase: Phase, timeoutMs: number): Trouble[] {
+  if (phase.failures.length === 0) return failuresByCode(phase, timeoutMs);
   return phase.failures.flatMap(({ endpoint, code, message, seconds }) =>
-    seconds.map(({ second, count }) => {
-      const atMs = phase.offsetMs + second * secondMs;
-      const span = { round, fromMs: atMs, toMs: atMs + secondMs };
-      return failure(span, timeoutMs, { endpoint, code, message, count });
-    }),
+    seconds.map(({ second, count }) => failure(slotOf(phase, second), timeoutMs, { endpoint, code, message, count })),
   );
 }
 
@@ -137,8 +118,8 @@ function failure(span: Span, timeoutMs: number, failed: Failed): Trouble {
 }
 
 /** Results before format 3 have the status and the time of failures, but not together. */
-function failuresByCode({ round, phase }: Phase, timeoutMs: number): Trouble[] {
-  const buckets = bucketsOf({ round, phase }).filter(({ bucket }) => bucket.errors > 0);
+function failuresByCode(phase: Phase, timeoutMs: number): Trouble[] {
+  const buckets = bucketsOf(phase).filter(({ bucket }) => bucket.errors > 0);
   const all = sum(buckets, ({ bucket }) => bucket.errors);
   return Object.entries(phase.errors).flatMap(([code, count]) =>
     buckets.map(({ bucket, ...span }) =>
@@ -147,40 +128,30 @@ function failuresByCode({ round, phase }: Phase, timeoutMs: number): Trouble[] {
   );
 }
 
-/** Events that came later than the limit, at all watchers. */
-function lateEvents({ round, phase }: Phase, limitMs: number): Trouble[] {
-  const { bucketMs = 0, buckets = [] } = phase.events?.timeline ?? {};
-  return buckets.flatMap((bucket, i) => {
+/** The requests or watch events of a timeline that took longer than the limit. */
+function lateIn(phase: Phase, timeline: Timeline | undefined, limitMs: number): Trouble[] {
+  return (timeline === undefined ? [] : bucketsOf(phase, timeline)).flatMap(({ bucket, round, ...span }) => {
     const waitedMs = bucket.maxMs ?? 0;
     if (waitedMs <= limitMs) return [];
-    const toMs = phase.offsetMs + (i + 0.5) * bucketMs;
+    const toMs = (span.fromMs + span.toMs) / 2; // the exact time in the bucket is unknown
     const count = (countAbove(bucket, limitMs) * (waitedMs - limitMs)) / 2;
     return { ...unfailed, kind: 'late', round, fromMs: toMs - waitedMs, toMs, waitedMs, count };
   });
 }
 
-function lateRequests({ round, phase }: Phase, limitMs: number): Trouble[] {
-  return bucketsOf({ round, phase }).flatMap(({ bucket, fromMs, toMs }) => {
-    const waitedMs = bucket.maxMs ?? 0;
-    if (waitedMs <= limitMs) return [];
-    const endMs = (fromMs + toMs) / 2; // the exact time in the bucket is unknown
-    const late = { ...unfailed, kind: 'late', round, fromMs: endMs - waitedMs, toMs: endMs, waitedMs } as const;
-    const lateMs = (countAbove(bucket, limitMs) * (waitedMs - limitMs)) / 2;
-    return slowMembers(phase, endMs).map(({ endpoint, share }) => ({ ...late, endpoint, count: lateMs * share }));
-  });
+function lateRequests(phase: Phase, limitMs: number): Trouble[] {
+  return lateIn(phase, phase.timeline, limitMs).flatMap((late) =>
+    slowMembers(phase, late.toMs).map(({ endpoint, share }) => ({ ...late, endpoint, count: late.count * share })),
+  );
 }
 
-/**
- * How many requests were above the limit, interpolated on a logarithmic scale between the percentiles of the bucket.
- */
+/** How many requests were above the limit, interpolated logarithmically between the bucket's percentiles. */
 export function countAbove({ p50Ms, p90Ms, p99Ms, maxMs, completed, errors }: TimeBucket, limitMs: number): number {
   const known = [0, p50Ms ?? 0, p90Ms ?? 0, p99Ms ?? 0, maxMs ?? 0].map((ms) => Math.log(Math.max(1, ms)));
   const shares = [0, 0.5, 0.9, 0.99, 1];
   const limit = Math.log(Math.max(1, limitMs));
-  const next = Math.max(
-    1,
-    known.findIndex((value) => value > limit),
-  );
+  const firstAbove = known.findIndex((value) => value > limit);
+  const next = Math.max(1, firstAbove);
   const [low, high] = [known[next - 1]!, known[next]!];
   const [below, above] = [shares[next - 1]!, shares[next]!];
   const within = high > low ? below + ((above - below) * (limit - low)) / (high - low) : below;
@@ -200,9 +171,9 @@ function slowMembers(phase: PhaseResult, atMs: number) {
   return excess.filter(({ ms }) => ms > 0).map(({ endpoint, ms }) => ({ endpoint, share: ms / totalMs }));
 }
 
-function missingRequests({ round, phase }: Phase, requiredPerSec: number): Trouble[] {
+function missingRequests(phase: Phase, requiredPerSec: number): Trouble[] {
   const required = (requiredPerSec * phase.timeline.bucketMs) / secondMs;
-  return bucketsOf({ round, phase }).flatMap(({ bucket, ...span }) => {
+  return bucketsOf(phase).flatMap(({ bucket, ...span }) => {
     const count = required - bucket.completed + 1e-9; // a value at the limit counts as below it
     if (count < 0 || span.fromMs >= phase.offsetMs + phase.elapsedMs) return [];
     const waitedMs = ((span.toMs - span.fromMs) * count) / required;
@@ -210,10 +181,6 @@ function missingRequests({ round, phase }: Phase, requiredPerSec: number): Troub
   });
 }
 
-function bucketsOf({ round, phase }: Phase): readonly (Span & { readonly bucket: TimeBucket })[] {
-  const { bucketMs, buckets } = phase.timeline;
-  return buckets.map((bucket, i) => {
-    const fromMs = phase.offsetMs + i * bucketMs;
-    return { round, fromMs, toMs: fromMs + bucketMs, bucket };
-  });
+function bucketsOf(phase: Phase, { bucketMs, buckets } = phase.timeline): (Span & { readonly bucket: TimeBucket })[] {
+  return buckets.map((bucket, i) => ({ ...slotOf(phase, i, bucketMs), bucket }));
 }

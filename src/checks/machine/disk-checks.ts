@@ -1,23 +1,21 @@
-/** Checks whether a disk is fast, steady and free enough for etcd's log. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatBytes, formatNumber, formatPerSecond } from '../../base/figures.ts';
+/** Checks whether a disk is fast and consistent enough for etcd's WAL, and has enough free space. */
+import { formatPerSecond } from '../../base/figures.ts';
 import type { DiskWindow } from '../../collect/disk-test.ts';
 import { disturbance } from '../../bench/result/other-users.ts';
 import { found, known, type Seen, unseen } from '../../collect/seen.ts';
 import { machineRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/host.gen.ts';
 import { type Check, check, type CheckJudgement, warnIf } from '../check.ts';
 import { limitedBy, type Profile } from '../profiles.ts';
-import { isNetworkFileSystem, isVolatileFileSystem } from '../run/server-checks.ts';
-import { type HostSubject, loadClasses, type MachineEvidence, medianWindow, untested, untold } from './evidence.ts';
+import { networkFileSystems, storageWords, volatileFileSystems } from '../run/server-checks.ts';
+import { type HostSubject, loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
 
 export type MachineCheck = Check<MachineEvidence>;
 
 function tested(evidence: MachineEvidence): Seen<DiskWindow> {
-  return evidence.disk.length === 0 ? unseen(untested) : found(medianWindow(evidence));
+  return evidence.disk.length === 0 ? unseen(text.diskUntested) : found(medianWindow(evidence));
 }
-
-export const repeatRemedy = 'Repeat it while nothing else runs on this machine.';
 
 const { syncMsMax } = machineRules['longest-sync'].limits;
 
@@ -26,40 +24,35 @@ const longestSync: MachineCheck = check({
   needs: tested,
   judge: (_, { disk, load }) => {
     const worst = disk.reduce((one, other) => (other.maxMs > one.maxMs ? other : one));
-    if (worst.maxMs <= syncMsMax) return { status: 'pass', evidence: longestWords(worst) };
+    const finding = text.disk.longestSync(worst);
+    if (worst.maxMs <= syncMsMax) return { status: 'pass', evidence: finding };
     const undisturbed = disk.find((window) => window.maxMs > syncMsMax && disturbance(window) === null);
-    if (undisturbed !== undefined) return { status: 'fail', evidence: longestWords(undisturbed) };
-    const evidence = `${longestWords(worst)}, while ${disturbance(worst)}`;
-    return { status: 'skip', evidence, remedy: load?.verdict === 'PASS' ? undefined : repeatRemedy };
+    if (undisturbed !== undefined) return { status: 'fail', evidence: text.disk.longestSync(undisturbed) };
+    return { ...slowUnlessDisturbed(true, worst, finding), remedy: load?.verdict === 'PASS' ? undefined : text.repeat };
   },
 });
 
-function longestWords({ maxMs }: DiskWindow): string {
-  return `the longest sync took ${formatDurationMs(maxMs)}`;
-}
-
-/** Nobody knows whether a disk is slow that others used. */
-function slowUnlessDisturbed(isSlow: boolean, window: DiskWindow, evidence: string): CheckJudgement {
-  const taken = isSlow ? disturbance(window) : null;
-  return taken === null ? warnIf(isSlow, evidence) : { status: 'skip', evidence: `${evidence}, while ${taken}` };
+/** A slow result proves nothing if other processes used the disk or the CPU meanwhile. */
+function slowUnlessDisturbed(isSlow: boolean, window: DiskWindow, finding: string): CheckJudgement {
+  const contention = isSlow ? disturbance(window) : null;
+  if (contention === null) return warnIf(isSlow, finding);
+  return { status: 'skip', evidence: text.disturbed({ finding, disturbance: contention }) };
 }
 
 const syncLatency = ({ fsync }: Profile): MachineCheck =>
   check({
     ...limitedBy(fsync, machineRules['sync-latency']),
     needs: tested,
-    judge: (window) =>
-      slowUnlessDisturbed(window.p99Ms > fsync.ms, window, `a sync needs ${formatDurationMs(window.p99Ms)} (p99)`),
+    judge: (window) => slowUnlessDisturbed(window.p99Ms > fsync.ms, window, text.disk.syncLatency(window)),
   });
 
 const syncRate: MachineCheck = check({
   ...machineRules['sync-rate'],
   needs: tested,
   judge: (window, { loadClass }) => {
-    const wanted = loadClasses[loadClass].syncsPerSec;
-    if (window.syncsPerSec >= wanted) return { status: 'pass', evidence: formatPerSecond(window.syncsPerSec) };
-    const seen = `the disk makes ${formatNumber(window.syncsPerSec)} syncs a second, and ${wanted} are wanted`;
-    return slowUnlessDisturbed(true, window, seen);
+    const [syncs, needed] = [window.syncsPerSec, loadClasses[loadClass].syncsPerSec];
+    if (syncs >= needed) return { status: 'pass', evidence: formatPerSecond(syncs) };
+    return slowUnlessDisturbed(true, window, text.disk.syncRate({ syncs, needed }));
   },
 });
 
@@ -71,29 +64,24 @@ const steadyDisk: MachineCheck = check({
   judge: (_, { disk, loadClass, load }) => {
     const rates = disk.map((window) => window.syncsPerSec);
     const [least, most] = [Math.min(...rates), Math.max(...rates)];
-    const seen = `from ${formatNumber(least)} to ${formatNumber(most)} syncs a second`;
     const slow = least < loadClasses[loadClass].syncsPerSec;
-    if (!slow || most <= steadyFactor * least) return { status: 'pass', evidence: seen };
+    if (!slow || most <= steadyFactor * least) return { status: 'pass', evidence: text.disk.steady({ least, most }) };
     const status = load?.verdict === 'PASS' ? 'warn' : 'skip';
-    return { status, evidence: `the disk makes ${seen}`, remedy: 'Stop what else uses it, and repeat.' };
+    return { status, evidence: text.disk.unsteady({ least, most }), remedy: text.disk.unsteadyRemedy };
   },
 });
 
 const storage: MachineCheck = check({
   ...machineRules.storage,
-  needs: ({ host }) => known(host.storage, 'this system does not tell its file systems'),
-  judge: ({ fileSystem, device, directory }) => {
-    const seen = `${directory} is on ${device === fileSystem ? fileSystem : `${fileSystem} (${device})`}`;
-    if (/^(overlay|aufs)/.test(fileSystem)) {
-      const remedy = 'Keep the data of etcd on a volume, and name that with --dir.';
-      return { status: 'warn', evidence: `${seen}, the layer of a container that ends with it`, remedy };
-    }
-    if (isVolatileFileSystem(fileSystem)) {
-      const remedy = 'Name a folder on the disk for etcd with --dir.';
-      return { status: 'skip', evidence: `${seen}, which is no disk`, remedy };
-    }
-    const isNetwork = isNetworkFileSystem(fileSystem);
-    return warnIf(isNetwork, isNetwork ? `${seen}, a network file system` : seen);
+  needs: ({ host }) => known(host.storage, text.storage.unknown),
+  judge: ({ fileSystem, directory }, { host }) => {
+    const { overlay, overlayRemedy, volatile, volatileRemedy, network, local } = text.storage;
+    const values = { directory, storage: storageWords(host)! };
+    if (/^(overlay|aufs)/.test(fileSystem)) return { status: 'warn', evidence: overlay(values), remedy: overlayRemedy };
+    if (volatileFileSystems.has(fileSystem))
+      return { status: 'skip', evidence: volatile(values), remedy: volatileRemedy };
+    const isNetwork = networkFileSystems.has(fileSystem);
+    return warnIf(isNetwork, isNetwork ? network(values) : local(values));
   },
 });
 
@@ -101,16 +89,15 @@ const { otherBytesMax } = machineRules['other-writers'].limits;
 
 const otherWriters: MachineCheck = check({
   ...machineRules['other-writers'],
-  needs: (evidence) =>
-    evidence.disk.length === 0 ? unseen(untested) : known(evidence.writers.quietBytesPerSec, untold),
-  judge: (quietBytes, evidence) => {
-    const bytes = Math.max(quietBytes, medianWindow(evidence).otherBytesPerSec ?? 0);
-    const seen = `others write ${formatBytes(bytes)} a second to this disk`;
-    const [most] = evidence.writers.programs;
-    if (bytes <= otherBytesMax || most?.name === 'etcd') return { status: 'pass', evidence: seen };
-    const { remedy } = machineRules['other-writers'];
-    if (most === undefined) return { status: 'warn', evidence: seen, remedy: `${remedy} Root sees who it is.` };
-    return { status: 'warn', evidence: `${seen}, ${most.name} most of all` };
+  needs: ({ disk, writers }) =>
+    disk.length === 0 ? unseen(text.diskUntested) : known(writers.quietBytesPerSec, text.unavailable),
+  judge: (quietBytes, subject) => {
+    const bytes = Math.max(quietBytes, medianWindow(subject).otherBytesPerSec ?? 0);
+    const [most] = subject.writers.programs;
+    const evidence = text.writers.rate({ bytes });
+    if (bytes <= otherBytesMax || most?.name === 'etcd') return { status: 'pass', evidence };
+    if (most !== undefined) return { status: 'warn', evidence: text.writers.rate({ bytes, process: most }) };
+    return { status: 'warn', evidence, remedy: text.writers.asRoot(machineRules['other-writers']) };
   },
 });
 
@@ -119,14 +106,11 @@ export const ioPriority: Check<HostSubject> = check({
   needs: ({ host }) => host.ioPriority,
   judge: ({ pid, threads }) => {
     const low = threads.filter(({ words }) => /^idle|prio [567]/.test(words));
-    const shown = (low.length === 0 ? threads : low).map(({ words }) => `"${words}"`).join(' and ');
-    const [lowCount, count] = [low, threads].map((some) => sum(some, (each) => each.count));
-    const who =
-      low.length === 0 || low.length === threads.length
-        ? 'the etcd that runs here has'
-        : `${lowCount} of ${count} threads of the etcd that runs here have`;
+    const priorities = (low.length === 0 ? threads : low).map(({ words }) => `"${words}"`);
+    const values = { priorities, low: sum(low, ({ count }) => count), total: sum(threads, ({ count }) => count) };
+    const evidence = text.ioPriority[low.length === 0 || low.length === threads.length ? 'all' : 'some'](values);
     const commands = low.length === 0 ? [] : [`ionice -c2 -n0 -p $(ls /proc/${pid}/task)`];
-    return { ...warnIf(low.length > 0, `${who} the I/O priority ${shown}`), commands };
+    return { ...warnIf(low.length > 0, evidence), commands };
   },
 });
 
@@ -134,17 +118,13 @@ const { freeBytesMin, segmentBytes } = machineRules['free-space'].limits;
 
 export const freeSpace: Check<HostSubject> = check({
   ...machineRules['free-space'],
-  needs: ({ host }) => known(host.freeBytes, host.ioPriority.missing ?? 'only root sees where etcd has its data'),
+  needs: ({ host }) => known(host.freeBytes, host.ioPriority.missing ?? text.freeSpace.needsRoot),
   judge: (ofData, { host: { logFreeBytes = Infinity } }) => {
     const freeBytes = Math.min(ofData, logFreeBytes);
-    const evidence = `the disk${logFreeBytes < ofData ? ' of its log (--wal-dir)' : ''} has ${formatBytes(freeBytes)} left`;
-    if (freeBytes >= segmentBytes) return warnIf(freeBytes < freeBytesMin, evidence);
-    return {
-      status: 'fail',
-      effect: 'thin-margin',
-      evidence: `${evidence}, and etcd ends as soon as it needs more`,
-      remedy: 'Make room now.',
-    };
+    const isFull = freeBytes < segmentBytes;
+    const evidence = text.freeSpace.free({ freeBytes, isFull, isWal: logFreeBytes < ofData });
+    if (!isFull) return warnIf(freeBytes < freeBytesMin, evidence);
+    return { status: 'fail', effect: 'thin-margin', evidence, remedy: text.freeSpace.remedy };
   },
 });
 

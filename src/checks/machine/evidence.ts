@@ -1,9 +1,9 @@
-/** The evidence about a machine for etcd. Plain data, which machine-checks.ts and disk-checks.ts judge. */
+/** The evidence about a host for etcd. Plain data, which machine-checks.ts and disk-checks.ts judge. */
 import type { DiskWindow, OtherWriters } from '../../collect/disk-test.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { VerdictWord } from '../verdict.ts';
 
-/** The loads of `etcdctl check perf`, with the machines of etcd's hardware guide. */
+/** The loads of `etcdctl check perf`, with the host sizes of etcd's hardware guide. */
 export const loadClasses = {
   s: { nodes: 50, cores: 2, memoryGb: 8, syncsPerSec: 50 },
   m: { nodes: 250, cores: 4, memoryGb: 16, syncsPerSec: 50 },
@@ -27,7 +27,7 @@ export interface MachineEvidence {
   readonly leftOut?: string;
 }
 
-/** What can be judged of a machine without a test. */
+/** What can be judged of a host without a test. */
 export type HostSubject = Pick<MachineEvidence, 'host' | 'loadClass'>;
 
 /** The result of the load. */
@@ -41,13 +41,9 @@ export interface LoadEvidence {
   /** The ids of its causes, as in the verdict of a run. */
   readonly causeIds: readonly string[];
   readonly p99Ms: number | null;
-  /** What other virtual machines took of the CPU meanwhile. */
+  /** CPU steal during the load. */
   readonly stealFraction?: number | null;
 }
-
-/** Why facts are missing. */
-export const untold = 'this system does not tell it';
-export const untested = 'the disk was not tested';
 
 /** The median window, so that a single good or bad one does not decide. */
 export function medianWindow({ disk }: MachineEvidence): DiskWindow {

@@ -1,51 +1,42 @@
-/** Checks whether a machine can carry etcd. The result of the load decides; everything else is a warning. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatBytes, formatCount, formatNumber, formatShare } from '../../base/figures.ts';
+/** Checks whether a host is fit for etcd. The result of the load decides; everything else is a warning. */
+import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { disturbance, stealFractionMax, stolenWords } from '../../bench/result/other-users.ts';
 import { known, type Seen, unseen } from '../../collect/seen.ts';
 import { machineRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/host.gen.ts';
 import { type Check, check, warnIf } from '../check.ts';
 import type { Profile } from '../profiles.ts';
-import { diskChecks, freeSpace, ioPriority, type MachineCheck, repeatRemedy } from './disk-checks.ts';
-import {
-  type HostSubject,
-  type LoadEvidence,
-  loadClasses,
-  type MachineEvidence,
-  untested,
-  untold,
-} from './evidence.ts';
+import { diskChecks, freeSpace, ioPriority, type MachineCheck } from './disk-checks.ts';
+import { type HostSubject, type LoadEvidence, loadClasses, type MachineEvidence } from './evidence.ts';
 
 const load: MachineCheck = check({
   ...machineRules.load,
   needs: ({ load: seen, leftOut }): Seen<LoadEvidence> => {
     if (leftOut === undefined) return known(seen, '--no-load');
-    const remedy = machineRules.load.remedies.untested;
-    return { value: null, missing: `nothing was tested: ${leftOut}`, remedy };
+    return { ...unseen(text.load.skipped({ reason: leftOut })), remedy: machineRules.load.remedies.untested };
   },
   judge: ({ verdict, tested, cause, p99Ms }, evidence) => {
-    const p99 = p99Ms === null ? '' : `, p99 ${formatDurationMs(p99Ms)}`;
-    if (verdict === 'PASS') return { status: 'pass', evidence: `${tested} carried it${p99}` };
-    if (verdict !== 'FAIL') return { status: 'skip', evidence: cause, remedy: repeatRemedy };
-    const taken = takenFromLoad(evidence);
-    if (taken !== null) return { status: 'skip', evidence: `${taken}, and ${cause}`, remedy: repeatRemedy };
-    return { status: 'fail', evidence: cause };
+    if (verdict === 'PASS') return { status: 'pass', evidence: text.load.passed({ tested, p99Ms }) };
+    if (verdict !== 'FAIL') return { status: 'skip', evidence: cause, remedy: text.repeat };
+    const disturbance = loadDisturbance(evidence);
+    if (disturbance === null) return { status: 'fail', evidence: cause };
+    return { status: 'skip', evidence: text.load.disturbed({ disturbance, cause }), remedy: text.repeat };
   },
 });
 
-/** What others took before or during the load; null if it was too little to spoil it. */
-export function takenFromLoad({ load: seen, disk }: MachineEvidence): string | null {
+/** Describes contention before or during the load; null if it was too low to affect the result. */
+export function loadDisturbance({ load: seen, disk }: MachineEvidence): string | null {
   const meanwhile = { stealFraction: seen?.stealFraction ?? null, cpuFraction: null, otherBytesPerSec: null };
   return [meanwhile, ...disk].map(disturbance).find((words) => words !== null) ?? null;
 }
 
 const steal: MachineCheck = check({
   ...machineRules['cpu-steal'],
-  needs: (evidence) => {
-    const shares = evidence.disk.flatMap(({ stealFraction }) => stealFraction ?? []);
-    const mean = sum(shares, (share) => share) / shares.length;
-    return evidence.disk.length === 0 ? unseen(untested) : known(shares.length === 0 ? null : mean, untold);
+  needs: ({ disk }) => {
+    const shares = disk.flatMap(({ stealFraction }) => stealFraction ?? []);
+    const mean = shares.length === 0 ? null : sum(shares, Number) / shares.length;
+    return known(mean, disk.length === 0 ? text.diskUntested : text.unavailable);
   },
   judge: (mean) => warnIf(mean > stealFractionMax, stolenWords(mean)),
 });
@@ -53,13 +44,9 @@ const steal: MachineCheck = check({
 const cores: MachineCheck = {
   ...machineRules.cores,
   judge: ({ host, loadClass }) => {
-    const wanted = loadClasses[loadClass].cores;
-    if (host.cores >= wanted) return { status: 'pass', evidence: formatNumber(host.cores) };
-    return {
-      status: 'warn',
-      evidence: `${formatCount(host.cores, 'core')}, and the guide asks for ${wanted}`,
-      remedy: `Take a machine with ${wanted} cores for a cluster of this size.`,
-    };
+    const values = { cores: host.cores, needed: loadClasses[loadClass].cores };
+    if (host.cores >= values.needed) return { status: 'pass', evidence: formatNumber(host.cores) };
+    return { status: 'warn', evidence: text.cores.few(values), remedy: text.cores.remedy(values) };
   },
 };
 
@@ -69,13 +56,12 @@ const periodsMin = 100;
 
 const cpuQuota: Check<HostSubject> = check({
   ...machineRules['cpu-quota'],
-  needs: ({ host }) => known(host.cpuQuota, untold),
+  needs: ({ host }) => known(host.cpuQuota, text.unavailable),
   judge: ({ cores: allowed, periods, heldBack }, { host, loadClass }) => {
-    if (allowed === null) return { status: 'pass', evidence: 'there is none' };
+    if (allowed === null) return { status: 'pass', evidence: text.cpuLimit.none };
     const share = periods < periodsMin ? 0 : heldBack / periods;
-    const met = share === 0 ? '' : `, and was used up in ${formatShare(share)} of its periods`;
-    const wanted = Math.min(loadClasses[loadClass].cores, host.cores);
-    return warnIf(allowed < wanted || share > heldBackShareMax, `a quota allows ${formatCount(allowed, 'core')}${met}`);
+    const evidence = text.cpuLimit.limited({ cores: allowed, throttledShare: share || null });
+    return warnIf(allowed < Math.min(loadClasses[loadClass].cores, host.cores) || share > heldBackShareMax, evidence);
   },
 });
 
@@ -84,34 +70,33 @@ const memorySlack = 0.9;
 
 const memory: MachineCheck = {
   ...machineRules.memory,
-  judge: ({ host, loadClass }) => {
-    const wanted = loadClasses[loadClass].memoryGb;
-    const seen = formatBytes(host.memoryBytes);
-    if (host.memoryBytes >= wanted * 1e9 * memorySlack) return { status: 'pass', evidence: seen };
+  judge: ({ host: { memoryBytes }, loadClass }) => {
+    const needed = loadClasses[loadClass].memoryGb;
+    if (memoryBytes >= needed * 1e9 * memorySlack) return { status: 'pass', evidence: formatBytes(memoryBytes) };
     return {
       status: 'warn',
-      evidence: `${seen} of memory, and the guide asks for ${wanted} GB`,
-      remedy: `Take a machine with ${wanted} GB for a cluster of this size.`,
+      evidence: text.memory.little({ memoryBytes, needed }),
+      remedy: text.memory.remedy({ needed }),
     };
   },
 };
 
 const swap: MachineCheck = check({
   ...machineRules.swap,
-  needs: ({ host }) => known(host.swapBytes, untold),
-  judge: (bytes) => warnIf(bytes > 0, bytes === 0 ? 'none' : `${formatBytes(bytes)} of swap`),
+  needs: ({ host }) => known(host.swapBytes, text.unavailable),
+  judge: (bytes) => warnIf(bytes > 0, bytes === 0 ? text.swap.none : text.swap.enabled({ bytes })),
 });
 
 const { openFilesMin } = machineRules['file-limit'].limits;
 
 const fileLimit: MachineCheck = check({
   ...machineRules['file-limit'],
-  needs: ({ host }) => known(host.openFilesMax, untold),
-  judge: (most) =>
-    warnIf(most < openFilesMin, `${formatNumber(most)}${most < openFilesMin ? ' files may be open' : ''}`),
+  needs: ({ host }) => known(host.openFilesMax, text.unavailable),
+  judge: (limit) =>
+    warnIf(limit < openFilesMin, limit < openFilesMin ? text.fileLimit({ limit }) : formatNumber(limit)),
 });
 
-/** Checks that need no load, for the machine of a running member. */
+/** Checks that need no load, for the host of a running member. */
 export const hostChecks: readonly Check<HostSubject>[] = [freeSpace, ioPriority, cpuQuota];
 
 export const machineChecks = (profile: Profile): readonly MachineCheck[] => [

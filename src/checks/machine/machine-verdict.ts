@@ -1,22 +1,19 @@
-/**
- * The verdict on a machine for etcd. What it carried decides, whatever others took of it meanwhile. A bad figure beside them is
- * in doubt (bench/result/other-users.ts).
- */
+/** The verdict on a host. Contention casts doubt on a bad result, never on a good one (bench/result/other-users.ts). */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
+import { text } from '../../troubles/text/host.gen.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
 import { checkAnswer, type CheckWord, explain, type Explanation } from '../check-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
-import { machineChecks, takenFromLoad } from './machine-checks.ts';
+import { loadDisturbance, machineChecks } from './machine-checks.ts';
 
 export function judgeMachine(evidence: MachineEvidence, profile: Profile = profiles.etcd): Answer {
   const findings = judgeAll(machineChecks(profile), evidence);
-  const verdict = wordOf(findings, evidence);
   return checkAnswer({
-    verdict,
-    meaning: meaningOf(verdict, evidence, findings),
+    verdict: wordOf(findings, evidence),
+    meaning: meaningOf(evidence, findings),
     checkedAt: evidence.checkedAt,
     causes: explain(evidence, findings, [failedLoad, slowDisk]),
     findings,
@@ -36,18 +33,17 @@ function isDoubt({ status, remedy }: Finding): boolean {
   return status === 'error' || (status === 'skip' && remedy !== null);
 }
 
-function meaningOf(verdict: CheckWord, { loadClass, load }: MachineEvidence, findings: readonly Finding[]): string {
-  const what = `the load ${loadClass} (Kubernetes with about ${formatNumber(loadClasses[loadClass].nodes)} nodes)`;
-  if (verdict === 'INCONCLUSIVE') {
-    return `nothing can be said about ${what}, because ${findings.find(isDoubt)?.evidence ?? ''}`;
-  }
+function meaningOf({ loadClass, load }: MachineEvidence, findings: readonly Finding[]): string {
+  const workload = text.verdict.workload({ loadClass, nodes: loadClasses[loadClass].nodes });
+  const doubt = findings.find(isDoubt);
+  if (doubt !== undefined) return text.verdict.inconclusive({ workload, reason: doubt.evidence });
   const [failed, ...more] = findings.filter(({ status }) => status === 'fail');
-  if (failed?.id === 'free-space' && more.length === 0) return `the disk has no room for ${what}`;
-  if (verdict === 'NOT READY') return `this machine is too slow for ${what}`;
-  if (load === null) return `no load was sent, so this is no promise for ${what}`;
-  // `bench node` needs less CPU than etcd, so its result is only about the disk.
-  const own = (load.isEtcd ?? load.tested.startsWith('etcd')) ? '' : '; install etcd to be sure of the CPU too';
-  return `${load.tested} carries ${what}${own}`;
+  if (failed?.id === 'free-space' && more.length === 0) return text.verdict.noSpace({ workload });
+  if (failed !== undefined) return text.verdict.tooSlow({ workload });
+  if (load === null) return text.verdict.noLoad({ workload });
+  // The built-in server needs less CPU than etcd, so it tests only the disk. Old bundles record only the server's name.
+  const { tested, isEtcd = tested.startsWith('etcd') } = load;
+  return text.verdict.ready({ tested, workload, isEtcd });
 }
 
 /** The causes of a run, with the checks that find the same problem. */
@@ -59,7 +55,7 @@ const explainedBy: Readonly<Record<string, readonly string[]>> = {
 
 const failedLoad: Explanation<MachineEvidence> = (evidence, troubles) => {
   const { load } = evidence;
-  if (load?.verdict !== 'FAIL' || !troubles.has('load') || takenFromLoad(evidence) !== null) return null;
+  if (load?.verdict !== 'FAIL' || !troubles.has('load') || loadDisturbance(evidence) !== null) return null;
   const explains = ['load', ...load.causeIds.flatMap((id) => explainedBy[id] ?? [])];
   return { id: 'load', members: [], words: load.cause, explains, tells: ['load'], isNews: false };
 };
@@ -67,21 +63,16 @@ const failedLoad: Explanation<MachineEvidence> = (evidence, troubles) => {
 const slowDisk: Explanation<MachineEvidence> = (evidence, troubles) => {
   if (!troubles.has('sync-latency') || !troubles.has('sync-rate')) return null;
   const { p99Ms, syncsPerSec } = medianWindow(evidence);
-  const rate = `${formatNumber(syncsPerSec)} syncs a second, of up to ${formatDurationMs(p99Ms)}`;
-  return {
-    id: 'sync-latency',
-    members: [],
-    words: `writes will queue when there are more: the disk makes ${rate}`,
-    explains: ['sync-latency', 'sync-rate'],
-  };
+  const words = text.verdict.slowDisk({ syncs: syncsPerSec, p99Ms });
+  return { id: 'sync-latency', members: [], words, explains: ['sync-latency', 'sync-rate'] };
 };
 
 function diskTable({ disk }: MachineEvidence): Table {
   return {
     kind: 'table',
-    title: 'Appends of 2 KB, each synced',
+    title: text.table.title,
     of: 'figures',
-    columns: ['window', 'syncs/s', 'p99', 'longest', 'CPU busy'],
+    columns: [text.table.window, text.table.rate, text.table.p99, text.table.longest, text.table.cpu],
     rows: disk.map(({ syncsPerSec, p99Ms, maxMs, cpuFraction }, i) => [
       String(i + 1),
       formatNumber(syncsPerSec),

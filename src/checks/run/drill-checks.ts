@@ -1,12 +1,12 @@
-/** Checks of a drill: lost writes, members that do not catch up, and answers that have no order. */
+/** Checks of a drill: lost writes, members that do not catch up, and responses that are not linearizable. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatNumber } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
 import type { DrillResult, EventResult, HistoryCall, RoundResult } from '../../bench/result/result.ts';
-import { findViolation, type Operation } from '../linearizability.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
-import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/run.gen.ts';
 import { check } from '../check.ts';
+import { findViolation, type Operation } from '../linearizability.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
 
 export const drillsOf = (rounds: readonly RoundResult[]): readonly DrillResult[] =>
@@ -14,7 +14,7 @@ export const drillsOf = (rounds: readonly RoundResult[]): readonly DrillResult[]
 
 function drillResults({ rounds }: RunEvidence): Seen<readonly DrillResult[]> {
   const drills = drillsOf(rounds);
-  return drills.length === 0 ? unseen('the drill did not come to its end') : found(drills);
+  return drills.length === 0 ? unseen(text.drill.unfinished) : found(drills);
 }
 
 export const lostWrites: RunCheck = check({
@@ -24,10 +24,10 @@ export const lostWrites: RunCheck = check({
     const lost = lostWords(rounds);
     if (lost !== null) return { status: 'fail', evidence: lost };
     const { checked, acknowledged } = total(drills);
-    if (checked === 0) return { status: 'skip', evidence: 'the keys could not be read after the load' };
-    const warmUp = workload.phases.some((phase) => phase.warmUp) ? ', with those of the warm-up' : '';
-    const all = `${formatCount(acknowledged, 'acknowledged put')}${warmUp}`;
-    return { status: 'pass', evidence: checked < acknowledged ? `${formatNumber(checked)} were read, of ${all}` : all };
+    if (checked === 0) return { status: 'skip', evidence: text.drill.unreadable };
+    const hasWarmUp = workload.phases.some((phase) => phase.warmUp);
+    const evidence = text.drill.intact({ acknowledged, hasWarmUp, checked: checked < acknowledged ? checked : null });
+    return { status: 'pass', evidence };
   },
 });
 
@@ -35,36 +35,30 @@ export const equalMembers: RunCheck = check({
   ...runRules['equal-members'],
   needs: drillResults,
   judge: (drills) => {
-    const equal = equalWords(drills);
-    return equal === null
-      ? { status: 'fail', evidence: 'a member was still behind after 30 s' }
-      : { status: 'pass', evidence: `within ${equal} of one more write` };
+    const time = equalWords(drills);
+    if (time === null) return { status: 'fail', evidence: text.drill.stillBehind };
+    return { status: 'pass', evidence: text.drill.caughtUp({ time }) };
   },
 });
 
-/** The longest time until all members were equal, `31 ms`; null if a member was still behind after 30 s. */
+/** The longest time until all members had caught up, `31 ms`; null if a member was still behind after 30 s. */
 export function equalWords(drills: readonly DrillResult[]): string | null {
   const times = drills.flatMap(({ equalAfterMs }) => equalAfterMs ?? []);
   return times.length < drills.length ? null : formatDurationMs(Math.max(...times));
 }
 
-/** `2 of 15,000 acknowledged writes are lost, the first at 12.1 s: /quorumbench/…`; null if none is. */
+/** Null if no acknowledged write was lost. */
 export function lostWords(rounds: readonly RoundResult[]): string | null {
   const drills = drillsOf(rounds);
-  const { lost, acknowledged } = total(drills);
-  if (lost === 0) return null;
-  const first = drills.flatMap(({ lostKeys }) => lostKeys)[0]!;
-  const count = `${formatNumber(lost)} of ${formatCount(acknowledged, 'acknowledged write')}`;
-  return `${count} lost, the first at ${formatDurationMs(first.acknowledgedMs)}: ${first.key}`;
+  if (total(drills).lost === 0) return null;
+  const { key, acknowledgedMs } = drills.flatMap(({ lostKeys }) => lostKeys)[0]!;
+  return text.drill.lost({ ...total(drills), key, firstMs: acknowledgedMs });
 }
 
 /** The first event that did not happen as planned; null if there is none. */
 export function failedEvent(rounds: readonly RoundResult[]): EventResult | null {
-  return (
-    drillsOf(rounds)
-      .flatMap(({ events }) => events)
-      .find(({ error }) => error !== null) ?? null
-  );
+  const events = drillsOf(rounds).flatMap((drill) => drill.events);
+  return events.find(({ error }) => error !== null) ?? null;
 }
 
 export function total(drills: readonly DrillResult[]): Pick<DrillResult, 'acknowledged' | 'checked' | 'lost'> {
@@ -75,16 +69,13 @@ export function total(drills: readonly DrillResult[]): Pick<DrillResult, 'acknow
   };
 }
 
-/** Keys with more unanswered writes are not checked, because each doubles the number of possible orders. */
-const unansweredMax = 12;
-
 export const oneOrder: RunCheck = check({
   ...runRules['one-order'],
   needs: ({ rounds }) => {
-    const all = rounds.flatMap(({ drill }) => drill?.history ?? []).length;
-    const judged = historiesOf(rounds).flat().length;
-    if (judged === 0) return unseen(all === 0 ? 'no history was kept' : 'too many writes had no answer');
-    return found(`${judged < all ? `${formatNumber(judged)} of ` : ''}${formatCount(all, 'call')}`);
+    const total = sum(drillsOf(rounds), ({ history = [] }) => history.length);
+    const checked = drillsOf(rounds).flatMap(checkableCalls).length;
+    if (checked === 0) return unseen(total === 0 ? text.drill.noHistory : text.drill.tooManyUnanswered);
+    return found(text.drill.calls({ total, checked: checked < total ? checked : null }));
   },
   judge: (calls, { rounds }) => {
     const disorder = disorderWords(rounds);
@@ -92,27 +83,25 @@ export const oneOrder: RunCheck = check({
   },
 });
 
-/** The calls that can be judged. */
-const historiesOf = (rounds: readonly RoundResult[]): readonly (readonly HistoryCall[])[] =>
-  rounds.flatMap(({ drill }) => (drill?.history === undefined ? [] : [judgeable(drill.history)]));
-
-/** `no order explains what clients were told of history/17, from 12.1 s on`; null if the history is linearizable. */
+/** Null if the history is linearizable. */
 export function disorderWords(rounds: readonly RoundResult[]): string | null {
-  for (const calls of historiesOf(rounds)) {
-    const keys = findViolation(calls.map(operationOf));
-    if (keys === null) continue;
-    const first = calls.find(({ key }) => String(key) === keys[0])!;
-    return `no order explains what clients were told of history/${first.key}, from ${formatDurationMs(first.calledUs / 1e3)} on`;
+  for (const calls of drillsOf(rounds).map(checkableCalls)) {
+    const [key] = findViolation(calls.map(operationOf)) ?? [];
+    const first = calls.find((call) => String(call.key) === key);
+    if (first !== undefined) return text.drill.notLinearizable({ key: key!, calledMs: first.calledUs / 1e3 });
   }
   return null;
 }
 
-function judgeable(calls: readonly HistoryCall[]): readonly HistoryCall[] {
+/** Keys with more unanswered writes are not checked, because each doubles the number of possible orders. */
+const unansweredMax = 12;
+
+function checkableCalls({ history = [] }: DrillResult): readonly HistoryCall[] {
   const unanswered = new Map<number, number>();
-  for (const { key, wrote, returnedUs } of calls) {
+  for (const { key, wrote, returnedUs } of history) {
     if (returnedUs === null && wrote !== null) unanswered.set(key, (unanswered.get(key) ?? 0) + 1);
   }
-  return calls.filter(({ key }) => (unanswered.get(key) ?? 0) <= unansweredMax);
+  return history.filter(({ key }) => (unanswered.get(key) ?? 0) <= unansweredMax);
 }
 
 function operationOf({ key, wrote, calledUs, returnedUs, found, version }: HistoryCall): Operation {

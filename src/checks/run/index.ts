@@ -1,4 +1,4 @@
-/** All checks of a run: the cluster, then bench and its machine, then the requests. */
+/** All checks of a run: the cluster, then bench and its host, then the requests. */
 import { cpuSteal, eventLoopLag, gcPause, hostCpu, scheduleSlip } from './generator-checks.ts';
 import { equalMembers, lostWrites, oneOrder } from './drill-checks.ts';
 import { allParts } from './parts-check.ts';
@@ -18,7 +18,7 @@ export const upgradeChecks: readonly RunCheck[] = [newRelease, wayBack, equalDat
 /** Only for workloads with watchers. */
 export const watchChecks: readonly RunCheck[] = [everyEvent, compactedEvents, progressOrder, eventReading];
 
-/** Only for loads that several machines have sent. */
+/** Only for loads that several hosts sent. */
 export const partsChecks: readonly RunCheck[] = [allParts];
 
 export const runChecks: readonly RunCheck[] = [

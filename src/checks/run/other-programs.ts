@@ -1,5 +1,4 @@
-/** Checks whether bench and the servers had the machine for themselves. */
-import { formatNumber } from '../../base/figures.ts';
+/** Checks whether bench and the servers had the host to themselves. */
 import {
   cpuTakenWords,
   decidedByOthers,
@@ -11,10 +10,11 @@ import {
 import type { RunCause } from '../verdict.ts';
 import { known } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/run.gen.ts';
 import { check } from '../check.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
 
-/** The round in which others used the most CPU. Null in results of older releases. */
+/** The round in which other processes used the most CPU. Null in results of older versions. */
 function worstRound({ rounds, target }: RunEvidence) {
   const known = rounds.flatMap((round) => {
     const others = otherUsers(round, target);
@@ -25,24 +25,24 @@ function worstRound({ rounds, target }: RunEvidence) {
 
 export const otherPrograms: RunCheck = check({
   ...runRules['other-programs'],
-  needs: (evidence) => known(worstRound(evidence), 'not measured'),
+  needs: (evidence) => known(worstRound(evidence), text.notMeasured),
   judge: (worst, evidence) => {
     const { environment, rounds } = evidence;
     const cpu = cpuTakenWords(worst.others, environment.cpuCount);
     const disk = hasNeighbour(evidence) ? null : diskWriters(evidence);
-    const taken = [...(takeCpu(worst.others, environment.cpuCount) ? [cpu] : []), ...(disk === null ? [] : [disk])];
-    if (taken.length === 0) return { status: 'pass', evidence: cpu };
-    const where = rounds.length === 1 ? '' : `in round ${formatNumber(worst.round.round + 1)} `;
-    return { status: 'warn', evidence: `${where}${taken.join(', and ')}` };
+    const [usage, more] = takeCpu(worst.others, environment.cpuCount) ? [cpu, disk] : [disk, null];
+    if (usage === null) return { status: 'pass', evidence: cpu };
+    const round = rounds.length === 1 ? null : worst.round.round + 1;
+    return { status: 'warn', evidence: text.cpu.otherProcesses({ round, usage, more }) };
   },
 });
 
-/** Bench itself has started a program that writes to the disk. */
+/** Whether bench itself started a process that writes to the disk. */
 function hasNeighbour({ target, workload }: RunEvidence): boolean {
   return Boolean(target.variant?.neighbour) || workload.events.some(({ action }) => action === 'neighbour');
 }
 
-/** Who else wrote much to the disk of the servers; null for nobody. */
+/** Describes heavy writes by other processes to the servers' disk; null if there were none. */
 export function diskWriters({ rounds, target }: Pick<RunEvidence, 'rounds' | 'target'>): string | null {
   for (const round of target.sharesHost ? rounds : []) {
     const others = otherUsers(round, target);
@@ -51,7 +51,7 @@ export function diskWriters({ rounds, target }: Pick<RunEvidence, 'rounds' | 'ta
   return null;
 }
 
-/** Causes that a server may not have on a free machine. Others, such as a request that is too large, stay. */
+/** Causes that may disappear on an idle host, unlike a request that is too large. */
 const shortages: readonly string[] = [
   'host-cpu',
   'other-writers',
@@ -64,17 +64,16 @@ const shortages: readonly string[] = [
   'slow-watchers',
 ];
 
-/** Whether a load may not have had these causes on a free machine. Others here slow no server on another one. */
+/** Whether these causes may disappear on an idle host. Local processes cannot slow down a remote server. */
 export function areShortages(causes: readonly Pick<RunCause, 'id'>[], { sharesHost }: RunEvidence['target']): boolean {
   return causes.every(({ id }) => (sharesHost ? shortages.includes(id) : id === 'host-cpu'));
 }
 
-/** What others took all the time, if a load that failed for these causes might hold without them; null if not. */
+/** Describes sustained contention without which a load that failed for these causes might pass; null if none. */
 export function spoiltByOthers(
   { rounds, target, environment }: Pick<RunEvidence, 'rounds' | 'target' | 'environment'>,
   causes: readonly Pick<RunCause, 'id'>[],
 ): string | null {
   if (!areShortages(causes, target)) return null;
-  const taken = rounds.flatMap((round) => decidedByOthers(round, target, environment.cpuCount) ?? []);
-  return taken[0] ?? null;
+  return rounds.flatMap((round) => decidedByOthers(round, target, environment.cpuCount) ?? [])[0] ?? null;
 }

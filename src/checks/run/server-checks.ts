@@ -1,37 +1,32 @@
 /** Checks of the cluster during the load: members, leader and disks. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount } from '../../base/figures.ts';
 import type { TargetInfo } from '../../bench/result/result.ts';
-import { outagesOf, outageWords } from './outages.ts';
 import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/run.gen.ts';
 import { check, warnIf } from '../check.ts';
+import { describeOutage, outagesOf } from './outages.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
 
-/** A figure from the metrics of all members; `missing` says why they may not have it. */
+/** A value from the metrics of all members. `missing` is the reason if their metrics lack it. */
 function inMetrics<T>({ rounds, summary }: RunEvidence, value: T | null, missing: string): Seen<T> {
-  const { unavailable } = summary.server;
-  if (value === null) return unseen(unavailable === null ? missing : `no metrics from the server: ${unavailable}`);
-  const silent = rounds.flatMap(({ server }) =>
-    server.series.flatMap((each) => (each.unavailable === null ? [] : [[each.endpoint, each.unavailable] as const])),
-  );
-  return foundExcept(
-    value,
-    [...new Map(silent)].map(([name, why]) => ({ name, missing: why })),
-  );
+  const reason = summary.server.unavailable;
+  if (value === null) return unseen(reason === null ? missing : text.server.noMetrics({ reason }));
+  const unscraped = rounds
+    .flatMap(({ server }) => server.series)
+    .flatMap(({ endpoint: name, unavailable }) => (unavailable === null ? [] : { name, missing: unavailable }));
+  return foundExcept(value, [...new Map(unscraped.map((each) => [each.name, each])).values()]);
 }
 
-/** For what a drill does to members on purpose. */
-function withoutDrill<T>({ workload }: RunEvidence, seen: Seen<T>): Seen<T> {
-  return workload.events.length > 0 ? unseen('the drill takes members away') : seen;
+function outsideDrill<T>({ workload }: RunEvidence, seen: Seen<T>): Seen<T> {
+  return workload.events.length > 0 ? unseen(text.server.inDrill) : seen;
 }
 
 export const members: RunCheck = check({
   ...runRules.members,
-  needs: (evidence) => withoutDrill(evidence, found(evidence.rounds.flatMap(outagesOf))),
+  needs: (evidence) => outsideDrill(evidence, found(evidence.rounds.flatMap(outagesOf))),
   judge: (outages, { rounds, target }) => {
-    const seen = outages.map((outage) => outageWords(outage, rounds)).join('; ');
-    return warnIf(outages.length > 0, seen || formatCount(target.endpoints.length, 'member'));
+    const described = outages.map((outage) => describeOutage(outage, rounds)).join('; ');
+    return warnIf(outages.length > 0, described || text.server.members({ count: target.endpoints.length }));
   },
 });
 
@@ -40,22 +35,18 @@ export const leaderChanges: RunCheck = check({
   needs: (evidence) => {
     const { server } = evidence.summary;
     const seen = server.leaderChanges !== null || server.lostLeader ? server : null;
-    return withoutDrill(evidence, inMetrics(evidence, seen, 'the metrics of this load do not count them'));
+    return outsideDrill(evidence, inMetrics(evidence, seen, text.server.leaderChangesUnknown));
   },
   judge: ({ leaderChanges: count, lostLeader }) => {
-    if (count === 0 && !lostLeader) return { status: 'pass', evidence: 'no change' };
-    const changes = count === null ? [] : [formatCount(count, 'leader change')];
-    return {
-      status: 'warn',
-      evidence: [...changes, ...(lostLeader ? ['members without a leader'] : [])].join(', and '),
-    };
+    if (count === 0 && !lostLeader) return { status: 'pass', evidence: text.server.sameLeader };
+    return warnIf(true, count === null ? text.server.leaderless : text.server.leaderChanges({ count, lostLeader }));
   },
 });
 
-/** What the disks of members do again and again, each with its figure in the metrics. */
+/** The disk operations whose latency the members report. */
 export const diskFigures = [
-  { rule: runRules['wal-fsync-latency'], what: 'WAL fsync', field: 'walFsyncP99Ms' },
-  { rule: runRules['backend-commit-latency'], what: 'backend commit', field: 'backendCommitP99Ms' },
+  { rule: runRules['wal-fsync-latency'], what: text.server.walFsync, field: 'walFsyncP99Ms' },
+  { rule: runRules['backend-commit-latency'], what: text.server.backendCommit, field: 'backendCommitP99Ms' },
 ] as const;
 
 export type DiskFigure = (typeof diskFigures)[number];
@@ -64,51 +55,37 @@ export type DiskFigure = (typeof diskFigures)[number];
 export function diskCheck({ rule, what, field }: DiskFigure): RunCheck {
   return check({
     ...rule,
-    needs: (evidence) =>
-      inMetrics(evidence, evidence.summary.server[field], `${what} was not measured while requests ran`),
+    needs: (evidence) => inMetrics(evidence, evidence.summary.server[field], text.server.diskUnknown({ what })),
     judge: ({ median, max }, { target }) => {
-      const seen = `p99 ${formatDurationMs(median)}, at worst ${formatDurationMs(max)}`;
       const volatile = volatileStorage(target);
-      if (volatile !== null) return { status: 'skip', evidence: `${seen}, but ${volatile} is not a disk` };
-      return warnIf(median > rule.limits.ms, seen);
+      const evidence = text.server.diskLatency({ medianMs: median, maxMs: max, volatile });
+      return volatile === null ? warnIf(median > rule.limits.ms, evidence) : { status: 'skip', evidence };
     },
   });
 }
 
 /** File systems in memory, where an fsync costs nothing, and those of containers, which a cluster does not use. */
-const volatileFileSystems = new Set(['tmpfs', 'ramfs', 'overlay', 'overlayfs', 'aufs', 'devtmpfs']);
-const networkFileSystems = new Set(['nfs', 'nfs4', 'cifs', 'smb3', '9p', 'ceph', 'glusterfs', 'fuse.sshfs']);
+export const volatileFileSystems = new Set(['tmpfs', 'ramfs', 'overlay', 'overlayfs', 'aufs', 'devtmpfs']);
+export const networkFileSystems = new Set(['nfs', 'nfs4', 'cifs', 'smb3', '9p', 'ceph', 'glusterfs', 'fuse.sshfs']);
 
-export function isVolatileFileSystem(name: string): boolean {
-  return volatileFileSystems.has(name);
+/** The name of the file system if it is volatile; null if it is on a disk, or unknown. */
+export function volatileStorage({ storage }: TargetInfo): string | null {
+  return storage !== null && volatileFileSystems.has(storage.fileSystem) ? storage.fileSystem : null;
 }
 
-export function isNetworkFileSystem(name: string): boolean {
-  return networkFileSystems.has(name);
-}
-
-/** The name of the file system if it says nothing about a disk; null if it is on a disk, or unknown. */
-export function volatileStorage(target: TargetInfo): string | null {
-  const fileSystem = target.storage?.fileSystem ?? null;
-  return fileSystem !== null && isVolatileFileSystem(fileSystem) ? fileSystem : null;
-}
-
-/** `ext4 (/dev/vda1)`; null if the server's disk is unknown. */
-export function storageWords(target: TargetInfo): string | null {
-  if (target.storage === null) return null;
-  const { fileSystem, device } = target.storage;
-  return device === fileSystem ? fileSystem : `${fileSystem} (${device})`;
+/** `ext4 (/dev/vda1)`; null if the storage is unknown. */
+export function storageWords({ storage }: Pick<TargetInfo, 'storage'>): string | null {
+  if (storage === null) return null;
+  return storage.device === storage.fileSystem ? storage.fileSystem : `${storage.fileSystem} (${storage.device})`;
 }
 
 export const storage: RunCheck = check({
   ...runRules.storage,
-  needs: ({ target }) => known(storageWords(target), 'not known: bench did not start this server'),
-  judge: (words, { target }) => {
-    if (volatileStorage(target) !== null) {
-      const remedy = 'Repeat with --out on the file system that the cluster will use.';
-      return { status: 'skip', evidence: `the data was on ${words}, so this run says nothing about a disk`, remedy };
-    }
-    const isNetwork = isNetworkFileSystem(target.storage!.fileSystem);
-    return warnIf(isNetwork, isNetwork ? `the data was on ${words}, a network file system` : words);
+  needs: ({ target }) => known(storageWords(target), text.server.storageUnknown),
+  judge: (storage, { target }) => {
+    if (volatileStorage(target) !== null)
+      return { status: 'skip', evidence: text.server.volatileStorage({ storage }), remedy: text.server.volatileRemedy };
+    const isNetwork = networkFileSystems.has(target.storage!.fileSystem);
+    return warnIf(isNetwork, isNetwork ? text.server.networkStorage({ storage }) : storage);
   },
 });

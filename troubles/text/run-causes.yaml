@@ -1,0 +1,59 @@
+# Why the requests of a run failed or were late (src/checks/cause): each `cause` follows "because". Syntax: src/troubles/template.ts.
+server: the server
+roles:
+  server: the server {endpoint}
+  leader: the leader {endpoint}
+  member: member {endpoint}
+
+fault:
+  cause: '{problem}[ ({error})]'
+  remedy: '{remedy}[ The server log is {log} in the run directory.]'
+rejected:
+  cause: the server rejected requests with "{error}"
+  remedy: Search the server log for "{error}".
+  valuesUpTo: up to {maxBytes}
+
+outageRemedies:
+  down: Find the reason at the end of the log of {member}, then start it again.
+  restarted: Check the logs of {member} and of its supervisor (systemd, kubelet) to find out what stopped it.
+  silent: Check whether the process of {member} stalled (a paused VM, a hung disk) or its network was partitioned.
+  cut: Check the proxies, load balancers and firewalls between bench and {member}.
+  startedByBench: Find the reason at the end of the log of {member}, which is in the same directory as this report.
+quorumLost:
+  cause: 'the cluster lost quorum: {count} of {size} members were unavailable {when} ({members})'
+  remedy: Start {members} again. A cluster accepts writes only while more than half of its members are running.
+election: the leader changed {when}
+defragmentation: '{member} was defragmented {when}, which blocked its requests for {tookMs}'
+networkStall:
+  cause: all traffic between the members was blocked for {mostMs} {when}
+  remedy: No action is needed. The workload injects these stalls (network.stall).
+
+shortTimeout:
+  cause: requests time out after {timeoutMs}, and the median response takes {medianMs}
+  noResponse: requests time out after {timeoutMs}, and no response arrived in that time
+  remedy: Set the workload's timeout to 1s or more (the default is 5s).
+fewClients: '{clients} {clients|client|clients} can send at most {maxPerSec} at {meanMs} per response'
+overload:
+  cause: 'the server{isNetworkKnown||, or the network to it,} is saturated at {achievedPerSec}, and {clients|the|all} {clients} {clients|client was|clients were} waiting for responses'
+  remedy: Lower the rate, or give the server more CPU and a faster disk.
+lowOffer:
+  cause: the workload offered only {offeredPerSec}
+  remedy: Raise the workload's rate, or lower its minRate.
+slowNetwork:
+  cause: 'the network between bench and {member} is slow: even the fastest probe request took {mostMs} {when}'
+  remedy: Measure the round-trip time to the server with `ping`, and check the proxies and load balancers in between.
+slowMember:
+  cause: '{endpoint} took {ms} per response on average, and no other member more than {othersMs}'
+  remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.
+slowWatchers:
+  watchers: '{member} could not send watch events fast enough: {count} watchers were behind {when}'
+  events: '{member} could not send watch events fast enough: {count} {count|event was|events were} pending {when}'
+  remedy: Give the server more CPU, or reduce the number of clients that watch the same keys. One watcher per host can forward the events to the others.
+
+generatorStalled:
+  cause: the load generator stalled for {totalMs}[ {when}]
+  remedy: Repeat the run. If the stall recurs, run bench on a host with idle cores.
+steal: other virtual machines took up to {stolenShare} of the CPU {when} (steal)
+otherProcesses: other processes used up to {cores} of {cpuCount} cores {when}, and no core was idle
+cpuSaturated: "the CPUs of {sharesHost|this host|the load generator's host} were saturated {when}[ ({usage})]"
+slowDisk: '[{writers}, and ]{what} p99[ of {member}] rose to {p99Ms} {when} (etcd recommends under {limitMs})'
