@@ -764,21 +764,21 @@ export const historyRules = {
 export const machineRules = {
   "load": {
     "id": "load",
-    "why": "A machine that does not carry the load alone will not carry it beside anything else.",
-    "remedy": "Take a faster machine, or check for a smaller load.",
-    "title": "The machine carries the load",
+    "why": "A host that cannot sustain the load while idle will not sustain it next to other workloads.",
+    "remedy": "Use a faster host, or check for a smaller load.",
+    "title": "The host sustains the load",
     "threshold": "90 % of the rate, no put above 500 ms, no error",
     "warns": "less than 90 % of the rate, a put above 500 ms, or an error; fails",
     "source": "etcdctl check perf",
     "remedies": {
-      "untested": "To look at that etcd without a load, use --endpoints local. To test the machine all the same, add --yes, at a quiet hour."
+      "untested": "To check the running etcd without a load, use --endpoints local. To test the host anyway, add --yes, and run it off-peak."
     }
   },
   "cpu-steal": {
     "id": "cpu-steal",
-    "why": "etcd stands still while others run, whatever its settings, and so does this measurement.",
-    "remedy": "Use dedicated CPUs, or repeat at a quieter time.",
-    "title": "Other virtual machines leave the CPU to this one",
+    "why": "etcd stalls while other virtual machines use the CPU, regardless of its configuration, and so does this measurement.",
+    "remedy": "Use dedicated CPUs, or repeat the check at a quieter time.",
+    "title": "CPU steal is low",
     "threshold": "{stealFractionMax} steal",
     "warns": "other virtual machines take more than {stealFractionMax} of the CPU",
     "limits": {
@@ -787,11 +787,11 @@ export const machineRules = {
   },
   "longest-sync": {
     "id": "longest-sync",
-    "why": "The leader sends no heartbeat while its log waits, and the others elect another one.",
+    "why": "The leader sends no heartbeats while it waits for a WAL fsync, so the followers elect a new leader.",
     "remedy": "Use a local SSD that nothing else writes to.",
-    "title": "The disk never stands still for long",
-    "threshold": "no sync above {syncMsMax} ms",
-    "warns": "one sync takes longer than {syncMsMax} ms; fails",
+    "title": "The disk has no long stalls",
+    "threshold": "no fsync above {syncMsMax} ms",
+    "warns": "one fsync takes longer than {syncMsMax} ms; fails",
     "limits": {
       "syncMsMax": 500
     },
@@ -800,19 +800,19 @@ export const machineRules = {
   },
   "storage": {
     "id": "storage",
-    "why": "What is on tmpfs or in a container is lost with it, and on a network file system a sync costs too much.",
+    "why": "Data on tmpfs is lost at a reboot, and data in a container is deleted with it. On a network file system, fsync is too slow.",
     "remedy": "Use a local disk.",
-    "title": "The directory is on a disk such as etcd needs",
+    "title": "The directory is on a local disk",
     "threshold": "no tmpfs, no overlay, no network file system",
-    "warns": "the layer of a container, or a network file system",
+    "warns": "a container's writable layer, or a network file system",
     "source": "etcd's hardware guide"
   },
   "steady-disk": {
     "id": "steady-disk",
-    "why": "Something else uses the disk, or its burst credits ran out: the next measurement may say the opposite.",
-    "title": "The disk is as fast each time",
-    "threshold": "three windows within a factor of {steadyFactor}, where one is too slow",
-    "warns": "too slow at one moment, and {steadyFactor} times as fast at another",
+    "why": "Another process uses the disk, or its burst credits ran out. The next measurement may give the opposite result.",
+    "title": "Disk performance is consistent",
+    "threshold": "three windows within a factor of {steadyFactor}, if one is too slow",
+    "warns": "too slow in one window, and {steadyFactor} times as fast in another",
     "limits": {
       "steadyFactor": 3
     }
@@ -821,7 +821,7 @@ export const machineRules = {
     "id": "sync-latency",
     "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
     "remedy": "Use a faster SSD.",
-    "title": "A sync takes under {ms} ms",
+    "title": "An fsync takes under {ms} ms",
     "threshold": "p99 of {ms} ms",
     "warns": "a p99 above {ms} ms",
     "limits": {
@@ -832,11 +832,11 @@ export const machineRules = {
   },
   "sync-rate": {
     "id": "sync-rate",
-    "why": "Writes queue up behind the log.",
+    "why": "Writes queue up while they wait for the WAL.",
     "remedy": "Use a faster SSD.",
-    "title": "The disk makes enough syncs",
-    "threshold": "50 a second for s and m, 500 for l and xl",
-    "warns": "fewer than 50 syncs a second; 500 for `l` and `xl`",
+    "title": "The disk completes enough fsyncs",
+    "threshold": "50 per second for s and m, 500 for l and xl",
+    "warns": "fewer than 50 fsyncs per second; 500 for `l` and `xl`",
     "source": "etcd's hardware guide",
     "trouble": "slow-disk"
   },
@@ -844,9 +844,9 @@ export const machineRules = {
     "id": "other-writers",
     "why": "A sync waits for what others have written, so their peaks are etcd's pauses.",
     "remedy": "Give etcd a disk of its own, or move them to another one.",
-    "title": "The disk is for etcd alone",
-    "threshold": "others write under {otherBytesMax} a second",
-    "warns": "others write more than {otherBytesMax} a second to the disk",
+    "title": "The disk is dedicated to etcd",
+    "threshold": "other processes write under {otherBytesMax} per second",
+    "warns": "other processes write more than {otherBytesMax} per second to the disk",
     "limits": {
       "otherBytesMax": 5242880
     },
@@ -857,9 +857,9 @@ export const machineRules = {
     "id": "io-priority",
     "why": "Its log is written after everything else, and heartbeats wait for it.",
     "remedy": "Raise it for every thread, as root: \"ionice -p PID\" alone reaches one. In the systemd unit it is IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
-    "title": "etcd does not wait behind others for the disk",
-    "threshold": "no class idle, and no priority below the usual 4",
-    "warns": "an etcd that runs here has a low I/O priority",
+    "title": "etcd has at least the default I/O priority",
+    "threshold": "not the idle class, and no priority lower than the default of 4",
+    "warns": "a local etcd has a low I/O priority",
     "source": "etcd's tuning guide",
     "trouble": "io-priority"
   },
@@ -867,7 +867,7 @@ export const machineRules = {
     "id": "free-space",
     "why": "etcd ends when its disk is full, and a defragmentation needs the room of a second database.",
     "remedy": "Make room.",
-    "title": "The disk has room for the database",
+    "title": "The disk has enough free space",
     "threshold": "{freeBytesMin} free, and never less than {segmentBytes}",
     "warns": "less than {freeBytesMin} free; {segmentBytes} fails",
     "limits": {
@@ -879,7 +879,7 @@ export const machineRules = {
   },
   "cores": {
     "id": "cores",
-    "why": "Heartbeats and requests wait for a core when many clients come at once.",
+    "why": "Heartbeats and requests wait for a core when many clients are active at once.",
     "title": "There are enough cores",
     "threshold": "2 for s, 4 for m, 8 for l, 16 for xl",
     "warns": "fewer than 2, 4, 8 or 16",
@@ -889,9 +889,9 @@ export const machineRules = {
     "id": "cpu-quota",
     "why": "When its share of 100 ms is used up, etcd stands still until the next 100 ms, and heartbeats are late.",
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container; requests.cpu alone does no harm.",
-    "title": "No quota holds the CPU back",
-    "threshold": "none below the cores of the guide, or used up in {heldBackShareMax} of its periods",
-    "warns": "a quota holds the CPU back",
+    "title": "No CPU limit throttles etcd",
+    "threshold": "no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods",
+    "warns": "a CPU limit is too low, or throttles etcd",
     "limits": {
       "heldBackShareMax": 0.05
     },
@@ -899,7 +899,7 @@ export const machineRules = {
   },
   "memory": {
     "id": "memory",
-    "why": "etcd maps its whole database into memory; without room for it reads wait for the disk.",
+    "why": "etcd memory-maps its database. If the database does not fit in memory, reads wait for the disk.",
     "title": "There is enough memory",
     "threshold": "8 GB for s, 16 for m, 32 for l, 64 for xl",
     "warns": "less than 8, 16, 32 or 64 GB",
@@ -907,20 +907,20 @@ export const machineRules = {
   },
   "swap": {
     "id": "swap",
-    "why": "A member whose memory was swapped out answers too late, and loses the lead.",
-    "remedy": "swapoff -a, and remove it from /etc/fstab.",
-    "title": "There is no swap",
+    "why": "A member whose memory was swapped out responds late and loses leadership.",
+    "remedy": "Run swapoff -a, and remove the swap entry from /etc/fstab.",
+    "title": "Swap is disabled",
     "threshold": "none",
     "warns": "any",
-    "source": "own; Kubernetes asks for it too"
+    "source": "own; Kubernetes also requires it"
   },
   "file-limit": {
     "id": "file-limit",
-    "why": "Each client connection is an open file; beyond the limit etcd refuses new ones.",
-    "remedy": "Set LimitNOFILE=65536 in the systemd unit of etcd. This is the limit of your shell, the unit may have its own.",
-    "title": "Enough files may be open",
+    "why": "Each client connection uses a file descriptor. At the limit, etcd cannot accept new connections.",
+    "remedy": "Set LimitNOFILE=65536 in etcd's systemd unit. This check reads the limit of your shell; the unit may set a different one.",
+    "title": "The open file limit is high enough",
     "threshold": "{openFilesMin}",
-    "warns": "fewer than {openFilesMin} files may be open",
+    "warns": "the open file limit is below {openFilesMin}",
     "limits": {
       "openFilesMin": 10000
     }
@@ -930,10 +930,10 @@ export const machineRules = {
 export const runRules = {
   "members": {
     "id": "members",
-    "why": "While a member is away the others carry its load, and one more loss may end the quorum.",
-    "remedy": "Look in the log of the member that was away for the reason.",
-    "title": "Every member answered throughout",
-    "threshold": "no member away",
+    "why": "While a member is unavailable, the others serve its clients, and one more failure may cause quorum loss.",
+    "remedy": "Check the server log of the unavailable member for the reason.",
+    "title": "Every member responded throughout",
+    "threshold": "no member unavailable",
     "trouble": "member-silent"
   },
   "leader-changes": {
@@ -970,16 +970,16 @@ export const runRules = {
   },
   "storage": {
     "id": "storage",
-    "why": "On tmpfs an fsync costs nothing, on a network file system it costs too much.",
-    "remedy": "Repeat with --out on a local disk. etcd needs one.",
-    "title": "The data was on a disk such as a cluster has",
+    "why": "On tmpfs, fsync takes no time. On a network file system, it is too slow.",
+    "remedy": "Repeat the run with --out on a local disk, which etcd requires.",
+    "title": "The data was on a local disk",
     "threshold": "no tmpfs, no overlay, no network file system"
   },
   "cpu-steal": {
     "id": "cpu-steal",
-    "why": "Server and generator stand still while other virtual machines run, whatever their settings.",
-    "remedy": "Use a machine with dedicated CPUs, or repeat at a quieter time.",
-    "title": "Other virtual machines left the CPU to this one",
+    "why": "The server and the load generator stall while other virtual machines use the CPU, regardless of their configuration.",
+    "remedy": "Use a host with dedicated CPUs, or repeat the run at a quieter time.",
+    "title": "CPU steal was low",
     "threshold": "up to {stealFractionMax} steal",
     "limits": {
       "stealFractionMax": 0.02
@@ -987,8 +987,8 @@ export const runRules = {
   },
   "host-cpu": {
     "id": "host-cpu",
-    "why": "Without an idle core, requests and replies wait for one, and latency measures that wait.",
-    "title": "The machine had CPU to spare",
+    "why": "Without an idle core, requests and responses wait for the CPU, and the latency includes that wait.",
+    "title": "The host had CPU to spare",
     "threshold": "under {cpuFractionFull} busy",
     "limits": {
       "cpuFractionFull": 0.9
@@ -996,16 +996,16 @@ export const runRules = {
   },
   "other-programs": {
     "id": "other-programs",
-    "why": "What others take is missing to the server, so the same run gives other figures without them.",
-    "remedy": "Stop other programs on this machine, and repeat.",
-    "title": "No other program took much of this machine",
-    "threshold": "under a quarter of the cores, and under 10 MiB a second to the disk"
+    "why": "Other processes compete with the server for CPU and disk, so the results differ from those on an idle host.",
+    "remedy": "Stop other processes on this host, and repeat the run.",
+    "title": "No other process put a heavy load on this host",
+    "threshold": "under a quarter of the cores, and under 10 MiB per second of disk writes"
   },
   "schedule-slip": {
     "id": "schedule-slip",
-    "why": "Latency counts from the planned time, so requests that leave late make the target look worse than it is.",
-    "remedy": "Run bench on an idle machine with more cores, or lower the rate.",
-    "title": "Requests left on time",
+    "why": "Latency is measured from the scheduled time, so requests that are sent late make the target look slower than it is.",
+    "remedy": "Run bench on an idle host with more cores, or lower the rate.",
+    "title": "Requests were sent on schedule",
     "threshold": "up to {slipMsMax} ms late at p99, at most {behindFractionMax} never sent",
     "limits": {
       "slipMsMax": 5,
@@ -1016,7 +1016,7 @@ export const runRules = {
     "id": "gc-pause",
     "why": "Nothing is sent or read during a pause, which looks as if the server had stalled.",
     "remedy": "Lower --clients or the size of values.",
-    "title": "Garbage collection in the generator was short",
+    "title": "Garbage collection in the load generator was short",
     "threshold": "no pause above {gcPauseMsMax} ms",
     "limits": {
       "gcPauseMsMax": 20
@@ -1024,10 +1024,10 @@ export const runRules = {
   },
   "event-loop-lag": {
     "id": "event-loop-lag",
-    "why": "A blocked generator sends late and reads replies late.",
-    "remedy": "Run bench on a machine with idle cores.",
-    "title": "The generator was never blocked for long",
-    "threshold": "blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in all, or {stoodStillMsMin} ms",
+    "why": "A blocked load generator sends requests late and reads responses late.",
+    "remedy": "Run bench on a host with idle cores.",
+    "title": "The load generator was never blocked for long",
+    "threshold": "blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in total, or {stoodStillMsMin} ms",
     "limits": {
       "lagMsMax": 5,
       "stoodStillFractionMax": 0.01,
@@ -1036,23 +1036,23 @@ export const runRules = {
   },
   "errors": {
     "id": "errors",
-    "why": "Latency shows requests that were answered, or that hung: those that were refused at once are missing in it.",
-    "remedy": "Look for the reason in the server's log.",
+    "why": "Latency covers requests that succeeded or hung. It excludes requests that were rejected immediately.",
+    "remedy": "Check the server log for the reason.",
     "title": "Every request succeeded",
     "threshold": "no errors, as in etcdctl check perf",
     "remedies": {
       "DeadlineExceeded": "Lower the rate until the server keeps up.",
-      "Unavailable": "Look for elections and restarts in the server's log.",
+      "Unavailable": "Check the server log for elections and restarts.",
       "ResourceExhausted": "Run `etcdctl alarm list`. If it shows no NOSPACE, lower the rate.",
-      "Unauthenticated": "Let tokens live longer than the load (etcd: `--auth-token=jwt,…,ttl=1h`; the default is 5 minutes).",
+      "Unauthenticated": "Set the token TTL longer than the run (etcd: `--auth-token=jwt,…,ttl=1h`; the default is 5 minutes).",
       "PermissionDenied": "Grant the user readwrite on the prefix of the run (--prefix).",
-      "drill": "A drill costs requests; its report says which event stopped writes for how long."
+      "drill": "Failed requests are expected in a drill. The report shows which event stopped writes, and for how long."
     }
   },
   "clients": {
     "id": "clients",
-    "why": "When all clients wait for replies, more requests cannot leave, however fast the server is.",
-    "remedy": "Repeat with more --clients. If the rate stays the same, the server is the limit.",
+    "why": "While all clients wait for responses, no more requests can be sent, however fast the server is.",
+    "remedy": "Repeat with more --clients. If the rate stays the same, the server is the bottleneck.",
     "title": "A client was free for every request",
     "threshold": "under {busyFraction} of the clients busy",
     "limits": {
@@ -1061,9 +1061,9 @@ export const runRules = {
   },
   "parts": {
     "id": "parts",
-    "why": "The servers had less to do than planned.",
-    "remedy": "See in the log of that part why, and repeat.",
-    "title": "All parts have sent their share",
+    "why": "The servers received less load than planned.",
+    "remedy": "Check the log of the missing part for the reason, and repeat the run.",
+    "title": "All parts sent their share of the load",
     "threshold": "up to {missingShareMax} of the load missing",
     "limits": {
       "missingShareMax": 0.25
@@ -1071,59 +1071,87 @@ export const runRules = {
   },
   "lost-writes": {
     "id": "lost-writes",
-    "why": "A write that is lost after its acknowledgement is lost for the application too.",
-    "remedy": "Look for disks that acknowledge a sync before it is done.",
-    "title": "Every acknowledged write is still there",
-    "threshold": "none may be lost: etcd acknowledges what a majority has on its disks",
+    "why": "Applications do not retry an acknowledged write, so its loss is permanent.",
+    "remedy": "Check for disks that acknowledge an fsync before the data is durable.",
+    "title": "No acknowledged write was lost",
+    "threshold": "none may be lost: etcd acknowledges a write once a quorum has it on disk",
     "effect": "wrong-data"
   },
   "one-order": {
     "id": "one-order",
-    "why": "A member that answers from the past, or a second leader, breaks locks and elections that are built on etcd.",
-    "remedy": "Keep result.json, which has all calls, and report it to the makers.",
-    "title": "Reads and writes have one order",
-    "threshold": "etcd promises that a read finds the last write, whichever member is asked",
+    "why": "Stale reads or a second leader break the locks and elections that are built on etcd.",
+    "remedy": "Keep result.json, which records all calls, and report the bug to the server's maintainers.",
+    "title": "Reads and writes are linearizable",
+    "threshold": "etcd guarantees that a read returns the latest write, on any member",
     "effect": "wrong-data"
   },
   "equal-members": {
     "id": "equal-members",
-    "why": "A member that does not catch up is no reserve for the next failure.",
-    "remedy": "Look into the log of the member that is behind, and compare `etcdctl endpoint status --cluster`.",
+    "why": "A member that does not catch up provides no fault tolerance for the next failure.",
+    "remedy": "Check the server log of the member that is behind, and compare `etcdctl endpoint status --cluster`.",
     "title": "All members catch up after the drill",
     "threshold": "within 30 s after one more write"
   },
   "events": {
     "id": "events",
     "why": "A controller or a cache that misses an event stays wrong until it lists all keys again.",
-    "remedy": "Update etcd: before 3.4.38 and 3.5.22, watches can lose events or get them twice.",
-    "title": "Every watcher got every event once, in order",
-    "threshold": "etcd promises it, also after a watcher has gone on at another member",
+    "remedy": "Upgrade etcd. Before 3.4.38 and 3.5.22, watches can lose or duplicate events.",
+    "title": "Every watcher received every event once, in order",
+    "threshold": "etcd guarantees this, even after a watcher resumes on another member",
     "effect": "wrong-data"
   },
   "compacted-events": {
     "id": "compacted-events",
     "why": "The client has to list all keys again, which is a heavy request when many clients do it at once.",
-    "remedy": "Keep more history: a longer --auto-compaction-retention.",
-    "title": "No event was compacted before its watcher could get it",
+    "remedy": "Increase --auto-compaction-retention to keep more history.",
+    "title": "No event was compacted before its watcher received it",
     "threshold": "none"
   },
   "watch-progress": {
     "id": "watch-progress",
-    "why": "A client that believes the notification, and then goes on from there, misses these events.",
-    "remedy": "Update etcd to 3.4.25, 3.5.8 or later.",
-    "title": "Progress notifications came after the events that they promise",
-    "threshold": "none early: etcd 3.4.25, 3.5.8 and later keep to it",
+    "why": "A client that resumes from the revision in the notification misses these events.",
+    "remedy": "Upgrade etcd to 3.4.25, 3.5.8 or later.",
+    "title": "Progress notifications arrived after the events that they cover",
+    "threshold": "none early: etcd 3.4.25, 3.5.8 and later guarantee this",
     "effect": "wrong-data"
   },
   "event-reading": {
     "id": "event-reading",
-    "why": "Events that wait for bench look as if the server had sent them late.",
-    "remedy": "Use fewer watchers or a lower rate, or a machine with more cores.",
-    "title": "Bench read events as they came",
-    "threshold": "without CPU time for it in at most {delayedFractionMax} of the load",
+    "why": "Events that bench reads late look as if the server had sent them late.",
+    "remedy": "Use fewer watchers or a lower rate, or a host with more cores.",
+    "title": "The load generator read events promptly",
+    "threshold": "short of CPU time during at most {delayedFractionMax} of the load",
     "limits": {
       "delayedFractionMax": 0.05
     }
+  },
+  "new-release": {
+    "id": "new-release",
+    "why": "If a second member fails to start, the cluster loses quorum.",
+    "title": "Every member starts with the new version, and keeps its member list",
+    "threshold": "also after a Raft snapshot and another restart",
+    "effect": "no-writes"
+  },
+  "way-back": {
+    "id": "way-back",
+    "why": "Without a rollback, only a restore from backup recovers from a bug in the new version.",
+    "title": "Members can be rolled back to the old version",
+    "threshold": "while one member runs the old version; after \"downgrade enable\" in 3.6 and later"
+  },
+  "equal-data": {
+    "id": "equal-data",
+    "why": "Clients get different responses from different members.",
+    "title": "All members have the same data",
+    "threshold": "equal key hashes before the upgrade and after each stage",
+    "effect": "wrong-data"
+  },
+  "leases": {
+    "id": "leases",
+    "why": "The holder of a lock or session loses it without noticing.",
+    "remedy": "Keep the run directory, and report the bug to the server's maintainers.",
+    "title": "No lease expires early",
+    "threshold": "none: a new leader resets each lease to its full TTL",
+    "effect": "wrong-data"
   }
 } as const satisfies Record<string, Rule>;
 

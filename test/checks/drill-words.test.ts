@@ -160,5 +160,5 @@ it('fails when a read finds an old value after a new one was acknowledged', () =
   expect(verdictOn({ ...drill, history: [...written, call(30, null, 2, 2)] }).verdict).toBe('MEASURED');
   const { verdict, cause } = verdictOn({ ...drill, history: [...written, call(30, null, 1, 1)] });
   expect(verdict).toBe('FAIL');
-  expect(cause).toContain('no order explains what clients were told of history/17, from 10 µs on');
+  expect(cause).toContain('history/17 are not linearizable, starting at 10 µs');
 });

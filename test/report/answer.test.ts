@@ -54,7 +54,7 @@ it('advises to change nothing but the other programs when they took much of the 
   const rounds = result.rounds.map((round) => ({ ...round, host: { ...round.host, programs, others } }));
   const noThresholds = { ...result, rounds, workload: { ...result.workload, thresholds: {} } };
   const [, next = ''] = renderHtml(reportOf(noThresholds)).split('<h2>What to do next</h2>');
-  expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop other programs on this machine, and repeat.');
+  expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop other processes on this host, and repeat the run.');
 });
 
 it('names the second time of a load once more', () => {

@@ -40,7 +40,7 @@ it('any workload gets an upgrade, watchers and leases, and lasts as long as that
   expect(told).not.toContain('ended before the rehearsal');
   expect(stderr.match(/(follower|leader) gets bench node \(new\)/g)).toHaveLength(4);
   const run = await onlyRun(out);
-  expect(await readFile(join(run, 'report.html'), 'utf8')).toContain('No lease ends before its time');
+  expect(await readFile(join(run, 'report.html'), 'utf8')).toContain('No lease expires early');
   expect((await bench('report', run)).stdout).toContain('all back to bench node');
   expect(serversBelow(out)).toEqual([]);
 });
@@ -125,7 +125,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     await symlink(join(plan.data['infra1']!, 'member'), join(linked, 'member'));
     const { code, stdout } = await startRehearsal({ ...plan, data: { ...plan.data, infra1: linked } }).ended;
     expect(inOneLine(stdout)).toMatch(
-      /^FAIL .* infra1 ended with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Because it takes members for learners .* It starts again with the release that it had\. .*3\.5\.26/,
+      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Because it takes members for learners .* It starts again with the release that it had\. .*3\.5\.26/,
     );
     expect({ code, calls, contents: await contents() }).toEqual({ code: 1, calls: 0, contents: before });
   });

@@ -186,8 +186,8 @@ describe.skipIf(refusal !== '')(`a slow disk${refusal}`, () => {
     const neighbour = spawn('sh', ['-c', write], { stdio: 'ignore', detached: true });
     try {
       const seen = await troubles('--no-load', '--quick', '--yes', '--dir', disk!);
-      expect(seen['sync-latency']).toMatch(/^a sync needs [\d.]+ m?s \(p99\)/);
-      expect(seen['other-writers']).toMatch(/^others write [\d.]+ MiB a second to this disk, (sh|dd) most of all$/);
+      expect(seen['sync-latency']).toMatch(/^fsync p99 is [\d.]+ m?s/);
+      expect(seen['other-writers']).toMatch(/ write [\d.]+ MiB per second .* (sh|dd)$/);
     } finally {
       process.kill(-neighbour.pid!, 'SIGKILL');
       await once(neighbour, 'close');
