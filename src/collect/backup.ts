@@ -39,7 +39,7 @@ export async function gatherBackup(path: string): Promise<Seen<BackupEvidence>> 
     return file === null ? unseen(`${path} holds no snapshot (*.db)`) : found(await examine(file));
   } catch (thrown) {
     const remedy = 'give a snapshot, or a folder with snapshots';
-    throw new Failure('BACKUP', `--backup ${path} cannot be read: ${systemReason(thrown)}`, { remedy });
+    throw new Failure('BACKUP', `--backup ${path} cannot be read: ${systemReason(thrown)}`, { remedy, cause: thrown });
   }
 }
 

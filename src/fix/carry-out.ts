@@ -4,7 +4,6 @@ import { AlarmRequest_AlarmAction, AlarmType } from '../api/gen/etcdserverpb/mai
 import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
 import { Failure, messageOf } from '../base/failure.ts';
-import { formatBytes } from '../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import {
@@ -17,6 +16,7 @@ import {
 } from '../checks/repairs/preconditions.ts';
 import { answering } from '../checks/repairs/print-steps.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
+import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 import { addMember, awaitHand, moveLeader, removeMember } from './member-steps.ts';
 import { blocked, demandMajority, refused, type StepContext, stuck } from './procedure.ts';
@@ -36,7 +36,7 @@ export interface Outcome {
 export async function carryOut(step: RepairStep, context: StepContext): Promise<Outcome> {
   const evidence = hasPreconditions(step) ? await context.cluster.look() : null;
   const pointless = evidence && (await checkPreconditions(step, evidence, context));
-  if (pointless !== null) return { text: `skipped: ${pointless.reason}`, isSkipped: true };
+  if (pointless !== null) return { text: text.outcome.skipped(pointless), isSkipped: true };
   return { text: await run(step, evidence, context), isSkipped: false };
 }
 
@@ -54,8 +54,10 @@ async function checkPreconditions(
   if (blocker !== null) throw blocked(blocker);
   for (const each of unmet) {
     if (each.state !== 'unknown' || each.confirmations.length === 0 || (await confirm(each))) continue;
-    const flags = each.confirmations.map((word) => `--confirm ${word} if ${confirmations[word]}`);
-    throw refused(`bench cannot check this itself: ${each.check}`, `run this again with ${flags.join(', or with ')}`);
+    const flags = each.confirmations
+      .map((answer) => text.confirmFlag({ answer, condition: confirmations[answer] }))
+      .reduce((first, second) => text.confirmFlags({ first, second }));
+    throw refused(text.unconfirmed(each), text.unconfirmedRemedy({ flags }));
   }
   return null;
 }
@@ -91,14 +93,14 @@ async function run(step: RepairStep, evidence: ClusterEvidence | null, context: 
  */
 async function compact(revision: number, cluster: FixedCluster): Promise<string> {
   for (const member of answering(await cluster.look())) {
-    if (member.isLearner) continue; // it refuses
+    if (member.isLearner) continue; // learners reject it
     try {
       await cluster.on(member, KV.Compact, { revision, physical: true }, compactMsMax);
     } catch (thrown) {
       if (!messageOf(thrown).includes('has been compacted')) throw thrown;
     }
   }
-  return 'compacted';
+  return text.outcome.compacted;
 }
 
 async function defragment(
@@ -111,16 +113,12 @@ async function defragment(
     await cluster.on(member, Maintenance.Defragment, {}, defragmentMsMax);
   } catch (thrown) {
     if (thrown instanceof Failure && thrown.code === 'FIX_REFUSED') throw thrown;
-    const restart = survivesFullDisk(member)
-      ? ''
-      : `, restart etcd there (this version crashes at its next read or write)`;
-    throw stuck(
-      `defragmenting ${member.name} failed: ${messageOf(thrown).replace(/^.* desc = /, '')}`,
-      `defragment no other member. On ${member.name}, check the free disk space, delete any member/snap/db.tmp.* file${restart}, and run this again`,
-    );
+    const error = messageOf(thrown).replace(/^.* desc = /, '');
+    const remedy = text.defrag.failedRemedy({ member, isFragile: !survivesFullDisk(member) });
+    throw stuck(text.defrag.failed({ member, error }), remedy);
   }
   const { dbSizeBytes } = await cluster.caughtUp(member, leader ?? member);
-  return `${formatBytes(dbSize)} became ${formatBytes(dbSizeBytes)}`;
+  return text.outcome.defragmented({ beforeBytes: dbSize, afterBytes: dbSizeBytes });
 }
 
 /** If a quota is still full, the next put raises the alarm again: this shows it at once. */
@@ -134,9 +132,9 @@ async function disarm(name: 'NOSPACE' | 'CORRUPT', cluster: FixedCluster): Promi
   try {
     await cluster.onLeader(KV.Put, { key, value: utf8('written by bench fix') });
   } catch (thrown) {
-    if (messageOf(thrown).includes('space exceeded')) return 'there is still too little room';
+    if (messageOf(thrown).includes('space exceeded')) return text.outcome.stillFull;
     throw thrown;
   }
   await cluster.onLeader(KV.DeleteRange, { key });
-  return 'a write works';
+  return text.outcome.writable;
 }

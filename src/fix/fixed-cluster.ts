@@ -2,7 +2,7 @@
 import type { DeepPartial } from '../api/message.ts';
 import { Maintenance, type UnaryMethod } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
-import { messageOf } from '../base/failure.ts';
+import { ExitCode, Failure, messageOf } from '../base/failure.ts';
 import { endpointOf, isLocal } from '../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence, StatusEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
@@ -12,13 +12,17 @@ import { targetFailure } from '../client/control.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import { withUniqueNames } from '../checks/state/unique-names.ts';
 import type { Client } from '../client/client.ts';
+import { text } from '../troubles/text/fix.gen.ts';
 import { onlyRoot, stuck } from './procedure.ts';
 
-/** A member that was defragmented has to read the log again that it missed. */
+/** After a defragmentation, a member has to apply the Raft entries that it missed. */
 const caughtUpMsMax = 120_000;
 const pollMs = 500;
-/** Between two pieces of a snapshot. */
+/** Between two chunks of a snapshot. */
 const silentMsMax = 120_000;
+
+/** Has a type of its own, because a membership change retries it. */
+export class NoLeader extends Failure {}
 
 export class FixedCluster {
   readonly #options: GatherOptions;
@@ -29,7 +33,7 @@ export class FixedCluster {
     this.#calls = new ServerCalls(options.user, options.logsInAtEach);
   }
 
-  /** The same cluster, which is still found when those are away that were named. A password goes to no new place. */
+  /** Adds these members as endpoints, for when the given ones are down. The password is sent to no new address. */
   alsoAt(members: readonly MemberEvidence[]): FixedCluster {
     const { endpoints } = this.#options;
     const places = members.map((member) => this.#placeOf(member));
@@ -53,7 +57,7 @@ export class FixedCluster {
   ): Promise<R> {
     const place = this.#placeOf(member);
     try {
-      await this.#calls.login([place]); // first, as newer releases tell nobody else who they are
+      await this.#calls.login([place]); // first: newer versions report their status only to authenticated users
       const { clusterId } = await this.#calls.identify(place);
       return await this.#calls.onMember({ clusterId, memberId: member.id }, [place], (server) =>
         server.unary(method, request, timeoutMs),
@@ -68,7 +72,7 @@ export class FixedCluster {
     return this.#calls.clientOf(member.id, [this.#placeOf(member)]);
   }
 
-  /** All that this member has, in pieces, with a hash at the end. */
+  /** Streams the member's database, followed by its checksum. */
   async *snapshot(member: MemberEvidence): AsyncGenerator<Uint8Array> {
     const client = await this.clientOf(member);
     const silence = new AbortController();
@@ -80,9 +84,7 @@ export class FixedCluster {
         timer.refresh();
       }
     } catch (thrown) {
-      throw silence.signal.aborted
-        ? stuck(`${member.name} sends nothing any more`, 'run this again')
-        : failureOf(thrown);
+      throw silence.signal.aborted ? stuck(text.cluster.snapshotStalled({ member }), text.runAgain) : failureOf(thrown);
     } finally {
       clearTimeout(timer);
       await client.close();
@@ -92,27 +94,21 @@ export class FixedCluster {
   /** Calls the leader, which needs no other member for an answer. */
   async onLeader<Q, R>(method: UnaryMethod<Q, R>, request: DeepPartial<Q>, timeoutMs?: number): Promise<R> {
     const { leader } = quorumStateOf(await this.look());
-    if (leader === null) throw stuck('there is no leader now', 'wait for the election, and start again');
-    return this.on(leader, method, request, timeoutMs);
+    if (leader !== null) return this.on(leader, method, request, timeoutMs);
+    const { noLeader, noLeaderRemedy: remedy } = text.cluster;
+    throw new NoLeader('FIX_STUCK', noLeader, { exitCode: ExitCode.fail, remedy });
   }
 
   /** Waits until the member answers and has all that the leader had when this was called. */
   async caughtUp(member: MemberEvidence, leader: MemberEvidence): Promise<StatusEvidence> {
     const untilMs = nowMs() + caughtUpMsMax;
-    const goal = await this.#applied(leader);
+    const goal = (await this.status(leader))?.appliedIndex ?? 0;
     while (nowMs() < untilMs) {
       const status = await this.status(member);
-      if (status !== null && status.appliedIndex >= (goal ?? 0)) return status;
+      if (status !== null && status.appliedIndex >= goal) return status;
       await sleep(pollMs);
     }
-    throw stuck(
-      `${member.name} has not caught up within ${caughtUpMsMax / 60_000} minutes`,
-      'look at its log, and start again when it has',
-    );
-  }
-
-  async #applied(member: MemberEvidence): Promise<number | null> {
-    return (await this.status(member))?.appliedIndex ?? null;
+    throw stuck(text.cluster.behind({ member, minutes: caughtUpMsMax / 60_000 }), text.cluster.behindRemedy);
   }
 
   /** Null if it does not answer. */
@@ -120,7 +116,7 @@ export class FixedCluster {
     const place = this.#placeOf(member);
     const again = async (thrown: unknown): Promise<Answer> => {
       if (!this.#calls.hasUser) throw thrown;
-      await this.#calls.login([place]); // a token ends after minutes, and when the member restarts
+      await this.#calls.login([place]); // a token expires after minutes, and when the member restarts
       return this.#calls.identify(place);
     };
     const answer = await this.#calls
@@ -133,18 +129,18 @@ export class FixedCluster {
   /** As the checks do, a password goes only where the user said, or to another machine's address in the list of members. */
   #placeOf({ endpoint: url, name }: MemberEvidence): Place {
     const endpoint = url === null ? null : endpointOf(url);
-    if (endpoint === null) throw stuck(`${name} has no client URL`, 'start it first');
+    if (endpoint === null) throw stuck(text.cluster.noClientUrl({ member: name }), text.cluster.noClientUrlRemedy);
     const { endpoints, tls, user } = this.#options;
     const isGiven = endpoints.some((each) => each.url === endpoint.url);
     return { endpoint, tls, isTrusted: isGiven || user === null || !isLocal(endpoint) };
   }
 }
 
-/** What a call ends with, as something to tell. Its words have those of etcd. */
+/** Turns the error of a call into a Failure, whose message includes etcd's. */
 export function failureOf(thrown: unknown): unknown {
-  const words = messageOf(thrown);
-  if (words.endsWith('permission denied')) return onlyRoot(words);
-  if (words.startsWith('etcdserver: ') && targetFailure(thrown)?.code !== 'AUTH')
-    return stuck(`etcd refuses: ${words}`, 'run this again later');
+  const error = messageOf(thrown);
+  if (error.endsWith('permission denied')) return onlyRoot(error);
+  if (error.startsWith('etcdserver: ') && targetFailure(thrown)?.code !== 'AUTH')
+    return stuck(text.cluster.rejected({ error }), text.runAgainLater);
   return targetFailure(thrown) ?? thrown;
 }

@@ -1,12 +1,12 @@
-/** A copy of a data directory that keeps all of its log through `--force-new-cluster`. The original is only read. */
+/** A copy of a data directory that keeps its entire WAL through `--force-new-cluster`. The original is only read. */
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Failure, systemReason } from '../base/failure.ts';
-import { formatBytes } from '../base/figures.ts';
 import { syncPath } from '../base/files.ts';
 import { bytesOf, copyFiles, type DataFile, filesOf } from '../collect/data-files.ts';
 import { roomUnder } from '../metrics/disk-room.ts';
 import { commitWholeLog, readWholeLog } from '../wal/whole-log.ts';
+import { text } from '../troubles/text/restore.gen.ts';
 import { refused, stuck } from './procedure.ts';
 
 export interface ForcedCopy {
@@ -16,18 +16,16 @@ export interface ForcedCopy {
   readonly to: string;
 }
 
-/** etcd makes two segments of its log ahead, and may need this disk. */
+/** etcd preallocates two WAL segments, possibly on this disk. */
 const spareBytes = 128_000_000;
 
-/** Throws a Failure if the disk has no room for it. */
+/** Throws a Failure if the disk has too little free space. */
 export async function planCopy(directory: string, to: string): Promise<ForcedCopy> {
   const copy = { directory, files: await filesOf(directory), to };
-  const [needed, room] = [bytesOf(copy) + spareBytes, await roomUnder(to)];
-  if (room === null || room.freeBytes >= needed) return copy;
-  throw refused(
-    `a copy of ${directory} needs ${formatBytes(needed)}, and ${room.directory} has ${formatBytes(room.freeBytes)} free`,
-    'start bench in a folder with more room',
-  );
+  const [neededBytes, room] = [bytesOf(copy) + spareBytes, await roomUnder(to)];
+  if (room === null || room.freeBytes >= neededBytes) return copy;
+  const why = text.copy.noSpace({ directory, neededBytes, target: room.directory, freeBytes: room.freeBytes });
+  throw refused(why, text.copy.noSpaceRemedy);
 }
 
 /** It has another name until it is complete and synced. False if it was interrupted: then nothing is left. */
@@ -35,8 +33,7 @@ export async function writeCopy(copy: ForcedCopy, stop: AbortSignal): Promise<bo
   const { directory, files, to } = copy;
   const part = `${to}.part`;
   try {
-    if (!(await copyFiles(copy, part, stop)))
-      throw stuck(`${directory} has changed meanwhile`, 'stop its etcd, and run this again');
+    if (!(await copyFiles(copy, part, stop))) throw stuck(text.copy.changed(copy), text.copy.changedRemedy);
     if (stop.aborted) return false;
     await commitWholeLog(await readWholeLog(join(part, 'member/wal')));
     const paths = [...files.map(({ path }) => path), 'member/snap', 'member/wal', 'member', '.'];
@@ -46,7 +43,7 @@ export async function writeCopy(copy: ForcedCopy, stop: AbortSignal): Promise<bo
     return true;
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
-    throw stuck(`cannot copy ${directory} to ${to}: ${systemReason(thrown)}`, 'start bench in another folder');
+    throw stuck(text.copy.failed({ directory, to, reason: systemReason(thrown) }), text.copy.failedRemedy);
   } finally {
     await rm(part, { recursive: true, force: true });
   }

@@ -1,34 +1,32 @@
-/** The steps that change who the members are and who leads, and the wait for what somebody does on their machines. */
+/** The steps that change the membership or the leader, and the wait for a manual step. */
 import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
-import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { withheld } from '../collect/server-calls.ts';
 import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
-import type { FixedCluster } from './fixed-cluster.ts';
+import { text } from '../troubles/text/fix.gen.ts';
+import { type FixedCluster, NoLeader } from './fixed-cluster.ts';
 import { demandMajority, type StepContext, stuck } from './procedure.ts';
 import { demandReplaceable } from './replaceable.ts';
 
-/** etcd refuses a change until all members have been connected for 5 s. */
+/** etcd rejects a change until all members have been connected for 5 s. */
 const refusedMsMax = 60_000;
 const pauseMs = 1_000;
-/** A member that other members hear, and that does not answer this machine so often, will not. */
+/** After this many checks, a member that its peers reach counts as unreachable from this host. */
 const unreachedLooksMax = 5;
 
-/** Some of those that are replaced together may be back by now, and others may have gone away. */
+/** Checks again first: members of the same plan may have rejoined by now, and others may have gone down. */
 export async function removeMember({ id }: MemberEvidence, context: StepContext): Promise<string> {
   const now = await context.cluster.look();
   demandMajority(now);
-  const together = context.steps.flatMap((step) => (step.do === 'remove' ? [step.member.id] : []));
-  demandReplaceable(
-    now,
-    now.members.filter((member) => together.includes(member.id)),
-  );
+  const together = context.steps.flatMap((step) => (step.do === 'remove' ? [step.member] : []));
+  demandReplaceable(now, together);
   const request = { ID: BigInt(`0x${id}`) };
-  await patiently(context, () => context.cluster.onLeader(Cluster.MemberRemove, request), 'member not found');
-  return 'removed; it ends by itself if it runs';
+  await withRetries(context, () => context.cluster.onLeader(Cluster.MemberRemove, request), 'member not found');
+  return text.outcome.removed;
 }
 
 export async function addMember(
@@ -36,21 +34,23 @@ export async function addMember(
   context: StepContext,
 ): Promise<string> {
   const request = { peerURLs: member.peerUrls, isLearner };
-  await patiently(context, () => context.cluster.onLeader(Cluster.MemberAdd, request), 'Peer URLs already exists');
-  return 'added';
+  await withRetries(context, () => context.cluster.onLeader(Cluster.MemberAdd, request), 'Peer URLs already exists');
+  return text.outcome.added;
 }
 
 export async function moveLeader(from: MemberEvidence, to: MemberEvidence, cluster: FixedCluster): Promise<string> {
   const now = quorumStateOf(await cluster.look()).leader;
-  if (now !== null && now.id !== from.id) return `${now.name} leads already`;
+  if (now !== null && now.id !== from.id) return text.outcome.alreadyLeads({ leader: now });
   await cluster.on(from, Maintenance.MoveLeader, { targetID: BigInt(`0x${to.id}`) });
   const next = quorumStateOf(await cluster.look()).leader;
-  if (next === null || next.id === from.id) throw stuck(`${from.name} still leads`, 'run this again');
-  return `${next.name} leads`;
+  if (next === null || next.id === from.id) throw stuck(text.outcome.stillLeads({ member: from }), text.runAgain);
+  return text.outcome.leads({ leader: next });
 }
 
-/** `done` is what etcd says when an earlier attempt has worked. */
-async function patiently({ tell, stop }: StepContext, change: () => Promise<unknown>, done: string): Promise<void> {
+const transientError = /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed/i;
+
+/** `done` is etcd's error if an earlier attempt has succeeded. */
+async function withRetries({ tell, stop }: StepContext, change: () => Promise<unknown>, done: string): Promise<void> {
   const untilMs = nowMs() + refusedMsMax;
   for (;;) {
     try {
@@ -59,52 +59,35 @@ async function patiently({ tell, stop }: StepContext, change: () => Promise<unkn
     } catch (thrown) {
       const words = messageOf(thrown);
       if (words.includes(done)) return;
-      const mayPass = /unhealthy cluster|timed out|deadline|no leader|leader changed|re-configuration failed/i.test(
-        words,
-      );
-      if (!mayPass) throw thrown;
-      if (nowMs() > untilMs || stop.aborted) throw stuck(words, 'run this again later');
+      if (!(thrown instanceof NoLeader) && !transientError.test(words)) throw thrown;
+      if (nowMs() > untilMs || stop.aborted) throw stuck(words, text.runAgainLater);
       tell(words);
       await sleep(pauseMs, stop);
     }
   }
 }
 
-const goals = {
-  'caught-up': 'has caught up',
-  'has-room': 'has room',
-} as const;
-
-/** Waits until somebody has done it, or interrupts. */
+/** Waits until the operator has done the step, or interrupts. */
 export async function awaitHand({ until }: HandStep, { cluster, tell, stop }: StepContext): Promise<string> {
-  if (until === null) return 'do it now: nothing shows here when it is done';
+  if (until === null) return text.manual.undetectable;
   const { name, peerUrls } = until.member;
-  tell(`waiting until ${name} ${goals[until.is]}`);
+  const isAwaited = (member: MemberEvidence): boolean =>
+    member.id !== until.formerId && member.peerUrls.some((url) => peerUrls.includes(url));
+  const goal = (until.is === 'caught-up' ? text.manual.caughtUp : text.manual.hasRoom)({ name });
+  tell(text.manual.waiting({ goal }));
   for (let unreachedLooks = 0; !stop.aborted;) {
     const now = await cluster.look();
-    const member =
-      now.members.find((each) => each.id !== until.formerId && each.peerUrls.some((url) => peerUrls.includes(url))) ??
-      null;
-    if (await isReached(until.is, member, now, cluster)) return `${name} ${goals[until.is]}`;
-    const isHeard = until.is === 'caught-up' && member !== null && memberState(member, now) === 'unreached';
+    const member = now.members.find(isAwaited);
+    const { leader } = quorumStateOf(now);
+    if (member !== undefined && member.status.value !== null) {
+      if (until.is === 'has-room' && (quotaShareOf(member) ?? 1) < quotaShareWarn) return goal;
+      if (until.is === 'caught-up' && leader !== null) return cluster.caughtUp(member, leader).then(() => goal);
+    }
+    const isHeard = until.is === 'caught-up' && member !== undefined && memberState(member, now) === 'unreached';
     unreachedLooks = isHeard ? unreachedLooks + 1 : 0;
     if (isHeard && (unreachedLooks >= unreachedLooksMax || member.status.missing === withheld))
-      return `${name} runs, and the others hear it; it does not answer here: ${member.status.missing ?? ''}`;
+      return text.manual.unreachable({ name, reason: member.status.missing });
     await sleep(pauseMs, stop);
   }
-  return `nobody has seen that ${name} ${goals[until.is]}`;
-}
-
-async function isReached(
-  goal: keyof typeof goals,
-  member: MemberEvidence | null,
-  now: ClusterEvidence,
-  cluster: FixedCluster,
-): Promise<boolean> {
-  if (member === null || member.status.value === null) return false;
-  if (goal === 'has-room') return (quotaShareOf(member) ?? 1) < quotaShareWarn;
-  const { leader } = quorumStateOf(now);
-  if (leader === null) return false;
-  await cluster.caughtUp(member, leader);
-  return true;
+  return text.manual.interrupted({ goal });
 }

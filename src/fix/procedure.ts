@@ -8,6 +8,7 @@ import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
+import { text } from '../troubles/text/fix.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 
 export interface Procedure {
@@ -17,7 +18,7 @@ export interface Procedure {
   readonly steps: readonly RepairStep[];
   /** What clients notice meanwhile, and what is lost. */
   readonly notes: readonly string[];
-  /** What is left to do after the steps, by a new look at the cluster. Null if they have helped. */
+  /** What remains after the steps, given fresh evidence. Null if they have solved the problem. */
   readonly next?: (evidence: ClusterEvidence) => Procedure | null;
 }
 
@@ -31,9 +32,9 @@ export interface StepContext {
   readonly confirm: (unknown: Unknown) => Promise<boolean>;
   /** Shows what the step waits for. */
   readonly tell: (words: string) => void;
-  /** Prints words that stay, with lines to type. */
+  /** Prints a permanent message, with commands to run. */
   readonly say: (words: string, lines: readonly string[]) => void;
-  /** For how long a member that is upgraded may be away, or the cluster unwell. */
+  /** How long a member may be down, or the cluster unhealthy, during an upgrade. */
   readonly awayMsMax: number;
   /** Aborts when the user interrupts. Only steps that wait for somebody need it. */
   readonly stop: AbortSignal;
@@ -45,7 +46,7 @@ export function refused(why: string, remedy: string): Failure {
 }
 
 export function blocked({ reason, remedy }: Blocker): Failure {
-  return refused(reason, `${remedy}. Then run this again`);
+  return refused(reason, text.blockedRemedy({ remedy }));
 }
 
 /** A step did not reach its goal. */
@@ -60,26 +61,23 @@ export function afterChange(thrown: unknown): unknown {
     : thrown;
 }
 
-/** `why` is how etcd says it. */
-export function onlyRoot(why: string): Failure {
-  return refused(`etcd lets only root do this: ${why}`, 'use --user root');
+export function onlyRoot(error: string): Failure {
+  return refused(text.rootOnly({ error }), text.rootOnlyRemedy);
 }
 
-/** Throws a Failure if members keep from this user what the steps need. Half of them would be carried out. */
+/** Throws a Failure if this user lacks access that the steps need. Otherwise the repair would fail halfway. */
 export function demandAccess({ members }: ClusterEvidence): void {
   if (members.some(({ hash }) => hash.missing?.includes('permission denied') === true))
     throw onlyRoot('permission denied');
   if (members.every(({ status }) => status.missing !== withheld)) return;
   const urls = members.flatMap(({ endpoint }) => endpoint ?? []);
-  throw refused(withheld, `name all members: --endpoints ${urls.join(',')}`);
+  throw refused(withheld, text.withheldRemedy({ urls: urls.join(',') }));
 }
 
-/** Throws a Failure unless a majority runs and has a leader. */
+/** Throws a Failure unless the cluster has a quorum and a leader. */
 export function demandMajority(evidence: ClusterEvidence): void {
   const { voters, alive, majority, leader } = quorumStateOf(evidence);
   if (leader !== null && alive.length >= majority) return;
-  throw refused(
-    `${alive.length} of ${voters.length} members run${leader === null ? ', and there is no leader' : ''}: nothing can be changed`,
-    'start the members that are away; "bench check --endpoints ..." says what is wrong with them',
-  );
+  const why = text.noQuorum({ alive: alive.length, voters: voters.length, hasLeader: leader !== null });
+  throw refused(why, text.noQuorumRemedy);
 }

@@ -1,14 +1,17 @@
-/** Replaces members by empty ones, which get the data from the others. */
-import { formatList } from '../base/figures.ts';
+/** `bench fix replace`: replaces members with empty ones, which receive the data from the others. */
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
+import { unseen } from '../collect/seen.ts';
 import { memberState } from '../checks/state/member-state.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import { planReplacement } from '../checks/repairs/replacement.ts';
-import { demandMajority, type Procedure } from './procedure.ts';
-import { findTargets, isRemoved } from './replace-targets.ts';
+import { text } from '../troubles/text/fix-replace.gen.ts';
+import { demandMajority, type Procedure, refused } from './procedure.ts';
 import { demandReplaceable } from './replaceable.ts';
 
-/** For `wanted` and `peerUrls` see findTargets. */
+/**
+ * `wanted` has the name, ID or peer URL of each member, or `infra1=http://10.0.0.5:2380` as in `--initial-cluster`, which also
+ * works for a member that has already been removed. `peerUrls` is `--peer-urls`, for a single member.
+ */
 export function replaceProcedure(
   evidence: ClusterEvidence,
   wanted: readonly string[],
@@ -16,27 +19,72 @@ export function replaceProcedure(
 ): Procedure {
   demandMajority(evidence);
   const targets = findTargets(evidence, wanted, peerUrls);
-  demandReplaceable(
-    evidence,
-    evidence.members.filter(({ id }) => targets.some((target) => target.id === id)),
-  );
+  demandReplaceable(evidence, targets);
+  const areAdded = targets.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
   const again = targets.map((target) => clusterList([target], target)).join(' ');
   return {
-    words: planWords(evidence, targets),
+    words: (areAdded ? text.planAdded : text.plan)({ members: targets }),
     steps: planReplacement(evidence, targets),
-    notes: [
-      'Until all have caught up, the cluster bears the loss of one member less.',
-      `To go on after an interrupt: bench fix replace ${again} --endpoints ...`,
-    ],
+    notes: [text.faultTolerance, text.resume({ members: again })],
   };
 }
 
-function planWords(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): string {
-  const names = formatList(targets.map(({ name }) => name));
-  const isOne = targets.length === 1;
-  const areAdded = targets.every((target) => !isRemoved(target) && memberState(target, evidence) === 'unstarted');
-  if (areAdded) return `${names} ${isOne ? 'is' : 'are'} added already, and ${isOne ? 'has' : 'have'} not started.`;
-  return isOne
-    ? `${names} gets the data of the others. What only its own disk has is not in the cluster any more.`
-    : `${names} get the data of the others. What only their own disks have is not in the cluster any more.`;
+/** A stand-in for a member that is not in the member list. */
+function removedMember(name: string, peerUrls: readonly string[]): MemberEvidence {
+  const gone = unseen(text.removed);
+  return {
+    ...{ id: '', name, endpoint: null, clientUrls: [], peerUrls, isLearner: false, takesConnections: null },
+    ...{ status: gone, later: null, metrics: gone, hash: gone, clockAheadMs: gone, certificates: [] },
+  };
+}
+
+function isRemoved({ id }: MemberEvidence): boolean {
+  return id === '';
+}
+
+function findTargets(
+  evidence: ClusterEvidence,
+  wanted: readonly string[],
+  peerUrls: readonly string[],
+): readonly MemberEvidence[] {
+  if (peerUrls.length > 0 && wanted.length > 1) throw refused(text.severalUrls, text.severalUrlsRemedy);
+  const targets = wanted.map((word) => {
+    const [, name, url] = /^(.*?)=(\w+:\/\/.*)$/.exec(word) ?? [];
+    if (name === undefined || url === undefined) return targetFor(evidence, word, peerUrls);
+    return targetFor(evidence, name, url.split(`,${name}=`));
+  });
+  const isTwice = (target: MemberEvidence, at: number): boolean =>
+    !isRemoved(target) && targets.findIndex(({ id }) => id === target.id) !== at;
+  const twice = targets.find(isTwice);
+  if (twice !== undefined) throw refused(text.twice({ member: twice }), text.twiceRemedy);
+  return targets;
+}
+
+function targetFor(evidence: ClusterEvidence, wanted: string, peerUrls: readonly string[]): MemberEvidence {
+  const member = findMember(evidence, wanted, peerUrls);
+  if (member === null && peerUrls.length > 0) return removedMember(wanted, peerUrls);
+  if (member === null)
+    throw refused(text.unknown({ wanted, members: evidence.members }), text.unknownRemedy({ wanted }));
+  const [shown, name] = member.clientUrls.length > 0 ? [member.name, member.ownName ?? member.name] : [wanted, wanted];
+  const hasMoved = peerUrls.length > 0 && !hasOneOf(member, peerUrls);
+  if (hasMoved && member.status.value !== null) {
+    const why = text.moved({ member: shown, actual: member.peerUrls, peerUrls });
+    throw refused(why, text.movedRemedy({ id: member.id, name }));
+  }
+  return { ...member, name: shown, ownName: name, peerUrls: hasMoved ? peerUrls : member.peerUrls };
+}
+
+/** One that was added and has never started has no name in the list. */
+function findMember({ members }: ClusterEvidence, wanted: string, peerUrls: readonly string[]): MemberEvidence | null {
+  const named = members.filter(({ name, ownName, id }) => [name, ownName, id].includes(wanted));
+  const [found, other] = members.filter((each) => hasOneOf(each, [wanted, ...peerUrls]));
+  if (found !== undefined && other === undefined) return found;
+  const ids = named.map(({ id, peerUrls: [url] }) => `${id} (${url ?? ''})`);
+  if (ids.length > 1) throw refused(text.ambiguous({ count: ids.length, wanted }), text.ambiguousRemedy({ ids }));
+  const nameless = members.filter(({ clientUrls }) => clientUrls.length === 0);
+  return named[0] ?? (peerUrls.length === 0 && nameless.length === 1 ? nameless[0]! : null);
+}
+
+function hasOneOf(member: MemberEvidence, urls: readonly string[]): boolean {
+  return member.peerUrls.some((url) => urls.includes(url));
 }

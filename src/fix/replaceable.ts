@@ -1,82 +1,53 @@
 /** Refuses to replace members where that would lose data, or could not be finished. */
-import { formatList } from '../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { compareData } from '../checks/state/data-comparison.ts';
 import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
-import { whoWords, wordsFor } from '../checks/cluster/member-words.ts';
+import { whoWords } from '../checks/cluster/member-words.ts';
 import { isOnlyEndpoint } from '../checks/cluster/remedies.ts';
 import { differenceWords } from '../checks/cluster/undecided-data.ts';
 import { itsData } from '../checks/setting-words.ts';
+import { text } from '../troubles/text/fix-replace.gen.ts';
 import { refused } from './procedure.ts';
 
-/** Throws a Failure unless the others run, are a majority, and have the right data. Without `members`, somebody is only added. */
-export function demandReplaceable(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
-  demandVoters(members.filter((member) => memberState(member, evidence) !== 'unstarted'));
-  demandData(evidence, members); // first: the others may advise to replace more members
+/** Throws a Failure unless the other members are running, form a quorum, and have the right data. Unlisted targets are only added. */
+export function demandReplaceable(evidence: ClusterEvidence, targets: readonly MemberEvidence[]): void {
+  const members = evidence.members.filter(({ id }) => targets.some((target) => target.id === id));
+  const learner = members.find((member) => member.isLearner && memberState(member, evidence) !== 'unstarted');
+  if (learner !== undefined) throw refused(text.learner({ learner }), text.learnerRemedy);
+  demandData(evidence, members); // first, because demandOthers may advise replacing more members
   demandOthers(evidence, members);
   demandEndpoint(evidence, members);
 }
 
-function demandVoters(members: readonly MemberEvidence[]): void {
-  const learner = members.find(({ isLearner }) => isLearner);
-  if (learner === undefined) return;
-  throw refused(
-    `${learner.name} is a learner, and would come back as a voter`,
-    'use "etcdctl member remove", and then "etcdctl member add --learner"',
-  );
-}
-
 function demandOthers(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const { voters, alive } = quorumStateOf(evidence);
-  const away = voters.filter((each) => !alive.includes(each) && !members.includes(each));
-  if (away.length > 0) {
-    const { are, them } = wordsFor(away);
+  const down = voters.filter((each) => !alive.includes(each) && !members.includes(each));
+  if (down.length > 0) {
+    const names = [...members, ...down].map(({ name }) => name).join(' ');
     throw refused(
-      `${whoWords(away)} ${are} away, and etcd may add nobody until all others run`,
-      `start ${them} first; if that is impossible, replace all at once: bench fix replace ${[...members, ...away].map(({ name }) => name).join(' ')}`,
+      text.othersDown({ down: whoWords(down), count: down.length }),
+      text.othersDownRemedy({ down, names }),
     );
   }
-  const running = members.find((member) => alive.includes(member));
-  if (running === undefined || voters.length > 2) return;
-  throw voters.length === 1
-    ? refused(
-        `${running.name} is the only member, so nobody else has its data`,
-        'take a backup, and restore it: "bench fix restore"',
-      )
-    : refused(
-        `writes would stop until ${running.name} is back, because there are only two members`,
-        'add a third one first',
-      );
+  const member = members.find((each) => alive.includes(each));
+  if (member === undefined || voters.length > 2) return;
+  if (voters.length === 1) throw refused(text.onlyMember({ member }), text.onlyMemberRemedy);
+  throw refused(text.twoMembers({ member }), text.twoMembersRemedy);
 }
 
-/** The cluster has to be found while the member is away. */
+/** bench must still reach the cluster after the removal. */
 function demandEndpoint(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const only = members.find((member) => isOnlyEndpoint(evidence, member));
   if (only === undefined) return;
   const other = quorumStateOf(evidence).alive.find((each) => !members.includes(each));
-  throw refused(
-    `--endpoints names ${only.name} alone, and it leaves the cluster`,
-    `name another member there${other === undefined ? '' : `, such as ${other.clientUrls[0] ?? other.name}`}`,
-  );
+  throw refused(text.onlyEndpoint({ member: only }), text.onlyEndpointRemedy({ other: other?.clientUrls[0] ?? other }));
 }
 
 function demandData(evidence: ClusterEvidence, members: readonly MemberEvidence[]): void {
   const { agreeing, odd, differing } = compareData(evidence);
-  if (odd.length === 0 && differing.length > 0)
-    throw refused(
-      differenceWords(evidence),
-      'remove nobody yet; "bench check --endpoints ..." says how to find out who is right',
-    );
+  if (odd.length === 0 && differing.length > 0) throw refused(differenceWords(evidence), text.undecidedRemedy);
   const hidden = members.find((member) => memberState(member, evidence) === 'unreached' && !agreeing.includes(member));
-  if (hidden !== undefined)
-    throw refused(
-      `${hidden.name} runs and answers no client here, so nobody can see whether it has keys that the others lack`,
-      `name a URL in --endpoints at which it answers, or stop it, copy ${itsData}, and run this again`,
-    );
+  if (hidden !== undefined) throw refused(text.unreachable({ member: hidden }), text.unreachableRemedy({ itsData }));
   const left = odd.filter((each) => !members.includes(each));
-  if (left.length > 0)
-    throw refused(
-      `${formatList(left.map(({ name }) => name))} has other data than the majority`,
-      'replace that one first',
-    );
+  if (left.length > 0) throw refused(text.diverged({ members: left }), text.divergedRemedy({ members: left }));
 }

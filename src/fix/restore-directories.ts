@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { capital, formatBytes, formatCount } from '../base/figures.ts';
+import { capital } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { bytesOf } from '../collect/data-files.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
@@ -24,6 +24,7 @@ import {
 } from '../checks/directories/words.ts';
 import { isVendor } from '../checks/repairs/distribution.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
+import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
 import { refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
@@ -50,19 +51,17 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   const directories = await gatherDirectories(paths);
   const found = { directories, ...choose(directories) };
   const { way } = found;
-  if (way.is === 'apart')
-    throw refused(apartWords(directories, way), 'keep all, and give only those that your clients have used last');
+  if (way.is === 'apart') throw refused(apartWords(directories, way), text.directories.divergedRemedy);
   if (way.is === 'none') {
-    const faults = directories.map((each) => `${each.path} cannot be restored: ${faultOf(each)}`);
-    throw refused(faults.join('. '), 'give a file of "etcdctl snapshot save"');
+    const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
+    throw refused(faults.join('. '), text.useSnapshot);
   }
   if (way.is === 'database') return fromDatabase(found, way.best, request);
   const hasMore = lackOf(way.best, way.best, true) !== null;
-  // If the log has no more than the database, a restore of that loses nothing, and needs no copy.
+  // If the WAL has no more than the database, a restore of that loses nothing, and needs no copy.
   if (!hasMore && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
-  if (running !== undefined)
-    throw refused(`a running etcd holds ${running.path}`, 'stop it first, or save a snapshot of it');
+  if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
   return way.is === 'start' && request.members === null
     ? asTheyAre(found, way.best)
     : fromLog(found, way.best, request);
@@ -73,27 +72,22 @@ function databaseOf({ path }: DirectoryEvidence): string {
 }
 
 function asTheyAre({ directories, able, voters }: Found, best: Whole): WayBack {
-  const damaged = directories.filter((each) => faultOf(each) !== null);
-  const start =
-    voters === 1
-      ? `Start ${labelsOf(directories, able)} as it is: it has ${reachWords(best)}.`
-      : `Start ${labelsOf(directories, able)} as they are, and do nothing else: they are ${able.length} of ${voters} members, and have every acknowledged write.`;
+  const { startOne, startQuorum, ifNoStart, ifNoQuorum, replaceCorrupt, noRestore } = text.directories;
+  const corrupt = directories.filter((each) => faultOf(each) !== null);
+  const facts = { labels: labelsOf(directories, able), caveat: capital(unlessOlder), able: able.length, voters };
+  const start = voters === 1 ? startOne({ ...facts, reach: reachWords(best) }) : startQuorum(facts);
   const instead =
     voters === 1
-      ? `If it does not start, this restores its database without the log: ${shellLine(['bench', 'fix', 'restore', databaseOf(best)])}`
-      : `If fewer than ${majorityOf(voters)} can run, as when a machine is lost, make a new cluster of the best one: ${restoreLineOf([best])}`;
-  const replace = `Leave ${labelsOf(directories, damaged)} stopped. When the others run, "bench fix replace" gives it their data.`;
-  return {
-    words: [`${start} ${capital(unlessOlder)}.`, 'No restore is needed, and --force-new-cluster can drop writes.'],
-    copy: null,
-    steps: [...(damaged.length > 0 ? [replace] : []), instead, ''].join('\n'),
-  };
+      ? ifNoStart({ command: shellLine(['bench', 'fix', 'restore', databaseOf(best)]) })
+      : ifNoQuorum({ quorum: majorityOf(voters), command: restoreLineOf([best]) });
+  const replace = corrupt.length > 0 ? [replaceCorrupt({ labels: labelsOf(directories, corrupt) })] : [];
+  return { words: [start, noRestore], copy: null, steps: [...replace, instead, ''].join('\n') };
 }
 
 /** What speaks against a new cluster, and what it may lack. */
-function doubtWords(found: Found): readonly string[] {
+function caveatsOf(found: Found): readonly string[] {
   const { directories, voters, outdated } = found;
-  const others = `If ${majorityOf(voters)} of the ${voters} members can start with their data, start them, and do nothing else.`;
+  const others = text.directories.preferQuorum({ quorum: majorityOf(voters), voters });
   const proof = `${capital(proofWords(directories, found))}.`;
   return voters > 1 && outdated.length === 0 ? [proof, others] : [proof];
 }
@@ -101,16 +95,12 @@ function doubtWords(found: Found): readonly string[] {
 async function fromDatabase(found: Found, best: Stored, request: Request): Promise<WayBack> {
   const { directories, voters, newest } = found;
   const hasDoubt = voters > 1 || directories.length > 1 || (newest !== null && lackOf(best, newest, true) !== null);
-  const missingWal = directories.flatMap(({ path }) =>
-    existsSync(join(path, 'member/wal'))
-      ? []
-      : [
-          `${path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes: make a copy of the data directory that has a copy of the WAL as member/wal, and run this again on that.`,
-        ],
-  );
-  const chosen = directories.length > 1 ? [`The database of ${labelOf(directories, best)} has the best data.`] : [];
+  const missingWal = directories
+    .filter(({ path }) => !existsSync(join(path, 'member/wal')))
+    .map(text.directories.noWal);
+  const chosen = directories.length > 1 ? [text.directories.bestDatabase({ label: labelOf(directories, best) })] : [];
   return {
-    words: [...missingWal, ...chosen, ...(hasDoubt ? doubtWords(found) : [])],
+    words: [...missingWal, ...chosen, ...(hasDoubt ? caveatsOf(found) : [])],
     copy: null,
     steps: await restoreInstructions({ ...request, path: databaseOf(best) }),
   };
@@ -119,8 +109,7 @@ async function fromDatabase(found: Found, best: Stored, request: Request): Promi
 async function withoutLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
   const alone = { ...found, way: { is: 'database', best } as const, isProven: false };
   const { words, steps } = await fromDatabase(alone, best, request);
-  const why = 'Its WAL does not list it as a member, so only the database is restored.';
-  return { words: [`${bestWords(found.directories, best)}.`, why, ...words], copy: null, steps };
+  return { words: [`${bestWords(found.directories, best)}.`, text.directories.notInWal, ...words], copy: null, steps };
 }
 
 async function fromLog(found: Found, best: Whole, request: Request): Promise<WayBack> {
@@ -136,10 +125,8 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     .sort((a, b) => a.name.localeCompare(b.name));
   const own = members.find(({ id }) => id === memberId);
   if (own === undefined) return withoutLog(found, best, request);
-  const [voters, learners] = [
-    members.filter(({ isLearner }) => !isLearner),
-    members.filter(({ isLearner }) => isLearner),
-  ];
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const learners = members.filter(({ isLearner }) => isLearner);
   const candidates = whoHas({ members, keys: stored.keyMarks, certificates: [] });
   const time = timeOf(request.now);
   const folder = `etcd-${own.name.replace(/[^\w.-]/g, '-')}-${time}`;
@@ -152,27 +139,21 @@ async function fromLog(found: Found, best: Whole, request: Request): Promise<Way
     () => ({ cluster, saved: { ...stored, voters, learners }, folder, isFromDirectory: true, time }),
     () => ({ task: 'lostQuorum', affected: voters, member: own }),
   );
-  const findings = [`${bestWords(directories, best)}.`, ...doubtWords(found)];
-  const uncommitted = formatCount(writesAfter(best.log.value, commitIndex), 'write');
+  const findings = [`${bestWords(directories, best)}.`, ...caveatsOf(found)];
+  const uncommitted = writesAfter(best.log.value, commitIndex);
   if (candidates.every(isVendor)) {
-    const inWal = formatCount(writesAfter(best.log.value, best.database.value.appliedIndex), 'write');
-    const loss = `A procedure that restores only the database loses ${inWal}. One that force-starts the member loses ${uncommitted}.`;
-    return { words: [...findings, loss], copy: null, steps: steps.join('\n') };
+    const inWal = writesAfter(best.log.value, best.database.value.appliedIndex);
+    return {
+      words: [...findings, text.directories.vendorLoss({ inWal, uncommitted })],
+      copy: null,
+      steps: steps.join('\n'),
+    };
   }
   const copy = await planCopy(best.path, resolve(folder));
-  const trap =
-    writesAfter(best.log.value, commitIndex) === 0 ? '' : ` --force-new-cluster alone would drop ${uncommitted}.`;
+  const plan = text.copy.plan({ dropped: uncommitted === 0 ? null : uncommitted });
   return {
-    words: [
-      ...findings,
-      `The new cluster starts from a copy in which the whole WAL counts as committed.${trap} Writes that got no response may take effect.`,
-      `bench writes that copy to ${copy.to} (${formatBytes(bytesOf(copy))}), and prints the steps. ${best.path} is not changed.`,
-    ],
+    words: [...findings, plan, text.copy.target({ ...copy, bytes: bytesOf(copy) })],
     copy,
-    steps: [
-      `The copy is complete. Move ${folder} to ${cluster.members[0]!.name} if that is another host, and keep it private: it has all keys.`,
-      '',
-      ...steps,
-    ].join('\n'),
+    steps: [text.copy.done({ folder, member: cluster.members[0]! }), '', ...steps].join('\n'),
   };
 }

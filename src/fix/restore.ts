@@ -3,13 +3,12 @@
  * are on other hosts.
  */
 import { basename, resolve } from 'node:path';
-import { formatBytes, formatCount, formatNumber } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
 import { unpackCommands } from '../checks/backup-checks.ts';
 import { isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
+import { text } from '../troubles/text/restore.gen.ts';
 import { refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
@@ -26,23 +25,25 @@ export interface RestoreRequest {
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
 export async function restoreInstructions({ path, members, now }: RestoreRequest): Promise<string> {
   const backup = await findBackup(path);
-  const unusable = (why: string, remedy: string): Error => refused(`${backup.file} cannot be restored: ${why}`, remedy);
-  if (backup.damage !== null) throw unusable(backup.damage, 'give a file of "etcdctl snapshot save"');
-  if (backup.keys === 0) throw unusable('it has no keys', 'give one of the cluster that has the data');
-  if (backup.packing !== null) {
-    const [unpack = 'unpack it with the tool that packed it'] = unpackCommands(backup);
-    throw unusable('it is packed', `${unpack}, and give what comes out`);
-  }
-  const saved = await savedCluster(backup.file);
+  const { file, hasHash, bytes, keys } = backup;
+  const unusable = (reason: string, remedy: string): Error => refused(text.unusable({ file, reason }), remedy);
+  if (backup.damage !== null) throw unusable(backup.damage, text.useSnapshot);
+  if (keys === 0) throw unusable(text.empty, text.emptyRemedy);
+  if (backup.packing !== null)
+    throw unusable(text.packed, text.packedRemedy({ unpack: unpackCommands(backup)[0] ?? text.unpack }));
+  const saved = await savedCluster(file);
   const typed = members === null ? null : typedMembers(members);
   const listed = typed ?? saved.voters;
   const candidates = whoHas({ members: listed, keys: saved.keyMarks, certificates: [] });
-  const { file, hasHash } = backup;
   // Not next to the database: k3s moves that directory away before it reads the file.
   const withHash = resolve(hasHash ? file : `restore-${timeOf(now)}.db`);
+  const [from, to] = [file, withHash].map((path) => shellLine([path]));
+  const addChecksum = `(cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`;
   return [
-    ...describeBackup(backup, saved),
-    ...(hasHash || !candidates.some(isVendor) ? [] : checksumLines(file, withHash)),
+    text.snapshot.intact({ file, bytes, keys, revision: backup.revision ?? 0 }),
+    ...(hasHash ? [] : [text.snapshot.noChecksum]),
+    ...(saved.hasUsers ? [text.snapshot.authentication] : []),
+    ...(hasHash || !candidates.some(isVendor) ? [] : [text.snapshot.addChecksum, '', `   ${addChecksum}`]),
     '',
     ...stepsByDistribution(
       candidates,
@@ -60,31 +61,6 @@ export async function restoreInstructions({ path, members, now }: RestoreRequest
   ].join('\n');
 }
 
-function describeBackup(
-  { file, bytes, revision, keys, hasHash }: BackupEvidence,
-  { hasUsers }: SavedCluster,
-): readonly string[] {
-  const content = [formatBytes(bytes), ...(keys === null ? [] : [formatCount(keys, 'key')])].join(', ');
-  const copy = [
-    "As a copy of a member's database it has no SHA-256, so a changed value would go unnoticed.",
-    'It lacks the writes that only the WAL of that member has.',
-  ];
-  return [
-    `${file} is intact: ${content}, up to revision ${formatNumber(revision ?? 0)}. All later writes will be lost.`,
-    ...(hasHash ? [] : copy),
-    ...(hasUsers ? ['Authentication is enabled in it, with the passwords and roles of that time.'] : []),
-  ];
-}
-
-function checksumLines(file: string, target: string): readonly string[] {
-  const [from, to] = [file, target].map((path) => shellLine([path]));
-  return [
-    "A distribution's restore requires the checksum. Write a copy that has one:",
-    '',
-    `   (cat ${from} && openssl dgst -sha256 -binary ${from}) > ${to}`,
-  ];
-}
-
 /** For names of folders and clusters. */
 export function timeOf(now: Date): string {
   return now.toISOString().replace(/\D/g, '').slice(0, 14);
@@ -93,7 +69,7 @@ export function timeOf(now: Date): string {
 /** Stands for a name that nobody has given yet. */
 const unnamed = 'NAME';
 
-/** Whoever is left out makes a second cluster, so nobody is guessed. */
+/** A member that is left out forms a second cluster, so the list is never guessed. */
 function knownMembers(file: string, { voters, learners, missing, isVoteKnown }: SavedCluster): readonly NamedMember[] {
   const names = new Set(voters.map(({ name }) => name));
   const areNamed = !names.has('') && names.size === voters.length;
@@ -103,11 +79,8 @@ function knownMembers(file: string, { voters, learners, missing, isVoteKnown }: 
   );
   const unknown = Array.from({ length: Math.max(missing, known.length === 0 ? 1 : 0) }, () => `${unnamed}=URL`);
   const list = [...known, ...unknown].join(',');
-  throw refused(
-    `${file} does not say for certain who the members are`,
-    'name all that the new cluster is to have, with the --name and the --initial-advertise-peer-urls of their machines: ' +
-      shellLine(['bench', 'fix', 'restore', file, `--initial-cluster=${list}`]),
-  );
+  const command = shellLine(['bench', 'fix', 'restore', file, `--initial-cluster=${list}`]);
+  throw refused(text.unknownMembers({ file }), text.unknownMembersRemedy({ command }));
 }
 
 export function typedMembers(list: string): readonly NamedMember[] {
@@ -115,10 +88,7 @@ export function typedMembers(list: string): readonly NamedMember[] {
   for (const part of list.split(',')) {
     const [, name = '', url = ''] = /^([^=]+)=(https?:\/\/[^/\s]+:\d+)\/?$/.exec(part.trim()) ?? [];
     if (url === '' || /^NAME(-\d+)?$/.test(name) || [...urls.values()].flat().includes(url))
-      throw refused(
-        `--initial-cluster has "${part}"`,
-        'it takes the name and the peer URL of each member, once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380',
-      );
+      throw refused(text.badMember({ entry: part }), text.badMemberRemedy);
     urls.set(name, [...(urls.get(name) ?? []), url]);
   }
   return [...urls].map(([name, peerUrls]) => ({ name, peerUrls }));

@@ -5,11 +5,12 @@
  * old cluster.
  */
 import { open } from 'node:fs/promises';
-import { Failure } from '../base/failure.ts';
+import { Failure, systemReason } from '../base/failure.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
 import { type BackupEvidence, gatherBackup } from '../collect/backup.ts';
 import { type KeyMark, keyMarksIn } from '../collect/distribution-marks.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
+import { text } from '../troubles/text/restore.gen.ts';
 import { refused } from './procedure.ts';
 
 export interface SavedCluster {
@@ -29,16 +30,15 @@ export interface SavedCluster {
 
 /** The newest backup in `path`. Throws a Failure if there is none. */
 export async function findBackup(path: string): Promise<BackupEvidence> {
-  const remedy = 'give a file of "etcdctl snapshot save"';
   const { value, missing } = await gatherBackup(path).catch((thrown: unknown) => {
     if (!(thrown instanceof Failure)) throw thrown;
-    throw refused(thrown.message.replace('--backup ', ''), remedy);
+    throw refused(text.unreadable({ path, reason: systemReason(thrown.cause ?? thrown) }), text.useSnapshot);
   });
-  if (value === null) throw refused(missing, remedy);
+  if (value === null) throw refused(missing, text.useSnapshot);
   return value;
 }
 
-/** From a whole database. */
+/** `path` must be an intact database. */
 export async function savedCluster(path: string): Promise<SavedCluster> {
   const file = await open(path, 'r');
   try {

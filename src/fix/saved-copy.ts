@@ -1,53 +1,42 @@
-/**
- * Saves what a member has before its data go, in the folder where bench runs, and looks whether the file can be restored. A member
- * that is replaced may be the last one with some of its keys.
- */
+/** Saves and verifies a snapshot of a member before it is replaced, because it may have the last copy of some keys. */
 import { constants } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { messageOf } from '../base/failure.ts';
-import { formatBytes, formatNumber } from '../base/figures.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { snapshotFile } from '../checks/repairs/print-steps.ts';
+import { text } from '../troubles/text/fix.gen.ts';
 import { type StepContext, stuck } from './procedure.ts';
 
-/** Returns where it is, and what it has. Throws a Failure unless all of it is there, so that nothing is removed after that. */
+/** Writes to the current directory. Throws a Failure unless the snapshot is complete, so that no removal follows. */
 export async function saveCopy({ cluster, tell }: StepContext, member: MemberEvidence): Promise<string> {
   const path = resolve(snapshotFile({ checkedAt: new Date().toISOString() }, member));
   try {
-    let bytes = 0;
-    await writeWhole(path, cluster.snapshot(member), (chunkBytes) => {
-      bytes += chunkBytes;
-      tell(`saving the data of ${member.name}: ${formatBytes(bytes)}`);
-    });
+    await writeAtomically(path, cluster.snapshot(member), (bytes) => tell(text.save.progress({ member, bytes })));
   } catch (thrown) {
-    throw stuck(
-      `the data of ${member.name} cannot be saved to ${path}: ${messageOf(thrown)}`,
-      'start bench in a folder with room for them',
-    );
+    throw stuck(text.save.failed({ member, path, error: messageOf(thrown) }), text.save.failedRemedy);
   }
   const { value: saved } = await gatherBackup(path);
   const isOfMember = saved?.hasDamagedPages === true && saved.hasHash; // another copy would have the same damage
   if (saved === null || !saved.hasHash || (saved.damage !== null && !isOfMember))
-    throw stuck(`${path} cannot be restored: ${saved?.damage ?? 'it has no hash'}`, 'run this again');
-  const whole =
-    saved.damage === null ? '' : `; ${member.name} itself is damaged, and it has what is left: ${saved.damage}`;
-  return `saved as ${path}: ${formatBytes(saved.bytes)}, revision ${formatNumber(saved.revision ?? 0)}${whole}`;
+    throw stuck(text.save.unusable({ path, reason: saved?.damage ?? text.save.noHash }), text.runAgain);
+  return text.save.saved({ path, member, bytes: saved.bytes, revision: saved.revision ?? 0, damage: saved.damage });
 }
 
-/** Under another name until it is complete and synced. It has everybody's keys, so it is for its owner alone. */
-async function writeWhole(
+/** The file is renamed once it is complete and synced. It contains all keys, so only its owner may read it. */
+async function writeAtomically(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
-  wrote: (bytes: number) => void,
+  onProgress: (bytes: number) => void,
 ): Promise<void> {
   const part = `${path}.part`;
   const file = await open(part, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL, 0o600);
   try {
+    let bytes = 0;
     for await (const chunk of chunks) {
       await file.writeFile(chunk);
-      wrote(chunk.length);
+      onProgress((bytes += chunk.length));
     }
     await file.sync();
     await rename(part, path);

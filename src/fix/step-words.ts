@@ -1,33 +1,29 @@
-/** The steps of a repair as somebody reads them before he agrees. */
-import { formatDurationMs } from '../base/duration.ts';
-import { formatBytes, formatList } from '../base/figures.ts';
+/** The titles of the steps in a plan. */
 import { type ClusterEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { defragMsOf } from '../checks/repairs/defragmentation.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { keptWords } from '../checks/repairs/space.ts';
+import { text } from '../troubles/text/fix.gen.ts';
 
-/** In the imperative, with names and figures. What is typed by hand follows in `lines`. */
 export function stepWords(step: RepairStep, evidence: ClusterEvidence): string {
   switch (step.do) {
     case 'compact':
-      return `Compact the history up to revision ${step.revision}: ${keptWords(evidence, step.revision)}`;
+      return text.step.compact({ revision: String(step.revision), kept: keptWords(evidence, step.revision) });
     case 'defragment': {
-      const size = formatBytes(statusOf(step.member)?.dbSizeBytes ?? 0);
-      return `Defragment ${step.member.name} (${size}): it stands still for about ${formatDurationMs(defragMsOf(step.member))}`;
+      const sizeBytes = statusOf(step.member)?.dbSizeBytes ?? 0;
+      return text.step.defragment({ member: step.member, sizeBytes, pauseMs: defragMsOf(step.member) });
     }
     case 'move-leader':
-      return `Hand the leadership from ${step.from.name} to ${step.to.name}`;
+      return text.step.moveLeader(step);
     case 'disarm':
-      return `Disarm the alarm ${step.alarm}, and see that a write works`;
+      return text.step.disarm(step);
     case 'save':
-      return `Save a snapshot of ${step.member.name} here, and check it`;
+      return text.step.save(step);
     case 'remove':
-      return `Remove ${step.member.name} (${step.member.id}) from the cluster`;
+      return text.step.remove({ member: step.member, id: step.member.id });
     case 'add':
-      return `Add ${step.member.name} again, with ${formatList(step.member.peerUrls)}`;
+      return text.step.add({ member: step.member, peerUrls: step.member.peerUrls });
     case 'by-hand':
-      return step.upgrades === undefined
-        ? `By hand, ${step.where}:`
-        : `Upgrade ${formatList(step.upgrades.members.map(({ name }) => name))} by hand, ${step.where}:`;
+      return step.upgrades ? text.step.upgrade({ ...step.upgrades, where: step.where }) : text.step.byHand(step);
   }
 }

@@ -1,9 +1,7 @@
-/** Brings all members to another release, one after the other. Somebody replaces the programs; this says when, and watches. */
-import { formatList } from '../base/figures.ts';
+/** `bench fix upgrade`: a rolling upgrade. The operator replaces the binaries; bench says when, and monitors the cluster. */
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import type { Finding } from '../checks/check.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
-import { namesOf } from '../checks/cluster/remedies.ts';
 import { membersLeft, planUpgrade, wayOf } from '../checks/repairs/upgrade.ts';
 import { isKubernetes } from '../checks/repairs/distribution.ts';
 import { whoRuns } from '../checks/repairs/who-runs-it.ts';
@@ -11,9 +9,10 @@ import { lookThere, unreadNames } from '../checks/upgrade/replay-checks.ts';
 import { lowestMinor, minorOf, versionOf } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../checks/upgrade/upgrade-verdict.ts';
+import { text } from '../troubles/text/fix-upgrade.gen.ts';
 import { demandMajority, type Procedure, refused } from './procedure.ts';
 
-/** Settings are changed together with the program, so they are no reason to wait. */
+/** The configuration changes together with the binary, so it does not block the upgrade. */
 const changedOnTheWay = 'upgrade-settings';
 
 export function upgradeProcedure(subject: UpgradeSubject): Procedure {
@@ -25,70 +24,42 @@ export function upgradeProcedure(subject: UpgradeSubject): Procedure {
     ({ id, status }) => (status === 'fail' && id !== changedOnTheWay) || status === 'error',
   );
   if (obstacles.length > 0) {
-    const seen = obstacles.map(({ evidence: words }) => words).join('; ');
-    throw refused(
-      `no member is upgraded now: ${seen}`,
-      `"bench check --upgrade-to ${to} --endpoints ..." says what to do`,
-    );
+    const reasons = obstacles.map((finding) => finding.evidence).join('; ');
+    throw refused(text.blocked({ reasons }), text.blockedRemedy({ to }));
   }
   const left = membersLeft(evidence, to);
-  const far = farWords(evidence, to);
+  // Their peers may still reach them: the members of k0s serve clients only on their own hosts.
+  const unreachable = evidence.members.filter(({ status }) => status.value === null);
+  const note = unreachable.length === 0 ? null : text.note.unreachable({ members: unreachable, to });
   if (left.length === 0)
-    return {
-      words: [`All members${far.length === 0 ? '' : ' that answer'} run ${to}.`, ...far].join(' '),
-      steps: [],
-      notes: [],
-    };
+    return { words: text.nothing({ allReachable: note === null, to, note }), steps: [], notes: [] };
+  const unread = unreadNames(subject);
   const versions = [...new Set(left.flatMap((member) => versionOf(member) ?? []))];
   return {
-    words: `${namesOf(left)} ${left.length === 1 ? 'goes' : 'go'} from etcd ${formatList(versions)} to ${to}.`,
+    words: text.plan({ members: left, versions, to }),
     steps: planUpgrade(evidence, to),
     notes: [
-      ...runnerWords(evidence, to),
+      ...distributionNotes(evidence, to),
       ...findings.flatMap(cautionOf),
-      ...unreadWords(subject),
-      ...far,
-      ...(quorumStateOf(evidence).voters.length <= 2 ? ['Nothing is written while a member is away.'] : []),
-      ...(lowestMinor(evidence) < minorOf(to)
-        ? [
-            'While one member is old, the way back is the old program. Once all are new, it is a downgrade or the snapshot.',
-          ]
-        : []),
-      'Type nothing before it says "Now". To go on after an interrupt, run the same command again.',
+      ...(unread.length === 0 ? [] : [text.note.walUnread({ names: unread, command: lookThere(to) })]),
+      ...(note === null ? [] : [note]),
+      ...(quorumStateOf(evidence).voters.length <= 2 ? [text.note.noFaultTolerance] : []),
+      ...(lowestMinor(evidence) < minorOf(to) ? [text.note.rollback] : []),
+      text.note.wait,
     ],
   };
 }
 
 function cautionOf({ id, status, evidence, remedy }: Finding): readonly string[] {
-  if (id === 'stored-members' && status === 'skip') return [`The stored member list was not read: ${evidence}.`];
+  if (id === 'stored-members' && status === 'skip') return [text.note.storedMembersUnread({ evidence })];
   if ((status !== 'warn' && status !== 'fail') || id === 'quorum-margin') return [];
-  return [`Mind ${id}: ${evidence}.${remedy === null ? '' : ` ${remedy}`}`];
+  return [text.note.warning({ id, evidence, remedy })];
 }
 
-function runnerWords(evidence: ClusterEvidence, to: string): readonly string[] {
-  const [runner, ...others] = whoRuns(evidence);
-  const version = `VERSION stands for one that brings etcd ${to}`;
-  if (others.length > 0) return [`Nothing tells which Kubernetes runs this etcd: follow only its lines. ${version}.`];
-  if (runner === undefined || !isKubernetes(runner)) return [];
-  const { isOwnRoll = false, source } = wayOf(runner);
-  const who = isOwnRoll ? 'goes through the members by itself, and bench only watches' : 'brings its own etcd';
-  return [`${runner.name} ${who}. ${version}. Read its guide first: ${source}`];
-}
-
-function unreadWords(subject: UpgradeSubject): readonly string[] {
-  const names = unreadNames(subject);
-  if (names.length === 0) return [];
-  const command = lookThere(subject.upgrade.to);
-  return [
-    `The new release may end at what is in the log of ${formatList(names)}, which was not read. Run "${command}" there first.`,
-  ];
-}
-
-/** Members that the others hear, and that answer nobody here: those of k0s listen only on their own machines. */
-function farWords({ members }: ClusterEvidence, to: string): readonly string[] {
-  const far = members.filter(({ status }) => status.value === null);
-  if (far.length === 0) return [];
-  return [
-    `Nothing here sees the version of ${namesOf(far)}. Afterwards run "bench fix upgrade --to ${to} --endpoints local" there, one after the other.`,
-  ];
+function distributionNotes(evidence: ClusterEvidence, to: string): readonly string[] {
+  const [distribution, ...others] = whoRuns(evidence);
+  if (others.length > 0) return [text.note.unidentified({ to })];
+  if (distribution === undefined || !isKubernetes(distribution)) return [];
+  const { isOwnRoll = false, source } = wayOf(distribution);
+  return [text.note.distribution({ distribution, isOwnRoll, to, source })];
 }

@@ -126,7 +126,7 @@ describe.each<[string, (cluster: ClusterEvidence) => Partial<ClusterEvidence>]>(
 ])('trouble with %s', (id, change) => {
   const subject = subjectOf({ ...running('3.6.14'), ...change(running('3.6.14')) }, '3.7');
   it('fails the look', () => expect(findingOf(subject, id).status).toBe('fail'));
-  it('is refused by the repair', () => expect(() => upgradeProcedure(subject)).toThrow('no member is upgraded now'));
+  it('is refused by the repair', () => expect(() => upgradeProcedure(subject)).toThrow('the upgrade cannot start'));
 });
 
 it.each([

@@ -1,42 +1,41 @@
-/** What to know of each distribution of Kubernetes that brings its own etcd. Its procedures are in `distributions`. */
+/** Facts about each Kubernetes distribution that manages its own etcd. Its procedures are in `distributions`. */
+import { text } from '../../troubles/text/distributions.gen.ts';
 
 export interface About {
   readonly id: string;
-  /** As a sentence has it: `RKE2`. */
+  /** The display name: `RKE2`. */
   readonly name: string;
   /** Where its steps are documented. */
   readonly source: string;
-  /** Why the ways of a plain etcd are wrong there: a sentence. */
+  /** Why the steps for a standalone etcd are wrong there. */
   readonly danger: string;
   /** A command that prints the log of etcd. */
   readonly log: string;
   /** Where the flags of etcd are set. */
   readonly settings: string;
-  /** Where a client finds the CA, a certificate and its key; null if no machine has them. */
+  /** Where a client finds the CA, a certificate and its key; null if no host has them. */
   readonly certificates: readonly [ca: string, certificate: string, key: string] | null;
 }
 
 const podLog = 'cat /var/log/pods/kube-system_etcd-*/etcd/*.log';
-const besideOld = 'A member that is started empty can make a new cluster beside the old one.';
+const { danger, settings } = text;
 
 function rancher<Id extends string>(id: Id): { readonly id: Id } & Pick<About, 'danger' | 'settings' | 'certificates'> {
-  const [settings, pki] = [`/etc/rancher/${id}/config.yaml`, `/var/lib/rancher/${id}/server/tls/etcd`];
+  const [file, pki] = [`/etc/rancher/${id}/config.yaml`, `/var/lib/rancher/${id}/server/tls/etcd`];
   return {
-    ...{ id, settings: `etcd-arg in ${settings}` },
-    danger: `A server that starts without its data, and without "server:" in ${settings}, makes a new and empty Kubernetes.`,
+    id,
+    settings: settings.rancher({ file }),
+    danger: danger.rancher({ file }),
     certificates: [`${pki}/server-ca.crt`, `${pki}/server-client.crt`, `${pki}/server-client.key`],
   };
 }
 
 export const about = {
-  k3s: {
-    ...{ ...rancher('k3s'), name: 'k3s', log: 'journalctl -u k3s' },
-    source: 'https://docs.k3s.io/cli/etcd-snapshot',
-  },
+  k3s: { ...rancher('k3s'), name: 'k3s', log: 'journalctl -u k3s', source: 'https://docs.k3s.io/cli/etcd-snapshot' },
   rke2: { ...rancher('rke2'), name: 'RKE2', log: podLog, source: 'https://docs.rke2.io/datastore/backup_restore' },
   kubeadm: {
     id: 'kubeadm',
-    ...{ name: 'kubeadm', danger: besideOld, log: podLog },
+    ...{ name: 'kubeadm', danger: danger.secondCluster, log: podLog },
     source: 'https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/',
     settings: '/etc/kubernetes/manifests/etcd.yaml',
     certificates: [
@@ -47,7 +46,7 @@ export const about = {
   },
   kubespray: {
     id: 'kubespray',
-    ...{ name: 'kubespray', danger: besideOld, log: 'journalctl -u etcd', settings: '/etc/etcd.env' },
+    ...{ name: 'kubespray', danger: danger.secondCluster, log: 'journalctl -u etcd', settings: '/etc/etcd.env' },
     source: 'https://github.com/kubernetes-sigs/kubespray/blob/master/docs/operations/recover-control-plane.md',
     certificates: [
       '/etc/ssl/etcd/ssl/ca.pem',
@@ -60,22 +59,22 @@ export const about = {
     ...{ name: 'Talos', log: 'talosctl -n ADDRESS logs etcd', certificates: null },
     source:
       'https://docs.siderolabs.com/talos/v1.13/build-and-extend-talos/cluster-operations-and-maintenance/disaster-recovery',
-    danger: 'A second "talosctl bootstrap" makes a new and empty Kubernetes.',
-    settings: 'cluster.etcd.extraArgs in the machine configuration',
+    danger: danger.talos,
+    settings: settings.talos,
   },
   openshift: {
     id: 'openshift',
     ...{ name: 'OpenShift', log: 'oc logs -n openshift-etcd etcd-NODE -c etcd', certificates: null },
     source: 'https://docs.redhat.com/en/documentation/openshift_container_platform/4.18/html/backup_and_restore/',
-    danger: 'Its operator writes the settings of etcd, and overwrites what others change.',
-    settings: 'those that its operator writes',
+    danger: danger.openshift,
+    settings: settings.openshift,
   },
   k0s: {
     id: 'k0s',
     ...{ name: 'k0s', log: 'journalctl -u k0scontroller' },
     source: 'https://docs.k0sproject.io/stable/remove_controller/',
-    danger: 'A controller that starts without its data and without a token makes a new and empty Kubernetes.',
-    settings: 'spec.storage.etcd.extraArgs in k0s.yaml',
+    danger: danger.k0s,
+    settings: settings.k0s,
     certificates: [
       '/var/lib/k0s/pki/etcd/ca.crt',
       '/var/lib/k0s/pki/apiserver-etcd-client.crt',
@@ -86,8 +85,8 @@ export const about = {
     id: 'kops',
     ...{ name: 'kops', log: 'cat /var/log/etcd.log' },
     source: 'https://kops.sigs.k8s.io/operations/etcd_backup_restore_encryption/',
-    danger: 'There etcd-manager writes the settings of etcd, and overwrites what others change.',
-    settings: 'spec.etcdClusters of the cluster (kops edit cluster)',
+    danger: danger.kops,
+    settings: settings.kops,
     certificates: [
       '/srv/kubernetes/kube-apiserver/etcd-ca.crt',
       '/srv/kubernetes/kube-apiserver/etcd-client.crt',
@@ -98,7 +97,7 @@ export const about = {
     id: 'bitnami',
     ...{ name: "Bitnami's chart", log: 'kubectl logs POD', certificates: null },
     source: 'https://github.com/bitnami/charts/tree/main/bitnami/etcd',
-    danger: 'The chart writes the settings of etcd, and overwrites what others change.',
-    settings: 'extraEnvVars in the values of the chart',
+    danger: danger.bitnami,
+    settings: settings.bitnami,
   },
 } as const satisfies Readonly<Record<string, About>>;

@@ -6,11 +6,12 @@
  * the vendor (distributions/vendors.ts).
  */
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/distributions.gen.ts';
 import type { about } from './about.ts';
 import type { RepairStep } from './repair.ts';
 
 /** An etcd that its operator starts with flags or a configuration file. */
-export const plain = { id: 'plain', name: 'standalone etcd' } as const;
+export const plain = { id: 'plain', name: text.standalone } as const;
 
 /** A Kubernetes distribution that manages its own etcd. */
 export type Kubernetes = (typeof about)[keyof typeof about];

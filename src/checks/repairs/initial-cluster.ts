@@ -1,12 +1,13 @@
 /** How an empty member joins the others: the flags for its first start. */
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { shellLine } from '../../base/shell-line.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 
 export type Listed = Pick<MemberEvidence, 'name' | 'ownName' | 'peerUrls'>;
 
-/** `members` has all that are in the list by then, with `own`, the one that starts. */
+/** `members` is the member list at that time, including `own`, the member that starts. */
 export function startWords(members: readonly Listed[], own?: Listed): string {
-  return `start etcd with --initial-cluster-state=existing and ${shellLine([`--initial-cluster=${clusterList(members, own)}`])}`;
+  return text.step.join({ initialCluster: shellLine([`--initial-cluster=${clusterList(members, own)}`]) });
 }
 
 /**

@@ -1,7 +1,7 @@
-/** Replaces a member of an etcd that somebody runs himself, and starts with flags. */
-import { formatList } from '../../base/figures.ts';
-import { shellLine } from '../../base/shell-line.ts';
+/** Replaces a member of a standalone etcd, and builds the manual steps of all repairs. */
+import { comment, shellLine } from '../../base/shell-line.ts';
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { itsData } from '../setting-words.ts';
 import type { Replace } from './distribution.ts';
 import { type Listed, startWords } from './initial-cluster.ts';
@@ -15,7 +15,7 @@ export const replacePlain: Replace = (members, member) => ({
   preserve: [],
   remove: { do: 'remove', member },
   rejoin: [
-    onMachine([member], `once removed, stop etcd, and move away ${itsData}. Keep what you move`),
+    onMachine([member], text.step.moveData({ itsData })),
     { do: 'add', member: namedMember(member), isLearner: member.isLearner },
     onMachine([member], startWords(members, member), until(member, 'caught-up')),
   ],
@@ -25,28 +25,30 @@ export function namedMember({ name, ownName = name, peerUrls }: Listed): NamedMe
   return { name: ownName, peerUrls };
 }
 
+/** The host of its peer URL, without the brackets of an IPv6 address. */
+export function addressOf({ peerUrls: [url = ''] }: Pick<NamedMember, 'peerUrls'>): string {
+  return URL.canParse(url) ? new URL(url).hostname.replace(/^\[(.*)\]$/, '$1') : 'ADDRESS';
+}
+
 export function byHand(where: string, lines: readonly string[], until: HandStep['until'] = null): HandStep {
   return { do: 'by-hand', where, lines, until };
 }
 
-/** `on infra1 and infra2`. Names come from the cluster, and must not become commands. */
-export function on(...names: readonly string[]): string {
-  return `on ${formatList(names.map((name) => shellLine([name])))}`;
+/** `on infra1 and infra2`. Names come from the cluster, so they are quoted for the shell. */
+export function on(...members: readonly (string | Pick<MemberEvidence, 'name'>)[]): string {
+  return text.onHosts({ members: members.map((each) => shellLine([typeof each === 'string' ? each : each.name])) });
 }
 
-/** What a step by hand waits for. */
+/** The postcondition of a manual step. */
 export function until(member: Listed, is: NonNullable<HandStep['until']>['is']): HandStep['until'] {
   return { member: namedMember(member), is };
 }
 
-/**
- * What to do on the machines of these members. Some shells run comments that are typed, so `words` has no character that means
- * something to a shell.
- */
+/** A manual step on the hosts of these members. zsh runs pasted comments, so `words` must have no shell metacharacters. */
 export function onMachine(
   members: readonly Pick<MemberEvidence, 'name'>[],
   words: string,
   goal: HandStep['until'] = null,
 ): HandStep {
-  return byHand(on(...members.map(({ name }) => name)), [`# ${words}`], goal);
+  return byHand(on(...members), [comment(words)], goal);
 }

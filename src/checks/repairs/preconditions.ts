@@ -2,8 +2,8 @@
  * What must be true before each step of a repair. `bench check` evaluates the preconditions before it prints a step, and `bench fix`
  * evaluates them again, on fresh evidence, just before it runs the step.
  */
-import { formatBytes, formatList } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { missedMembers, quorumStateOf } from '../state/member-state.ts';
 import { isOutOfSpace, quotaShareOf } from '../state/quota.ts';
 import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
@@ -39,9 +39,9 @@ export type Unmet = Blocker | Pointless | Unknown;
 
 /** What an operator can vouch for, at a prompt or with `--confirm`. */
 export const confirmations = {
-  'disk-space': 'the disk has enough free space',
-  copy: 'the copy is verified',
-  'data-loss': 'the data cannot be copied and you accept losing it',
+  'disk-space': text.confirmation.diskSpace,
+  copy: text.confirmation.copy,
+  'data-loss': text.confirmation.dataLoss,
 } as const;
 
 export type Confirmation = keyof typeof confirmations;
@@ -90,19 +90,16 @@ export function unmetPreconditions(
 
 /** What stops these steps as things are now, without counting on a compaction among them. */
 export function blockerOf(evidence: ClusterEvidence, steps: readonly PrintedStep[]): Blocker | null {
-  const unmet = unmetPreconditions(evidence, steps, []);
-  return (
-    unmet.find((each) => each.state === 'blocks') ??
-    diskShortage(
-      evidence,
-      steps.flatMap((step) => defragmentedBy(step) ?? []),
-    )
-  );
+  const members = steps.flatMap((step) => defragmentedBy(step) ?? []);
+  return unmetPreconditions(evidence, steps).find((each) => each.state === 'blocks') ?? diskShortage(evidence, members);
 }
 
 /** `Type copy if the copy is verified, or data-loss if …:` */
 export function confirmationQuestion({ confirmations: answers }: Unknown): string {
-  return `Type ${answers.map((answer) => `${answer} if ${confirmations[answer]}`).join(', or ')}:`;
+  const choices = answers.map((answer) => text.confirmation.choice({ answer, condition: confirmations[answer] }));
+  return text.confirmation.question({
+    choices: choices.reduce((first, second) => text.confirmation.choices({ first, second })),
+  });
 }
 
 function defragmentedBy(step: PrintedStep): readonly MemberEvidence[] | null {
@@ -115,49 +112,36 @@ function latest(evidence: ClusterEvidence, members: readonly MemberEvidence[]): 
   return evidence.members.filter(({ id }) => members.some((member) => member.id === id));
 }
 
-function namesOf(members: readonly MemberEvidence[]): string {
-  return formatList(members.map(({ name }) => name));
-}
-
 function compactsFirst({ steps }: Subject): boolean {
   return steps.some((step) => step.do === 'compact');
 }
 
 function reclaimableSpace(subject: Subject): Unmet | null {
   const { evidence, members, done } = subject;
-  const isKnownToHelp = (member: MemberEvidence): boolean => hasReclaimableSpace(evidence, member);
-  if (members.some((member) => statusOf(member) === null || isKnownToHelp(member))) return null;
+  const { reason, check } = text.precondition.reclaimableSpace;
+  if (members.some((member) => statusOf(member) === null || hasReclaimableSpace(evidence, member))) return null;
   // The file of a member that has just been defragmented shows the true size of the data.
   const isMeasured = done.some((step) => step.do === 'defragment');
   if (compactsFirst(subject) || (!isMeasured && members.some(mayHideFreeSpace))) {
-    const check = 'defragmentation frees nothing if live keys fill the database, which bench check --contents shows';
     return { state: 'unknown', id: 'reclaimable-space', check, confirmations: [] };
   }
-  const reason = `defragmenting ${namesOf(members)} would free nothing`;
-  return { state: 'pointless', id: 'reclaimable-space', reason };
+  return { state: 'pointless', id: 'reclaimable-space', reason: reason({ members }) };
 }
 
 /** Under NOSPACE no write succeeds anyway, so the last members of a quorum may be paused. */
 export function spareVoter({ evidence }: Pick<Subject, 'evidence'>): Blocker | null {
   const down = missedMembers(evidence);
   if (down.length === 0 || isOutOfSpace(evidence)) return null;
-  return {
-    ...{ state: 'blocks', id: 'spare-voter' },
-    reason: `quorum would be lost if a member failed during its defragmentation, because ${namesOf(down)} ${down.length === 1 ? 'is' : 'are'} down`,
-    remedy: `start ${namesOf(down)} first`,
-  };
+  const { reason, remedy } = text.precondition.spareVoter;
+  return { state: 'blocks', id: 'spare-voter', reason: reason({ down }), remedy: remedy({ down }) };
 }
 
 /** A snapshot holds a read transaction. Defragmentation waits for it, and meanwhile holds the lock that all requests need. */
 function noSnapshot({ members }: Subject): Unmet | null {
+  const { reason, remedy, check } = text.precondition.noSnapshot;
   const streaming = members.filter(({ metrics }) => (metrics.value?.backend?.snapshotStreams ?? 0) > 0);
   if (streaming.length > 0)
-    return {
-      ...{ state: 'blocks', id: 'no-snapshot' },
-      reason: `a snapshot (backup) is being streamed from ${namesOf(streaming)}, and a defragmentation would block all requests there until it ends`,
-      remedy:
-        'wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing',
-    };
+    return { state: 'blocks', id: 'no-snapshot', reason: reason({ members: streaming }), remedy };
   // With two client URLs etcd 3.6.4 counts the calls of only one; 3.6.14 counts both. Then an extra read transaction is the only trace.
   const doubtful = members.filter((member) => {
     const { snapshotStreams = null, readTransactions = null } = member.metrics.value?.backend ?? {};
@@ -165,8 +149,7 @@ function noSnapshot({ members }: Subject): Unmet | null {
     return snapshotStreams === null || (mayMiscount && (readTransactions ?? 0) > 1);
   });
   if (doubtful.length === 0) return null;
-  const check = `${on(...doubtful.map(({ name }) => name))}, make sure that no snapshot save is running, or the member blocks until that ends`;
-  return { state: 'unknown', id: 'no-snapshot', check, confirmations: [] };
+  return { state: 'unknown', id: 'no-snapshot', check: check({ where: on(...doubtful) }), confirmations: [] };
 }
 
 /** The copy is about as large as the data in use, and the WAL grows on the same disk meanwhile. */
@@ -186,20 +169,13 @@ function seemsTooSmall(evidence: ClusterEvidence, member: MemberEvidence): boole
 }
 
 function diskShortage(evidence: ClusterEvidence, members: readonly MemberEvidence[]): Blocker | null {
-  const short = latest(evidence, members).filter(
-    (each) => seemsTooSmall(evidence, each) && !isCopySizeOpen(evidence, each),
-  );
-  const [first] = short;
-  if (first === undefined) return null;
-  const needed = formatBytes(copyBytes(evidence, first));
-  return {
-    ...{ state: 'blocks', id: 'disk-space' },
-    reason: `the disk of ${first.name} has ${formatBytes(first.diskFreeBytes!)} free, and a defragmentation writes a copy of up to ${needed}`,
-    remedy: [
-      `enlarge the volume or delete unrelated files, until ${needed} are free on every member`,
-      `If a defragmentation has already failed, delete its member/snap/db.tmp.* file${survivesFullDisk(first) ? '' : ', and restart that member, which would otherwise crash at its next read or write'}`,
-    ].join('. '),
-  };
+  const isShort = (each: MemberEvidence): boolean => seemsTooSmall(evidence, each) && !isCopySizeOpen(evidence, each);
+  const member = latest(evidence, members).find(isShort);
+  if (member === undefined) return null;
+  const { reason, remedy } = text.precondition.diskSpace;
+  const neededBytes = copyBytes(evidence, member);
+  const facts = { member, neededBytes, freeBytes: member.diskFreeBytes!, isFragile: !survivesFullDisk(member) };
+  return { state: 'blocks', id: 'disk-space', reason: reason(facts), remedy: remedy(facts) };
 }
 
 function diskSpace(subject: Subject): Unmet | null {
@@ -209,14 +185,13 @@ function diskSpace(subject: Subject): Unmet | null {
   if (shortage !== null) return shortage;
   const doubtful = members.filter((member) => (member.diskFreeBytes ?? -1) < copyBytes(evidence, member));
   if (doubtful.length === 0) return null;
-  const needed = formatBytes(Math.max(...doubtful.map((member) => copyBytes(evidence, member))));
+  const neededBytes = Math.max(...doubtful.map((member) => copyBytes(evidence, member)));
   const isFragile = !doubtful.every(survivesFullDisk);
   const isSuspect = doubtful.some((member) => seemsTooSmall(evidence, member) && isCopySizeOpen(evidence, member));
   const mayGoOn = !isSuspect && (!isFragile || quorumStateOf(evidence).lossesLeft > 0);
-  return {
-    ...{ state: 'unknown', id: 'disk-space', confirmations: mayGoOn ? [] : ['disk-space'] },
-    check: `${on(...doubtful.map(({ name }) => name))}, df -h DATA-DIR must show ${needed} available${compactsFirst(subject) || isSuspect ? ' (less if compaction has freed space)' : ''} for the copy that defragmentation writes${isFragile ? '. If a defragmentation fails, restart that member at once, or this etcd version crashes' : ''}`,
-  };
+  const mayNeedLess = compactsFirst(subject) || isSuspect;
+  const check = text.precondition.diskSpace.check({ where: on(...doubtful), neededBytes, mayNeedLess, isFragile });
+  return { state: 'unknown', id: 'disk-space', check, confirmations: mayGoOn ? [] : ['disk-space'] };
 }
 
 /** Before 3.4.35 and 3.5.17, a member whose defragmentation has failed crashes at its next read or write, and looks healthy until then. */
@@ -229,13 +204,12 @@ function belowQuota({ evidence, steps }: Subject): Unmet | null {
   const full = evidence.members.filter((member) => (quotaShareOf(member) ?? 0) >= 1);
   const isPrepared = steps[0]?.do !== 'disarm';
   if (full.length === 0 || isPrepared) return null;
-  const reason = `the next put would raise NOSPACE again, because the database of ${namesOf(full)} is still above its quota`;
-  return { state: 'pointless', id: 'below-quota', reason };
+  return { state: 'pointless', id: 'below-quota', reason: text.precondition.belowQuota({ members: full }) };
 }
 
 /** bench cannot see the host of a member that is down. */
 function verifiedCopy({ members }: Subject): Unmet | null {
   if (members.length === 0) return null;
-  const check = `${on(...members.map(({ name }) => name))}, the copy step must have printed Copy verified`;
+  const check = text.precondition.verifiedCopy({ where: on(...members) });
   return { state: 'unknown', id: 'copy', check, confirmations: ['copy', 'data-loss'] };
 }

@@ -6,6 +6,7 @@ import { comment, isComment, prompt, shellLine, withFlag } from '../../base/shel
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { etcdctlCommand } from '../../bench/guards/cleanup.ts';
 import { isDenial } from '../../troubles/find-trouble.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData } from '../state/data-comparison.ts';
 import { quorumStateOf } from '../state/member-state.ts';
 import { describeDistribution } from './by-distribution.ts';
@@ -20,26 +21,27 @@ export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedS
   if (changed.length > 0 && helpers.length === 0) return [];
   const distribution = steps.some((step) => step.do === 'by-hand') ? describeDistribution(evidence) : null;
   // A removal depends on the manual step before it. All other checks come first, so that the commands form one chain.
-  const unknown = unknownIn(
-    evidence,
-    steps.filter((step) => step.do !== 'remove'),
-  );
+  const others = steps.filter((step) => step.do !== 'remove');
+  const unknown = unknownIn(evidence, others);
+  const checkOf = (saved: MemberEvidence): string =>
+    shellLine(['bench', 'check', '--backup', snapshotFile(evidence, saved)]);
+  // etcd rejects a membership change until all members have been connected for 5 s, and during an election: hence the retry.
   const lines = [
     ...(distribution === null ? [] : [comment(distribution)]),
-    ...(steps.some((step) => step.do === 'remove' || step.do === 'add') ? [repeatHint] : []),
-    ...unknown.map(({ check }) => checkLine(check)),
+    ...(steps.some((step) => step.do === 'remove' || step.do === 'add') ? [comment(text.hint.retry)] : []),
+    ...unknown.map(checkLine),
     ...unknown.flatMap(promptFor),
     ...steps.flatMap((step) => [
       ...(step.do === 'remove'
-        ? unknownIn(evidence, [step]).flatMap((each) => [checkLine(each.check), ...promptFor(each)])
+        ? unknownIn(evidence, [step]).flatMap((each) => [checkLine(each), ...promptFor(each)])
         : []),
       ...(step.do === 'by-hand' ? handLines(step) : [commandFor(evidence, step, helpers)]),
-      ...(step.do === 'save' ? [proofLine(snapshotFile(evidence, step.member))] : []),
+      ...(step.do === 'save' ? [comment(text.hint.verifySnapshot({ command: checkOf(step.member) }))] : []),
     ]),
   ];
-  // etcd would take the word for a host name.
   if (!steps.some(lacksAddress)) return lines;
-  const hint = comment(`only if it has a new address, with that in place of ${newAddress}:`);
+  // etcd would accept the placeholder as a hostname.
+  const hint = comment(text.hint.newAddress({ placeholder: newAddress }));
   return [hint, ...lines.map((line) => (line.startsWith('#') ? line : comment(line)))];
 }
 
@@ -51,17 +53,14 @@ function lacksAddress(step: PrintedStep): boolean {
   return urls.some((url) => url.includes(`//${newAddress}:`));
 }
 
-/** Whether the member is removed, or comes back: it cannot be asked meanwhile. */
+/** Whether the step removes or re-adds the member, which cannot serve as an endpoint meanwhile. */
 function changes(step: PrintedStep, { id, peerUrls }: MemberEvidence): boolean {
   if (step.do === 'remove') return step.member.id === id;
   return step.do === 'add' && step.member.peerUrls.some((url) => peerUrls.includes(url));
 }
 
-/** A change of the members is refused until all have been connected for 5 s, and waits for an election. */
-const repeatHint = '# if a command times out or reports an unhealthy cluster, wait 5 s and continue from that command';
-
-function checkLine(check: string): string {
-  return comment(`check first: ${check}`);
+function checkLine({ check }: Unknown): string {
+  return comment(text.hint.checkFirst({ check }));
 }
 
 function unknownIn(evidence: ClusterEvidence, steps: readonly PrintedStep[]): readonly Unknown[] {
@@ -114,14 +113,7 @@ function commandFor(
   }
 }
 
-/** What it has may be nowhere else. */
-function proofLine(file: string): string {
-  return comment(
-    `continue only if this reports an intact snapshot: ${shellLine(['bench', 'check', '--backup', file])}`,
-  );
-}
-
-/** With its time, because etcdctl overwrites what is there. */
+/** The name has a timestamp, because etcdctl overwrites an existing file. */
 export function snapshotFile({ checkedAt }: Pick<ClusterEvidence, 'checkedAt'>, { name }: MemberEvidence): string {
   return `${name.replace(/[^\w.-]/g, '-')}-${checkedAt.slice(0, 19).replace(/\D/g, '')}.db`;
 }
@@ -171,7 +163,7 @@ export function connectionOf({ command, members }: ClusterEvidence): readonly st
   return isRefused ? withFlag(command, '--user', 'root') : command;
 }
 
-/** Learners refuse nearly every command, and etcdctl takes any of its endpoints. So does a member that is cut off. */
+/** etcdctl picks any of its endpoints, and learners and partitioned members reject nearly every command. */
 function ableEndpoints(evidence: ClusterEvidence): readonly string[] {
   const able = answering({ members: quorumStateOf(evidence).voting });
   return (able.length === 0 ? answering(evidence) : able).flatMap(({ endpoint }) => endpoint ?? []);

@@ -4,17 +4,19 @@
  * Members that are down are all removed first and then added one by one; running members come last. Before 3.5.30 and 3.6.11 etcd
  * rejects a new member while a voter is down, so any other order would stop halfway.
  */
-import { shellLine } from '../../base/shell-line.ts';
+import { comment, shellLine } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { text as distributions } from '../../troubles/text/distributions.gen.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 import { byDistribution } from './by-distribution.ts';
 import { isVendor, type Replace, type Replacement, type Vendor } from './distribution.ts';
 import { replaceKubeadm } from './distributions/kubeadm.ts';
-import { byHand, namedMember, onMachine, replacePlain } from './plain.ts';
+import { byHand, namedMember, onMachine, replacePlain, until } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { RepairStep } from './repair.ts';
-import { vendorProcedure, vendorSteps } from './vendor-steps.ts';
+import { vendorSteps } from './vendor-steps.ts';
 
 /** `members` may have new peer URLs, and may include members that have already been removed. */
 export function planReplacement(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
@@ -67,7 +69,13 @@ function ownReplacement(
     ...running.flatMap((member) => {
       const { preserve, remove, rejoin } = partsOf(member, down);
       const isLast = member === running.at(-1);
-      return [...farewellSteps(evidence, member, members), ...preserve, remove, ...(isLast ? disarm : []), ...rejoin];
+      return [
+        ...stepsBeforeRemoval(evidence, member, members),
+        ...preserve,
+        remove,
+        ...(isLast ? disarm : []),
+        ...rejoin,
+      ];
     }),
   ];
 }
@@ -83,19 +91,22 @@ function vendorReplacement(
   const affected = members.map(namedMember);
   return [
     ...(healthy === undefined ? [] : [{ do: 'save', member: healthy } as const]),
-    ...members.filter((each) => isRunning(evidence, each)).flatMap((each) => farewellSteps(evidence, each, members)),
+    ...members
+      .filter((each) => isRunning(evidence, each))
+      .flatMap((each) => stepsBeforeRemoval(evidence, each, members)),
     ...vendorSteps(vendor, { task: 'replace', affected, member: affected[0]! }),
-    ...members.map((member, i) =>
-      byHand(vendorProcedure, [`# wait until ${shellLine([member.name])} has joined again and caught up`], {
-        ...{ member: affected[i]!, is: 'caught-up' },
-        ...(member.status.value !== null && { formerId: member.id }),
-      }),
-    ),
+    ...members.map(awaitJoin),
     ...disarmSteps(evidence, members),
   ];
 }
 
-/** As in the list of the cluster, with those at the end that it does not have. */
+function awaitJoin(member: MemberEvidence): RepairStep {
+  const { where, awaitJoin: step } = distributions.vendor;
+  const goal = { ...until(member, 'caught-up')!, ...(member.status.value !== null && { formerId: member.id }) };
+  return byHand(where, [comment(step({ member: shellLine([member.name]) }))], goal);
+}
+
+/** In the order of the member list; unlisted members come last. */
 function inOrderOf({ members }: ClusterEvidence, list: readonly MemberEvidence[]): readonly MemberEvidence[] {
   const placeOf = ({ id }: MemberEvidence): number => {
     const at = members.findIndex((member) => member.id === id);
@@ -108,10 +119,7 @@ function inOrderOf({ members }: ClusterEvidence, list: readonly MemberEvidence[]
 function startSteps(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly RepairStep[] {
   const away = awayBeside(evidence, members);
   if (away.length === 0) return [];
-  const words = hasMajority(evidence)
-    ? 'start etcd before anything else, or replace it first'
-    : 'start etcd, because nothing can be changed without it';
-  return [onMachine(away, words)];
+  return [onMachine(away, hasMajority(evidence) ? text.step.startFirst : text.step.startForQuorum)];
 }
 
 /** The other voters that do not run. */
@@ -120,8 +128,8 @@ export function awayBeside(evidence: ClusterEvidence, members: readonly MemberEv
   return voters.filter((each) => !alive.includes(each) && members.every(({ id }) => id !== each.id));
 }
 
-/** What comes before the removal of a member that runs: its data may be the last copy of something. A learner has no data of its own. */
-function farewellSteps(
+/** A running member may have the last copy of a key, so it is saved first. A learner has no data of its own. */
+function stepsBeforeRemoval(
   evidence: ClusterEvidence,
   member: MemberEvidence,
   leaving: readonly MemberEvidence[],
@@ -130,10 +138,12 @@ function farewellSteps(
   const others = answering(evidence).filter(({ id, isLearner }) => id !== member.id && !isLearner);
   const staying = others.filter(({ id }) => leaving.every((each) => each.id !== id));
   const { agreeing } = compareData(evidence);
-  const heir = staying.find((each) => agreeing.includes(each)) ?? staying[0] ?? others[0];
+  const successor = staying.find((each) => agreeing.includes(each)) ?? staying[0] ?? others[0];
   return [
     ...(member.status.value === null || member.isLearner ? [] : [{ do: 'save', member } as const]),
-    ...(leader?.id === member.id && heir !== undefined ? [{ do: 'move-leader', from: member, to: heir } as const] : []),
+    ...(leader?.id === member.id && successor !== undefined
+      ? [{ do: 'move-leader', from: member, to: successor } as const]
+      : []),
   ];
 }
 

@@ -1,9 +1,9 @@
 /**
- * Makes room in a database that has reached its quota, or soon will: removes old history, gives the space back, and disarms the
- * alarm. An hour of history stays, so that watchers that were away for less can go on where they were.
+ * Frees space in a database at or near its quota: compacts, defragments, and disarms the alarm. An hour of history is kept, so that
+ * watchers that were disconnected for less than that can resume.
  */
-import { formatCount } from '../../base/figures.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { quorumStateOf, highestRevision } from '../state/member-state.ts';
 import {
   isAlarmLeft,
@@ -53,8 +53,7 @@ export function isFullOfLiveData(evidence: ClusterEvidence): boolean {
 
 /** One member after the other: if all were restarted at once, nothing could be written meanwhile. */
 function quotaStep(member: MemberEvidence, small: SmallQuota): RepairStep {
-  const words = `start etcd again with ${flagWords(largerQuota(small))}`;
-  return onMachine([member], words, until(member, 'has-room'));
+  return onMachine([member], text.step.raiseQuota({ flags: flagWords(largerQuota(small)) }), until(member, 'has-room'));
 }
 
 /** The quota of the others; -1 is none. */
@@ -65,7 +64,7 @@ export function largerQuota({ othersBytes }: SmallQuota): Readonly<Record<string
 /** Removing less of the history would cost pauses for nothing. */
 const worthShare = 0.2;
 
-/** Empty if somebody keeps less than an hour anyway, as Kubernetes does, and if nothing is left: etcd would answer with an error. */
+/** Empty if less than an hour is retained anyway, as by Kubernetes, or if no history is left: etcd would return an error. */
 export function planCompaction(evidence: ClusterEvidence, keptHours = 1): readonly RepairStep[] {
   const newest = newestRevision(evidence);
   const compacted = Math.max(0, compactedRevision(evidence));
@@ -77,14 +76,12 @@ export function planCompaction(evidence: ClusterEvidence, keptHours = 1): readon
 
 /** What a compaction leaves of the history, or why it leaves nothing. */
 export function keptWords(evidence: ClusterEvidence, revision: number): string {
-  const kept = newestRevision(evidence) - revision;
-  if (kept > 0) return `the last ${formatCount(kept, 'change')} stay${kept === 1 ? 's' : ''}, about an hour`;
-  return changesPerHour(evidence) === null ? 'nobody tells how much an hour is' : 'all of it is younger than an hour';
+  const revisions = newestRevision(evidence) - revision;
+  if (revisions > 0) return text.compaction.keepsHour({ revisions });
+  return changesPerHour(evidence) === null ? text.compaction.rateUnknown : text.compaction.includesHour;
 }
 
-/**
- * Removes the last hour too, in case that does not fit either. Null if nothing will be left of it after these steps.
- */
+/** Compacts the last hour too, in case that does not fit either. Null if these steps leave no history. */
 export function restOfHistory(evidence: ClusterEvidence, steps: readonly RepairStep[]): RepairStep | null {
   const revision = newestRevision(evidence);
   const compaction = steps.find((step) => step.do === 'compact');
@@ -100,7 +97,7 @@ function compactedRevision({ members }: ClusterEvidence): number {
   return Math.max(...members.map(({ metrics }) => metrics.value?.compactRevision ?? -1));
 }
 
-/** On average since a member has started: etcd does not know when a revision was made. Null if no member tells. */
+/** The average since a member started, because etcd does not record when a revision was made. Null if no member reports it. */
 function changesPerHour(evidence: ClusterEvidence): number | null {
   const rates = answering(evidence).flatMap(({ metrics }) => {
     const { uptimeSeconds = null, use } = metrics.value ?? {};

@@ -1,10 +1,13 @@
 /** The steps of an upgrade, and the restarts that it may need before. */
+import { comment } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { text as distributions } from '../../troubles/text/distributions.gen.ts';
+import { text } from '../../troubles/text/repairs.gen.ts';
 import { quorumStateOf } from '../state/member-state.ts';
 import { isAt, versionOf } from '../state/upgrade-route.ts';
 import { type Distribution, isKubernetes } from './distribution.ts';
 import { plainWay, type UpgradeWay, upgradeWays } from './distributions/upgrades.ts';
-import { on, onMachine } from './plain.ts';
+import { byHand, on, onMachine } from './plain.ts';
 import { answering } from './print-steps.ts';
 import type { HandStep, RepairStep } from './repair.ts';
 import { whoRuns } from './who-runs-it.ts';
@@ -21,15 +24,13 @@ export function leaderLast(evidence: ClusterEvidence, members: readonly MemberEv
  */
 export function planRaftSnapshots(evidence: ClusterEvidence, members: readonly MemberEvidence[]): readonly HandStep[] {
   return leaderLast(evidence, members).flatMap((member) => [
-    onMachine([member], 'restart etcd with --snapshot-count=1, and wait until it serves'),
-    onMachine([member], 'restart etcd as it was before, and wait until it serves'),
+    onMachine([member], text.step.forceRaftSnapshot),
+    onMachine([member], text.step.restoreFlags),
   ]);
 }
 
 export function planRestarts(evidence: ClusterEvidence): readonly HandStep[] {
-  return leaderLast(evidence, evidence.members).map((member) =>
-    onMachine([member], 'restart etcd, and wait until it serves'),
-  );
+  return leaderLast(evidence, evidence.members).map((member) => onMachine([member], text.step.restart));
 }
 
 /** Those that answer and do not run this version yet, in their order. */
@@ -49,23 +50,24 @@ export function planUpgrade(evidence: ClusterEvidence, to: string): readonly Rep
   const stepFor = (members: readonly MemberEvidence[], i = 0): HandStep => {
     const member = members[0]!;
     const turn = { member, isFirst: i === 0 && !hasNew, from: versionOf(member)!, to };
-    return {
-      ...{ do: 'by-hand', until: null },
-      where: (runners.length === 1 ? wayOf(runners[0]!).where : null) ?? on(member.name),
-      lines: linesOf(runners, (way) => way.lines(turn)),
-      upgrades: { members, to, back: linesOf(runners, (way) => way.back(turn)) },
-    };
+    const tool = runners.length === 1 ? wayOf(runners[0]!).tool : undefined;
+    const where = tool === undefined ? on(member) : text.whereToolWorks({ tool });
+    const [lines, back] = [linesOf(runners, (way) => way.lines(turn)), linesOf(runners, (way) => way.back(turn))];
+    return { ...byHand(where, lines), upgrades: { members, to, back } };
   };
   if (runners.every((runner) => wayOf(runner).isOwnRoll)) return [{ do: 'save', member: saved }, stepFor(left)];
   const turns = left.flatMap((member, i): readonly RepairStep[] => {
-    const heir = member === leader ? heirOf(evidence, member, to) : null;
-    return [...(heir === null ? [] : [{ do: 'move-leader', from: member, to: heir } as const]), stepFor([member], i)];
+    const successor = member === leader ? successorOf(evidence, member, to) : null;
+    return [
+      ...(successor === null ? [] : [{ do: 'move-leader', from: member, to: successor } as const]),
+      stepFor([member], i),
+    ];
   });
   return [{ do: 'save', member: saved }, ...turns];
 }
 
-/** Who leads while this member is away: one that is new already, so that it need not hand over again. Null for an only voter. */
-export function heirOf(evidence: ClusterEvidence, member: MemberEvidence, to: string): MemberEvidence | null {
+/** The next leader: preferably an upgraded member, so that the leadership moves only once. Null if there is no other voter. */
+export function successorOf(evidence: ClusterEvidence, member: MemberEvidence, to: string): MemberEvidence | null {
   const others = quorumStateOf(evidence).voting.filter(({ id }) => id !== member.id);
   return others.find((other) => isAt(versionOf(other), to)) ?? others[0] ?? null;
 }
@@ -74,10 +76,12 @@ export function wayOf(runner: Distribution): UpgradeWay {
   return isKubernetes(runner) ? upgradeWays[runner.id] : plainWay;
 }
 
-/** If nothing tells who runs it, those of each, and none that could be pasted. */
+/** If the distribution is unknown, the lines of each candidate, as comments so that none can be pasted. */
 function linesOf(runners: readonly Distribution[], of: (way: UpgradeWay) => readonly string[]): readonly string[] {
   if (runners.length === 1) return of(wayOf(runners[0]!));
-  return runners.flatMap((runner) =>
-    of(wayOf(runner)).map((line) => `# if it is ${runner.name}: ${line.replace(/^# /, '')}`),
+  return runners.flatMap((distribution) =>
+    of(wayOf(distribution)).map((line) =>
+      comment(distributions.alternativeLine({ distribution, line: line.replace(/^# /, '') })),
+    ),
   );
 }

@@ -1,5 +1,6 @@
 /** The steps for a distribution that no test runs: preserve the data, then follow the vendor's procedure. */
-import { shellLine } from '../../base/shell-line.ts';
+import { comment, shellLine } from '../../base/shell-line.ts';
+import { text } from '../../troubles/text/distributions.gen.ts';
 import type { Vendor } from './distribution.ts';
 import { type Task, vendorGuides } from './distributions/vendors.ts';
 import { byHand, on } from './plain.ts';
@@ -15,22 +16,16 @@ export interface VendorTask {
   readonly file?: string;
 }
 
-export const vendorProcedure = 'vendor procedure';
-
 export function vendorSteps(vendor: Vendor, { task, affected, member, file = '' }: VendorTask): readonly HandStep[] {
   const { where, preserve, [task]: guide } = vendorGuides[vendor.id];
   const { title, url = vendor.source, command, traps } = guide;
-  const preserving =
-    where === null
-      ? [byHand(on(...affected.map(({ name }) => name)), preserve(member))]
-      : [byHand(where, affected.flatMap(preserve))];
-  const host = where === null ? ` ${on(member.name)}` : '';
+  const host = where === null ? on(member) : null;
   return [
-    ...preserving,
-    byHand(vendorProcedure, [
-      `# follow "${title}": ${url}`,
-      ...(command === undefined ? [] : [`# its main command${host} is: ${shellLine(command(member, file))}`]),
-      ...traps.map((trap) => `# caution: ${trap}`),
+    where === null ? byHand(on(...affected), preserve(member)) : byHand(where, affected.flatMap(preserve)),
+    byHand(text.vendor.where, [
+      comment(text.vendor.follow({ title, url })),
+      ...(command ? [comment(text.vendor.command({ where: host, command: shellLine(command(member, file)) }))] : []),
+      ...traps.map((trap) => comment(text.vendor.caution({ trap }))),
     ]),
   ];
 }

@@ -2,11 +2,11 @@
 import { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { KV } from '../../api/methods.ts';
 import { prefixEnd } from '../../base/bytes.ts';
-import { formatBytes } from '../../base/figures.ts';
 import { type BackupEvidence, databaseOf } from '../../collect/backup.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
 import { keptRevisions, liveRecords } from '../../bolt/live-keys.ts';
 import type { Client } from '../../client/client.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { refused } from '../procedure.ts';
 
 export interface KeyStore {
@@ -39,7 +39,7 @@ export function clusterAt(client: Client, revision: number): Past {
   const one = async (key: string): Promise<readonly KeyValue[]> =>
     (await client.unary(KV.Range, { key: Buffer.from(key, 'latin1'), revision }, callOptions)).kvs;
   return {
-    name: `revision ${revision}`,
+    name: text.revision({ revision: String(revision) }),
     revision,
     keys: async (prefixes) => {
       const keys: string[] = [];
@@ -73,24 +73,25 @@ export async function* pagesBelow(client: Client, prefix: string, revision: numb
   }
 }
 
-/** At its newest revision if `wanted` is null. Throws a Failure if it is damaged, or does not have that revision. */
+/** At its newest revision if `wanted` is null. Throws a Failure if it is corrupt, or does not have that revision. */
 export async function snapshotAt(backup: BackupEvidence, wanted: number | null): Promise<Past> {
   const { file, damage, unread } = backup;
-  if (damage !== null) throw refused(`${file} is damaged: ${damage}`, 'give another snapshot');
-  if (unread !== null) throw refused(`${file} cannot be read: ${unread}`, 'unpack it first');
+  if (damage !== null) throw refused(text.snapshot.corrupt({ file, damage }), text.snapshot.corruptRemedy);
+  if (unread !== null) throw refused(text.snapshot.packed({ file, unread }), text.snapshot.packedRemedy);
   const opened = <T>(use: (database: BoltFile) => T): Promise<T> =>
     databaseOf(backup, (source) => use(BoltFile.open(source)!));
   const { oldest, newest } = await opened(keptRevisions);
   const revision = wanted ?? newest;
+  const facts = { file, revision: String(revision), oldest: String(oldest), newest: String(newest) };
   if (revision < oldest || revision > newest)
-    throw refused(`${file} has revisions ${oldest} to ${newest}, and not ${revision}`, 'give one of these in --rev');
+    throw refused(text.snapshot.noRevision(facts), text.snapshot.noRevisionRemedy);
   const each = (isWanted: (key: string) => boolean, take: (kv: KeyValue) => void): Promise<void> =>
     opened((database) => {
       for (const record of liveRecords(database, (key) => isWanted(keyText(key)), revision))
         take(KeyValue.decode(record));
     });
   return {
-    name: wanted === null ? file : `${file} at revision ${revision}`,
+    name: wanted === null ? file : text.fileAtRevision(facts),
     revision,
     keys: async (prefixes) => {
       const keys: string[] = [];
@@ -113,7 +114,7 @@ class Values {
   add(kv: KeyValue): void {
     this.#bytes += kv.key.length + kv.value.length;
     if (this.#bytes > readBytesMax)
-      throw refused(`that is more than ${formatBytes(readBytesMax)}`, 'bring it back in parts, by longer prefixes');
+      throw refused(text.subject.tooLarge({ limitBytes: readBytesMax }), text.subject.tooLargeRemedy);
     this.all.push(kv);
   }
 }

@@ -1,4 +1,4 @@
-/** Why a key is not brought back. A check that cannot read a value, because it is encrypted, does not pass. */
+/** Why a key is not restored. A check that cannot read a value, because it is encrypted, does not pass. */
 import {
   addressesOfService,
   encryptionOf,
@@ -7,6 +7,7 @@ import {
   versionsOfDefinition,
   vitalClaimOf,
 } from '../../api/kubernetes-object.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { coreRootOf, definitions, type ObjectKey, objectKeyOf, pluralOf } from './object-keys.ts';
 import type { Lost } from './plan.ts';
 import type { PresentObjects } from './present-objects.ts';
@@ -19,15 +20,16 @@ export interface Obstacle {
   readonly remedy: string | null;
 }
 
-export const stays = {
-  lease: { id: 'lease', why: 'on a lease, and meant to end with it', remedy: null },
-  deleting: { id: 'deletion-timestamp', why: 'already being deleted then (deletionTimestamp)', remedy: null },
-  orphan: {
-    id: 'owner-gone',
-    why: 'the owner is gone or was made anew, so the garbage collector would delete it again',
-    remedy: null,
-  },
-} as const satisfies Record<string, Obstacle>;
+const { obstacle } = text;
+export const orphaned: Obstacle = { id: 'owner-gone', why: obstacle.orphan, remedy: null };
+
+type Sentence<Facts> = string | ((facts: Facts) => string);
+
+/** Fills in both sentences of a catalogue entry. */
+function filled<Facts>(id: string, entry: Record<'why' | 'remedy', Sentence<NoInfer<Facts>>>, facts: Facts): Obstacle {
+  const fill = (sentence: Sentence<Facts>): string => (typeof sentence === 'string' ? sentence : sentence(facts));
+  return { id, why: fill(entry.why), remedy: fill(entry.remedy) };
+}
 
 const services = 'services/specs';
 
@@ -47,33 +49,24 @@ export async function obstacleOf(
   present: PresentObjects,
   coming: ReadonlyMap<string, Lost>,
 ): Promise<Obstacle | null> {
-  if (kv.lease !== 0n) return stays.lease;
-  if (object?.isBeingDeleted === true) return stays.deleting;
-  if (place === null) return encryptionOf(kv.value) === null ? null : unknownKind;
+  if (kv.lease !== 0n) return { id: 'lease', why: obstacle.lease, remedy: null };
+  if (object?.isBeingDeleted === true) return { id: 'deletion-timestamp', why: obstacle.deleting, remedy: null };
+  if (place === null) return encryptionOf(kv.value) === null ? null : { id: 'encryption', ...obstacle.unknownKind };
   for (const need of needsOf(place)) {
     if (coming.has(need.key)) continue;
     const subject = `${need.kind}/${need.name}`;
-    if (present.isGone(need.key))
-      return { id: `${need.kind}-gone`, why: `${subject} is gone`, remedy: `bring back ${subject} first` };
+    if (present.isGone(need.key)) return filled(`${need.kind}-gone`, obstacle.needGone, { subject });
     const there = await present.read(need.key);
-    if (there !== null && objectIn(there.value)?.isBeingDeleted === true) {
-      const remedy = `wait until it is gone, and bring back ${subject}`;
-      return { id: `${need.kind}-terminating`, why: `${subject} is still being deleted, with all in it`, remedy };
-    }
+    if (there !== null && objectIn(there.value)?.isBeingDeleted === true)
+      return filled(`${need.kind}-terminating`, obstacle.needTerminating, { subject });
   }
   return (
     (await unreadable(place, encryptionOf(kv.value), present)) ??
     (await droppedVersion(place, kv.value, present, coming)) ??
-    (await givenAway(place, kv.value, present)) ??
+    (await addressConflict(place, kv.value, present)) ??
     (await unclaimed(place, kv.value, present))
   );
 }
-
-const unknownKind: Obstacle = {
-  id: 'encryption',
-  why: 'encrypted, and the key does not tell its kind, so nobody knows whether the API servers can read it',
-  remedy: 'create it anew',
-};
 
 interface Need {
   readonly key: string;
@@ -108,64 +101,36 @@ async function droppedVersion(
   const key = definitionKeyOf(place);
   const definition = key === null ? null : (coming.get(key)?.kv ?? (await present.read(key)));
   if (key === null || definition === null) return null;
-  const [crd, version, listed] = [
-    `crd/${pluralOf(place)}`,
-    versionOfCustomResource(value),
-    versionsOfDefinition(definition.value),
-  ];
-  if (version !== null && listed !== null) {
-    if (listed.includes(version)) return null;
-    return {
-      id: 'version-gone',
-      why: `stored as ${version}, but ${crd} lists only ${listed.join(', ')}: listing this kind would fail`,
-      remedy: `add ${version} to the CRD's spec.versions and run this again, or recreate the object with kubectl`,
-    };
-  }
+  const crd = `crd/${pluralOf(place)}`;
+  const [version, listed] = [versionOfCustomResource(value), versionsOfDefinition(definition.value)];
+  if (version !== null && listed !== null)
+    return listed.includes(version) ? null : filled('version-gone', obstacle.versionGone, { crd, version, listed });
   if (present.isUnchanged(definition)) return null;
   const former = present.formerValue(key);
   const possible = former === null ? null : versionsOfDefinition(former);
   if (listed !== null && possible?.every((each) => listed.includes(each)) === true) return null;
-  return {
-    id: 'version-unknown',
-    why: `${crd} has changed, and encryption hides whether it still lists the version of this object`,
-    remedy: 'recreate the object with kubectl',
-  };
+  return filled('version-unknown', obstacle.versionUnknown, { crd });
 }
 
-/** One value that an API server cannot read ends its lists and its watch of that kind. */
+/** One value that an API server cannot read breaks its lists and its watch of that kind. */
 async function unreadable(place: ObjectKey, how: string | null, present: PresentObjects): Promise<Obstacle | null> {
   if ((how === null && !present.hasKindOf(place)) || (await present.hasEncryption(place, how))) return null;
-  const stored = how === null ? 'not encrypted' : `encrypted with ${how}`;
-  return {
-    id: 'encryption',
-    why:
-      `${stored}, and the cluster has no ${pluralOf(place)} that are stored so: ` +
-      'one that the API servers cannot read would end their watch of this kind',
-    remedy: `let the API servers write one object of this kind ${how === null ? 'with the provider identity' : 'with that key'}, and run this again`,
-  };
+  const kind = pluralOf(place);
+  if (how === null) return filled('encryption', obstacle.unencrypted, { kind });
+  return filled('encryption', obstacle.otherEncryption, { kind, how });
 }
 
-async function givenAway(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
+async function addressConflict(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
   if (place.resource !== services) return null;
   const { taken, hasChanged, hasChangedEncrypted } = await present.serviceAddresses(place);
   const addresses = addressesOfService(value);
   const address = addresses.find((each) => taken.has(each));
-  if (address !== undefined)
-    return { id: 'address-taken', why: `another Service has its ${address} now`, remedy: 'create it anew' };
+  if (address !== undefined) return filled('address-taken', obstacle.addressTaken, { address });
   const isUnknown = encryptionOf(value) === null ? hasChangedEncrypted && addresses.length > 0 : hasChanged;
-  if (!isUnknown) return null;
-  return {
-    id: 'address-unknown',
-    why: 'encryption hides whether a newer Service has its cluster IP or node port',
-    remedy: 'recreate the Service with kubectl',
-  };
+  return isUnknown ? { id: 'address-unknown', ...obstacle.addressUnknown } : null;
 }
 
-const unknownClaim: Obstacle = {
-  id: 'claim-unknown',
-  why: 'encryption hides whether the volume still has its claim; without the claim, its data could be deleted',
-  remedy: 'recreate the PersistentVolume with kubectl, with persistentVolumeReclaimPolicy: Retain',
-};
+const unknownClaim: Obstacle = { id: 'claim-unknown', ...obstacle.claimUnknown };
 
 /** The claim has to be there already: one that is only planned may stay away, or wait for the restart. */
 async function unclaimed(place: ObjectKey, value: Uint8Array, present: PresentObjects): Promise<Obstacle | null> {
@@ -177,9 +142,5 @@ async function unclaimed(place: ObjectKey, value: Uint8Array, present: PresentOb
   if (there !== null && encryptionOf(there.value) !== null) return unknownClaim;
   const object = there === null ? null : objectIn(there.value);
   if (object?.uid === claim.uid && !object.isBeingDeleted) return null;
-  return {
-    id: 'claim-gone',
-    why: 'without the claim that it had, its reclaim policy would delete its data',
-    remedy: `bring back pvc/${claim.namespace}/${claim.name} first`,
-  };
+  return filled('claim-gone', obstacle.claimGone, claim);
 }

@@ -3,7 +3,7 @@ import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { encryptionOf, type KubernetesObject, objectIn } from '../../api/kubernetes-object.ts';
 import { type KeyStore, keyText } from './key-store.ts';
 import { definitions, type ObjectKey, objectKeyOf } from './object-keys.ts';
-import { obstacleOf, type Obstacle, stays } from './obstacles.ts';
+import { obstacleOf, type Obstacle, orphaned } from './obstacles.ts';
 import { type Dependence, dependencesOf } from './owners.ts';
 import { type Former, PresentObjects } from './present-objects.ts';
 
@@ -43,7 +43,7 @@ export async function planFor(lost: readonly Lost[], former: Former, now: KeySto
   }
   const dependences = await dependencesOf([...coming.values()], present);
   const of = (each: Lost): Dependence => dependences.get(each)!;
-  for (const each of coming.values()) if (of(each).isOrphan) away.set(each, stays.orphan);
+  for (const each of coming.values()) if (of(each).isOrphan) away.set(each, orphaned);
   const ordered = [...coming.values()].filter((each) => !away.has(each)).sort((a, b) => of(a).depth - of(b).depth);
   return {
     first: ordered.filter((each) => of(each).depth === 0),

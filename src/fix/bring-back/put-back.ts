@@ -7,6 +7,7 @@ import { equalBytes } from '../../base/bytes.ts';
 import { messageOf } from '../../base/failure.ts';
 import { sum } from '../../base/sum.ts';
 import type { Client } from '../../client/client.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { callOptions } from './key-store.ts';
 import type { Obstacle } from './obstacles.ts';
 import type { Lost } from './plan.ts';
@@ -34,18 +35,9 @@ export function* batchesOf(lost: readonly Lost[]): Generator<readonly Lost[]> {
   if (batch.length > 0) yield batch;
 }
 
-export const written: Obstacle = {
-  id: 'written',
-  why: 'somebody has written it meanwhile, and that is kept',
-  remedy: null,
-};
-const tooLarge: Obstacle = {
-  id: 'too-large',
-  why: 'larger than a request may be',
-  remedy: 'raise --max-request-bytes of etcd, and run this again',
-};
+export const written: Obstacle = { id: 'written', why: text.obstacle.written, remedy: null };
 
-/** Returns those that stay away. A transaction is halved if one of its keys exists, or if this etcd has lower limits. */
+/** Returns the keys that were not written. A transaction is halved if one of its keys exists, or if this etcd has lower limits. */
 export async function putBack(client: Client, batch: readonly Lost[]): Promise<readonly (readonly [Lost, Obstacle])[]> {
   const answer = await client
     .unary(KV.Txn, transactionOf(batch), { ...callOptions, repeatable: true })
@@ -59,7 +51,7 @@ export async function putBack(client: Client, batch: readonly Lost[]): Promise<r
     return [...(await putBack(client, batch.slice(0, half))), ...(await putBack(client, batch.slice(half)))];
   }
   const lost = batch[0]!;
-  if (answer === null) return [[lost, tooLarge]];
+  if (answer === null) return [[lost, { id: 'too-large', ...text.obstacle.tooLarge }]];
   // The answer to an attempt may have been lost.
   const [there] = (await client.unary(KV.Range, { key: lost.kv.key }, callOptions)).kvs;
   return there !== undefined && equalBytes(there.value, lost.kv.value) ? [] : [[lost, written]];

@@ -1,7 +1,6 @@
 /** Keeps `bring-back` below the backend quota: an estimate before the first write, and the measured size before each batch. */
 import { Maintenance } from '../../api/methods.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
-import { formatBytes } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import {
@@ -15,6 +14,7 @@ import {
 import { storedBytes } from '../../bench/plan/stored-bytes.ts';
 import { isOutOfSpace, quotaOf } from '../../checks/state/quota.ts';
 import type { Client } from '../../client/client.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import type { FixedCluster } from '../fixed-cluster.ts';
 import { refused, stuck } from '../procedure.ts';
 import type { Lost } from './plan.ts';
@@ -22,9 +22,7 @@ import { bytesOf } from './put-back.ts';
 
 /** How long a batch waits for the members to commit the earlier ones. */
 const commitMsMax = 3_000;
-/** `fix space` compacts the history that `--rev` reads. */
-const remedy =
-  'raise --quota-backend-bytes, or save a snapshot, run "bench fix space", and run this again with --from SNAPSHOT';
+const { remedy } = text.quota;
 
 export class WriteQuota {
   /** What the guard cannot see. */
@@ -36,7 +34,7 @@ export class WriteQuota {
 
   /** Starts polling all reachable members. Throws a Failure if the keys are not expected to fit. */
   static async open(cluster: FixedCluster, evidence: ClusterEvidence, lost: readonly Lost[]): Promise<WriteQuota> {
-    if (isOutOfSpace(evidence)) throw refused('the cluster rejects writes: the NOSPACE alarm is raised', remedy);
+    if (isOutOfSpace(evidence)) throw refused(text.quota.alarm, remedy);
     const attempts = evidence.members.map(async (member) => {
       const caller = member.status.value === null ? null : await cluster.clientOf(member).catch(() => null);
       const status = (await caller?.unary(Maintenance.Status, {}).catch(() => null)) ?? null;
@@ -49,13 +47,13 @@ export class WriteQuota {
       // Without an alarm, this size proves that the quota is not the default.
       member.isQuotaAssumed && member.status.dbSize > defaultQuotaBytes ? { ...member, quotaBytes: Infinity } : member,
     );
-    if (members.length === 0) throw stuck('no member reports its database size', 'run this again');
+    if (members.length === 0) throw stuck(text.quota.noSize, text.quota.noSizeRemedy);
     const quota = new WriteQuota(members, evidence, lost);
-    const needed = storedBytesOf(lost);
-    if (quota.#guard.fits(needed)) return quota;
+    const neededBytes = storedBytesOf(lost);
+    if (quota.#guard.fits(neededBytes)) return quota;
     quota.close();
     const usage = quota.#guard.describe(quota.#written);
-    throw refused(`it would not fit the quota: the keys need about ${formatBytes(needed)}, and ${usage}`, remedy);
+    throw refused(text.quota.wouldNotFit({ neededBytes, usage }), remedy);
   }
 
   private constructor(
@@ -67,21 +65,14 @@ export class WriteQuota {
     this.#guard = new QuotaGuard(members, largest);
     this.#stopWatch = this.#guard.watch(() => this.#written);
     this.#clients = members.map(({ caller }) => caller);
-    this.notes = evidence.members.flatMap(
-      ({ name }) =>
-        noteOn(
-          name,
-          members.find((member) => member.name === name),
-        ) ?? [],
-    );
+    this.notes = evidence.members.flatMap(({ name }) => noteOn(name, members) ?? []);
   }
 
   /** Calls `write` when the batch fits; returns null if `stop` aborts first. Throws a Failure if it does not fit. */
   async within<T>(batch: readonly Lost[], stop: AbortSignal, write: () => Promise<T>): Promise<T | null> {
     const [bytes, untilMs] = [storedBytesOf(batch), nowMs() + commitMsMax];
     while (this.#guard.allowance(this.#written) < bytes) {
-      if (nowMs() > untilMs)
-        throw stuck(`writes were stopped to avoid a NOSPACE alarm: ${this.#guard.describe(this.#written)}`, remedy);
+      if (nowMs() > untilMs) throw stuck(text.quota.stopped({ usage: this.#guard.describe(this.#written) }), remedy);
       await sleep(pollMs, stop);
       if (stop.aborted) return null;
     }
@@ -101,9 +92,9 @@ function storedBytesOf(lost: readonly Lost[]): number {
   return sum(lost, ({ kv }) => storedBytes(kv.key.length, kv.value.length));
 }
 
-function noteOn(name: string, member: GuardedMember | undefined): string | null {
-  if (member === undefined) return `${name} is unreachable, so its database size is not watched.`;
+function noteOn(name: string, guarded: readonly GuardedMember[]): string | null {
+  const member = guarded.find((each) => each.name === name);
+  if (member === undefined) return text.quota.unreachable({ name });
   if (!member.isQuotaAssumed) return null;
-  const { quotaBytes } = member;
-  return `${name} does not report its quota: assuming ${quotaBytes === Infinity ? 'that the keys fit' : formatBytes(quotaBytes)}.`;
+  return member.quotaBytes === Infinity ? text.quota.assumedToFit(member) : text.quota.assumed(member);
 }

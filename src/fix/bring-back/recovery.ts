@@ -1,16 +1,18 @@
 /** One run of `bring-back`: owners first, then the restart of the controller manager, then their dependents. */
-import { formatCount } from '../../base/figures.ts';
+import { holderOfLease } from '../../api/kubernetes-object.ts';
+import { nowMs, sleep } from '../../base/clock.ts';
 import type { Client } from '../../client/client.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { clusterAt, type Past } from './key-store.ts';
 import { coreRootOf } from './object-keys.ts';
 import { keysToCompare, type Obstacle } from './obstacles.ts';
-import { restartWords } from './plan-words.ts';
 import { type Lost, lostOf, planFor } from './plan.ts';
 import type { Former } from './present-objects.ts';
 import { batchesOf, putBack, written } from './put-back.ts';
 import type { WriteQuota } from './quota.ts';
-import { awaitRestart, controllerManagerOf } from './restart.ts';
 import { select } from './subject.ts';
+
+const pollMs = 500;
 
 interface Request {
   readonly subject: string;
@@ -21,9 +23,9 @@ interface Request {
 }
 
 interface Context {
-  /** Prints words that stay. */
+  /** Prints a permanent message. */
   readonly say: (words: string) => void;
-  /** Shows how far it is. */
+  /** Updates the progress line. */
   readonly tell: (words: string) => void;
   readonly waitMsMax: number;
   readonly stop: AbortSignal;
@@ -66,7 +68,7 @@ export class Recovery {
   async carryOut(context: Context): Promise<void> {
     await this.#putFirst(context);
     if (context.stop.aborted || this.afterRestart.length === 0 || !(await this.#isRestarted(context))) return;
-    // Controllers have made dependents anew meanwhile, and may have deleted encrypted ones, whose owners nobody could see.
+    // Controllers have recreated dependents meanwhile, and may have deleted encrypted ones, whose owners bench cannot read.
     const present = await this.#plan([...this.afterRestart, ...this.back.filter(isEncrypted)], true);
     for (const lost of present) if (!isEncrypted(lost)) this.away.set(lost, written);
     const again = new Set([...this.first, ...this.away.keys()]);
@@ -86,7 +88,7 @@ export class Recovery {
   async #putFirst({ tell, stop, quota }: Context): Promise<void> {
     for (const batch of batchesOf(this.first)) {
       if (stop.aborted) return;
-      tell(`${formatCount(this.first.length, 'key')} to put back`);
+      tell(text.progress({ keys: this.first.length }));
       const away = await quota.within(batch, stop, () => putBack(this.#client, batch));
       if (away === null) return;
       for (const [lost, obstacle] of away) this.away.set(lost, obstacle);
@@ -95,16 +97,25 @@ export class Recovery {
     }
   }
 
+  /** Each process holds the Lease under its own name. A standby that takes over remembers no deleted owners either. */
   async #isRestarted({ say, tell, waitMsMax, stop }: Context): Promise<boolean> {
-    const holder = (): Promise<string | null> => controllerManagerOf(this.afterRestart[0]!, clusterAt(this.#client, 0));
-    const before = await holder();
-    if (before === null) {
-      say('No Lease of kube-controller-manager shows when it restarts.');
-      return false;
+    const before = await this.#leaseHolder();
+    say(before === null ? text.restart.noLease : text.restart.prompt({ step: text.restart.step, holder: before }));
+    if (before === null) return false;
+    tell(text.restart.waiting);
+    const untilMs = nowMs() + waitMsMax;
+    while (nowMs() < untilMs && !stop.aborted) {
+      if (![before, '', null].includes(await this.#leaseHolder())) return true;
+      await sleep(pollMs, stop);
     }
-    say(`The owners are back. ${restartWords} This goes on when its Lease has another holder than "${before}".`);
-    tell('waits for the restart of kube-controller-manager');
-    return awaitRestart(holder, { before, msMax: waitMsMax, stop });
+    return false;
+  }
+
+  /** Of kube-controller-manager: '' if the Lease is free, and null if it cannot be read, as without leader election. */
+  async #leaseHolder(): Promise<string | null> {
+    const key = `${coreRootOf(this.afterRestart[0]!.place!)}/leases/kube-system/kube-controller-manager`;
+    const [lease] = await clusterAt(this.#client, 0).read([key]);
+    return lease === undefined ? null : holderOfLease(lease.value);
   }
 }
 

@@ -1,10 +1,10 @@
-/** Opens the past that the user names, and makes sure that it is one of this cluster. */
+/** Opens the revision to restore from, and checks that a snapshot belongs to this cluster. */
 import { objectIn } from '../../api/kubernetes-object.ts';
-import { formatCount } from '../../base/figures.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { isOfOthers } from '../../checks/backup-checks.ts';
 import type { Client } from '../../client/client.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { refused } from '../procedure.ts';
 import { clusterAt, type KeyStore, type Past } from './key-store.ts';
 import { lastRevisionWith, revisionsOf } from './last-revision.ts';
@@ -15,31 +15,31 @@ export async function historyOf(client: Client, subject: string, revision: numbe
   const revisions = await revisionsOf(client);
   const { oldest, newest } = revisions;
   if (revision !== null && revision >= oldest && revision <= newest) return clusterAt(client, revision);
-  const has = `the cluster has revisions ${oldest} to ${newest}`;
+  const { noSource, unavailable, noDeletion, noDeletionRemedy, lastWithObject, lastWithKeys, lastRemedy } =
+    text.history;
+  const problem =
+    revision === null ? noSource : unavailable({ revision: String(revision), isCompacted: revision < oldest });
   const last = await lastRevisionWith(subject, client, revisions);
-  const lacks =
-    revision === null ? 'from where?' : `revision ${revision} is ${revision < oldest ? 'compacted' : 'still to come'}:`;
   if (last === null)
-    throw refused(`${lacks} ${has}, and no deletion of ${subject} was found in them`, 'use --from SNAPSHOT');
-  const gone = last.keys === null ? subject : `${formatCount(last.keys, 'deleted key')} below ${subject}`;
+    throw refused(noDeletion({ problem, subject, oldest: String(oldest), newest: String(newest) }), noDeletionRemedy);
+  const facts = { problem, subject, revision: String(last.revision) };
   throw refused(
-    `${lacks} the last revision with ${gone} is ${last.revision}`,
-    `use --rev ${last.revision} before it is compacted, or --from SNAPSHOT`,
+    last.keys === null ? lastWithObject(facts) : lastWithKeys({ ...facts, keys: last.keys }),
+    lastRemedy(facts),
   );
 }
 
-/** Throws a Failure if it is of another cluster. A Kubernetes keeps the uid of kube-system, whatever happens to its members. */
+/** Throws a Failure for a snapshot of another cluster. The UID of kube-system survives any change of the etcd members. */
 export async function demandSameCluster(
   { backup, past }: { readonly backup: BackupEvidence; readonly past: Past },
   { evidence, now }: { readonly evidence: ClusterEvidence; readonly now: KeyStore },
 ): Promise<void> {
-  const other = (why: string) =>
-    refused(`${backup.file} is of another cluster: ${why}`, 'check --from and --endpoints');
+  const { otherUid, otherMembers, otherClusterRemedy } = text.snapshot;
   const uid = await kubernetesUid(now);
   const savedUid = uid === null ? null : await kubernetesUid(past);
-  if (savedUid !== null && savedUid !== uid) throw other('its namespace kube-system has another uid');
+  if (savedUid !== null && savedUid !== uid) throw refused(otherUid(backup), otherClusterRemedy);
   if (savedUid === null && isOfOthers(backup, evidence.members))
-    throw other(`none of its members (${backup.peerUrls!.join(', ')}) is in this one`);
+    throw refused(otherMembers({ file: backup.file, peerUrls: backup.peerUrls! }), otherClusterRemedy);
 }
 
 async function kubernetesUid(store: KeyStore): Promise<string | null> {

@@ -1,8 +1,9 @@
-/** Which keys somebody means: those below a prefix, a namespace of Kubernetes with all in it, or an object with all that it owns. */
+/** Selects the keys to restore: those below a prefix, a Kubernetes namespace with its objects, or an object with its dependents. */
 import type { KeyValue } from '../../api/gen/mvccpb/kv.ts';
 import { objectIn } from '../../api/kubernetes-object.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { text } from '../../troubles/text/bring-back.gen.ts';
 import { refused } from '../procedure.ts';
 import { type KeyStore, keyText, type Past } from './key-store.ts';
 import { isOfKind, type ObjectKey, type ObjectName, objectKeyOf, usualRoots } from './object-keys.ts';
@@ -27,13 +28,11 @@ export async function select(subject: string, past: Past, now: KeyStore): Promis
   if (below.length > 0) return { count: below.length, lacking: await past.read(await lackingOf(below, prefixes, now)) };
   const name = objectNameIn(subject);
   const objects = name === null ? [] : await objectKeysIn(past);
-  const remedy = 'check the name, or go further back';
-  if (name === null || objects.length === 0) throw refused(`${past.name} has no key below ${subject}`, remedy);
+  const { noKeys, noObject, missingRemedy, namespaceRemedy } = text.subject;
+  if (name === null || objects.length === 0) throw refused(noKeys({ past, subject }), missingRemedy);
   const named = namedAmong(objects, name);
-  if (named === null) {
-    const hint = name.namespace === '' ? 'check the name; an object in a namespace is KIND/NAMESPACE/NAME' : remedy;
-    throw refused(`${past.name} has no ${subject}`, hint);
-  }
+  if (named === null)
+    throw refused(noObject({ past, subject }), name.namespace === '' ? namespaceRemedy : missingRemedy);
   const lacking = new Set(await lackingOf(keysOf(objects), rootPrefixes, now));
   const isLacking = ({ key }: KeyValue): boolean => lacking.has(keyText(key));
   if (named.resource === 'namespaces') {
@@ -65,7 +64,7 @@ function namedAmong(objects: readonly ObjectKey[], { kind, namespace, name }: Ob
   if (builtIn.length === 1 && !kind.includes('.')) return builtIn[0]!;
   const custom = found.filter((each) => !builtIn.includes(each));
   if (custom.length === 1 && kind.includes('.')) return custom[0]!;
-  throw refused(`several objects have this name: ${keysOf(found).join(', ')}`, 'write the kind as KIND.GROUP');
+  throw refused(text.subject.ambiguous({ keys: keysOf(found) }), text.subject.ambiguousRemedy);
 }
 
 function keysOf(objects: readonly ObjectKey[]): readonly string[] {

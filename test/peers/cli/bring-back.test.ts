@@ -118,13 +118,13 @@ it('puts owners back, waits for the restart of the controller manager, and goes 
 
   const command = ['deployment/shop/web', '--rev', String(whole), '--yes'];
   const interrupted = large.bringBack(...command);
-  await printed(interrupted, 'another holder than "first"');
+  await printed(interrupted, 'no longer "first"');
   interrupted.child.kill('SIGINT');
   expect(await interrupted.ended).toMatchObject({ code: 130, stderr: '' });
   expect(await large.below('/registry/deployments/shop/')).toHaveLength(1);
 
   const again = large.bringBack(...command);
-  await printed(again, 'another holder than "first"');
+  await printed(again, 'no longer "first"');
   expect(await large.below('/registry/replicasets/shop/')).toEqual([]);
   await large.client.unary(KV.Compact, { revision: await lead('second') });
   expect(await again.ended).toMatchObject({ code: 0, stderr: '' });
@@ -200,7 +200,7 @@ it('brings back 500 of 20,000 objects beside running writers, and changes nothin
   expect(plan.stdout).toMatch(
     /Put back 500 keys.*\n(.*\n)*.*pods\/demo\/app-1 and 165 more .* 2026-03-01 10:00:00 UTC/,
   );
-  expect(plan.stdout).toMatch(/events\/demo\/a: on a lease(.*\n)*.*load balancers(.*\n)*Nothing was changed/);
+  expect(plan.stdout).toMatch(/events\/demo\/a: attached to a lease(.*\n)*.*load balancers(.*\n)*Nothing was changed/);
   expect(plan.stdout.split('\n').length).toBeLessThan(25);
 
   const run = large.bringBack('namespace/demo', '--from', file, '--yes', '--json');
@@ -279,8 +279,8 @@ it('refuses in one line, and writes nothing: damaged, of another cluster, too la
   const [damaged, bytes] = [join(folder, 'damaged.db'), readFileSync(file)];
   writeFileSync(damaged, bytes.subarray(0, bytes.length / 2));
   const cases = [
-    { site: small, from: damaged, words: 'damaged.db is damaged: it ends after' },
-    { site: large, from: file, words: 'small.db is of another cluster' },
+    { site: small, from: damaged, words: 'damaged.db is corrupt: it ends after' },
+    { site: large, from: file, words: 'small.db is from another cluster' },
     { site: small, from: file, words: 'it would not fit the quota' },
   ];
   const refusals = cases.map(async ({ site, from, words }) => {

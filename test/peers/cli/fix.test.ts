@@ -60,7 +60,7 @@ it('makes room, also when it is interrupted after each step', async () => {
     const command = ['fix', 'space', '--endpoints', members[0]!.url];
     const plan = await bench(...command);
     expect(plan).toMatchObject({ code: 0, stderr: '' });
-    expect(plan.stdout).toMatch(/and all writes are refused\.\n\n1\. Compact .*\n(\d\. .*\n)*.*Disarm the alarm/);
+    expect(plan.stdout).toMatch(/and all writes are rejected\.\n\n1\. Compact .*\n(\d\. .*\n)*.*Disarm the NOSPACE/);
     expect(plan.stdout).toContain('Nothing was changed.');
     await expect(client.unary(KV.Put, { key: utf8('a'), value })).rejects.toThrow('space exceeded');
 
@@ -75,7 +75,7 @@ it('makes room, also when it is interrupted after each step', async () => {
     const { kvs } = await client.unary(KV.Range, { key: utf8('kept') });
     expect(kvs).toHaveLength(1);
     const again = await bench(...command);
-    expect(again.stdout).toMatch(/^There is room: /);
+    expect(again.stdout).toMatch(/^Nothing to do: /);
   });
 });
 
@@ -114,7 +114,7 @@ it('gives space back while clients write, who lose nothing and repeat a call onc
     await Promise.all(writing);
     await writers.close();
     expect(ended).toMatchObject({ code: 0, stderr: '' });
-    expect(ended.stdout.match(/ became /g)).toHaveLength(3);
+    expect(ended.stdout.match(/^\d\. defragmented /gm)).toHaveLength(3);
     const { count } = await client.unary(KV.Range, { key: utf8('w'), range_end: utf8('x'), count_only: true });
     expect(count).toBe(acknowledged.length);
     for (const { url } of members) {
@@ -129,7 +129,7 @@ it('replaces a member that has lost its data', async () => {
     await client.unary(KV.Put, { key: utf8('a'), value });
     const lost = members[2]!;
     const alone = await bench('fix', 'replace', lost.name, '--endpoints', lost.url, '--yes');
-    expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining(`names ${lost.name} alone`) as string });
+    expect(alone).toMatchObject({ code: 2, stderr: expect.stringContaining(`lists only ${lost.name}`) as string });
     await lost.kill();
     rmSync(lost.dataDir, { recursive: true });
     const run = start(['fix', 'replace', lost.name, '--endpoints', members[0]!.url, '--yes']);
@@ -152,7 +152,7 @@ it('replaces a member that has lost its data', async () => {
     for (const procedure of [['space'], ['defrag'], ['replace', lost.name]]) {
       const refused = await bench('fix', ...procedure, '--endpoints', members[0]!.url, '--yes');
       expect(refused.code).toBe(2);
-      expect(refused.stderr).toMatch(/^bench: 1 of 3 members run, and there is no leader: nothing can be changed/);
+      expect(refused.stderr).toMatch(/^bench: 1 of 3 members .* no leader: nothing can be changed/);
     }
   });
 });

@@ -70,12 +70,12 @@ cluster('five members of 3.4', etcd34, 5, (of) => {
     for (const name of ['infra1', 'infra3']) {
       const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
       expect(alone.code).toBe(2);
-      expect(alone.stderr).toMatch(/away, and etcd may add nobody until all others run; .*: bench fix replace infra/);
+      expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .*: bench fix replace infra/);
     }
     let words = ['infra3', 'infra4', 'infra1'];
     for (const until of [/^1\. removed/m, /^\d\. added/m]) {
       const { stdout } = await replace(patient, [...words, ...endpoints], until);
-      const again = /bench fix replace (.*?) --endpoints/s.exec(stdout)![1]!;
+      const again = /bench fix replace\s(.*?)\s--endpoints/s.exec(stdout)![1]!;
       words = again.split(/\s+/);
     }
     expect(words[0]).toBe(`infra3=${patient.member('infra3').peerUrl}`);

@@ -91,9 +91,7 @@ describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $versi
       await compactAll(patient);
       const defrag = await benchOn(patient, 'fix', 'defrag');
       // 3.6 and later count at once what a compaction has freed.
-      expect(defrag).toMatch(
-        release === etcd37 ? /^Unused space in/ : /^No member shows .* "bench fix space" makes room/,
-      );
+      expect(defrag).toMatch(release === etcd37 ? /^Unused space in/ : /^No member reports .* "bench fix space"/);
       const { troubles } = await patient.check();
       expect(troubles['alarms']!.commands.join('\n')).not.toContain('compact'); // etcd would answer with an error
 
@@ -184,7 +182,7 @@ describe.concurrent.each([etcd34, etcd35, etcd36, etcd37])('one member of etcd $
     expect(troubles['alarms']!.evidence).toBe(
       'the alarm CORRUPT names nobody, and nothing was compared: infra0 is the only member',
     );
-    expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the alarm CORRUPT is raised/);
+    expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the CORRUPT alarm is raised/);
     const [save, , disarm] = troubles['alarms']!.commands;
     await patient.run([save!.replace('infra0.db', join(folder, 'infra0.db')), disarm!]);
     await patient.put('b', 'x');

@@ -137,12 +137,12 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     const member = await guide.next();
     await expect(cluster.restart(member, etcd36Late, ['--enable-v2'])).rejects.toThrow('not defined: -enable-v2');
     const { code, stdout, stderr } = await guide.started.ended;
-    expect(stderr).toContain(`there is no answer from ${member.name}`);
-    expect(stdout).toContain(`The way back, on ${member.name}:\n   # stop etcd, and start etcd 3.5.33 again`);
+    expect(stderr).toContain(`${member.name} does not respond`);
+    expect(stdout).toContain(`To roll back, on ${member.name}:\n   # stop etcd, and start etcd 3.5.33 again`);
     expect([code, guide.named]).toEqual([1, [member.name]]);
 
     const again = await new Guide(cluster.endpoints).started.ended;
-    expect(flat(again.stderr)).toMatch(new RegExp(`no member is upgraded now: .*${member.name}`));
+    expect(flat(again.stderr)).toMatch(new RegExp(`upgrade cannot start: .*${member.name}`));
     await cluster.start(member, etcd35Late, calm);
     await eventually(() => cluster.etcdctl(['put', 'back', 'x'], member.url));
   });
@@ -175,7 +175,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     await upgrade(await guide.next());
     await upgrade(await guide.next());
     const { code, stdout } = await guide.started.ended;
-    expect(stdout).toMatch(/Hand the leadership from[^]*\nDone\.\n$/);
+    expect(stdout).toMatch(/Transfer the leadership from[^]*\nDone\.\n$/);
     expect(guide.named).not.toContain(first.name);
     expect(code).toBe(0);
 
@@ -204,7 +204,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       for (let turn = 0; turn < 3; turn++) await other.restart(await guide.next(), etcd35Late);
       const { code, stdout, stderr } = await guide.started.ended;
       expect([code, stderr]).toEqual([0, '']);
-      expect(stdout).toContain('Mind upgrade-users');
+      expect(stdout).toContain('Warning (upgrade-users)');
     });
 
     it('waits for an only member, and reads its --wal-dir', async () => {
@@ -217,7 +217,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       await bench('check', '--endpoints', only.url); // as long as the guide needs to see that it is away
       await other.start(only, etcd36Late, flags);
       const { code, stdout } = await guide.started.ended;
-      expect(stdout).toContain('Nothing is written while a member is away.');
+      expect(stdout).toContain('Writes stop while');
       expect(stdout).not.toContain('was not read');
       expect(code).toBe(0);
     });
@@ -229,7 +229,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       const wrong = other.members.find((member) => member !== named)!;
       await other.stop(wrong);
       const { code, stderr } = await guide.started.ended;
-      expect(flat(stderr)).toContain(`it is the turn of ${named.name}, and there is no answer from ${wrong.name}`);
+      expect(flat(stderr)).toContain(`${named.name} is being upgraded, but ${wrong.name} does not respond`);
       expect(code).toBe(1);
     });
 
@@ -239,7 +239,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       const member = await guide.next();
       await other.restart(member, etcd37);
       const { code, stdout, stderr } = await guide.started.ended;
-      expect(stderr).toContain(`${member.name} runs 3.7.1, and not 3.6.15`);
+      expect(stderr).toContain(`${member.name} runs 3.7.1 instead of 3.6.15`);
       expect([code, stdout]).toEqual([1, expect.stringContaining('start etcd 3.6.14 again')]);
       await other.restart(member, etcd36Late);
     });
@@ -251,7 +251,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       await guide.says('Now, where oc works:\n   oc adm upgrade');
       await other.roll(etcd37);
       const { code, stdout } = await guide.started.ended;
-      expect(flat(stdout)).toMatch(/OpenShift goes through the members by itself.* run 3\.7\.1, and have caught up/);
+      expect(flat(stdout)).toMatch(/OpenShift upgrades the members itself.* run 3\.7\.1, and have caught up/);
       expect(code).toBe(0);
     });
   });

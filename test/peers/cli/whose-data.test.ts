@@ -149,7 +149,7 @@ it.concurrent('two of three are started as they are; with one left, the others j
     expect(readdirSync(site.folder)).toEqual([]);
     for (const member of await Promise.all([a.restart(), b.restart()])) site.members.set(member.name, member);
     expect(await missingAt(site.first, first)).toEqual([]);
-    expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('a running etcd holds');
+    expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('in use by a running etcd');
 
     site.members.set(c.name, await c.restart());
     const acknowledged = await killUnderLoad(site, 1_500, 0);

@@ -4,12 +4,12 @@
  * etcd is a static pod: the kubelet stops it when its manifest leaves the manifests directory. Started without data, the first
  * member would create a new cluster, so a replaced member rejoins through `kubeadm join`.
  */
-import { orStop, shellLine } from '../../../base/shell-line.ts';
+import { comment, orStop, shellLine } from '../../../base/shell-line.ts';
+import { text } from '../../../troubles/text/distributions.gen.ts';
 import { about } from '../about.ts';
 import type { Replace } from '../distribution.ts';
 import { copyAndVerify, copiedOrGivenUp, etcdHasStopped, withoutClientSettings } from '../host-commands.ts';
-import { byHand, on, until } from '../plain.ts';
-import { helperOf, nameOf } from './lines.ts';
+import { byHand, namedMember, on, until } from '../plain.ts';
 
 const manifests = '/etc/kubernetes/manifests';
 /** On the same file system as the manifests, so that the kubelet never reads half a file. */
@@ -73,32 +73,34 @@ export function isNode(name: string): string {
 const hasNoWalDirectory = orStop(`! ${manifestHas('--wal-dir')}`, 'these steps do not cover a separate --wal-dir');
 
 export const replaceKubeadm: Replace = (members, member) => {
-  const name = nameOf(member);
+  const { name } = namedMember(member);
+  const others = members.filter((other) => other !== member && !other.isLearner);
+  const helper = others.find(({ status }) => status.value !== null) ?? others[0] ?? member;
   return {
     preserve: [
       byHand(on(name), [
-        '# stop the control plane and copy its data (skip this if the host is lost)',
+        comment(text.kubeadm.copy),
         ...[isNode(name), hasNoWalDirectory, ...stopControlPlane, ...copyAndVerify(['/etc/kubernetes'])],
       ]),
     ],
     remove: { do: 'remove', member, needsCopy: true },
     rejoin: [
-      byHand(on(nameOf(helperOf(members, member))), [
-        '# delete the Node object and print a join command',
+      byHand(on(namedMember(helper)), [
+        comment(text.kubeadm.deleteNode),
         shellLine(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'delete', 'node', '--ignore-not-found', name]),
         'KEY=$(kubeadm certs certificate-key)',
         'kubeadm init phase upload-certs --upload-certs --certificate-key "$KEY"',
         'kubeadm token create --print-join-command --certificate-key "$KEY"',
       ]),
       byHand(on(name), [
-        '# reset the node, which deletes its etcd data (skip this on a new host)',
+        comment(text.kubeadm.reset),
         ...[isNode(name), orStop(`test ! -e ${manifests}/etcd.yaml`, 'run the copy step first'), findData],
         ...['test -d "$DATA"', etcdHasStopped(), copiedOrGivenUp],
         // That phase would empty /var/lib/etcd, whether or not it is the directory that was copied.
         'kubeadm reset -f --skip-phases=remove-etcd-member',
         'find "$DATA/" -mindepth 1 -delete',
       ]),
-      byHand(on(name), ['# run the kubeadm join command that was printed'], until(member, 'caught-up')),
+      byHand(on(name), [comment(text.kubeadm.join)], until(member, 'caught-up')),
     ],
   };
 };

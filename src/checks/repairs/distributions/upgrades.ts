@@ -1,15 +1,13 @@
-/**
- * How etcd is upgraded in each distribution. It comes with the distribution, whose versions are its own: VERSION stands for one that
- * brings the etcd that is wanted.
- */
-import { shellLine } from '../../../base/shell-line.ts';
+/** How each distribution upgrades its bundled etcd. VERSION stands for a version of the distribution that ships the target etcd. */
+import { comment, shellLine } from '../../../base/shell-line.ts';
 import type { MemberEvidence } from '../../../collect/cluster-evidence.ts';
+import { text } from '../../../troubles/text/distributions.gen.ts';
 import type { about } from '../about.ts';
-import { addressOf } from './lines.ts';
+import { addressOf } from '../plain.ts';
 
 export interface Turn {
   readonly member: MemberEvidence;
-  /** No member is new yet. */
+  /** No member has been upgraded yet. */
   readonly isFirst: boolean;
   /** The versions of etcd. */
   readonly from: string;
@@ -19,108 +17,90 @@ export interface Turn {
 export interface UpgradeWay {
   /** Where its lines are documented. */
   readonly source: string;
-  /** Where they are typed; null for the machine of the member. */
-  readonly where: string | null;
-  /** It goes through the members by itself, so its lines are typed once. */
+  /** The tool that they need, on any host. Without one, they run on the member's host. */
+  readonly tool?: string;
+  /** The distribution rolls through the members itself, so the lines run once. */
   readonly isOwnRoll?: true;
   readonly lines: (turn: Turn) => readonly string[];
-  /** For a member that does not come back, while another one is still old. */
+  /** The rollback of a member that does not start, while another member still runs the old version. */
   readonly back: (turn: Turn) => readonly string[];
 }
 
+const { upgrade, rollback } = text;
+
 export const plainWay: UpgradeWay = {
   source: 'https://etcd.io/docs/latest/upgrades/',
-  where: null,
-  lines: ({ to }) => [
-    `# stop etcd, replace its program by etcd ${to}, and start it with the same data. Keep the old program`,
-  ],
-  back: ({ from }) => [`# stop etcd, and start etcd ${from} again with the same data and its old settings`],
+  lines: ({ to }) => [comment(upgrade.standalone({ to }))],
+  back: ({ from }) => [comment(rollback.standalone({ from }))],
 };
-
-const keepData = '# keep the data of the member, and upgrade nothing else';
 
 export const upgradeWays: Readonly<Record<keyof typeof about, UpgradeWay>> = {
   // Not its install script, which forgets the arguments that it got the first time.
   k3s: {
     source: 'https://docs.k3s.io/upgrades/manual',
-    where: null,
-    lines: () => [
-      '# keep /usr/local/bin/k3s under another name, and put k3s VERSION in its place',
-      'systemctl restart k3s',
-    ],
-    back: () => ['# put the old /usr/local/bin/k3s back', 'systemctl restart k3s'],
+    lines: () => [comment(upgrade.k3s), 'systemctl restart k3s'],
+    back: () => [comment(rollback.k3s), 'systemctl restart k3s'],
   },
   rke2: {
     source: 'https://docs.rke2.io/upgrades/manual',
-    where: null,
     lines: () => ['curl -sfL https://get.rke2.io | INSTALL_RKE2_VERSION=VERSION sh -', 'systemctl restart rke2-server'],
-    back: () => ['# install the version of RKE2 that it had before', 'systemctl restart rke2-server'],
+    back: () => [comment(rollback.rke2), 'systemctl restart rke2-server'],
   },
   kubeadm: {
     source: 'https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-upgrade/',
-    where: null,
     lines: ({ isFirst }) => [
-      '# install kubeadm VERSION',
+      comment(upgrade.kubeadm),
       isFirst ? 'kubeadm upgrade apply VERSION' : 'kubeadm upgrade node',
-      '# then the kubelet, as the guide says',
+      comment(upgrade.kubelet),
     ],
-    back: () => [
-      '# kubeadm goes back by itself. If it has not, copy etcd.yaml of the newest',
-      '# /etc/kubernetes/tmp/kubeadm-backup-manifests-* to /etc/kubernetes/manifests',
-    ],
+    back: () => [comment(rollback.kubeadm)],
   },
   kubespray: {
     source: 'https://github.com/kubernetes-sigs/kubespray/blob/master/docs/operations/upgrades.md',
-    ...{ where: 'where Ansible works', isOwnRoll: true },
+    tool: 'Ansible',
+    isOwnRoll: true,
     lines: () => ['ansible-playbook upgrade-cluster.yml -b -i INVENTORY -e kube_version=VERSION'],
-    back: ({ from }) => [
-      `# stop Ansible, and on the machine of the member start etcd ${from} again with the same data`,
-    ],
+    back: ({ from }) => [comment(rollback.kubespray({ from }))],
   },
   talos: {
     source:
       'https://docs.siderolabs.com/talos/latest/configure-your-talos-cluster/lifecycle-management/upgrading-talos',
-    where: 'where talosctl works',
+    tool: 'talosctl',
     lines: ({ member }) => [
-      '# IMAGE is the installer of Talos VERSION, with the extensions that the machine has',
+      comment(upgrade.talos),
       shellLine(['talosctl', 'upgrade', '--nodes', addressOf(member), '--image', 'IMAGE']),
     ],
     back: ({ member }) => [shellLine(['talosctl', 'rollback', '--nodes', addressOf(member)])],
   },
   openshift: {
     source: 'https://docs.redhat.com/en/documentation/openshift_container_platform/4.18/html/updating_clusters/',
-    ...{ where: 'where oc works', isOwnRoll: true },
+    tool: 'oc',
+    isOwnRoll: true,
     lines: () => ['oc adm upgrade --to=VERSION'],
-    back: () => ['# OpenShift has no way back to an older version: ask its support', keepData],
+    back: () => [comment(rollback.openshift), comment(rollback.keepData)],
   },
   k0s: {
     source: 'https://docs.k0sproject.io/stable/upgrade/',
-    where: null,
-    lines: () => [
-      'k0s stop',
-      '# keep the program k0s under another name, and put k0s VERSION in its place',
-      'k0s start',
-    ],
-    back: () => ['k0s stop', '# put the old program back', 'k0s start'],
+    lines: () => ['k0s stop', comment(upgrade.k0s), 'k0s start'],
+    back: () => ['k0s stop', comment(rollback.k0s), 'k0s start'],
   },
   kops: {
     source: 'https://kops.sigs.k8s.io/operations/updates_and_upgrades/',
-    ...{ where: 'where kops works', isOwnRoll: true },
+    tool: 'kops',
+    isOwnRoll: true,
     lines: () => [
-      '# set kubernetesVersion to VERSION, and the version in etcdClusters if it has one:',
+      comment(upgrade.kopsEdit),
       'kops edit cluster CLUSTER',
-      '# before kops 1.31, "kops update cluster" and "kops rolling-update cluster" in place of this:',
+      comment(upgrade.kopsReconcile),
       'kops reconcile cluster CLUSTER --yes',
     ],
-    back: () => ['# etcd-manager decides what runs: /var/log/etcd.log says what it waits for', keepData],
+    back: () => [comment(rollback.kops), comment(rollback.keepData)],
   },
   bitnami: {
     source: 'https://github.com/bitnami/charts/tree/main/bitnami/etcd',
-    ...{ where: 'where helm works', isOwnRoll: true },
-    lines: () => [
-      '# with the values that it was installed with:',
-      'helm upgrade RELEASE CHART --version VERSION -f VALUES',
-    ],
-    back: () => ['helm rollback RELEASE', '# then delete the pod that does not start, and keep its volume'],
+    tool: 'helm',
+    isOwnRoll: true,
+    lines: () => [comment(upgrade.bitnami), 'helm upgrade RELEASE CHART --version VERSION -f VALUES'],
+    back: () => ['helm rollback RELEASE', comment(rollback.bitnami)],
   },
 };

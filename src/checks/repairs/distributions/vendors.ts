@@ -1,15 +1,15 @@
 /**
  * The vendors' documented procedures, with their known traps. No test runs these distributions, so nothing here is a sequence of our
  * own: a `command` is the vendor's single supported command with its arguments filled in, and `preserve` only copies.
- *
- * The text is printed as shell comments, which zsh runs by default. So it has no apostrophes, semicolons or redirections.
  */
-import { shellLine } from '../../../base/shell-line.ts';
+import { comment, shellLine } from '../../../base/shell-line.ts';
+import { text } from '../../../troubles/text/distributions.gen.ts';
+import { text as repairs } from '../../../troubles/text/repairs.gen.ts';
 import { about } from '../about.ts';
 import type { Vendor } from '../distribution.ts';
 import { copyAndVerify, etcdHasStopped } from '../host-commands.ts';
+import { addressOf } from '../plain.ts';
 import type { NamedMember } from '../repair.ts';
-import { addressOf } from './lines.ts';
 
 export type Task = 'replace' | 'lostQuorum' | 'restore';
 
@@ -32,82 +32,47 @@ export interface VendorGuides extends Readonly<Record<Task, Guide>> {
   readonly defragment?: string;
 }
 
+const { traps } = text;
+
 function copyOnHost(data: string, ...others: readonly string[]): VendorGuides['preserve'] {
-  return () => [
-    '# as root, once etcd is stopped and before any step that deletes data, copy the data',
-    ...[`DATA=${data}`, etcdHasStopped(), ...copyAndVerify(others)],
-  ];
+  return () => [comment(text.preserve.onHost), `DATA=${data}`, etcdHasStopped(), ...copyAndVerify(others)];
 }
 
 function rancher(id: 'k3s' | 'rke2', service: string, joinGuide: Pick<Guide, 'title' | 'url'>): VendorGuides {
   const server = `/var/lib/rancher/${id}/server`;
-  const stopTraps = id === 'rke2' ? ['systemctl stop rke2-server leaves the etcd pod running'] : [];
-  const joinTrap = `a server that starts without data and without server: in /etc/rancher/${id}/config.yaml creates a new, empty cluster`;
-  const resetTraps = [
-    ...stopTraps,
-    `stop ${service} on all servers before the reset, and remove server: from the configuration of the one that is reset`,
-    `${server}/db also holds the local snapshots, so copy them before it is deleted on the other servers`,
-    joinTrap,
-  ];
+  const { podSurvives, emptyStart, stopAll, localSnapshots, deleteNode, absolutePath, token } = traps.rancher;
+  const stopTraps = id === 'rke2' ? [podSurvives] : [];
+  const resetTraps = [...stopTraps, stopAll({ service }), localSnapshots({ server }), emptyStart({ id })];
+  const reset = [id, 'server', '--cluster-reset'];
   return {
     where: null,
     preserve: copyOnHost(`${server}/db/etcd`, `${server}/token`),
-    replace: { ...joinGuide, traps: ['deleting the Node object also removes the etcd member', ...stopTraps, joinTrap] },
+    replace: { ...joinGuide, traps: [deleteNode, ...stopTraps, emptyStart({ id })] },
     lostQuorum: {
       title: id === 'k3s' ? 'Restoring Snapshots' : 'Cluster Reset',
-      command: () => [id, 'server', '--cluster-reset'],
+      command: () => reset,
       traps: resetTraps,
     },
     restore: {
       title: id === 'k3s' ? 'Restoring Snapshots' : 'Restoring a Snapshot to Existing Nodes',
-      command: (_, file) => [
-        id,
-        'server',
-        '--cluster-reset',
-        '--etcd-s3=false',
-        `--cluster-reset-restore-path=${file}`,
-      ],
-      traps: [...resetTraps, 'the restore path must be absolute', 'a new host needs --token with the old server token'],
+      command: (_, file) => [...reset, '--etcd-s3=false', `--cluster-reset-restore-path=${file}`],
+      traps: [...resetTraps, absolutePath, token],
     },
     // Each start defragments. etcdctl would stall the API server for as long (https://github.com/k3s-io/k3s/pull/5340).
     defragment: `systemctl restart ${service}`,
   };
 }
 
-const kubesprayGuide: Guide = {
-  title: 'Recovering the control plane',
-  traps: [
-    'unless most etcd hosts in the inventory are healthy, recover-control-plane.yml assumes lost quorum and deletes the data of the survivor',
-    'it then runs etcdctl snapshot restore, which etcd 3.6 does not have, and fails with the data already deleted',
-  ],
-};
-
-const talosTraps = [
-  'talosctl bootstrap without --recover-from creates a new, empty cluster',
-  'from Talos 1.14 etcd can have its own partition, which survives a wipe of EPHEMERAL',
-];
-
-const k0sResetTrap =
-  'k0s reset deletes all of /var/lib/k0s, including the CA and service account keys in pki, which no etcd snapshot contains';
+const kubesprayGuide: Guide = { title: 'Recovering the control plane', traps: Object.values(traps.kubespray) };
+const talosTraps = Object.values(traps.talos);
 const k0sRestore: Guide = {
-  ...{ title: 'Backup/Restore', url: 'https://docs.k0sproject.io/stable/backup/' },
-  traps: ['k0s restore needs an archive from k0s backup, not an etcd snapshot', k0sResetTrap],
+  title: 'Backup/Restore',
+  url: 'https://docs.k0sproject.io/stable/backup/',
+  traps: [traps.k0s.archive, traps.k0s.reset],
 };
 const [k0sCa, k0sCertificate, k0sKey] = about.k0s.certificates;
-
-const kopsRestore: Guide = {
-  title: 'Restore backups',
-  traps: [
-    'etcd-manager restores only backups in its own store, which lack the writes made since',
-    'the main and events clusters are restored separately',
-    'the restore fails on kops 1.35.0 with etcd 3.6',
-  ],
-};
-
-const bitnamiTraps = [
-  'the claim that holds the snapshot must be ReadWriteMany',
-  'switch startFromSnapshot.enabled off afterwards, or a pod that starts empty restores the old snapshot again',
-];
+const kopsRestore: Guide = { title: 'Restore backups', traps: Object.values(traps.kopsRestore) };
+const bitnamiTraps = Object.values(traps.bitnamiRestore);
 
 export const vendorGuides: Readonly<Record<Vendor['id'], VendorGuides>> = {
   k3s: rancher('k3s', 'k3s', {
@@ -120,11 +85,11 @@ export const vendorGuides: Readonly<Record<Vendor['id'], VendorGuides>> = {
     ...{ replace: kubesprayGuide, lostQuorum: kubesprayGuide, restore: kubesprayGuide },
   },
   talos: {
-    where: 'where talosctl works',
+    where: repairs.whereToolWorks({ tool: 'talosctl' }),
     preserve: (member) => {
       const copy = `etcd-copy-${addressOf(member)}`;
       return [
-        `# copy the data of ${shellLine([member.name])}`,
+        comment(text.preserve.talos({ member: shellLine([member.name]) })),
         shellLine(['mkdir', copy]),
         shellLine(['talosctl', '-n', addressOf(member), 'cp', '/var/lib/etcd', copy]),
       ];
@@ -132,20 +97,9 @@ export const vendorGuides: Readonly<Record<Vendor['id'], VendorGuides>> = {
     replace: {
       title: 'Scale down a Talos cluster',
       url: 'https://docs.siderolabs.com/talos/v1.13/deploy-and-manage-workloads/scaling-down',
-      traps: [
-        'a broken member cannot leave by itself, so run talosctl etcd remove-member against a healthy node',
-        'talosctl reset erases the disks of the node and powers it off',
-        'do not use the disaster recovery procedure while there is a quorum: it wipes every member',
-        ...talosTraps,
-      ],
+      traps: [...Object.values(traps.talosReplace), ...talosTraps],
     },
-    lostQuorum: {
-      title: 'Disaster Recovery',
-      traps: [
-        'a copy of member/snap/db needs --recover-skip-hash-check, and lacks the writes that only the WAL has',
-        ...talosTraps,
-      ],
-    },
+    lostQuorum: { title: 'Disaster Recovery', traps: [traps.talosDatabaseCopy, ...talosTraps] },
     restore: {
       title: 'Disaster Recovery',
       command: (member, file) => ['talosctl', '-n', addressOf(member), 'bootstrap', `--recover-from=${file}`],
@@ -154,32 +108,17 @@ export const vendorGuides: Readonly<Record<Vendor['id'], VendorGuides>> = {
   },
   openshift: {
     ...{ where: null, preserve: copyOnHost('/var/lib/etcd') },
-    replace: {
-      title: 'Replacing an unhealthy etcd member',
-      traps: ['the procedure turns the quorum guard off, and it must be turned on again'],
-    },
+    replace: { title: 'Replacing an unhealthy etcd member', traps: [traps.openshiftReplace] },
     lostQuorum: {
       title: 'Quorum restoration',
       command: () => ['sudo', '-E', '/usr/local/bin/quorum-restore.sh'],
-      traps: ['before OpenShift 4.18 there is no quorum restore, and a backup must be restored instead'],
+      traps: [traps.openshiftLostQuorum],
     },
-    restore: {
-      title: 'Restoring to a previous cluster state',
-      traps: [
-        'the restore needs the whole directory that cluster-backup.sh wrote, from the same z-stream version',
-        'use the page for your version: disable-etcd.sh does not exist before 4.18',
-      ],
-    },
+    restore: { title: 'Restoring to a previous cluster state', traps: Object.values(traps.openshiftRestore) },
   },
   k0s: {
     ...{ where: null, preserve: copyOnHost('/var/lib/k0s/etcd', '/var/lib/k0s/pki') },
-    replace: {
-      title: 'Remove or replace a controller',
-      traps: [
-        k0sResetTrap,
-        'a controller that starts without data and without a join token creates a new, empty cluster',
-      ],
-    },
+    replace: { title: 'Remove or replace a controller', traps: [traps.k0s.reset, traps.k0s.emptyStart] },
     ...{ lostQuorum: k0sRestore, restore: k0sRestore },
     // Every member listens on 127.0.0.1 only.
     defragment: shellLine([
@@ -188,43 +127,31 @@ export const vendorGuides: Readonly<Record<Vendor['id'], VendorGuides>> = {
     ]),
   },
   kops: {
-    where: 'at your cloud provider',
-    preserve: ({ name }) => [`# take a snapshot of the etcd volume of ${shellLine([name])}`],
+    where: text.vendor.atCloudProvider,
+    preserve: ({ name }) => [comment(text.preserve.kops({ member: shellLine([name]) }))],
     replace: {
-      ...{
-        title: 'Issue 9264, on replacing a member that lost its volume',
-        url: 'https://github.com/kubernetes/kops/issues/9264',
-      },
-      traps: ['etcd-manager replaces a member with an empty volume by itself only from kops 1.36 on'],
+      title: 'Issue 9264, on replacing a member that lost its volume',
+      url: 'https://github.com/kubernetes/kops/issues/9264',
+      traps: [traps.kopsReplace],
     },
     ...{ lostQuorum: kopsRestore, restore: kopsRestore },
   },
   bitnami: {
-    where: 'where kubectl works',
+    where: repairs.whereToolWorks({ tool: 'kubectl' }),
     preserve: (member) => {
       const namespace = addressOf(member).split('.')[2] ?? 'NAMESPACE'; // POD.SERVICE.NAMESPACE.svc.cluster.local
       const claim = ['kubectl', '-n', namespace, 'get', 'pvc', `data-${member.name}`];
       return [
-        `# keep the volume of ${shellLine([member.name])} when its claim is deleted`,
+        comment(text.preserve.bitnami({ member: shellLine([member.name]) })),
         shellLine(claim),
         `VOLUME=$(${shellLine([...claim, '-o', 'jsonpath={.spec.volumeName}'])})`,
         `kubectl patch pv "$VOLUME" -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
       ];
     },
-    replace: {
-      title: 'README of the chart',
-      traps: [
-        'a pod that starts empty fails with already been bootstrapped until its old member is removed',
-        'kubectl scale does not change the member list',
-      ],
-    },
+    replace: { title: 'README of the chart', traps: Object.values(traps.bitnamiReplace) },
     lostQuorum: {
       title: 'Backup and restore, in the README of the chart',
-      traps: [
-        'authentication is on by default, and then snapshot save does not work without quorum',
-        'with etcd 3.6.4 the automatic disaster recovery deletes the data and then fails',
-        ...bitnamiTraps,
-      ],
+      traps: [...Object.values(traps.bitnamiLostQuorum), ...bitnamiTraps],
     },
     restore: { title: 'Backup and restore, in the README of the chart', traps: bitnamiTraps },
   },

@@ -1,0 +1,33 @@
+# What `bench fix replace` says. An error is printed as "why; remedy".
+plan: '{members} {members|receives|receive} the data of the other members. Keys that exist only on {members|its disk|their disks} will not be in the cluster.'
+planAdded: '{members} {members|has|have} already been added, but {members|has|have} not started.'
+faultTolerance: Until all members have caught up, the cluster tolerates one failure fewer.
+resume: 'To resume after an interrupt: bench fix replace {members} --endpoints ...'
+removed: the member has been removed
+
+severalUrls: --peer-urls applies to a single member
+severalUrlsRemedy: 'give each member with its URL: infra1=http://10.0.0.5:2380'
+twice: '{member} is named twice'
+twiceRemedy: name it once
+moved: '{member} is running at {actual}, not at {peerUrls}'
+movedRemedy: 'to replace it, give its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add" first'
+unknown: 'no member is called "{wanted}": the cluster has {members}'
+unknownRemedy: 'if it has already been removed, add its peer URL: {wanted}=http://10.0.0.5:2380'
+ambiguous: '{count} members are called {wanted}'
+ambiguousRemedy: give one of the IDs {ids}
+
+learner: '{learner} is a learner, and would rejoin as a voter'
+learnerRemedy: run "etcdctl member remove", and then "etcdctl member add --learner"
+othersDown: '{down} {count|is|are} down, and etcd may reject a new member until all other voters are running'
+othersDownRemedy: 'start {down|it|them} first; if that is impossible, replace all at once: bench fix replace {names}'
+onlyMember: '{member} is the only member, so there is no other copy of its data'
+onlyMemberRemedy: save a snapshot, and restore it with "bench fix restore"
+twoMembers: the cluster has only two members, so writes would stop until {member} has rejoined
+twoMembersRemedy: add a third member first
+onlyEndpoint: --endpoints lists only {member}, which is about to be removed
+onlyEndpointRemedy: list another member there[, such as {other}]
+undecidedRemedy: do not remove any member yet; "bench check --endpoints ..." shows how to find out whose data is correct
+unreachable: '{member} is running but responds to no client from this host, so bench cannot check whether it has keys that the others lack'
+unreachableRemedy: add a URL at which it responds to --endpoints; or stop it, copy {itsData}, and run this again
+diverged: the data of {members} differs from that of the majority
+divergedRemedy: replace {members} first

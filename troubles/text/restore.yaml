@@ -1,0 +1,100 @@
+# What `bench fix restore` says. Steps are printed with their line breaks; an error is printed as "why; remedy".
+unreadable: '{path} cannot be read: {reason}'
+unusable: '{file} cannot be restored: {reason}'
+useSnapshot: pass a file written by "etcdctl snapshot save"
+empty: it has no keys
+emptyRemedy: pass a snapshot of the cluster that has the data
+packed: it is compressed or archived
+packedRemedy: '{unpack}, and pass the resulting file'
+unpack: unpack it with the tool that created it
+unknownMembers: '{file} has no reliable member list'
+unknownMembersRemedy: 'list all members of the new cluster, with the --name and --initial-advertise-peer-urls of their hosts: {command}'
+badMember: --initial-cluster has "{entry}"
+badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://10.0.0.5:2380,infra1=http://10.0.0.6:2380'
+
+snapshot:
+  intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
+  noChecksum: |-
+    As a copy of a member's database it has no SHA-256, so a changed value would go unnoticed.
+    It lacks the writes that only the WAL of that member has.
+  authentication: Authentication is enabled in it, with the passwords and roles of that time.
+  addChecksum: "A distribution's restore requires the checksum. Write a copy that has one:"
+
+directories:
+  divergedRemedy: keep all of them, and pass only those that your clients used last
+  inUse: '{path} is in use by a running etcd'
+  inUseRemedy: stop that etcd first, or save a snapshot of it
+  startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'
+  startQuorum: 'Start {labels} as they are, and do nothing else: they are {able} of {voters} members, and have every acknowledged write. {caveat}.'
+  noRestore: No restore is needed, and --force-new-cluster can drop writes.
+  replaceCorrupt: Leave {labels} stopped. When the other members are running, replace {labels} with "bench fix replace".
+  ifNoStart: 'If it does not start, restore its database without the WAL: {command}'
+  ifNoQuorum: 'If fewer than {quorum} members can run, for example because a host is lost, create a new cluster from the best directory: {command}'
+  preferQuorum: If {quorum} of the {voters} members can start with their data, start them, and do nothing else.
+  noWal: >-
+    {path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes:
+    make a copy of the data directory that has a copy of the WAL as member/wal, and run this again on that.
+  bestDatabase: The database of {label} has the best data.
+  notInWal: Its WAL does not list it as a member, so only the database is restored.
+  vendorLoss: >-
+    A procedure that restores only the database loses {inWal} {inWal|write|writes}.
+    One that force-starts the member loses {uncommitted} {uncommitted|write|writes}.
+
+copy:
+  plan: >-
+    The new cluster starts from a copy in which the whole WAL counts as
+    committed.[ --force-new-cluster alone would drop {dropped} {dropped|write|writes}.] Writes that got no response may take effect.
+  target: bench writes that copy to {to} ({bytes}), and prints the steps. {directory} is not changed.
+  done: 'The copy is complete. Move {folder} to {member} if that is another host, and keep it private: it has all keys.'
+  noSpace: a copy of {directory} needs {neededBytes}, and {target} has {freeBytes} free
+  noSpaceRemedy: run bench in a directory with more free space
+  changed: '{directory} changed while it was being copied'
+  changedRemedy: stop its etcd, and run this again
+  failed: 'cannot copy {directory} to {to}: {reason}'
+  failedRemedy: run bench in another directory
+
+steps:
+  ifDistribution: 'If this is {distribution}:'
+  vendor: '{distribution} has its own restore procedure, which bench has not tested.'
+  members: The new cluster has {hosts}.
+  staleUrls: |-
+    These URLs may be out of date, because etcd 3.5.1 to 3.5.19 does not store changed ones. If a host has a different
+    --initial-advertise-peer-urls, run this again with --initial-cluster=NAME=URL,... for all members.
+  learner: '{learner} was a learner. Stop it too, and add it again later.'
+  asRoot: Run the commands as root. Each block stops at its first failure; continue only if it succeeded.
+  stopKubeadm: |-
+    On every control plane node, stop the control plane. Keep unreachable nodes powered off.
+    A member that keeps running, or starts later with its old data, forms a second cluster.
+  stop: |-
+    Stop etcd on every host that has had a member, including hosts that are not named here.
+    A member that keeps running, or starts later with its old data, forms a second cluster.{isKubernetes|
+    This is the data of a Kubernetes cluster: stop all API servers first.|}
+  forceStart: |-
+    On {member}, in the directory that contains {folder}, force-start etcd on that copy and take a snapshot.
+    A forced start cannot bump the revision, so clients must not use this etcd.
+  distribute: |-
+    Copy the snapshot to each host of the new cluster. The restore there only creates a directory called DIR.
+    {alternative}
+  insteadOfBench: etcdutl 3.5.10 or later, and etcdctl 3.4.27 or later, accept the same arguments as "bench ctl".
+  insteadOfTool: If {tool} is missing, "bench ctl" accepts the same arguments.
+  restore: 'Only on {member}, in the directory that contains the snapshot:'
+  setPathsKubeadm: On each of these hosts, set DATA and WAL. Change WAL if etcd has a --wal-dir.
+  setPaths: On each of these hosts, set DATA to the --data-dir of etcd, and WAL to its --wal-dir if it has one.
+  recreate: Only on a host that has lost its data, create the directories, and give them to the user that runs etcd.
+  swap: |-
+    Move the new data into place. The old data is kept in $DATA/{kept}.
+    If the first line reports a missing file, nothing has changed: correct DATA or WAL, or repeat the restore.
+  startKubeadm: When all these hosts are ready, start the control plane on each.
+  start: When all these hosts are ready, start etcd on each, without --force-new-cluster.
+  restartKubelets: Restart the kubelet on every node, and then your controllers and operators, because they may have cached newer data.
+  restartKubernetes: Start the API servers. Then restart all controllers, schedulers and kubelets, because they may have cached newer data.
+  restartClients: Restart all clients of etcd, because they may have cached newer data.
+  rejoin: |-
+    To add the other members again, run this command, with the certificates and the user that your cluster needs.
+    Never start one of them with its old data, and keep that data: it may have writes that the new cluster lacks.
+  unknownVersion: |-
+    The snapshot does not record its etcd version. With etcd 3.4, use etcdctl instead of etcdutl. With "bench node", move the
+    data directory away instead, and start each member with --restore SNAPSHOT.
+  optionalBump: |-
+    If clients watch keys, add {flags} to the restore lines, so that the revision does
+    not go backwards. These flags exist in "bench ctl", and in etcd from 3.4.27 and 3.5.10 on.
