@@ -1,11 +1,11 @@
 /** Checks of a backup: whether a cluster can be restored from it, and how much would be lost. Only with `--backup`. */
-import { formatBytes, formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { BackupEvidence } from '../collect/backup.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
 import { packedWords, type Packing } from '../base/packing.ts';
 import { type Seen, unseen } from '../collect/seen.ts';
 import { backupRules } from '../troubles/rules.gen.ts';
+import { text } from '../troubles/text/backup.gen.ts';
 import { type Check, check, about } from './check.ts';
 
 export interface BackupSubject {
@@ -21,7 +21,7 @@ export interface BackupSubject {
 
 type BackupCheck = Check<BackupSubject>;
 
-/** etcdctl overwrites what is there, so each backup has a name of its own. */
+/** etcdctl overwrites an existing file, so each backup gets a unique name. */
 export function saveWords(checkedAt: string): readonly string[] {
   return ['snapshot', 'save', `etcd-${checkedAt.slice(0, 16).replace(/[T:]/g, '-')}.db`];
 }
@@ -33,63 +33,45 @@ const age: BackupCheck = {
   judge: ({ backup, checkedAt, saveCommand }) => {
     const commands = [saveCommand];
     if (backup.value === null) return { status: 'fail', evidence: backup.missing, commands };
-    const hours = (Date.parse(checkedAt) - Date.parse(backup.value.savedAt)) / 3.6e6;
-    const evidence = `${backup.value.file} is ${ageWords(hours)} old`;
+    const hours = hoursBetween(backup.value.savedAt, checkedAt);
+    const evidence = text.age.file({ file: backup.value.file, age: formatAge(hours) });
     if (hours <= hoursWarn) return { status: 'pass', evidence };
     return { status: hours <= 24 * daysFail ? 'warn' : 'fail', evidence, commands };
   },
 };
 
-export function ageWords(hours: number): string {
-  if (hours < 1) return formatCount(Math.max(0, Math.floor(hours * 60)), 'minute');
-  return hours < 48 ? formatCount(Math.floor(hours), 'hour') : formatCount(Math.floor(hours / 24), 'day');
+export function hoursBetween(from: string, to: string): number {
+  return (Date.parse(to) - Date.parse(from)) / 3.6e6;
+}
+
+export function formatAge(hours: number): string {
+  if (hours < 1) return text.age.minutes({ count: Math.max(0, Math.floor(hours * 60)) });
+  return hours < 48 ? text.age.hours({ count: Math.floor(hours) }) : text.age.days({ count: Math.floor(hours / 24) });
 }
 
 const integrity: BackupCheck = check({
   ...backupRules['backup-integrity'],
   needs: newest,
   judge: (backup, { saveCommand }) => {
-    const { file, bytes, damage, hasDamagedPages, hasHash, keys, packing, unread } = backup;
+    const { file, bytes, damage, hasDamagedPages, hasHash, keys, unread } = backup;
+    const [say, commands] = [text.integrity, [saveCommand]];
+    const packing = backup.packing && packedWords(backup.packing);
     if (unread !== null) {
-      return {
-        status: 'warn',
-        evidence: `${file} is ${packedWords(packing)}: ${unread}`,
-        why: 'Nobody knows whether it can be restored, and etcd does not restore it as it is.',
-        remedy: 'Unpack it, and check what comes out.',
-        commands: unpackCommands(backup),
-      };
+      const evidence = say.unread({ file, packing: packing!, unread });
+      return { status: 'warn', evidence, ...say.unverified, commands: unpackCommands(backup) };
     }
     if (damage !== null) {
-      const evidence = `${file} cannot be restored: ${damage}`;
-      if (hasDamagedPages && hasHash) return { status: 'fail', evidence, ...damagedMember };
-      return { status: 'fail', evidence, commands: [saveCommand] };
+      const advice = hasDamagedPages && hasHash ? say.corruptMember : { commands };
+      return { status: 'fail', evidence: say.corrupt({ file, damage }), ...advice };
     }
-    if (keys === 0) return { status: 'warn', evidence: `${file} has no keys`, ...emptyMember };
-    const seen = `${formatBytes(bytes)}, and its sha256 fits`;
-    if (hasHash && packing === null) return { status: 'pass', evidence: seen };
-    if (hasHash) return { status: 'pass', evidence: `${seen}; it is ${packedWords(packing)}, so unpack it first` };
-    return {
-      status: 'warn',
-      evidence: `${file} has no sha256: it is a copy of a member's database, or a snapshot that was not finished`,
-      why: 'All pages in it fit together. Without a sha256 nobody can notice a value that has changed.',
-      remedy: 'Save a snapshot instead. This one is restored with --skip-hash-check alone.',
-      commands: [saveCommand],
-    };
+    if (keys === 0) return { status: 'warn', evidence: say.empty({ file }), ...say.emptyMember };
+    if (hasHash) return { status: 'pass', evidence: say.pass({ bytes, packing }) };
+    return { status: 'warn', evidence: say.noHash({ file }), ...say.unverifiable, commands };
   },
 });
 
-const damagedMember = {
-  why: 'Its sha256 fits, so the member that it was saved from has the same damage.',
-  remedy: 'Save one from another member, and keep the backups before it.',
-} as const;
-
-const emptyMember = {
-  why: 'After a restore of it the cluster has nothing.',
-  remedy: 'Find out whether the member that it was saved from has lost its data, and keep the backups before it.',
-} as const;
-
 function newest({ backup }: BackupSubject): Seen<BackupEvidence> {
-  return backup.value === null ? unseen('there is none') : backup;
+  return backup.value === null ? unseen(text.none) : backup;
 }
 
 /** They keep the file, and overwrite nothing. */
@@ -120,23 +102,14 @@ const origin: BackupCheck = check({
   judge: (backup, { clusterRevision, members, saveCommand }) => {
     const { file, revision, peerUrls } = backup;
     if (isOfOthers(backup, members)) {
-      return {
-        status: 'warn',
-        evidence: `${file} is of another cluster: none of its members (${peerUrls!.join(', ')}) is in this one`,
-        commands: [saveCommand],
-      };
+      const evidence = text.origin.otherCluster({ file, peerUrls: peerUrls! });
+      return { status: 'warn', evidence, commands: [saveCommand] };
     }
-    if (revision === null || clusterRevision === null) return { status: 'skip', evidence: 'its revision is not known' };
+    if (revision === null || clusterRevision === null) return { status: 'skip', evidence: text.origin.unknownRevision };
     const behind = clusterRevision - revision;
-    if (behind >= 0) return { status: 'pass', evidence: `${formatCount(behind, 'revision')} behind the cluster` };
-    return {
-      status: 'warn',
-      effect: 'wrong-data',
-      evidence:
-        `the cluster has older data than ${file}, which is ${formatCount(-behind, 'revision')} ahead of it: ` +
-        'the cluster was restored from an older backup, or begun anew',
-      ...about('revision-fall'),
-    };
+    if (behind >= 0) return { status: 'pass', evidence: text.origin.behind({ count: behind }) };
+    const evidence = text.origin.ahead({ file, count: -behind });
+    return { status: 'warn', effect: 'wrong-data', evidence, ...about('revision-fall') };
   },
 });
 

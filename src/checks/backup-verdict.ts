@@ -1,10 +1,11 @@
 /** The verdict on a backup without its cluster. */
-import { formatBytes, formatCount, formatNumber } from '../base/figures.ts';
+import { formatBytes, formatNumber } from '../base/figures.ts';
 import { packedWords } from '../base/packing.ts';
 import { shellLine } from '../base/shell-line.ts';
 import type { BackupEvidence } from '../collect/backup.ts';
 import type { ContentsEvidence } from '../collect/contents.ts';
 import type { Seen } from '../collect/seen.ts';
+import { text } from '../troubles/text/backup.gen.ts';
 import type { Answer } from './answer.ts';
 import { saveWords, snapshotChecks } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
@@ -19,59 +20,33 @@ export interface SnapshotEvidence {
   readonly contents: Seen<ContentsEvidence> | null;
 }
 
-export function judgeBackup({ checkedAt, backup, contents: read }: SnapshotEvidence): Answer {
-  const subject = {
-    checkedAt,
-    backup,
-    clusterRevision: null,
-    members: [],
-    saveCommand: shellLine(['etcdctl', ...saveWords(checkedAt)]),
-  };
+export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): Answer {
+  const saveCommand = shellLine(['etcdctl', ...saveWords(checkedAt)]);
+  const subject = { checkedAt, backup, clusterRevision: null, members: [], saveCommand };
   const findings = [...judgeAll(snapshotChecks, subject), ...restoreFindings(backup)];
-  const {
-    file = null,
-    bytes = 0,
-    savedAt = '',
-    revision = null,
-    keys = null,
-    packing = null,
-    unread = null,
-    tried,
-  } = backup.value ?? {};
+  const { value } = backup;
   const severity = severityOf(findings);
-  const isUnknown = unread !== null || tried?.outcome === 'untried';
+  const isUnknown = value !== null && (value.unread !== null || value.tried?.outcome === 'untried');
   const verdict = isUnknown && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
-  const about = [
-    file,
-    formatBytes(bytes),
-    // Remedies have the revisions of several members compared.
-    ...(revision === null ? [] : [`revision ${formatNumber(revision)}`]),
-    ...(keys === null ? [] : [formatCount(keys, 'key')]),
-    ...(packing === null ? [] : [packedWords(packing)]),
-  ].join(', ');
-  const restored = restoreWords(backup.value);
-  const meaning = restored === null || verdict === 'FAIL' ? `${meanings[verdict]}: ${about}` : `${file} ${restored}`;
+  const rows = (value === null ? [] : [value]).map(({ file, savedAt, bytes, revision }) => {
+    return [file, savedAt, formatBytes(bytes), revision === null ? '–' : formatNumber(revision)];
+  });
+  const columns = ['file', 'saved', 'size', 'revision'];
   return checkAnswer({
     verdict,
-    meaning: file === null ? meanings[verdict] : meaning,
+    meaning: value === null ? text.verdict[verdict] : meaningOf(verdict, value),
     checkedAt,
     causes: explain(subject, findings, []),
     findings,
-    table: {
-      kind: 'table',
-      title: 'Newest backup',
-      of: 'settings',
-      columns: ['file', 'saved', 'size', 'revision'],
-      rows:
-        file === null ? [] : [[file, savedAt, formatBytes(bytes), revision === null ? '–' : formatNumber(revision)]],
-    },
-    contents: judgeContents(read, bytes),
+    table: { kind: 'table', title: text.verdict.tableTitle, of: 'settings', columns, rows },
+    contents: judgeContents(contents, value?.bytes ?? 0),
   });
 }
 
-const meanings = {
-  PASS: 'the cluster can be restored',
-  WARNING: 'the cluster can be restored, and some of its data would be lost',
-  FAIL: 'no backup to rely on',
-  INCONCLUSIVE: 'nobody knows whether the cluster can be restored',
-} as const;
+/** Includes the revision, because some remedies ask the user to compare the snapshots of several members. */
+function meaningOf(verdict: 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE', backup: BackupEvidence): string {
+  const restored = restoreWords(backup);
+  if (restored !== null && verdict !== 'FAIL') return `${backup.file} ${restored}`;
+  const packing = backup.packing && packedWords(backup.packing);
+  return text.verdict.headline({ ...backup, meaning: text.verdict[verdict], packing });
+}

@@ -1,7 +1,4 @@
-/**
- * Settings of etcd as people write them. Beside a configuration file etcd takes no flag, and in the file a text such as 1h needs
- * quotes, or a number would be one.
- */
+/** Formats etcd settings as flags or as lines of a configuration file, where a value such as 1h is quoted to stay a string. */
 import { formatList } from '../base/figures.ts';
 import { ways } from '../troubles/table.gen.ts';
 
@@ -10,7 +7,7 @@ export const itsData = ways['its-data'];
 
 type EtcdSettings = Readonly<Record<string, string | number>>;
 
-/** Both are needed: a file has no default for the mode in 3.4 and 3.5, which then do not start. */
+/** Both are needed: 3.4 and 3.5 have no default mode in a configuration file, and do not start without one. */
 export const hourlyCompaction: EtcdSettings = {
   'auto-compaction-mode': 'periodic',
   'auto-compaction-retention': '1h',

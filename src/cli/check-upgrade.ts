@@ -1,9 +1,10 @@
-/** Gathers what `bench check --upgrade-to` and `bench fix upgrade` judge, beside the usual evidence of a cluster. */
+/** Gathers what `bench check --upgrade-to` and `bench fix upgrade` judge, from a cluster or from files alone. */
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { endpointOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { isHere } from '../collect/local-etcds.ts';
+import { upgradeInBackup } from '../collect/upgrade-backup.ts';
 import { gatherUpgrade } from '../collect/upgrade-gather.ts';
 import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
 import { valueOf } from '../checks/config/settings.ts';
@@ -13,38 +14,49 @@ import { targetOf, wantedFor } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import type { FixedCluster } from '../fix/fixed-cluster.ts';
 import { releases } from '../flags/releases.ts';
-import { readConfig } from './check-files.ts';
-import type { NamedCluster } from './connection-options.ts';
+import { text } from '../troubles/text/upgrade.gen.ts';
+import { examineBackup, readConfig } from './check-files.ts';
+import { storyOf } from './check-log.ts';
+import { type NamedCluster, readClusterAccess } from './connection-options.ts';
 import { clusterFrom } from './fix-cluster.ts';
 import { localDataDirectories, type LocalMember, localMembers } from './local-members.ts';
 import { Progress, stderrSink } from './progress.ts';
 
 /** These ask other questions. */
-const otherFlags = ['log', 'prometheus', 'contents', 'traffic', 'for', 'nodes', 'dir', 'no-load', 'quick', 'yes'];
+const otherFlags = ['prometheus', 'contents', 'traffic', 'for', 'nodes', 'dir', 'no-load', 'quick', 'yes'];
 
 export async function gatherForUpgrade(typed: NamedCluster): Promise<Evidence> {
   const { flags, local } = typed;
   const to = readTarget(typed, 'upgrade-to');
-  if (!flags.has('endpoints'))
-    throw new Failure('USAGE', '--upgrade-to needs --endpoints', { remedy: 'name the cluster' });
-  const other = otherFlags.find((name) => flags.has(name));
-  if (other !== undefined)
-    throw new Failure('USAGE', `--${other} does not go with --upgrade-to`, { remedy: 'leave it out' });
-  const given = flags.has('config') ? await readConfig(flags.text('config')!) : null;
+  if (!['endpoints', 'backup', 'config', 'log'].some((name) => flags.has(name)))
+    throw new Failure('USAGE', text.usage.noInput, { remedy: text.usage.noInputFix });
+  const flag = otherFlags.find((name) => flags.has(name));
+  if (flag !== undefined)
+    throw new Failure('USAGE', text.usage.otherFlag({ flag }), { remedy: text.usage.otherFlagFix({ flag }) });
+  const files = {
+    ...(flags.has('config') && { config: await readConfig(flags.text('config')!) }),
+    ...(flags.has('log') && { story: await storyOf(flags) }),
+  };
+  if (!flags.has('endpoints')) {
+    await readClusterAccess(flags); // rejects connection flags
+    const backup = flags.has('backup') ? await examineBackup(flags.text('backup')!, false) : null;
+    const upgrade = await upgradeInBackup(to, backup?.backup.value ?? null);
+    return { kind: 'files', checkedAt: new Date().toISOString(), upgrade, ...(backup && { backup }), ...files };
+  }
   const cluster = await clusterFrom(typed);
   const evidence = await cluster.look();
   const { upgrade, configurations } = await lookBeforeUpgrade(to, evidence, { cluster, local });
-  const config = given ?? { checkedAt: evidence.checkedAt, name: 'this machine', configurations, leftOut: null };
-  return { kind: 'cluster', evidence, host: null, config, upgrade };
+  const config = { checkedAt: evidence.checkedAt, name: text.usage.localConfig, configurations, leftOut: null };
+  return { kind: 'cluster', evidence, host: null, upgrade, config, ...files };
 }
 
 /** The version in a flag. Throws a Failure USAGE. */
-export function readTarget({ flags }: NamedCluster, name: string): string {
-  const text = flags.text(name);
-  const to = targetOf(text ?? '');
+export function readTarget({ flags }: NamedCluster, flag: string): string {
+  const value = flags.text(flag);
+  const to = targetOf(value ?? '');
   if (to !== null) return to;
-  const remedy = `write --${name} 3.6 or --${name} 3.6.14; bench knows ${releases[0]} to ${releases.at(-1)!}`;
-  throw new Failure('USAGE', text === null ? 'to which version?' : `--${name} ${text} is no version of etcd`, {
+  const remedy = text.usage.versionFix({ flag, first: releases[0], last: releases.at(-1)! });
+  throw new Failure('USAGE', value === null ? text.usage.noVersion : text.usage.badVersion({ flag, value }), {
     remedy,
   });
 }
@@ -60,7 +72,9 @@ export async function lookBeforeUpgrade(
   });
   const progress = new Progress(stderrSink(), nowMs);
   const upgrade = await gatherUpgrade(evidence, {
-    ...{ to, cluster, wanted: wantedFor(evidence, to) },
+    to,
+    cluster,
+    wanted: wantedFor(evidence, to),
     directories: (await Promise.all(here.map(directoryOf))).flat(),
     tell: (words) => progress.status(words),
   }).finally(() => progress.clear());

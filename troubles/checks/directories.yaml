@@ -1,35 +1,35 @@
 # The checks of data directories. src/troubles/rule.ts says what the fields are.
 
 directory-majority:
-  title: A majority of the members can start
-  threshold: more than half of the voters, and they have all that any has committed
-  warns: fewer than a majority can start, or they are older copies
+  title: A quorum of members can start
+  threshold: more than half of the voting members, with every committed entry
+  warns: fewer than a quorum can start, or the directories are older copies
   source: Raft
   trouble: no-majority
   effect: no-writes
-  why: An acknowledged write is in the logs of a majority, and need not be in any other.
+  why: An acknowledged write is guaranteed to be only in the WALs of a quorum.
   remedy: If a quorum of members still has its data, start them, and do nothing else. Otherwise run "bench fix restore" with all the directories.
   remedies:
-    outdated: Do not start them together, because the older ones can elect a leader that drops the newer writes. Use the current data of these members, or run "bench fix restore" with all the directories.
+    outdated: 'Do not start these directories together: the older copies can elect a leader that drops the newer writes. Use the current data of these members, or run "bench fix restore" with all the directories.'
 
 directory-history:
-  title: The directories have one history
-  threshold: one cluster, and the newest log has all that the others have committed
-  warns: of two clusters, or with committed entries that differ
+  title: The directories share one history
+  threshold: one cluster, and the newest WAL has every entry that the others have committed
+  warns: from two clusters, or with conflicting committed entries
   source: Raft
   trouble: unequal-clusters
   effect: wrong-data
-  why: Terms and indexes of two histories say nothing about which is newer.
-  remedy: Keep all, and do not start them together. Find out which one your clients have used last, and leave the others out.
+  why: Raft terms and indexes from diverged histories do not show which data is newer.
+  remedy: Keep all directories, and do not start them together. Find out which one your clients used last, and leave out the others.
 
 directory-whole:
-  title: etcd can start on each directory
-  threshold: the checksums of the log fit, the pages of the database are sound, and the two fit together
-  warns: a log or a database is damaged or missing; fails if no database is left
+  title: etcd can start from each directory
+  threshold: the WAL checksums match, the database pages are intact, and the two are consistent
+  warns: a WAL or database is corrupt or missing; fails if no database is usable
   trouble: broken-data
   effect: thin-margin
-  why: etcd does not start on it, or starts without some of its data.
-  remedy: Keep it as it is. What is whole in it still counts.
+  why: etcd does not start from this directory, or starts with data missing.
+  remedy: Keep the directory unchanged. Its intact parts are still taken into account.
   remedies:
-    replace: Leave it stopped, and keep its data. When the others run, "bench fix replace" gives it theirs.
-    backup: Keep them as they are. Restore the newest snapshot with "bench fix restore".
+    replace: Leave this member stopped, and keep its data. Once the others are running, rebuild it with "bench fix replace".
+    backup: Keep the directories unchanged. Restore the newest snapshot with "bench fix restore".

@@ -1,59 +1,53 @@
 # The checks of `bench check --upgrade-to`. src/troubles/rule.ts says what the fields are.
 
 upgrade-route:
-  title: The members may go to this release in one step
-  threshold: one minor release at a time, from a late patch release
-  warns: a minor release is left out, a member is too old for the step, or the new release has a known fault
+  title: The members can be upgraded to this version in one step
+  threshold: one minor version at a time, from a recent patch version
+  warns: a minor version is skipped, a member is too old for the step, or the target has a known bug
   source: etcd's upgrade guides
-  why: etcd supports no upgrade that leaves out a minor release, and only late patch releases prepare the data for the next one.
+  why: etcd does not support skipping a minor version, and only recent patch versions prepare the data for the next one.
 
 stored-members:
-  title: The database stores the members that are listed
+  title: The stored member list matches the live one
   threshold: the same ids, learners and peer URLs
-  warns: the database has other members, learners or peer URLs than the running list
+  warns: the database's members, learners or peer URLs differ from the live member list
   source: etcd issues 19557 and 20967
-  why: >-
-    etcd 3.6 takes the members from the database. It does not start with two learners there, counts members again that are gone, and
-    dials old peer URLs after a later restart, so that there is no leader.
+  why: etcd 3.6 reads the member list from the database. It does not start with two stored learners, counts removed members again, and dials outdated peer URLs after a later restart, which leaves the cluster without a leader.
 
 replayed-log:
-  title: The new release knows all entries that it replays
-  threshold: no request of API v2 since the raft snapshot that it refuses
-  warns: a request of API v2 since the raft snapshot, at which the new release ends
+  title: The target version can replay the WAL
+  threshold: no unsupported v2 API request since the last Raft snapshot
+  warns: the WAL has a v2 API request since the last Raft snapshot that crashes the target version
   source: etcd issue 20809; own
-  why: At its start a member replays its log from the newest raft snapshot, and ends with a panic at an entry that it does not know.
+  why: At startup a member replays its WAL from the last Raft snapshot, and panics on an entry that it does not support.
 
 v2-keys:
-  title: No keys of API v2 are left
-  threshold: none in the raft snapshot
-  warns: the raft snapshot has keys, users or roles of API v2
+  title: No v2 keys are left
+  threshold: none in the Raft snapshot
+  warns: the Raft snapshot has v2 keys, users or roles
   source: etcd's upgrade guide for 3.6
   trouble: old-keys
-  remedy: >-
-    Ask who wrote them, and move what is needed to API v3: no backup has them. Then delete them at a member of 3.5 with --enable-v2,
-    and let each member write a raft snapshot.
+  remedy: 'Find out which client wrote the keys, and migrate what is needed to the v3 API: no backup contains them. Then delete them through a 3.5 member with --enable-v2, and have each member write a Raft snapshot.'
 
 upgrade-settings:
-  title: The new release takes all settings
-  threshold: no flag that ends its start, and no variable or key that it passes over
-  warns: a flag ends the start of the new release, or a variable or a key of the configuration file is lost
+  title: The target version accepts the configuration
+  threshold: no flag that it rejects, and no environment variable or configuration key that it ignores
+  warns: the target version rejects a flag, or ignores an environment variable or configuration key
   source: etcd's upgrade guides
-  why: etcd does not start with a flag that it does not know. A variable or a key that it does not know is lost, and it starts without.
-  remedy: >-
-    Change them on each member when its program is replaced, and keep the old settings for the way back. A distribution changes those
-    that it has set itself.
+  why: etcd does not start with an unknown flag. It ignores an unknown environment variable or configuration key, so that setting is lost.
+  remedy: Change these settings on each member when you replace its binary, and keep the old configuration for a rollback. A distribution updates the settings that it manages.
 
 upgrade-users:
   title: No password can be lost between 3.4 and 3.5
   threshold: no users
-  warns: there are users, and a member runs 3.4
-  source: etcd's upgrade guide for 3.5, which supports no rolling upgrade with users; own
+  warns: the cluster has users, and a member runs 3.4
+  source: etcd's upgrade guide for 3.5, which rules out a rolling upgrade with authentication enabled; own
   trouble: lost-passwords
 
 upgrade-backup:
-  title: There is a backup from just before the upgrade
+  title: A backup was saved just before the upgrade
   threshold: '{minutes} minutes'
-  warns: the backup of `--backup` is older than {minutes} minutes
+  warns: the backup in `--backup` is older than {minutes} minutes
   limits: { minutes: 60 }
-  why: If the upgrade goes wrong when all members are new, the backup may be the only way back.
-  remedy: Save one just before the upgrade. "bench fix upgrade" does.
+  why: Once all members are upgraded, the backup may be the only rollback.
+  remedy: Save a snapshot just before the upgrade. "bench fix upgrade" does this for you.

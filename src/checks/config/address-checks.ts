@@ -1,9 +1,9 @@
-/** Checks of the addresses of a member, and of who can connect to them. */
-import { formatCount, formatList } from '../../base/figures.ts';
-import { configRules } from '../../troubles/rules.gen.ts';
-import type { Check, CheckJudgement } from '../check.ts';
+/** Checks of a member's addresses, and of who can connect to them. */
 import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
-import { judgeProblems, type Problem, told, toldAs, typedWords } from './places.ts';
+import { configRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/config.gen.ts';
+import { about, type Check, type CheckJudgement } from '../check.ts';
+import { asWritten, judgeProblems, type Problem, report, warnAt } from './places.ts';
 import { isKnown, isOn, listOf, type Setting, type Settings, settingOf, valueOf } from './settings.ts';
 
 export type ConfigCheck = Check<Settings>;
@@ -11,273 +11,213 @@ export type ConfigCheck = Check<Settings>;
 const initialCluster: ConfigCheck = {
   ...configRules['initial-cluster'],
   judge: (settings) => {
-    const list = settingOf(settings, 'initial-cluster');
-    if (list === null) return withoutList(settings);
+    const say = text.initialCluster;
+    const at = settingOf(settings, 'initial-cluster');
+    if (at === null) return withoutList(settings);
     const names = listOf(settings, 'initial-cluster').map((part) => part.split('=')[0]!);
-    const own = settingOf(settings, 'name');
+    const [own, name] = [settingOf(settings, 'name'), valueOf(settings, 'name')];
     const { partOf } = settings;
-    const isNamed = names.some((name) => hasBlank(name) || name === valueOf(settings, 'name'));
-    if (own === null && partOf !== null && !isNamed) {
-      const words = `--initial-cluster has ${names.join(', ')}, and ${variableOf('name')} is not in this file`;
-      const why = 'A member whose name is not in the list does not start.';
-      return { status: 'warn', ...told({ at: list, words }), why, remedy: `Give ${partOf} to have it checked.` };
+    const isListed = names.some((each) => hasBlank(each) || each === name);
+    if (own === null && partOf !== null && !isListed) {
+      const words = say.nameElsewhere({ names, variable: variableOf('name') });
+      return warnAt(at, words, { why: say.nameElsewhereWhy, remedy: say.nameElsewhereFix({ partOf }) });
     }
-    // With URLs that are known, the faults of the start tell it.
-    const isMissing =
-      isKnown(settings, 'name') &&
-      !(isOpen(list) && names.some(hasBlank)) &&
-      !names.includes(valueOf(settings, 'name'));
-    if (isMissing && isOpen(list)) {
-      const words = `--initial-cluster has ${names.join(', ')}, and the name of this member is ${valueOf(settings, 'name')}`;
-      return { ...toldAs('name-not-listed', 'fail', { at: list, words }), effect: 'no-writes' };
+    // If all URLs are known, startFaults reports this.
+    if (isKnown(settings, 'name') && isOpen(at) && !isListed) {
+      const words = say.nameMissing({ names, name });
+      return report('fail', [{ at, words }], { ...about('name-not-listed'), effect: 'no-writes' });
     }
-    // A name that is there twice is a mistake, or a member with two URLs. Only for this member the file says which.
-    const others = names.filter((name) => name !== own?.text && !hasBlank(name));
-    const doubtful = [...new Set(others.filter((name, i) => others.indexOf(name) !== i))];
-    const twice = doubtful.map((name) => `--initial-cluster has ${name} twice: one member with two URLs`);
-    const ofPods = podWords(settings);
-    const judgement = judgeProblems(
-      [...twice, ...ofPods].map((words) => ({ at: list, words })),
-      'warn',
-      names.join(', '),
-      'Correct --initial-cluster.',
-    );
-    const why = 'A new cluster waits for a majority of the list, and a pod that is not in it does not start.';
-    return ofPods.length === 0 ? judgement : { ...judgement, why };
+    // A repeated name is a mistake, or a member with two URLs. The file shows which only for this member.
+    const others = names.filter((each) => each !== own?.text && !hasBlank(each));
+    const repeated = [...new Set(others.filter((each, i) => others.indexOf(each) !== i))];
+    const ofPods = podMismatches(settings);
+    const problems = [...repeated.map((name) => say.duplicate({ name })), ...ofPods].map((words) => ({ at, words }));
+    const details = { remedy: say.fix, ...(ofPods.length > 0 && { why: say.podsWhy }) };
+    return judgeProblems(problems, 'warn', names.join(', '), details);
   },
 };
 
-/** The pods of a StatefulSet have the settings of the first one, with other numbers in their names. */
-function podWords(settings: Settings): readonly string[] {
-  const { statefulSet: set, copies } = settings;
+/** The pods of a StatefulSet have the settings of the first one, with other ordinals in their names. */
+function podMismatches(settings: Settings): readonly string[] {
+  const { statefulSet: set, copies: replicas } = settings;
   const own = valueOf(settings, 'name');
   const first = Number(own.slice(own.lastIndexOf('-') + 1));
-  const members = listOf(settings, 'initial-cluster').map((member) => member.split(/=(.*)/s) as [string, string]);
-  const urls = new Map(members);
-  const isTold = urls.has(own) && own === `${set}-${first}` && ![...urls.keys()].some(hasBlank);
-  if (set === undefined || copies === undefined || !isTold) return [];
-  const pods = Array.from({ length: copies }, (_, i) => `${set}-${first + i}`);
+  const urls = new Map(listOf(settings, 'initial-cluster').map((member) => member.split(/=(.*)/s) as [string, string]));
+  const isResolved = urls.has(own) && own === `${set}-${first}` && ![...urls.keys()].some(hasBlank);
+  if (set === undefined || replicas === undefined || !isResolved) return [];
+  const pods = Array.from({ length: replicas }, (_, i) => `${set}-${first + i}`);
   const unlisted = pods.filter((pod) => !urls.has(pod));
   // A cluster may have several StatefulSets.
   const isOfSet = (name: string): boolean => name.startsWith(`${set}-`) && /^\d+$/.test(name.slice(set.length + 1));
-  const missing = [...urls.keys()].filter((name) => isOfSet(name) && !pods.includes(name));
-  const others = pods.filter((pod) => urls.get(pod)?.replaceAll(pod, own) !== urls.get(own) && urls.has(pod));
-  const has = `the StatefulSet has ${formatCount(pods.length, 'replica')}, and --initial-cluster`;
+  const extra = [...urls.keys()].filter((name) => isOfSet(name) && !pods.includes(name));
+  const odd = pods.filter((pod) => urls.get(pod)?.replaceAll(pod, own) !== urls.get(own) && urls.has(pod));
   return [
-    ...(unlisted.length === 0 ? [] : [`${has} is without ${formatList(unlisted)}`]),
-    ...(missing.length === 0 ? [] : [`${has} has ${formatList(missing)} too`]),
-    ...others.map((pod) => `the URL of ${pod} in --initial-cluster is unlike that of ${own}`),
+    ...(unlisted.length === 0 ? [] : [text.initialCluster.unlistedPods({ replicas, pods: unlisted })]),
+    ...(extra.length === 0 ? [] : [text.initialCluster.extraPods({ replicas, pods: extra })]),
+    ...odd.map((pod) => text.initialCluster.oddUrl({ pod, first: own })),
   ];
 }
 
 function withoutList({ settings, copies = 1, partOf, entrypoint, addsNoMembers }: Settings): CheckJudgement {
-  const evidence = '--initial-cluster is not set';
-  const isFound = settings.some(({ name }) => name.startsWith('discovery'));
-  const isWhole = partOf === null || (addsNoMembers === true && partOf === entrypoint);
-  if (copies === 1 || !isWhole || isFound) return { status: 'skip', evidence };
-  return toldAs('clusters-of-one', 'fail', `${evidence}: ${copies} are started, each as a cluster of its own`);
+  const usesDiscovery = settings.some(({ name }) => name.startsWith('discovery'));
+  const isComplete = partOf === null || (addsNoMembers === true && partOf === entrypoint);
+  if (copies === 1 || !isComplete || usesDiscovery) return { status: 'skip', evidence: text.initialCluster.unset };
+  return { status: 'fail', evidence: text.initialCluster.separateClusters({ copies }), ...about('clusters-of-one') };
 }
 
-/** Only this machine reaches it. */
-export function isLocal(url: string): boolean {
+function isLoopback(url: string): boolean {
   return /^(unixs?:|https?:\/\/(localhost|127\.[\d.]+|\[::1\])(:|\/|$))/.test(url);
 }
 
-/** All addresses of a machine. */
-function isEverywhere(url: string): boolean {
+function isWildcard(url: string): boolean {
   return /\/\/(0\.0\.0\.0|\[::\])/.test(url);
 }
 
-/** Several members that find each other at 127.0.0.1 are a test. */
-export function isOnOneMachine(settings: Settings): boolean {
+/** Several members that find each other at 127.0.0.1 are a test cluster. */
+export function isOnOneHost(settings: Settings): boolean {
   const urls = listOf(settings, 'initial-cluster').map((member) => member.replace(/^[^=]*=/, ''));
-  return !settings.isBoxed && urls.length > 1 && urls.every(isLocal);
+  return !settings.isBoxed && urls.length > 1 && urls.every(isLoopback);
 }
 
-/** etcd does not start with other faults of its URLs. */
+/** URLs that etcd rejects are start faults. */
 const listenUrls: ConfigCheck = {
   ...configRules['listen-urls'],
-  judge: (settings) => {
-    const troubles = [hiddenFromApi, withoutAdvertised, ofOneNode, hiddenInBox];
-    const found = troubles.map((judge) => judge(settings)).find((judgement) => judgement !== null);
-    return found ?? { status: 'pass', evidence: 'etcd can listen there' };
-  },
+  judge: (settings) =>
+    hiddenFromApi(settings) ??
+    withoutAdvertised(settings) ??
+    ofOneNode(settings) ??
+    hiddenInContainer(settings) ?? { status: 'pass', evidence: text.listen.pass },
 };
 
 const clientUrls = 'listen-client-urls';
 
-/** kubeadm and k3s give their API server this address. kubeadm takes --advertise-client-urls instead if it is among its flags. */
+/** kubeadm and k3s point their API server at loopback. kubeadm uses --advertise-client-urls instead if that is among its flags. */
 function hiddenFromApi(settings: Settings): CheckJudgement | null {
   const at = settingOf(settings, clientUrls);
   const isMoved = settingOf(settings, 'advertise-client-urls')?.from === 'flag';
   const isForApi = !isMoved && /127\.0\.0\.1|\[::1\]/.test(settings.added?.[clientUrls] ?? '');
-  const isHidden = (url: string): boolean => url.startsWith('https:') && !isEverywhere(url) && !isLocal(url);
+  const isHidden = (url: string): boolean => url.startsWith('https:') && !isWildcard(url) && !isLoopback(url);
   if (!isForApi || at === null || !listOf(settings, clientUrls).every(isHidden)) return null;
-  return toldAs('hidden-from-api', 'warn', { at, words: `${typedWords(at)} has no https://127.0.0.1:2379` });
+  return warnAt(at, text.listen.noLoopback({ setting: asWritten(at) }), about('hidden-from-api'));
 }
 
-/** In a file of variables, whose unit may set the rest. */
+/** Only a warning, because the unit that reads an environment file may set the rest. */
 function withoutAdvertised(settings: Settings): CheckJudgement | null {
   const at = settingOf(settings, clientUrls);
-  const advertise = 'advertise-client-urls';
   const isOfFile = at?.from === 'variable' && settings.isVariables === true;
-  if (!isOfFile || settingOf(settings, advertise) !== null) return null;
-  const words = `${variableOf(clientUrls)} is set, and ${variableOf(advertise)} is not in this file`;
-  const why = 'etcd does not start with one of them alone.';
-  const remedy = `Add it, or give ${settings.partOf} to have it checked.`;
-  return { status: 'warn', ...told({ at, words }), why, remedy };
+  if (!isOfFile || settingOf(settings, 'advertise-client-urls') !== null) return null;
+  const [listen, advertise] = [variableOf(clientUrls), variableOf('advertise-client-urls')];
+  const remedy = text.listen.notAdvertisedFix({ advertise, partOf: settings.partOf! });
+  return warnAt(at, text.listen.notAdvertised({ listen, advertise }), { why: text.listen.notAdvertisedWhy, remedy });
 }
 
-/** Only the node with this address can listen there. */
+/** Only the node that has an address can bind to it. */
 function ofOneNode({ settings, isForAllNodes = false }: Settings): CheckJudgement | null {
-  const ofNode = settings.filter(
-    ({ name, from, text }) =>
-      isForAllNodes && from === 'flag' && name.startsWith('listen-') && text.split(',').some(isOfOneMachine),
-  );
-  if (ofNode.length === 0) return null;
-  const words = (at: Setting): string => `${typedWords(at)} goes to every control plane node`;
-  return toldAs('address-of-one-node', 'warn', ...ofNode.map((at) => ({ at, words: words(at) })));
+  const isSpecific = (url: string): boolean => !isLoopback(url) && !hasBlank(url) && !isWildcard(url);
+  const problems = settings
+    .filter((each) => each.from === 'flag' && each.name.startsWith('listen-') && each.text.split(',').some(isSpecific))
+    .map((at) => ({ at, words: text.listen.everyNode({ setting: asWritten(at) }) }));
+  return isForAllNodes && problems.length > 0 ? report('warn', problems, about('address-of-one-node')) : null;
 }
 
-function isOfOneMachine(url: string): boolean {
-  return !isLocal(url) && !hasBlank(url) && !isEverywhere(url);
-}
-
-function hiddenInBox(settings: Settings): CheckJudgement | null {
+function hiddenInContainer(settings: Settings): CheckJudgement | null {
   const [at, urls] = [settingOf(settings, clientUrls), listOf(settings, clientUrls)];
   const isBoxed = settings.isBoxed === true && settings.partOf === null && isKnown(settings, clientUrls);
-  if (!isBoxed || !urls.every((url) => isLocal(url) && !url.startsWith('unix'))) return null;
-  const words = `it listens at ${urls.join(', ')} only, and its container has a localhost of its own`;
-  return toldAs('hidden-in-container', 'warn', { at, words });
+  if (!isBoxed || !urls.every((url) => isLoopback(url) && !url.startsWith('unix'))) return null;
+  return warnAt(at, text.listen.containerLoopback({ urls }), about('hidden-in-container'));
 }
 
-/** URLs that others reach, each with its place. Those that something else fills in are left out. */
-function openUrls(settings: Settings, name: string): { readonly at: Setting; readonly url: string }[] {
-  const setting = settingOf(settings, name);
-  if (setting === null) return [];
-  const urls = listOf(settings, name).filter((url) => !isLocal(url) && !/^[^:]*[${]/.test(url));
-  return urls.map((url) => ({ at: setting, url }));
+/** URLs that other hosts can reach, except those whose scheme is a placeholder. */
+function exposedUrls(settings: Settings, name: string): { readonly at: Setting; readonly url: string }[] {
+  const at = settingOf(settings, name);
+  const urls = listOf(settings, name).filter((url) => !isLoopback(url) && !/^[^:]*[${]/.test(url));
+  return at === null ? [] : urls.map((url) => ({ at, url }));
 }
 
-/** etcd then forgets all that is set for clients' certificates (`SelfCert` in its transport package), and says nothing. */
-function makesCertificate(settings: Settings, prefix: '' | 'peer-'): boolean {
-  const isGiven = ['cert-file', 'key-file'].some((name) => valueOf(settings, prefix + name) !== '');
-  return isOn(settings, `${prefix}auto-tls`) && !isGiven;
+function requiresCertificate(settings: Settings, prefix: '' | 'peer-'): boolean {
+  return isOn(settings, `${prefix}client-cert-auth`) || valueOf(settings, `${prefix}trusted-ca-file`) !== '';
+}
+
+function unprotectedUrls(settings: Settings, prefix: '' | 'peer-'): readonly Problem[] {
+  const exposed = exposedUrls(settings, prefix === '' ? clientUrls : 'listen-peer-urls');
+  const plain = exposed.filter(({ url }) => url.startsWith('http:'));
+  if (plain.length > 0) return plain.map(({ at, url }) => ({ at, words: text.ports.noTls({ url }) }));
+  if (exposed.length === 0 || settings.partOf !== null) return [];
+  const { at, url } = exposed[0]!;
+  // With a self-signed certificate etcd silently drops all client certificate settings (`SelfCert` in its transport package).
+  const hasOwn = ['cert-file', 'key-file'].some((name) => valueOf(settings, prefix + name) !== '');
+  if (isOn(settings, `${prefix}auto-tls`) && !hasOwn) return [{ at, words: text.ports.autoTls({ url, prefix }) }];
+  return requiresCertificate(settings, prefix) ? [] : [{ at, words: text.ports.noAuth({ url, prefix }) }];
 }
 
 const openPorts: ConfigCheck = {
   ...configRules['open-ports'],
   judge: (settings) => {
-    const isChecked = (prefix: '' | 'peer-'): boolean =>
-      isOn(settings, `${prefix}client-cert-auth`) || valueOf(settings, `${prefix}trusted-ca-file`) !== '';
-    const problems = (['', 'peer-'] as const).flatMap((prefix) => {
-      const open = openUrls(settings, prefix === '' ? 'listen-client-urls' : 'listen-peer-urls');
-      const plain = open.filter(({ url }) => url.startsWith('http:'));
-      if (plain.length > 0) return plain.map(({ at, url }) => ({ at, words: `${url} has no TLS` }));
-      const [first] = open;
-      if (first === undefined || settings.partOf !== null) return [];
-      const why = makesCertificate(settings, prefix)
-        ? `${prefix}auto-tls switches --${prefix}client-cert-auth off`
-        : isChecked(prefix)
-          ? null
-          : `${prefix}client-cert-auth is off`;
-      return why === null ? [] : [{ at: first.at, words: `${first.url} asks for no certificate: --${why}` }];
-    });
-    const gateway = isChecked('')
-      ? openUrls(settings, 'listen-client-http-urls').filter(({ url }) => url.startsWith('http:'))
-      : [];
-    return judgeProblems(
-      [
-        ...problems,
-        ...gateway.map(({ at, url }) => ({
-          at,
-          words: `${url} in --listen-client-http-urls has no TLS: anybody writes through the JSON gateway there, without a certificate`,
-        })),
-      ],
-      'warn',
-      'none is open',
-      gateway.length > 0 && problems.length === 0
-        ? 'Use https:// for --listen-client-http-urls.'
-        : 'Use https:// URLs with certificates of your own, --client-cert-auth and --peer-client-cert-auth.',
-    );
+    const problems = [...unprotectedUrls(settings, ''), ...unprotectedUrls(settings, 'peer-')];
+    const gateway = exposedUrls(settings, 'listen-client-http-urls')
+      .filter(({ url }) => url.startsWith('http:') && requiresCertificate(settings, ''))
+      .map(({ at, url }) => ({ at, words: text.ports.gateway({ url }) }));
+    const remedy = problems.length === 0 ? text.ports.gatewayFix : text.ports.fix;
+    return judgeProblems([...problems, ...gateway], 'warn', text.ports.pass, { remedy });
   },
 };
 
 const advertised: ConfigCheck = {
   ...configRules['advertised-urls'],
   judge: (settings) => {
-    const several = listOf(settings, 'initial-cluster').length > 1 && !isOnOneMachine(settings);
-    const wrong = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((name) => {
-      const setting = settingOf(settings, name);
-      if (setting === null || setting.from === 'added') return [];
+    const several = listOf(settings, 'initial-cluster').length > 1 && !isOnOneHost(settings);
+    const wrong: Problem[] = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((name) => {
+      const at = settingOf(settings, name);
+      if (at === null || at.from === 'added') return [];
       return listOf(settings, name)
-        .filter((url) => isEverywhere(url) || (several && isLocal(url)))
-        .map((url) => ({ at: setting, words: `${url} is advertised, which leads others to their own machine` }));
+        .filter((url) => isWildcard(url) || (several && isLoopback(url)))
+        .map((url) => ({ at, words: text.advertised.loopback({ url }) }));
     });
-    const untold = several ? untoldWords(settings) : [];
-    const unheard = unheardWords(settings);
-    return judgeProblems(
-      [...wrong, ...untold, ...unheard],
-      unheard.length > 0 && (settings.copies ?? 1) > 1 ? 'fail' : 'warn',
-      'others can reach them',
-      wrong.length + untold.length > 0
-        ? "Advertise this machine's own address."
-        : 'Listen at the address that is advertised, or at 0.0.0.0.',
-    );
+    if (several) wrong.push(...defaultPeerUrl(settings));
+    const unbound = notListening(settings);
+    const status = unbound.length > 0 && (settings.copies ?? 1) > 1 ? 'fail' : 'warn';
+    const remedy = wrong.length > 0 ? text.advertised.advertiseFix : text.advertised.listenFix;
+    return judgeProblems([...wrong, ...unbound], status, text.advertised.pass, { remedy });
   },
 };
 
-/** etcd takes an address of the machine only if it listens at all of them. */
-function untoldWords(settings: Settings): Problem[] {
+/** etcd defaults to the host's address only if it listens on a wildcard address. */
+function defaultPeerUrl(settings: Settings): Problem[] {
   const name = 'initial-advertise-peer-urls';
-  const isTold = settingOf(settings, name) !== null || !isKnown(settings, name);
-  if (isTold || listOf(settings, 'listen-peer-urls').some(isEverywhere)) return [];
-  const words = `--${name} is not set: the member tells its peers ${valueOf(settings, name)}`;
-  return [{ at: settingOf(settings, 'initial-cluster')!, words }];
+  const maybeSet = settingOf(settings, name) !== null || !isKnown(settings, name);
+  if (maybeSet || listOf(settings, 'listen-peer-urls').some(isWildcard)) return [];
+  const words = text.advertised.unset({ url: valueOf(settings, name) });
+  return [{ at: settingOf(settings, 'initial-cluster'), words }];
 }
 
-/** A member that advertises its address and listens at localhost works if it can dial the others. */
-function unheardWords(settings: Settings): Problem[] {
-  const urls = unheardPeerUrls(settings);
+/** A member that advertises its address and listens on localhost works if it can dial the others. */
+function notListening(settings: Settings): Problem[] {
+  const urls = unboundPeerUrls(settings);
   if (urls.length === 0) return [];
-  const at = settingOf(settings, 'listen-peer-urls') ?? settingOf(settings, 'initial-advertise-peer-urls')!;
-  const name = valueOf(settings, 'name');
-  const own = listOf(settings, 'listen-peer-urls').join(', ');
+  const at = settingOf(settings, 'listen-peer-urls') ?? settingOf(settings, 'initial-advertise-peer-urls');
+  const name = hasBlank(valueOf(settings, 'name')) ? text.advertised.unnamed : valueOf(settings, 'name');
   const { copies = 1 } = settings;
-  const all = copies > 1 ? `all ${copies} are like that, so` : 'if all are like that';
-  const words =
-    `${hasBlank(name) ? 'the member' : name} tells its peers ${urls.join(', ')}, and listens at ${own} only: ` +
-    `no other member can connect to it, and ${all} the cluster never forms`;
-  return [{ at, words }];
+  const say = copies > 1 ? text.advertised.noneListening : text.advertised.notListening;
+  return [{ at, words: say({ name, urls, listening: listOf(settings, 'listen-peer-urls'), copies }) }];
 }
 
-/** The peer URLs that the member advertises, if it listens for nobody but its own machine. */
-export function unheardPeerUrls(settings: Settings): readonly string[] {
-  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter((url) => !isLocal(url));
-  const own = listOf(settings, 'listen-peer-urls');
+/** The advertised peer URLs of a member that listens only on loopback. */
+export function unboundPeerUrls(settings: Settings): readonly string[] {
+  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter((url) => !isLoopback(url));
   const isElsewhere = settingOf(settings, 'listen-peer-urls') === null && settings.partOf !== null;
   const isAlone = listOf(settings, 'initial-cluster').length === 1;
-  return isElsewhere || isAlone || !own.every(isLocal) ? [] : advertised;
+  return isElsewhere || isAlone || !listOf(settings, 'listen-peer-urls').every(isLoopback) ? [] : advertised;
 }
 
 const podOrder: ConfigCheck = {
   ...configRules['pod-order'],
   judge: (settings) => {
     const { gate, copies = 1 } = settings;
+    const { pass, deadlock, ordered, hidden, orderedFix, hiddenFix } = text.podOrder;
     if (gate === undefined || copies < 2 || listOf(settings, 'initial-cluster').length < 2)
-      return { status: 'pass', evidence: 'none does' };
-    const waits = [
-      ...(gate.isInOrder ? ['the others start only after it'] : []),
-      ...(gate.isHidden ? ['DNS has no pod that is not ready'] : []),
-    ];
-    const words = `the first pod is ready only with a majority, and ${waits.join(', and ')}: the cluster never forms`;
-    const remedies = [
-      ...(gate.isInOrder
-        ? ['podManagementPolicy: Parallel in the StatefulSet, which has to be created anew for that']
-        : []),
-      'publishNotReadyAddresses: true in its Service',
-    ];
-    return { status: 'fail', ...told({ at: gate, words }), remedy: `Set ${remedies.join(', and ')}.` };
+      return { status: 'pass', evidence: pass };
+    const words = deadlock({ blockers: [...(gate.isInOrder ? [ordered] : []), ...(gate.isHidden ? [hidden] : [])] });
+    return report('fail', [{ at: gate, words }], { remedy: gate.isInOrder ? orderedFix : hiddenFix });
   },
 };
 

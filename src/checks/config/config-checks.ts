@@ -1,119 +1,103 @@
-/** Checks of etcd's settings. Missing settings have the defaults of its release. */
-import { formatBytes, formatCount, formatList, formatNumber } from '../../base/figures.ts';
+/** Checks of etcd's settings. A missing setting has the default of its version. */
+import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/config.gen.ts';
 import type { CheckJudgement } from '../check.ts';
-import { addressChecks, type ConfigCheck, isOnOneMachine } from './address-checks.ts';
-import { meantFlag, possibleReleases } from './start-faults.ts';
-import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
-import { judgeProblems, type Problem, told, typedWords } from './places.ts';
-import { isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { fileLines, flagWords, hourlyCompaction } from '../setting-words.ts';
+import { addressChecks, type ConfigCheck, isOnOneHost } from './address-checks.ts';
+import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
+import { isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
+import { meantFlag, possibleReleases } from './start-faults.ts';
 
-/** ` is set` and where; nothing for what is left to its default, or filled in by something else. */
-function ifSet(settings: Settings, name: string, words: string | null): Problem[] {
-  const setting = settingOf(settings, name);
-  if (words === null || setting === null || isOpen(setting)) return [];
-  return [{ at: setting, words }];
+const unknown: CheckJudgement = { status: 'skip', evidence: text.unknown };
+
+/** No problem if the setting has its default or contains a placeholder. */
+function ifSet(settings: Settings, name: string, isWrong: boolean, words: string): Problem[] {
+  const at = settingOf(settings, name);
+  return !isWrong || at === null || isOpen(at) ? [] : [{ at, words }];
 }
 
 const dangerousFlags: ConfigCheck = {
   ...configRules['dangerous-flags'],
   judge: (settings) => {
-    const on = ['force-new-cluster', 'unsafe-no-fsync'].flatMap((name) =>
-      ifSet(settings, name, isOn(settings, name) ? `--${name} is set` : null),
+    const { pass, set, notStrict, notStrictWhy } = text.dangerous;
+    const on = ['force-new-cluster', 'unsafe-no-fsync'].flatMap((flag) =>
+      ifSet(settings, flag, isOn(settings, flag), set({ flag })),
     );
-    const isStrict = isOn(settings, 'strict-reconfig-check');
-    const off = ifSet(settings, 'strict-reconfig-check', isStrict ? null : '--strict-reconfig-check is off');
-    const judgement = judgeProblems([...on, ...off], on.length > 0 ? 'fail' : 'warn', 'none is set');
-    const why = 'Nothing is lost by it, but etcd then makes a change of members that leaves too few for a majority.';
-    return on.length === 0 && off.length > 0 ? { ...judgement, why } : judgement;
+    const off = ifSet(settings, 'strict-reconfig-check', !isOn(settings, 'strict-reconfig-check'), notStrict);
+    if (on.length > 0) return judgeProblems([...on, ...off], 'fail', pass);
+    return judgeProblems(off, 'warn', pass, { why: notStrictWhy });
   },
 };
 
-/** Where etcd's images and those of Kubernetes start it. */
+/** The working directories of etcd's images and of those of Kubernetes. */
 const workFolders = ['/', '/var/lib/etcd/'];
 
 const dataVolume: ConfigCheck = {
   ...configRules['data-volume'],
   judge: (settings) => {
     const { volumes, partOf } = settings;
-    if (volumes === undefined) return { status: 'pass', evidence: 'no container is set up here' };
+    if (volumes === undefined) return { status: 'pass', evidence: text.volume.noContainer };
     const folder = valueOf(settings, 'data-dir') || `${valueOf(settings, 'name')}.etcd`;
     const paths = folder.startsWith('/') ? [folder] : workFolders.map((each) => each + folder.replace(/^\.\//, ''));
-    const isKept = volumes.some((volume) => hasBlank(volume) || paths.some((path) => holds(volume, path)));
-    if (isKept) return walOnVolume(settings, volumes);
+    if (paths.some((path) => isPersistent(path, volumes))) return walOnVolume(settings, volumes);
     const at = settingOf(settings, 'data-dir');
-    // What an image adds, nothing else sets.
+    // Nothing else overrides what an image sets.
     const isOfImage = at?.from === 'added';
-    const isOpen = (partOf !== null && !isOfImage) || (hasBlank(folder) && volumes.length > 0);
-    if (isOpen) return { status: 'skip', evidence: 'not known' };
-    const typed = isOfImage ? null : at;
-    const words = `${typed === null ? 'the data are' : `${folder} is`} in the container, and on no volume that lasts`;
-    const volume = isOfImage
-      ? `Mount a volume at ${folder}, where this image has them.`
-      : 'Put --data-dir on a volume.';
-    const remedy = `${volume} If etcd has data already, save a snapshot before you change the container, and restore it there.`;
-    return { status: 'warn', ...told({ at: typed, words }), remedy };
+    if ((partOf !== null && !isOfImage) || (hasBlank(folder) && volumes.length > 0)) return unknown;
+    const remedy = text.volume.fix({ fix: isOfImage ? text.volume.mountFix({ folder }) : text.volume.moveFix });
+    if (isOfImage || at === null) return warnAt(null, text.volume.defaultDirectory, { remedy });
+    return warnAt(at, text.volume.directory({ folder }), { remedy });
   },
 };
 
-function holds(volume: string, path: string): boolean {
-  return `${path}/`.startsWith(`${volume.replace(/\/+$/, '')}/`) || volume.startsWith(`${path}/`);
+function isPersistent(path: string, volumes: readonly string[]): boolean {
+  return volumes.some(
+    (volume) =>
+      hasBlank(volume) || `${path}/`.startsWith(`${volume.replace(/\/+$/, '')}/`) || volume.startsWith(`${path}/`),
+  );
 }
 
-/** The newest writes are only in the WAL, and the database does not start without it. */
+/** The newest writes are only in the WAL, and etcd does not start without it. */
 function walOnVolume(settings: Settings, volumes: readonly string[]): CheckJudgement {
-  const at = settingOf(settings, 'wal-dir');
-  const isKnown = at !== null && !isOpen(at) && at.text.startsWith('/');
-  const isLost = isKnown && !volumes.some((volume) => hasBlank(volume) || holds(volume, at.text));
-  const problems = isLost
-    ? [{ at, words: `the WAL in ${at.text} is in the container, and on no volume that lasts` }]
-    : [];
-  const remedy =
-    'Set --wal-dir to a subdirectory of a volume. An existing member does not start without its WAL files, and recreating the container deletes them. Save a snapshot first. Then stop the container and copy the files to the volume, or replace the member ("bench fix replace").';
-  return judgeProblems(problems, 'warn', 'they are on a volume', remedy);
+  const folder = valueOf(settings, 'wal-dir');
+  const isLost = folder.startsWith('/') && !isPersistent(folder, volumes);
+  const problems = ifSet(settings, 'wal-dir', isLost, text.volume.wal({ folder }));
+  return judgeProblems(problems, 'warn', text.volume.pass, { remedy: text.volume.walFix });
 }
-
-const electionMsMin = configRules['election-ratio'].limits.electionMs;
 
 const timeouts: ConfigCheck = {
   ...configRules['election-ratio'],
   judge: (settings) => {
+    const { electionMs: minMs } = configRules['election-ratio'].limits;
     const names = ['heartbeat-interval', 'election-timeout'];
-    const [heartbeatMs, electionMs] = names.map((name) => Number(valueOf(settings, name))) as [number, number];
-    if (Number.isNaN(heartbeatMs + electionMs)) return { status: 'skip', evidence: 'not known' };
-    const seen = `a heartbeat each ${formatNumber(heartbeatMs)} ms, an election after ${formatNumber(electionMs)} ms`;
-    if (electionMs >= Math.min(electionMsMin, 10 * heartbeatMs)) return { status: 'pass', evidence: seen };
+    const [heartbeat, election] = names.map((name) => Number(valueOf(settings, name))) as [number, number];
+    if (Number.isNaN(heartbeat + election)) return unknown;
+    if (election >= Math.min(minMs, 10 * heartbeat))
+      return { status: 'pass', evidence: text.timeouts.values({ heartbeat, election }) };
     const at = names.flatMap((name) => settingOf(settings, name) ?? [])[0] ?? null;
-    const unless = settings.partOf === null ? '' : `, unless ${settings.partOf} sets more`;
-    const words = `${seen}${unless}`;
-    const remedy = `Set --election-timeout=${electionMsMin} on every member.`;
-    return { status: 'warn', ...told({ at, words }), remedy };
+    const words = text.timeouts.values({ heartbeat, election, partOf: settings.partOf });
+    return warnAt(at, words, { remedy: text.timeouts.fix({ value: String(minMs) }) });
   },
 };
-
-const quotaMax = configRules.sizes.limits.quotaGiB * 1024 ** 3;
-const snapshotCountMax = configRules.sizes.limits.entries;
 
 const sizes: ConfigCheck = {
   ...configRules.sizes,
   judge: (settings) => {
+    const { quotaGiB, entries } = configRules.sizes.limits;
+    const quotaMax = quotaGiB * 1024 ** 3;
     const quota = Number(valueOf(settings, 'quota-backend-bytes'));
     const count = Number(valueOf(settings, 'snapshot-count'));
-    const quotaWords = quota > quotaMax ? `the quota is ${formatBytes(quota)}` : quota < 0 ? 'there is no quota' : null;
-    const countWords = count > snapshotCountMax ? `a snapshot is made each ${formatNumber(count)} entries` : null;
-    const remedies = [
-      ...(quotaWords === null ? [] : [`--quota-backend-bytes=${quotaMax}`]),
-      ...(countWords === null ? [] : ['--snapshot-count=10000']),
+    const seen = quota < 0 ? text.sizes.noQuota : text.sizes.quota({ quotaBytes: quota || 2 * 1024 ** 3 });
+    const ofQuota = ifSet(settings, 'quota-backend-bytes', quota < 0 || quota > quotaMax, seen);
+    const ofCount = ifSet(settings, 'snapshot-count', count > entries, text.sizes.snapshotCount({ count }));
+    const flags = [
+      ...ofQuota.map(() => `--quota-backend-bytes=${quotaMax}`),
+      ...ofCount.map(() => '--snapshot-count=10000'),
     ];
-    return judgeProblems(
-      [...ifSet(settings, 'quota-backend-bytes', quotaWords), ...ifSet(settings, 'snapshot-count', countWords)],
-      'warn',
-      `a quota of ${formatBytes(quota > 0 ? quota : 2 * 1024 ** 3)}`,
-      `Set ${remedies.join(' and ')}, or less.`,
-    );
+    return judgeProblems([...ofQuota, ...ofCount], 'warn', seen, { remedy: text.sizes.fix({ flags }) });
   },
 };
 
@@ -127,178 +111,124 @@ export const ofKubeadm = new Set([
 const knownFlags: ConfigCheck = {
   ...configRules['known-flags'],
   judge: (settings) => {
-    const ignored = settings.passedOver.filter((each) => each.why === 'unknown').flatMap(unknownWords);
-    const ending = settings.settings.flatMap((setting) => {
-      const flag = etcdFlags.get(setting.name);
-      if (flag === undefined || setting.from !== 'flag' || !isEnding(flag, settings)) return [];
-      const instead = flag.successor === null ? '' : `: use ${flag.successor}`;
-      return [{ at: setting, words: `--${flag.name} ends with etcd ${flag.lastIn}${instead}` }];
+    const ignored = settings.passedOver.filter((each) => each.why === 'unknown').flatMap(unrecognized);
+    const removed = settings.settings.flatMap((at) => {
+      const flag = etcdFlags.get(at.name);
+      if (flag === undefined || at.from !== 'flag' || !isRemovedLater(flag, settings)) return [];
+      return [{ at, words: text.flags.removed({ flag, lastIn: flag.lastIn!, successor: flag.successor }) }];
     });
-    const remedy = ignored.length > 0 ? 'Correct or remove them.' : 'Replace them before the next upgrade.';
-    return judgeProblems([...ignored, ...ending], 'warn', 'it knows all of them', remedy);
+    const remedy = ignored.length > 0 ? text.flags.ignoredFix : text.flags.removedFix;
+    return judgeProblems([...ignored, ...removed], 'warn', text.flags.pass, { remedy });
   },
 };
 
-/** Of an unknown release, the faults say which ones do not start. */
-function isEnding(flag: EtcdFlag, { release, ofKubernetes }: Settings): boolean {
+/** If the version is unknown, the start faults name the versions that reject the flag. */
+function isRemovedLater(flag: EtcdFlag, { release, ofKubernetes }: Settings): boolean {
   const isOwn = ofKubernetes && ofKubeadm.has(flag.name);
   return flag.lastIn !== null && release !== null && hasFlag(release, flag) && !isOwn;
 }
 
-/** Scripts have variables of their own, such as ETCD_IMAGE: only names that are similar to one of etcd are mistyped. */
-function unknownWords(setting: PassedOver): Problem[] {
-  const { name, from, isWritten = false } = setting;
-  const flag = etcdFlags.get(name);
-  // Below another key than the flag's own: `peer-client-cert-auth` in `peer-transport-security`.
+/** Scripts have their own variables, such as ETCD_IMAGE, so only a name that resembles one of etcd's counts as a typo. */
+function unrecognized(at: PassedOver): Problem[] {
+  const { name, from, isWritten = false } = at;
+  // Nested under the wrong key: `peer-client-cert-auth` in `peer-transport-security`.
   const key = etcdFlags.get(name.slice(name.lastIndexOf('.') + 1))?.key ?? name;
-  if (from === 'file' && !isWritten && key !== name)
-    return [{ at: setting, words: `${name} is ignored: etcd has ${key}` }];
-  const typed = from === 'variable' && flag !== undefined ? variableOf(name) : name;
-  const meant =
-    flag === undefined
-      ? meantFlag(
-          name
-            .replace(/^ETCD_/, '')
-            .toLowerCase()
-            .replaceAll('_', '-'),
-        )
-      : null;
-  if (from === 'variable' && meant === null) return [];
-  const instead = meant !== null && from === 'variable' ? variableOf(meant) : meant;
-  return [{ at: setting, words: `${typed} is ignored${instead === null ? '' : `: etcd has ${instead}`}` }];
+  if (from === 'file' && !isWritten && key !== name) return [{ at, words: text.flags.ignored({ name, meant: key }) }];
+  const asFlag = name.replace(/^ETCD_/, '').toLowerCase();
+  const meant = etcdFlags.has(name) ? null : meantFlag(asFlag.replaceAll('_', '-'));
+  if (from !== 'variable') return [{ at, words: text.flags.ignored({ name, meant }) }];
+  return meant === null ? [] : [{ at, words: text.flags.ignored({ name, meant: variableOf(meant) }) }];
 }
-
-const exportWords = 'a line with export reaches etcd if a shell reads this file, and not if systemd does';
-const readerRemedy =
-  'See what reads this file: "systemctl cat etcd" names it as EnvironmentFile= if systemd does. Then take export away. For a shell, write it before each setting.';
 
 const ignoredSettings: ConfigCheck = {
   ...configRules['ignored-settings'],
   judge: ({ dropped, exported, passedOver, settings, partOf }) => {
-    const beside = passedOver.filter(
-      ({ why, name, text }) => why === 'file' && settings.find((each) => each.name === name)?.text !== text,
+    const say = text.ignored;
+    const overridden = passedOver.filter(
+      ({ why, name, text: value }) => why === 'file' && settings.find((each) => each.name === name)?.text !== value,
     );
     const final = settings.filter((each) => each.final !== undefined);
     const hasDefaults = dropped.length > 0 && settings.length === 0 && partOf === null;
-    const correct =
-      final.length > 0
-        ? 'Correct these lines. If something fills in the names before, give the file that it makes.'
-        : 'Correct these lines, or move the settings into the configuration file.';
-    const remedies = [
-      ...(dropped.length + final.length + beside.length > 0 ? [correct] : []),
-      ...(exported === undefined ? [] : [readerRemedy]),
-      ...(hasDefaults ? ['If it has data already, save a snapshot first: it then looks for them elsewhere.'] : []),
+    const remedy = [
+      ...(final.length > 0 ? [say.placeholderFix] : dropped.length + overridden.length > 0 ? [say.fix] : []),
+      ...(exported === undefined ? [] : [say.exportedFix]),
+      ...(hasDefaults ? [say.defaultsFix] : []),
+    ].join(' ');
+    const problems = [
+      ...(hasDefaults ? [{ at: null, words: say.defaults }] : []),
+      ...dropped.map((at) => ({ at, words: at.text })),
+      ...(exported === undefined ? [] : [{ at: exported, words: say.exported }]),
+      ...final.map((at) => ({ at, words: `--${at.name}: ${at.final}` })),
+      ...overridden.map((at) => ({ at, words: say.overridden({ setting: asWritten(at) }) })),
     ];
-    const judgement = judgeProblems(
-      [
-        ...(hasDefaults ? ['etcd starts with its defaults, at localhost only'] : []),
-        ...dropped.map((at) => ({ at, words: at.text })),
-        ...(exported === undefined ? [] : [{ at: exported, words: exportWords }]),
-        ...final.map((at) => ({ at, words: `--${at.name}: ${at.final}` })),
-        ...beside.map((at) => ({
-          at,
-          words: `${typedWords(at)} is ignored: the configuration file alone counts`,
-        })),
-      ],
-      'warn',
-      'all do',
-      remedies.join(' '),
-    );
-    // Then nobody reaches it, whatever else is wrong.
-    return hasDefaults ? { ...judgement, effect: 'no-writes' } : judgement;
+    // With its defaults etcd is unreachable, whatever else is wrong.
+    return judgeProblems(problems, 'warn', say.pass, { remedy, ...(hasDefaults && { effect: 'no-writes' }) });
   },
-};
-
-const setTwice: ConfigCheck = {
-  ...configRules['set-twice'],
-  judge: () => ({ status: 'pass', evidence: 'none' }),
-};
-
-const start: ConfigCheck = {
-  ...configRules.start,
-  judge: () => ({ status: 'pass', evidence: 'it takes all of them' }),
-};
-
-const namedFiles: ConfigCheck = {
-  ...configRules['named-files'],
-  judge: ({ unread }) => judgeProblems(unread, 'warn', 'all of them were'),
 };
 
 const { hours: hoursMax, revisions: revisionsMin } = configRules['auto-compaction'].limits;
 
-/** The check of --auto-compaction-retention, whose number means hours or revisions. */
+/** The number in --auto-compaction-retention means hours or revisions, depending on the mode. */
 const compaction: ConfigCheck = {
   ...configRules['auto-compaction'],
   judge: (settings) => {
-    const setting = settingOf(settings, 'auto-compaction-retention');
-    if (setting === null || /^(0[a-z]*)?$/.test(setting.text)) return withoutCompaction(settings, setting);
-    if (isOpen(setting)) return { status: 'skip', evidence: 'not known' };
-    const idle =
-      settingOf(settings, 'auto-compaction-mode') === null && setting.from === 'file' ? idleIn(settings) : [];
-    if (idle.length > 0) {
-      const words = `${typedWords(setting)} does nothing in etcd ${formatList(idle)}: a file has to set auto-compaction-mode too`;
-      return { status: 'warn', ...told({ at: setting, words }), remedy: 'Add auto-compaction-mode: periodic.' };
+    const at = settingOf(settings, 'auto-compaction-retention');
+    if (at === null || /^(0[a-z]*)?$/.test(at.text)) return withoutCompaction(settings, at);
+    if (isOpen(at)) return unknown;
+    // In these versions only flags and variables have a default mode.
+    const versions = possibleReleases(settings).filter((release) => release === '3.4' || release === '3.5');
+    if (settingOf(settings, 'auto-compaction-mode') === null && at.from === 'file' && versions.length > 0) {
+      const words = text.compaction.noMode({ setting: asWritten(at), versions });
+      return warnAt(at, words, { remedy: text.compaction.noModeFix });
     }
-    return valueOf(settings, 'auto-compaction-mode') === 'revision' ? byRevisions(setting) : byHours(setting);
+    return valueOf(settings, 'auto-compaction-mode') === 'revision' ? byRevisions(at) : byHours(at);
   },
 };
 
 function withoutCompaction(settings: Settings, setting: Setting | null): CheckJudgement {
   const { ofKubernetes, partOf, version } = settings;
-  // Its certificates tell whom an etcd outside the cluster serves.
+  const say = text.compaction;
+  // The certificate paths show that an external etcd serves Kubernetes.
   const hasItsFiles = settings.settings.some(
-    ({ name, text }) => name.endsWith('-file') && /kubernetes(?!\.io)|k8s|\/rancher\/(k3s|rke2)\//i.test(text),
+    (each) => each.name.endsWith('-file') && /kubernetes(?!\.io)|k8s|\/rancher\/(k3s|rke2)\//i.test(each.text),
   );
-  if (ofKubernetes || hasItsFiles) return { status: 'pass', evidence: 'Kubernetes does it' };
-  if (partOf !== null && setting === null) return { status: 'skip', evidence: `not known: ${partOf} may set it` };
-  if (isOnOneMachine(settings)) return { status: 'skip', evidence: 'members on one machine are a test' };
-  if (/^v?2\b/.test(version ?? '')) return { status: 'skip', evidence: 'etcd 2 has none' };
-  const isFile = settings.settings.some(({ from }) => from === 'file');
-  const hourly = isFile ? `Add the lines ${fileLines(hourlyCompaction)}` : `Set ${flagWords(hourlyCompaction)}`;
-  const words = isOldVersion(version) ? 'Set --auto-compaction-retention=1' : hourly; // etcd 3.2 has no mode, and takes numbers alone
-  const remedy = `${words}. Kubernetes needs none: it compacts by itself.`;
-  return { status: 'warn', evidence: '--auto-compaction-retention is not set', remedy };
+  if (ofKubernetes || hasItsFiles) return { status: 'pass', evidence: say.byKubernetes };
+  if (partOf !== null && setting === null) return { status: 'skip', evidence: say.elsewhere({ partOf }) };
+  if (isOnOneHost(settings)) return { status: 'skip', evidence: say.testCluster };
+  if (/^v?2\b/.test(version ?? '')) return { status: 'skip', evidence: say.version2 };
+  const isOld = isOldVersion(version); // etcd 3.2 has no mode, and accepts only numbers
+  const flags = flagWords(isOld ? { 'auto-compaction-retention': 1 } : hourlyCompaction);
+  const isFile = !isOld && settings.settings.some(({ from }) => from === 'file');
+  const remedy = isFile ? say.fileFix({ lines: fileLines(hourlyCompaction) }) : say.flagsFix({ flags });
+  return { status: 'warn', evidence: say.unset, remedy };
 }
 
-/** Releases whose configuration file has no default for the mode. Only flags and variables have one there. */
-function idleIn(settings: Settings): readonly string[] {
-  return possibleReleases(settings).filter((release) => release === '3.4' || release === '3.5');
+function byRevisions(at: Setting): CheckJudgement {
+  const [setting, count, say] = [asWritten(at), Number(at.text), text.compaction];
+  const remedy = at.from === 'file' ? say.modeFileFix : say.modeFlagFix;
+  if (Number.isNaN(count)) return warnAt(at, say.duration({ setting }), { remedy });
+  if (count >= revisionsMin) return { status: 'pass', evidence: say.keepsRevisions({ count }) };
+  const words = say.fewRevisions({ setting, count });
+  return warnAt(at, words, { remedy, why: say.fewRevisionsWhy, trouble: 'compacted-revision' });
 }
 
-function byRevisions(setting: Setting): CheckJudgement {
-  const typed = typedWords(setting);
-  const count = Number(setting.text);
-  const remedy =
-    setting.from === 'file'
-      ? 'For hours set auto-compaction-mode: periodic, and for revisions a number in quotes, such as "10000".'
-      : 'For hours set --auto-compaction-mode=periodic, and for revisions a number such as 10000.';
-  if (Number.isNaN(count)) {
-    const words = `${typed} is a time, and the mode is revision: nothing is compacted`;
-    return { status: 'warn', ...told({ at: setting, words }), remedy };
-  }
-  if (count >= revisionsMin) return { status: 'pass', evidence: `after ${formatCount(count, 'revision')}` };
-  const words = `${typed} keeps ${formatCount(count, 'revision')}, and not ${formatCount(count, 'hour')}`;
-  const why = 'Clients that read or watch at an older revision get an error, and have to begin anew.';
-  return { status: 'warn', ...told({ at: setting, words }), remedy, why, trouble: 'compacted-revision' };
+function byHours(at: Setting): CheckJudgement {
+  const [hours, say] = [Number(at.text), text.compaction];
+  if (Number.isNaN(hours)) return { status: 'pass', evidence: say.keepsDuration({ duration: at.text }) };
+  if (hours <= hoursMax) return { status: 'pass', evidence: say.keepsHours({ hours }) };
+  return warnAt(at, say.manyHours({ setting: asWritten(at), hours }), { remedy: say.manyHoursFix });
 }
 
-function byHours(setting: Setting): CheckJudgement {
-  const hours = Number(setting.text);
-  if (!(hours > hoursMax)) {
-    return { status: 'pass', evidence: `after ${Number.isNaN(hours) ? setting.text : formatCount(hours, 'hour')}` };
-  }
-  const remedy = 'Set --auto-compaction-mode=revision with it, or write a time such as 1h.';
-  const words = `${typedWords(setting)} means ${formatCount(hours, 'hour')}`;
-  return { status: 'warn', ...told({ at: setting, words }), remedy };
-}
-
-/** A fault that stops the start belongs to the check of its theme, and others to `start`. */
+/** judgeWithFaults adds each start fault to the check of its theme. `start` and `set-twice` have no other findings. */
 export const configChecks: readonly ConfigCheck[] = [
-  namedFiles,
+  {
+    ...configRules['named-files'],
+    judge: ({ unread }) => judgeProblems(unread.map(unplaced), 'warn', text.flags.filesRead),
+  },
   dangerousFlags,
   dataVolume,
-  start,
-  setTwice,
+  { ...configRules.start, judge: () => ({ status: 'pass', evidence: text.start.pass }) },
+  { ...configRules['set-twice'], judge: () => ({ status: 'pass', evidence: text.flags.noneTwice }) },
   ...addressChecks,
   timeouts,
   sizes,

@@ -1,24 +1,19 @@
 /** The verdict on all that a file or a folder starts. */
-import { formatCount, formatList } from '../../base/figures.ts';
+import { formatList } from '../../base/figures.ts';
 import { effects } from '../../troubles/rule.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
-import { type Check, type CheckJudgement, type Finding, type FindingStatus, judgeAll } from '../check.ts';
+import { text } from '../../troubles/text/config.gen.ts';
+import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
 import { checkAnswer, explain, severityOf } from '../check-verdict.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { configChecks } from './config-checks.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
-import { unheardPeerUrls } from './address-checks.ts';
-import { judgeProblems, placeWords } from './places.ts';
+import { unboundPeerUrls } from './address-checks.ts';
+import { judgeProblems, locationOf, unplaced } from './places.ts';
 
-const meanings = {
-  PASS: 'nothing in it will hurt',
-  WARNING: 'some settings will hurt',
-  FAIL: 'this must not go into production',
-} as const;
-
-/** Checks that fail only then. */
+/** These checks fail only if the cluster cannot bootstrap. */
 const neverForms: ReadonlySet<string> = new Set(['pod-order', 'advertised-urls']);
 
 export interface ConfigEvidence {
@@ -33,17 +28,13 @@ export interface ConfigEvidence {
 
 export function judgeSettings({ configurations, name, checkedAt, leftOut }: ConfigEvidence): Answer {
   const faultsOf = new Map(configurations.map((settings) => [settings, startFaults(settings)]));
-  const findings = [
-    ...judgeAll(
-      configChecks.map((check) => ofEach(check, faultsOf)),
-      configurations,
-    ),
-    ...(configurations.length > 1 ? judgeAll(comparisonChecks, configurations) : []),
-  ];
+  const checks = configChecks.map((check) => ofEach(check, faultsOf));
+  const findings = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
   const verdict = severityOf(findings);
+  const contents = describeContents(configurations);
   return checkAnswer({
     verdict,
-    meaning: `${meaningOf(findings, verdict)}: ${name}, ${formatWords(configurations)}${leftOut === null ? '' : `; ${leftOut}`}`,
+    meaning: text.verdict.headline({ meaning: meaningOf(findings, verdict), name, contents, leftOut }),
     checkedAt,
     causes: explain(configurations, findings, []),
     findings,
@@ -51,58 +42,49 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
   });
 }
 
-function meaningOf(findings: readonly Finding[], verdict: keyof typeof meanings): string {
+function meaningOf(findings: readonly Finding[], verdict: ReturnType<typeof severityOf>): string {
   const troubles = findings.filter(({ status }) => status === 'warn' || status === 'fail');
   const failed = troubles.filter(({ status }) => status === 'fail');
-  if (failed.some(({ effect }) => effect === 'no-writes')) return 'etcd does not start with it';
-  if (failed.some(({ id }) => neverForms.has(id))) return 'the cluster never forms with it';
+  if (failed.some(({ effect }) => effect === 'no-writes')) return text.verdict.noStart;
+  if (failed.some(({ id }) => neverForms.has(id))) return text.verdict.neverForms;
   const isUnread = troubles.length > 0 && troubles.every(({ id }) => id === 'named-files');
-  return isUnread ? 'a part of it could not be checked' : meanings[verdict];
+  return isUnread ? text.verdict.partlyRead : text.verdict[verdict];
 }
 
-/** Judges each configuration, and tells of those with trouble. */
-function ofEach(
-  check: Check<Settings>,
-  faultsOf: ReadonlyMap<Settings, readonly StartFault[]>,
-): Check<readonly Settings[]> {
+type ComparisonCheck = Check<readonly Settings[]>;
+
+/** Judges each configuration, and reports those with a problem. */
+function ofEach(check: Check<Settings>, faultsOf: ReadonlyMap<Settings, readonly StartFault[]>): ComparisonCheck {
   return {
     ...check,
-    judge: (configurations) => {
+    judge: () => {
       const all = [...faultsOf].map(([settings, faults]) => ({
         settings,
-        judgement: judgeWithFaults(check, settings, faults),
+        ...judgeWithFaults(check, settings, faults),
       }));
-      const status = (['fail', 'warn', 'pass', 'skip'] as const).find((each) =>
-        all.some(({ judgement }) => judgement.status === each),
-      )!;
-      const isTrouble = status === 'fail' || status === 'warn';
-      const has = (wanted: FindingStatus): readonly Judged[] =>
-        all.filter(({ judgement }) => judgement.status === wanted);
-      const told = isTrouble ? [...has('fail'), ...has('warn')] : has(status);
-      const worst = told[0]!.judgement;
-      const remedies = new Set(told.flatMap(({ judgement }) => judgement.remedy ?? []));
+      const having = (wanted: string): Judged[] => all.filter(({ status }) => status === wanted);
+      const groups = [[...having('fail'), ...having('warn')], having('pass'), having('skip')];
+      const reported = groups.find((group) => group.length > 0)!;
+      const remedies = new Set(reported.flatMap(({ remedy }) => remedy ?? []));
       return {
-        ...worst,
-        effect: effects.find((effect) => told.some(({ judgement }) => judgement.effect === effect)) ?? 'later',
-        evidence: evidenceOf(told, configurations.length),
-        ...(remedies.size === 0 ? {} : { remedy: [...remedies].join(' ') }),
+        ...reported[0]!,
+        effect: effects.find((effect) => reported.some((each) => each.effect === effect)) ?? 'later',
+        evidence: evidenceOf(reported, all.length),
+        ...(remedies.size > 0 && { remedy: [...remedies].join(' ') }),
       };
     },
   };
 }
 
-interface Judged {
-  readonly settings: Settings;
-  readonly judgement: CheckJudgement;
-}
+type Judged = CheckJudgement & { readonly settings: Settings };
 
-/** The same words for several configurations are said once. */
-function evidenceOf(told: readonly Judged[], count: number): string {
-  const all = [...new Set(told.map(({ judgement }) => judgement.evidence))];
-  if (count === 1 || (all.length === 1 && told.length === count)) return all.join();
+/** Evidence that several configurations share is reported once. */
+function evidenceOf(reported: readonly Judged[], count: number): string {
+  const all = [...new Set(reported.map(({ evidence }) => evidence))];
+  if (count === 1 || (all.length === 1 && reported.length === count)) return all.join();
   const words = all.map((evidence) => {
-    const alike = told.filter(({ judgement }) => judgement.evidence === evidence);
-    const isPlaced = alike[0]!.judgement.at?.file === alike[0]!.settings.file;
+    const alike = reported.filter((each) => each.evidence === evidence);
+    const isPlaced = alike[0]!.at?.file === alike[0]!.settings.file;
     return isPlaced ? evidence : `${formatList(alike.map(({ settings }) => labelOf(settings)))}: ${evidence}`;
   });
   return words.join('; ');
@@ -113,40 +95,33 @@ function labelOf({ what, file }: Settings): string {
 }
 
 /** `a compose file with 12 settings for etcd v3.5.21` */
-function formatWords(configurations: readonly Settings[]): string {
+function describeContents(configurations: readonly Settings[]): string {
   const [only, ...others] = configurations;
-  if (only === undefined || others.length > 0) {
-    const formats = [...new Set(configurations.map(({ format }) => format))];
-    return `with ${formatCount(configurations.length, 'etcd')} in ${formatList(formats)}`;
-  }
+  const formats = [...new Set(configurations.map(({ format }) => format))];
+  if (only === undefined || others.length > 0) return text.verdict.several({ count: configurations.length, formats });
   const possible = possibleReleases(only);
-  const rules = `${possible[0]!} to ${possible.at(-1)!}`;
+  const range = text.verdict.versionRange({ first: possible[0]!, last: possible.at(-1)! });
   const version = isOldVersion(only.version)
-    ? `${only.version}, by the rules of ${rules}`
-    : ((only.release && only.version) ?? rules);
+    ? text.verdict.oldVersion({ version: only.version!, range })
+    : ((only.release && only.version) ?? range);
   const count = only.settings.filter(({ from }) => from !== 'added').length;
-  return `${only.format} with ${formatCount(count, 'setting')} for etcd ${version}`;
+  return text.verdict.one({ format: only.format, count, version });
 }
 
 function tableOf(configurations: readonly Settings[]): Table {
-  const rowsOf = ({ settings }: Settings): string[][] => settings.map(({ name, text }) => [`--${name}`, text]);
+  const rowsOf = ({ settings }: Settings): string[][] => settings.map((each) => [`--${each.name}`, each.text]);
   const [only, ...others] = configurations;
   const isOne = only !== undefined && others.length === 0;
   return {
     kind: 'table',
-    title: 'Settings',
+    title: text.verdict.tableTitle,
     of: 'settings',
     columns: isOne ? ['flag', 'value'] : ['etcd', 'flag', 'value'],
     rows: isOne ? rowsOf(only) : configurations.flatMap((each) => rowsOf(each).map((row) => [labelOf(each), ...row])),
   };
 }
 
-type ComparisonCheck = Check<readonly Settings[]>;
-
-/**
- * Those whose lists have a member in common. Two of one name are no members of one cluster, but variants, such as one for
- * tests.
- */
+/** Groups configurations whose member lists overlap. Two with the same name are variants, such as one for tests, not peers. */
 function clustersIn(all: readonly Settings[]): readonly (readonly Settings[])[] {
   const clusters: Settings[][] = [];
   for (const each of all.filter((settings) => isKnown(settings, 'name'))) {
@@ -163,34 +138,28 @@ function clustersIn(all: readonly Settings[]): readonly (readonly Settings[])[] 
 }
 
 /** `a.yaml:3: --x is 1, b.yaml: --x is 2`, if the members do not all have the same value. */
-function differenceIn(cluster: readonly Settings[], name: string): string[] {
-  const values = new Map(cluster.map((each) => [normal(valueOf(each, name)), each]));
+function differenceIn(cluster: readonly Settings[], flag: string): string[] {
+  // The order of a list does not matter.
+  const values = new Map(cluster.map((each) => [valueOf(each, flag).split(',').sort().join(), each]));
   if (values.size < 2) return [];
   const seen = [...values.values()].map((each) => {
-    const { file, what } = each;
-    const setting = settingOf(each, name);
-    const place = setting === null || setting.from === 'added' ? `${what ?? file}: ` : placeWords(setting);
-    return `${place}--${name} is ${valueOf(each, name) || 'not set'}`;
+    const [setting, value] = [settingOf(each, flag), valueOf(each, flag)];
+    const place = setting === null || setting.from === 'added' ? `${labelOf(each)}: ` : locationOf(setting);
+    return place + (value === '' ? text.members.unset({ flag }) : text.members.value({ flag, value }));
   });
   return [seen.join(', ')];
-}
-
-/** The order of a list does not matter. */
-function normal(text: string): string {
-  return text.split(',').sort().join();
 }
 
 const oneCluster: ComparisonCheck = {
   ...configRules['one-cluster'],
   judge: (all) => {
     const problems = clustersIn(all).flatMap((cluster) => {
-      const isDeaf = cluster.every((each) => unheardPeerUrls(each).length > 0);
-      const deaf = isDeaf ? ['all members listen for peers at localhost only: the cluster never forms'] : [];
+      const isLoopbackOnly = cluster.every((each) => unboundPeerUrls(each).length > 0);
       const fresh = cluster.filter((each) => valueOf(each, 'initial-cluster-state') === 'new');
       const differences = ['initial-cluster', 'initial-cluster-token'].flatMap((name) => differenceIn(fresh, name));
-      return [...deaf, ...differences];
+      return isLoopbackOnly ? [text.members.allLoopback, ...differences] : differences;
     });
-    return judgeProblems(problems, 'fail', 'they do');
+    return judgeProblems(problems.map(unplaced), 'fail', text.members.oneCluster);
   },
 };
 
@@ -199,11 +168,11 @@ const alike: ComparisonCheck = {
   judge: (all) => {
     const names = ['heartbeat-interval', 'election-timeout', 'quota-backend-bytes'];
     const problems = clustersIn(all).flatMap((cluster) => {
-      const releases = [...new Set(cluster.flatMap(({ release }) => release ?? []))].sort();
-      const mixed = releases.length < 2 ? [] : [`etcd ${releases.join(' and ')} run beside each other`];
+      const versions = [...new Set(cluster.flatMap(({ release }) => release ?? []))].sort();
+      const mixed = versions.length < 2 ? [] : [text.members.mixedVersions({ versions })];
       return [...names.flatMap((name) => differenceIn(cluster, name)), ...mixed];
     });
-    return judgeProblems(problems, 'warn', 'they have');
+    return judgeProblems(problems.map(unplaced), 'warn', text.members.alike);
   },
 };
 

@@ -1,43 +1,48 @@
-/** Says where a setting stands, in the way of compilers, so that editors and terminals lead there. */
+/** Prefixes a problem with `file:line`, as compilers do, so that editors and terminals can link to it. */
 import { etcdFlags } from '../../flags/flag-table.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import { type Placed, variableOf } from '../../config/launch.ts';
 import type { Setting } from './settings.ts';
 
 /** `etcd.yaml:12: ` */
-export function placeWords({ file, line }: Pick<Placed, 'file' | 'line'>): string {
+export function locationOf({ file, line }: Pick<Placed, 'file' | 'line'>): string {
   return line === null ? `${file}: ` : `${file}:${line}: `;
 }
 
-/** What is wrong, and with which setting. A text alone, or one without a place, is about the whole. */
-export type Problem = string | { readonly at: Pick<Placed, 'file' | 'line'> | null; readonly words: string };
-
-/** As evidence, which begins with the place of the first. */
-export function told(...problems: readonly Problem[]): Pick<CheckJudgement, 'evidence' | 'at'> {
-  const all = problems.map((each) => (typeof each === 'string' ? { at: null, words: each } : each));
-  const evidence = all.map(({ at, words }) => (at === null ? words : placeWords(at) + words)).join('; ');
-  return { evidence, ...(all[0]?.at && { at: all[0].at }) };
+/** `at` is null for a problem of the whole configuration. */
+export interface Problem {
+  readonly at: Pick<Placed, 'file' | 'line'> | null;
+  readonly words: string;
 }
 
-/** With the words of a trouble, where they say more than those of the check. */
-export function toldAs(trouble: TroubleId, status: 'warn' | 'fail', ...problems: readonly Problem[]): CheckJudgement {
-  const { why, remedy } = troubles[trouble];
-  return { status, ...told(...problems), trouble, why, remedy };
+export function unplaced(words: string): Problem {
+  return { at: null, words };
 }
 
-/** Passes without problems, with `good` as the evidence. */
+type Details = Omit<CheckJudgement, 'status' | 'evidence' | 'at'>;
+
+/** The evidence starts with the location of the first problem. */
+export function report(status: 'warn' | 'fail', problems: readonly Problem[], details: Details = {}): CheckJudgement {
+  const evidence = problems.map(({ at, words }) => (at === null ? words : locationOf(at) + words)).join('; ');
+  return { status, evidence, ...(problems[0]?.at && { at: problems[0].at }), ...details };
+}
+
+export function warnAt(at: Problem['at'], words: string, details?: Details): CheckJudgement {
+  return report('warn', [{ at, words }], details);
+}
+
+/** Passes if there are no problems, with `good` as the evidence. */
 export function judgeProblems(
   problems: readonly Problem[],
   status: 'warn' | 'fail',
   good: string,
-  remedy?: string,
+  details?: Details,
 ): CheckJudgement {
-  return problems.length === 0 ? { status: 'pass', evidence: good } : { status, ...told(...problems), remedy };
+  return problems.length === 0 ? { status: 'pass', evidence: good } : report(status, problems, details);
 }
 
-/** As it stands in its file: `--name=a`, `ETCD_NAME=a` or `name: a`. */
-export function typedWords({ name, text, from, value, isWritten }: Setting): string {
+/** As written in its file: `--name=a`, `ETCD_NAME=a` or `name: a`. */
+export function asWritten({ name, text, from, value, isWritten }: Setting): string {
   const flag = etcdFlags.get(name);
   if (isWritten) return `${name}=${text}`;
   if (from === 'file') {

@@ -1,4 +1,5 @@
 /** The settings of an etcd, each with its place and its type: a pure function of what starts it. */
+import { formatList } from '../../base/figures.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { goDurationText, parseGoBool } from '../../flags/go-values.ts';
 import { defaultIn, hasFlag, patchOf, type Release, releaseOf } from '../../flags/releases.ts';
@@ -12,6 +13,7 @@ import {
   type Variable,
   variableOf,
 } from '../../config/launch.ts';
+import { text as sentences } from '../../troubles/text/config.gen.ts';
 import { configLines } from '../../config/text/config-file.ts';
 
 export interface Setting extends Placed {
@@ -60,20 +62,20 @@ export interface Settings extends Omit<Launch, ReadParts | 'added'> {
 
 /** What etcd makes of what it is started with. */
 export function settingsOf(launch: Launch): Settings {
-  const { args, variables: environment, configFile, writesFile, noProgram, ...told } = launch;
-  const { file, version, dropped, isBoxed = false } = told;
+  const { args, variables: environment, configFile, writesFile, noProgram, ...rest } = launch;
+  const { file, version, dropped, isBoxed = false } = rest;
   const release = version === null ? null : releaseOf(version);
   const { flags: typedFlags, badWords: bad, openWord } = readWords(args);
   const badWords = noProgram ? [{ ...noProgram, kind: 'missing' } as const, ...bad] : bad;
   const written = writesFile === true ? writtenSettings(typedFlags) : { settings: typedFlags, unknown: [] };
   const flags = written.settings;
   const included = environment.find(({ name }) => name === anyVariable)?.text;
-  const partOf = [told.partOf ?? openWord, included, told.entrypoint].filter(Boolean).join(' and ') || null;
+  const partOf = formatList([rest.partOf ?? openWord, included, rest.entrypoint].flatMap((each) => each || [])) || null;
   const variables = readVariables(environment, version);
-  const isTold = ({ file: at, line }: Placed): boolean =>
+  const isDropped = ({ file: at, line }: Placed): boolean =>
     dropped.some((each) => each.file === at && each.line === line);
-  const lost = partOf === null ? flagsAsVariables(launch).filter((each) => !isTold(each)) : [];
-  const common = { ...told, release, partOf, isBoxed, badWords, dropped: [...dropped, ...lost] };
+  const lost = partOf === null ? flagsAsVariables(launch).filter((each) => !isDropped(each)) : [];
+  const common = { ...rest, release, partOf, isBoxed, badWords, dropped: [...dropped, ...lost] };
   const beside = (): PassedOver[] =>
     [...flags, ...variables.known].flatMap((each) => (each.name === 'config-file' ? [] : [{ ...each, why: 'file' }]));
 
@@ -83,7 +85,7 @@ export function settingsOf(launch: Launch): Settings {
   }
   const named = [...flags, ...variables.known].find(({ name, text }) => name === 'config-file' && text !== '');
   if (named !== undefined) {
-    const missing = `the configuration file ${named.text}`;
+    const missing = sentences.parsing.configFile({ path: named.text });
     return { ...common, settings: [], passedOver: beside(), brokenFile: null, partOf: partOf ?? missing };
   }
   const typed = new Set(flags.map(({ name }) => name));
@@ -187,7 +189,12 @@ function flagsAsVariables({ args, variables }: Launch): readonly Placed[] {
     const name = variable.name.replace(/^--/, '').toLowerCase().replaceAll('_', '-');
     const isMeant = /^(name|data-dir|(listen|advertise|initial)-.*)$/.test(name) && etcdFlags.has(name);
     if (!isMeant || args.some(({ text }) => text.includes(variable.text))) return [];
-    return [{ ...variable, text: `${variable.name} sets nothing: the variable of --${name} is ${variableOf(name)}` }];
+    const text = sentences.parsing.misnamedVariable({
+      variable: variable.name,
+      flag: name,
+      expected: variableOf(name),
+    });
+    return [{ ...variable, text }];
   });
 }
 

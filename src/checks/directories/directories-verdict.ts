@@ -1,24 +1,14 @@
 /** The verdict on data directories: whose data to start from, and whether an acknowledged write can be missing. */
-import { formatCount, formatNumber } from '../../base/figures.ts';
+import { formatNumber } from '../../base/figures.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
 import { directoriesRules as rules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/directories.gen.ts';
 import type { Answer, Table } from '../answer.ts';
 import { type Check, type Finding, judgeAll } from '../check.ts';
 import { checkAnswer, explain, severityOf } from '../check-verdict.ts';
 import { canStart, type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
-import {
-  apartWords,
-  bestWords,
-  faultOf,
-  labelOf,
-  labelsOf,
-  lackWords,
-  proofWords,
-  reachWords,
-  restoreLineOf,
-  unlessOlder,
-} from './words.ts';
+import * as words from './words.ts';
 
 export interface DirectoriesEvidence {
   readonly checkedAt: string;
@@ -29,14 +19,14 @@ interface Subject extends Choice {
   readonly directories: readonly DirectoryEvidence[];
 }
 
-const whole: Check<Subject> = {
+const intact: Check<Subject> = {
   ...rules['directory-whole'],
   judge: ({ directories, way }) => {
     const faults = directories.flatMap((each) => {
-      const fault = faultOf(each);
-      return fault === null ? [] : [`${labelOf(directories, each)} cannot start: ${fault}`];
+      const fault = words.faultOf(each);
+      return fault === null ? [] : [text.integrity.cannotStart({ member: words.labelOf(directories, each), fault })];
     });
-    if (faults.length === 0) return { status: 'pass', evidence: 'every record and every page is sound' };
+    if (faults.length === 0) return { status: 'pass', evidence: text.integrity.pass };
     const { replace, backup } = rules['directory-whole'].remedies;
     if (way.is === 'none') return { status: 'fail', evidence: faults.join('. '), remedy: backup };
     return { status: 'warn', evidence: faults.join('. '), ...(way.is === 'start' && { remedy: replace }) };
@@ -46,31 +36,30 @@ const whole: Check<Subject> = {
 const oneHistory: Check<Subject> = {
   ...rules['directory-history'],
   judge: ({ directories, way }) => {
-    if (way.is === 'apart') return { status: 'warn', evidence: apartWords(directories, way) };
+    if (way.is === 'apart') return { status: 'warn', evidence: words.apartWords(directories, way) };
     if (directories.filter(({ log }) => log.value !== null).length < 2)
-      return { status: 'skip', evidence: 'there are no two logs to compare' };
-    return { status: 'pass', evidence: 'the newest log has all that the others have committed' };
+      return { status: 'skip', evidence: text.history.single };
+    return { status: 'pass', evidence: text.history.pass };
   },
 };
 
-const majority: Check<Subject> = {
+const quorum: Check<Subject> = {
   ...rules['directory-majority'],
   judge: (subject) => {
     const { directories, way, able, voters, outdated } = subject;
-    if (!('best' in way)) return { status: 'skip', evidence: 'none can be chosen' };
-    const counted = `${able.length} of ${formatCount(voters, 'member')} can start`;
-    if (way.is === 'start') return { status: 'pass', evidence: counted };
-    const proof = proofWords(directories, subject);
+    if (!('best' in way)) return { status: 'skip', evidence: text.quorum.noChoice };
+    if (way.is === 'start') return { status: 'pass', evidence: text.quorum.count({ able: able.length, voters }) };
+    const proof = words.proofWords(directories, subject);
     return {
       status: 'warn',
-      evidence: voters === 0 || outdated.length > 0 ? proof : `of these, ${counted}; ${proof}`,
+      evidence: voters === 0 || outdated.length > 0 ? proof : text.quorum.count({ able: able.length, voters, proof }),
       ...(outdated.length > 0 && { remedy: rules['directory-majority'].remedies.outdated }),
-      commands: [restoreLineOf(directories)],
+      commands: [words.restoreLineOf(directories)],
     };
   },
 };
 
-export const directoryChecks: readonly Check<Subject>[] = [majority, oneHistory, whole];
+export const directoryChecks: readonly Check<Subject>[] = [quorum, oneHistory, intact];
 
 export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence): Answer {
   const subject = { directories, ...choose(directories) };
@@ -78,7 +67,9 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
   const answer = checkAnswer({
     verdict: subject.way.is === 'apart' ? 'INCONCLUSIVE' : severityOf(findings),
     meaning: meaningOf(subject),
-    ...{ checkedAt, findings, causes: explain(subject, findings, []) },
+    checkedAt,
+    findings,
+    causes: explain(subject, findings, []),
     table: tableOf(subject),
     names: directories.flatMap(({ path, log }) => [
       path,
@@ -88,10 +79,10 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
   return { ...answer, facts: factsOf(subject) };
 }
 
-/** A directory alone is a backup too: `asBackup` is the answer about its database, whose findings and table stay. */
+/** A single directory is also a backup: `asBackup` is the result for its database, whose findings and table are kept. */
 export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer {
   const own = judgeDirectories({ checkedAt: asBackup.checkedAt!, directories: [directory] });
-  // The remedy for a missing sha256 restores the database alone, which loses what only the log has.
+  // The remedy for a missing sha256 restores the database alone, which loses the writes that only the WAL has.
   const isUnsummed = ({ id, status }: Finding): boolean =>
     id === 'backup-integrity' && status === 'warn' && canStart(directory);
   const joined = {
@@ -107,29 +98,22 @@ export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer 
 }
 
 function meaningOf({ directories, way, able }: Subject): string {
-  switch (way.is) {
-    case 'start':
-      return able.length === 1
-        ? `start ${labelsOf(directories, able)} as it is: it has every acknowledged write`
-        : `start ${labelsOf(directories, able)} as they are, and do nothing else: they have every acknowledged write`;
-    case 'force':
-      return bestWords(directories, way.best);
-    case 'database':
-      return `the database of ${labelOf(directories, way.best)} has the best data: revision ${formatNumber(way.best.database.value.revision)}`;
-    case 'apart':
-      return 'nobody can say whose data are right';
-    case 'none':
-      return 'no cluster can start from these data';
-  }
+  if (!('best' in way)) return text.verdict[way.is];
+  if (way.is === 'force') return words.bestWords(directories, way.best);
+  const { revision } = way.best.database.value;
+  if (way.is === 'database')
+    return text.verdict.bestDatabase({ member: words.labelOf(directories, way.best), revision });
+  const say = able.length === 1 ? text.verdict.startOne : text.verdict.startAll;
+  return say({ members: words.labelsOf(directories, able) });
 }
 
 function factsOf({ directories, way }: Subject): readonly string[] {
   if (way.is !== 'start') return [];
-  return [
-    unlessOlder,
-    `${labelOf(directories, way.best)} has the newest data: ${reachWords(way.best)}`,
-    'never start one with --force-new-cluster: that can drop the newest writes',
-  ];
+  const newest = text.verdict.newest({
+    member: words.labelOf(directories, way.best),
+    reach: words.reachWords(way.best),
+  });
+  return [text.unlessOlder, newest, text.verdict.neverForce];
 }
 
 function tableOf({ directories, way, newest }: Subject): Table {
@@ -144,11 +128,13 @@ function tableOf({ directories, way, newest }: Subject): Table {
       ...[last?.term, last?.index, log.value?.commitIndex, database.value?.revision].map((figure) =>
         figure === undefined ? '–' : formatNumber(figure),
       ),
-      lack === undefined ? '–' : lack === null ? 'nothing' : lackWords(lack),
+      lack === undefined ? '–' : lack === null ? text.table.nothing : words.lackWords(lack),
     ];
   };
   return {
-    ...{ kind: 'table', title: 'Data directories', of: 'results' },
+    kind: 'table',
+    title: text.table.title,
+    of: 'results',
     columns: ['directory', 'member', 'term', 'last entry', 'committed', 'database revision', 'lacks'],
     rows: directories.map(rowOf),
     minor: ['committed', 'database revision'],

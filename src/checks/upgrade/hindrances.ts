@@ -1,10 +1,10 @@
-/** What of a cluster's usual findings keeps a member from being stopped now. */
+/** The findings of a regular cluster check that make it unsafe to stop a member now. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import { judgeCluster } from '../cluster/cluster-verdict.ts';
 
-/** These are shown also when they pass. For those that are true here, a warning is enough to wait. */
+/** Reported even when they pass. `true`: a warning already blocks the upgrade. */
 const concerned: Readonly<Record<string, boolean>> = {
   members: false,
   'quorum-margin': false,
@@ -20,7 +20,7 @@ const concerned: Readonly<Record<string, boolean>> = {
   'backup-revision': false,
 };
 
-/** With the causes that explain them. Of other findings only failures count, and none for being slow. */
+/** Other findings count only if they fail, and slowness never does. */
 export function healthOf(evidence: ClusterEvidence): Pick<Answer, 'findings' | 'causes' | 'blocks'> {
   const { findings: all, causes, blocks } = judgeCluster(evidence);
   const findings = all

@@ -1,41 +1,38 @@
-/** What the new release makes of the settings that the members have now. */
-import { unseen, found } from '../../collect/seen.ts';
+/** How the target version treats the members' current configuration. */
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, patchOf, releaseOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
-import { check } from '../check.ts';
+import { text } from '../../troubles/text/upgrade.gen.ts';
+import type { CheckJudgement } from '../check.ts';
 import { ofKubeadm } from '../config/config-checks.ts';
-import { type Problem, told, typedWords } from '../config/places.ts';
+import { asWritten, judgeProblems, type Problem } from '../config/places.ts';
 import type { Settings } from '../config/settings.ts';
 import { startFaults } from '../config/start-faults.ts';
 import { isKubernetes } from '../repairs/distribution.ts';
 import { whoRuns } from '../repairs/who-runs-it.ts';
 import type { UpgradeCheck } from './subject.ts';
 
-export const newSettings: UpgradeCheck = check({
+export const newSettings: UpgradeCheck = {
   ...upgradeRules['upgrade-settings'],
-  needs: ({ configurations }) =>
-    configurations.length > 0
-      ? found(configurations)
-      : {
-          ...unseen('no settings were read'),
-          remedy: 'Add --config with what starts the members, or run this on a member.',
-        },
-  judge: (configurations: readonly Settings[], { cluster, upgrade: { to } }) => {
-    const isRun = whoRuns(cluster).every(isKubernetes);
-    const all = configurations.map((each) => under(to, { ...each, ofKubernetes: each.ofKubernetes || isRun }));
-    const [ending, lost] = [all.flatMap((each) => endingIn(each, to)), all.flatMap((each) => lostIn(each, to))];
-    if (ending.length + lost.length > 0)
-      return { status: ending.length > 0 ? 'fail' : 'warn', ...told(...ending, ...lost) };
-    const unread = [...new Set(all.flatMap(({ partOf }) => partOf ?? []))];
-    return {
-      status: 'pass',
-      evidence: `${to} takes them${unread.length === 0 ? '' : `; not read: ${unread.join(', ')}`}`,
-    };
-  },
-});
+  judge: ({ configurations, cluster, upgrade }) =>
+    judgeNewSettings(configurations, upgrade.to, whoRuns(cluster).every(isKubernetes)),
+};
 
-/** Without what the tool that starts etcd sets, and replaces at its own upgrade. */
+export function judgeNewSettings(
+  configurations: readonly Settings[],
+  to: string,
+  ofKubernetes: boolean,
+): CheckJudgement {
+  if (configurations.length === 0)
+    return { status: 'skip', evidence: text.settings.notRead, remedy: text.settings.notReadFix };
+  const all = configurations.map((each) => under(to, { ...each, ofKubernetes: each.ofKubernetes || ofKubernetes }));
+  const rejected = all.flatMap((each) => rejectedIn(each, to));
+  const problems = [...rejected, ...all.flatMap((each) => ignoredIn(each, to))];
+  const unread = [...new Set(all.flatMap(({ partOf }) => partOf ?? []))];
+  return judgeProblems(problems, rejected.length > 0 ? 'fail' : 'warn', text.settings.pass({ to, unread }));
+}
+
+/** Omits the settings that the tool which starts etcd replaces in its own upgrade. */
 function under(to: string, settings: Settings): Settings {
   const isOfTool = (name: string, from: string): boolean =>
     from === 'added' || (settings.ofKubernetes && ofKubeadm.has(name));
@@ -48,20 +45,17 @@ function isGone(name: string, to: string): boolean {
   return flag !== undefined && !hasFlag(releaseOf(to)!, flag, patchOf(to));
 }
 
-function endingIn(settings: Settings, to: string): readonly Problem[] {
+function rejectedIn(settings: Settings, to: string): readonly Problem[] {
   return startFaults(settings)
     .filter(({ isOfFirstStart, by }) => !isOfFirstStart && by === undefined)
-    .map(({ at, wants }) => ({ at, words: `${at.text} ends the start of ${to}: etcd wants ${wants}` }));
+    .map(({ at, wants }) => ({ at, words: text.settings.rejected({ setting: at.text, to, wants }) }));
 }
 
-function lostIn({ settings }: Settings, to: string): readonly Problem[] {
+function ignoredIn({ settings }: Settings, to: string): readonly Problem[] {
   return settings
     .filter(({ name, from }) => from !== 'flag' && isGone(name, to))
-    .map((setting) => {
-      const { successor } = etcdFlags.get(setting.name)!;
-      return {
-        at: setting,
-        words: `${typedWords(setting)} is lost${successor === null ? '' : `: ${to} has ${successor}`}`,
-      };
+    .map((at) => {
+      const { successor } = etcdFlags.get(at.name)!;
+      return { at, words: text.settings.ignored({ setting: asWritten(at), to, successor }) };
     });
 }

@@ -1,17 +1,18 @@
-/** Checks of the step itself: the releases on the way, the users, and the backup. */
-import { formatList } from '../../base/figures.ts';
+/** Checks of the step itself: the upgrade path, the users, and the backup. */
 import { comment } from '../../base/shell-line.ts';
-import { foundExcept, unseen } from '../../collect/seen.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
-import { ageWords, saveWords } from '../backup-checks.ts';
-import { allOf, check, type Problem } from '../check.ts';
+import { text } from '../../troubles/text/upgrade.gen.ts';
+import { formatAge, hoursBetween, saveWords } from '../backup-checks.ts';
+import { allOf, check, type CheckJudgement, type Problem } from '../check.ts';
 import { asked } from '../cluster/needs.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';
-import { bridges, firstSound, isAt, minorOf, stopsTo, versionOf } from '../state/upgrade-route.ts';
+import { bridges, isAt, isBefore, minorOf, versionOf } from '../state/upgrade-route.ts';
 import type { UpgradeCheck } from './subject.ts';
 
-interface Running {
+export interface Running {
   readonly name: string;
   readonly version: string;
 }
@@ -22,88 +23,88 @@ export const route: UpgradeCheck = check({
     const all = members.map((member) => ({ name: member.name, version: versionOf(member), ...member.status }));
     const running = all.flatMap(({ name, version }) => (version === null ? [] : [{ name, version }]));
     const silent = all.flatMap(({ name, missing }) => (missing === null ? [] : [{ name, missing }]));
-    return running.length === 0 ? unseen('no member tells its version') : foundExcept(running, silent);
+    return running.length === 0 ? unseen(text.route.noVersion) : foundExcept(running, silent);
   },
-  judge: (running: readonly Running[], { upgrade: { to } }) => {
-    const newer = running.filter(({ version }) => minorOf(version) > minorOf(to));
-    if (newer.length > 0) {
-      return {
-        status: 'fail',
-        evidence: `${runWords(newer)}: the way to ${to} is a downgrade`,
-        why: 'An older release does not start in a cluster that has gone on to a newer one, unless a downgrade is switched on.',
-        remedy: "Name a newer release, or follow etcd's downgrade guide.",
-      };
-    }
-    const left = running.filter(({ version }) => !isAt(version, to));
-    if (left.length === 0) return { status: 'pass', evidence: `all run ${to} already` };
-    return allOf([...wayProblems(left, to), ...targetProblems(to)], `${runWords(left)}, and may go to ${to}`);
-  },
+  judge: (running: readonly Running[], { upgrade }) => judgeRoute(running, upgrade.to),
 });
 
-function wayProblems(left: readonly Running[], to: string): readonly Problem[] {
-  const versions = left.map(({ version }) => version);
-  const stops = stopsTo(to, versions);
+export function judgeRoute(all: readonly Running[], to: string): CheckJudgement {
+  const newer = all.filter(({ version }) => minorOf(version) > minorOf(to));
+  if (newer.length > 0) {
+    const evidence = text.route.downgrade({ running: describe(newer), to });
+    return { status: 'fail', evidence, why: text.route.downgradeWhy, remedy: text.route.downgradeFix };
+  }
+  const left = all.filter(({ version }) => !isAt(version, to));
+  if (left.length === 0) return { status: 'pass', evidence: text.route.done({ running: describe(all) }) };
+  return allOf([...pathProblems(left, to), ...targetProblems(to)], text.route.pass({ running: describe(left), to }));
+}
+
+function pathProblems(left: readonly Running[], to: string): readonly Problem[] {
+  const stops = stopsTo(to, left);
   if (stops.length === 1) return [];
-  const remedy = `Upgrade all members to ${stops.join(', then to ')}. Run this check again before each step.`;
-  const far = left.filter(({ version }) => minorOf(version) < minorOf(to) - 1);
-  if (far.length > 0)
-    return [{ seen: `${runWords(far)}, more than one minor release before ${to}`, remedy, fails: true }];
+  const later = stops.slice(1).map((stop) => text.route.laterStop({ stop }));
+  const remedy = text.route.stopsFix({ first: stops[0]!, later: later.join('') });
   const from = minorOf(to) - 1;
+  const far = left.filter(({ version }) => minorOf(version) < from);
+  if (far.length > 0) return [{ seen: text.route.skipsMinor({ running: describe(far), to }), remedy, fails: true }];
   const { needed, advised } = bridges.get(from)!;
-  const before = (patch: number): readonly Running[] =>
-    left.filter(({ version }) => minorOf(version) === from && patchOf(version) < patch);
-  if (before(needed).length > 0)
-    return [
-      { seen: `${runWords(before(needed))}, and ${to} needs 3.${from}.${needed} before it`, remedy, fails: true },
-    ];
+  const fails = left.some(({ version }) => isBefore(version, from, needed));
+  const patch = fails ? needed : advised;
+  const running = describe(left.filter(({ version }) => isBefore(version, from, patch)));
+  const version = `3.${from}.${patch}`;
+  if (fails) return [{ seen: text.route.patchRequired({ running, to, version }), remedy, fails }];
   return [
-    {
-      seen: `${runWords(before(advised))}, and etcd's guide asks for 3.${from}.${advised}`,
-      remedy: `${remedy} If your distribution has no such release, go on when replayed-log and v2-keys pass on each member: these look for the same as the tools of 3.${from}.${advised}.`,
-    },
+    { seen: text.route.patchAdvised({ running, version }), remedy: text.route.advisedFix({ fix: remedy, version }) },
   ];
 }
 
-function targetProblems(to: string): readonly Problem[] {
-  const sound = firstSound.get(minorOf(to));
-  if (sound === undefined || patchOf(to) >= sound.patch) return [];
-  const first = `3.${minorOf(to)}.${sound.patch}`;
-  return [{ seen: `before ${first} ${sound.fault}`, remedy: `Go to the newest 3.${minorOf(to)} in place of ${to}.` }];
+/** The versions that all members must run, in order: `3.5.32 or a later 3.5`, `3.6.11 or a later 3.6`, `3.7`. */
+function stopsTo(to: string, running: readonly Running[]): readonly string[] {
+  const stops = [];
+  for (let from = Math.min(...running.map(({ version }) => minorOf(version))); from < minorOf(to); from++) {
+    const [minor, patch] = [`3.${from}`, bridges.get(from)?.advised ?? 0];
+    if (running.some(({ version }) => isBefore(version, from, patch)))
+      stops.push(patch === 0 ? minor : text.route.orLater({ minor, patch }));
+  }
+  return [...stops, to];
 }
 
-/** `infra1 and infra2 run 3.5.1` */
-function runWords(members: readonly Running[]): string {
-  const versions = [...new Set(members.map(({ version }) => version))].sort();
-  return `${formatList(members.map(({ name }) => name))} run${members.length === 1 ? 's' : ''} ${formatList(versions)}`;
+/** 3.5.4 and 3.6.4 are the first patch versions that are safe to upgrade to. */
+function targetProblems(to: string): readonly Problem[] {
+  const minor = `3.${minorOf(to)}`;
+  if ((minor !== '3.5' && minor !== '3.6') || patchOf(to) >= 4) return [];
+  return [{ seen: text.route.knownBug[minor], remedy: text.route.knownBugFix({ minor, to }) }];
+}
+
+function describe(members: readonly Running[]): string {
+  return text.route.running({ members, versions: [...new Set(members.map(({ version }) => version))].sort() });
 }
 
 export const users: UpgradeCheck = check({
   ...upgradeRules['upgrade-users'],
   needs: ({ upgrade }) => asked(upgrade.hasUsers ?? undefined),
-  judge: (hasUsers, { cluster }) => {
-    if (!hasUsers) return { status: 'pass', evidence: 'there are no users' };
-    return {
-      status: 'warn',
-      evidence: 'there are users, and etcd supports no rolling upgrade from 3.4 with them',
-      commands: [
-        comment('when all run 3.5, for each NAME that was added or changed meanwhile:'),
-        etcdctl(cluster, ['user', 'passwd', 'NAME']),
-      ],
-    };
-  },
+  judge: (hasUsers, { cluster }) => judgeUsers(hasUsers, etcdctl(cluster, ['user', 'passwd', 'NAME'])),
 });
+
+export function judgeUsers(hasUsers: boolean, passwdCommand: string): CheckJudgement {
+  if (!hasUsers) return { status: 'pass', evidence: text.users.none };
+  return { status: 'warn', evidence: text.users.some, commands: [comment(text.users.comment), passwdCommand] };
+}
 
 export const freshBackup: UpgradeCheck = {
   ...upgradeRules['upgrade-backup'],
   judge: ({ cluster }) => {
     const { backup, checkedAt } = cluster;
-    const { limits, remedy } = upgradeRules['upgrade-backup'];
     const endpoints = answering(cluster).flatMap(({ endpoint, isLearner }) => (isLearner ? [] : (endpoint ?? [])));
-    const commands = [etcdctl(cluster, saveWords(checkedAt), endpoints.slice(0, 1))];
-    if (backup === null) return { status: 'skip', evidence: 'no backup was named in --backup', remedy, commands };
-    if (backup.value === null) return { status: 'warn', evidence: backup.missing, commands };
-    const minutes = (Date.parse(checkedAt) - Date.parse(backup.value.savedAt)) / 60_000;
-    const evidence = `${backup.value.file} is ${ageWords(minutes / 60)} old`;
-    return minutes <= limits.minutes ? { status: 'pass', evidence } : { status: 'warn', evidence, commands };
+    return judgeBackupAge(backup, checkedAt, [etcdctl(cluster, saveWords(checkedAt), endpoints.slice(0, 1))]);
   },
 };
+
+export function judgeBackupAge(backup: Seen<BackupEvidence> | null, now: string, commands: string[]): CheckJudgement {
+  const { limits, remedy } = upgradeRules['upgrade-backup'];
+  if (backup === null) return { status: 'skip', evidence: text.backup.none, remedy, commands };
+  if (backup.value === null) return { status: 'warn', evidence: backup.missing, commands };
+  const hours = hoursBetween(backup.value.savedAt, now);
+  const evidence = text.backup.age({ file: backup.value.file, age: formatAge(hours) });
+  return hours * 60 <= limits.minutes ? { status: 'pass', evidence } : { status: 'warn', evidence, commands };
+}

@@ -12,7 +12,3 @@ export interface UpgradeSubject {
 }
 
 export type UpgradeCheck = Check<UpgradeSubject>;
-
-export function nameIn({ members }: ClusterEvidence, memberId: string): string {
-  return members.find(({ id }) => id === memberId)?.name ?? memberId;
-}

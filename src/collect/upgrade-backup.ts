@@ -1,0 +1,29 @@
+/** Reads from a backup alone what decides an upgrade: the cluster version, the stored member list, and whether there are users. */
+import { BoltFile } from '../bolt/bolt-file.ts';
+import { storedMembersIn } from '../bolt/stored-members.ts';
+import { type BackupEvidence, databaseOf } from './backup.ts';
+import { found } from './seen.ts';
+import type { UpgradeEvidence } from './upgrade-evidence.ts';
+
+/** Its fields are null without a readable backup. */
+export interface BackupUpgradeEvidence extends UpgradeEvidence {
+  /** The lowest minor version among the members, such as `3.5`. A database does not record patch versions. */
+  readonly clusterVersion?: string | undefined;
+}
+
+export async function upgradeInBackup(to: string, backup: BackupEvidence | null): Promise<BackupUpgradeEvidence> {
+  if (backup === null || backup.memberIds === null) return { to, stored: null, replays: null, hasUsers: null };
+  const from = { kind: 'backup', file: backup.file, savedAt: backup.savedAt } as const;
+  return databaseOf(backup, (source) => {
+    const database = BoltFile.open(source)!;
+    const version = [...database.records('cluster')].find(({ key }) => key.toString() === 'clusterVersion');
+    return {
+      to,
+      stored: found([{ from, members: storedMembersIn(source) }]),
+      replays: null,
+      hasUsers: found(database.lastKey('authUsers') !== null),
+      // A new cluster records 3.0 until all its members have started.
+      clusterVersion: /^3\.[1-9]\d*/.exec(version?.value.toString() ?? '')?.[0],
+    };
+  });
+}
