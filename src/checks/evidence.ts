@@ -21,6 +21,7 @@ import { judgeLogs } from './log/log-verdict.ts';
 import type { MachineEvidence } from './machine/evidence.ts';
 import { judgeMachine } from './machine/machine-verdict.ts';
 import { type Profile, profiles } from './profiles.ts';
+import { judgeUpgradeOfFiles } from './upgrade/files-verdict.ts';
 import { judgeUpgrade } from './upgrade/upgrade-verdict.ts';
 
 export type Evidence =
@@ -76,6 +77,7 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     case 'log':
       return judgeLogs(of.story);
     case 'files':
+      if (of.upgrade !== undefined) return judgeUpgradeOfFiles({ ...of, upgrade: of.upgrade });
       return judgeSettings(of.config!);
     default:
       return unreachable(of);

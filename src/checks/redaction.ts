@@ -104,7 +104,8 @@ function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
 
 /** For a page that is shown around: with prefixes, and without single keys. */
 export function withoutHotKeys(given: Evidence): Evidence {
-  const story = given.kind === 'cluster' || given.kind === 'silence' ? given.story : undefined;
+  const story =
+    given.kind === 'cluster' || given.kind === 'silence' || given.kind === 'files' ? given.story : undefined;
   const of = story === undefined ? given : { ...given, story: withoutKeys(story) };
   const traffic = of.kind === 'cluster' ? (of.evidence.traffic?.value ?? null) : null;
   if (of.kind !== 'cluster' || traffic === null) return of;

@@ -40,7 +40,8 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
 
 /** Beside a cluster, logs, settings and a backup are those of that cluster. */
 function demandOneSubject({ flags, positional }: Typed): void {
-  const named = flags.has('endpoints') ? ['endpoints'] : ['log', 'config', 'backup'].filter((name) => flags.has(name));
+  const inputs = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name));
+  const named = flags.has('endpoints') || flags.has('upgrade-to') ? inputs.slice(0, 1) : inputs;
   const subjects = [...positional, ...named.map((name) => `--${name}`)];
   if (subjects.length < 2) return;
   throw new Failure('USAGE', `one thing at a time: ${subjects.join(' or ')}`, { remedy: 'see bench check --help' });

@@ -297,7 +297,7 @@ export const checkFlags: readonly Flag[] = [
     name: 'upgrade-to',
     value: 'VERSION',
     group: target,
-    help: 'say what stands in the way of this release, such as 3.6; reads a snapshot, unless --backup has one',
+    help: 'check what blocks an upgrade to this version, such as 3.6; needs --endpoints, --backup or --config',
   },
   {
     name: 'contents',

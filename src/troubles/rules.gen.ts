@@ -6,9 +6,9 @@ export const backupRules = {
     "id": "backup-age",
     "why": "When a majority of the members is lost for good, all that was written since the last backup is gone.",
     "remedy": "Save one now, and let a timer do it every few hours, on another machine.",
-    "title": "There is a new backup",
-    "threshold": "{hoursWarn} hours; {daysFail} days are a failure",
-    "warns": "older than {hoursWarn} hours; {daysFail} days or none at all fails",
+    "title": "There is a recent backup",
+    "threshold": "{hoursWarn} hours; fails after {daysFail} days",
+    "warns": "older than {hoursWarn} hours; fails after {daysFail} days, or without a backup",
     "limits": {
       "hoursWarn": 24,
       "daysFail": 7
@@ -20,9 +20,9 @@ export const backupRules = {
     "id": "backup-integrity",
     "why": "etcd refuses a snapshot whose sha256 does not fit. It takes one with damaged pages, and then keys are missing.",
     "remedy": "Save another one, keep the one before it, and look at what saved and copied this file.",
-    "title": "The newest backup is whole",
-    "threshold": "its sha256 fits, all pages are sound, no revision is missing, and it has keys",
-    "warns": "cut short, changed, without a sha256 or keys, or with damaged pages",
+    "title": "The newest backup is intact",
+    "threshold": "its sha256 matches, all pages are intact, no revision is missing, and it has keys",
+    "warns": "truncated, modified, without a sha256 or keys, or with corrupt pages",
     "source": "etcd, disaster recovery",
     "trouble": "damaged-backup"
   },
@@ -30,22 +30,22 @@ export const backupRules = {
     "id": "backup-revision",
     "why": "A backup of another cluster brings back other data.",
     "remedy": "Save one of this cluster. If all members were replaced since then, it is only old.",
-    "title": "The backup is of this cluster",
+    "title": "The backup is from this cluster",
     "threshold": "a member in common, and not ahead of the cluster",
-    "warns": "of another cluster, or ahead of this one",
+    "warns": "from another cluster, or ahead of this one",
     "trouble": "other-backup"
   },
   "backup-restore": {
     "id": "backup-restore",
-    "why": "A backup that does not restore is noticed when the cluster is lost.",
-    "remedy": "Save one from another member and try that. Keep the backups before it.",
+    "why": "Otherwise an unusable backup goes unnoticed until the cluster is lost.",
+    "remedy": "Save a snapshot from another member and test that. Keep the earlier backups.",
     "title": "The newest backup restores",
-    "threshold": "a server starts from it without an alarm, and returns every key as the file has it",
-    "warns": "with `--try`: etcd refuses it, keys differ, an alarm, or no try",
+    "threshold": "a server starts from it without an alarm, and returns every key in the file",
+    "warns": "with `--try`: etcd rejects it, keys differ, an alarm is raised, or the test restore cannot run",
     "source": "etcd, disaster recovery",
     "remedies": {
-      "noSpace": "Free space in the cluster, disarm the alarm, and save a new backup. After a restore of this one, do the same there.",
-      "corrupt": "It may be of the member whose data differ. Repair the cluster, save a new backup, and keep those before the alarm."
+      "noSpace": "Free space in the cluster, disarm the alarm, and save a new backup. If you restore this backup, do the same on the restored cluster.",
+      "corrupt": "The backup may be from the inconsistent member. Repair the cluster, save a new backup, and keep the backups from before the alarm."
     }
   }
 } as const satisfies Record<string, Rule>;
@@ -499,76 +499,76 @@ export const clusterRules = {
 export const configRules = {
   "start": {
     "id": "start",
-    "why": "etcd does not start, and says so only in its log.",
-    "title": "etcd takes the values",
-    "threshold": "those of its release, or of all releases if the file does not tell which",
-    "warns": "a value that etcd does not take, a stray word, no program, a WAL at a mount point; faults of the settings below are with these",
-    "source": "what etcd checks when it starts"
+    "why": "etcd does not start, and reports the error only in its server log.",
+    "title": "etcd accepts every value",
+    "threshold": "the values valid in its version, or in all versions if the file names none",
+    "warns": "a value that etcd rejects, a stray argument, a missing binary, or a WAL on a mount point; the checks below report their own settings",
+    "source": "etcd's startup validation"
   },
   "dangerous-flags": {
     "id": "dangerous-flags",
-    "why": "These are for emergencies and tests: members are thrown out, or acknowledged writes lost, at the next restart.",
+    "why": "These flags are for emergencies and tests: the next restart can remove members or lose acknowledged writes.",
     "remedy": "Remove these settings.",
     "title": "No flag puts the data at risk",
-    "threshold": "no --force-new-cluster, no --unsafe-no-fsync, --strict-reconfig-check on",
+    "threshold": "no --force-new-cluster, no --unsafe-no-fsync, --strict-reconfig-check enabled",
     "warns": "`--force-new-cluster`, `--unsafe-no-fsync`, `--strict-reconfig-check=false`",
     "source": "etcd's configuration guide"
   },
   "data-volume": {
     "id": "data-volume",
-    "why": "They are gone with it, also after a change of its image or its settings. The member then starts empty.",
-    "title": "The data outlive the container",
-    "threshold": "--data-dir on a volume, and on no emptyDir",
-    "warns": "the data or the WAL of a container are on no volume, or on an emptyDir",
+    "why": "The data is deleted whenever the container is recreated, such as after an image or configuration change. The member then starts empty.",
+    "title": "The data outlives the container",
+    "threshold": "--data-dir on a volume other than an emptyDir",
+    "warns": "a container's data directory or WAL is not on a volume, or is on an emptyDir",
     "source": "Docker's and Kubernetes' guides to volumes"
   },
   "set-twice": {
     "id": "set-twice",
     "why": "etcd does not start.",
-    "title": "No setting is a flag and a variable",
-    "threshold": "each in one place",
-    "warns": "a setting is a flag and a variable",
+    "title": "No setting is both a flag and an environment variable",
+    "threshold": "each setting in one place",
+    "warns": "a setting is both a flag and an environment variable",
     "source": "etcd 3.4's upgrade guide"
   },
   "named-files": {
     "id": "named-files",
-    "why": "What they set was not checked, and without a file that it needs the service does not start.",
-    "remedy": "Repeat it as root, or on the machine that has them.",
-    "title": "The files that it names can be read",
+    "why": "The settings in these files were not checked, and the service does not start if a required file is missing.",
+    "remedy": "Run the check as root, or on the host that has the files.",
+    "title": "Referenced files are readable",
     "threshold": "all of them",
-    "warns": "a file that it names cannot be read",
+    "warns": "a referenced file cannot be read",
     "source": "systemd.exec(5)"
   },
   "listen-urls": {
     "id": "listen-urls",
-    "why": "etcd does not start, or sends clients to localhost.",
-    "title": "etcd can listen at its URLs",
-    "threshold": "addresses instead of names, a certificate for https, and --advertise-client-urls",
-    "warns": "a URL that etcd does not take, `https` without a certificate, localhost alone in a container, one node's address for all",
+    "why": "etcd does not start, or directs clients to localhost.",
+    "title": "etcd can listen on its URLs",
+    "threshold": "IP addresses instead of hostnames, a certificate for https, and --advertise-client-urls",
+    "warns": "a URL that etcd rejects, `https` without a certificate, only localhost in a container, or one node's address on all nodes",
     "source": "etcd's configuration guide"
   },
   "initial-cluster": {
     "id": "initial-cluster",
-    "why": "etcd refuses to start, or takes two members for one.",
-    "title": "The member is in its own list of members",
-    "threshold": "its name is in --initial-cluster with the peer URLs that it advertises, and no other name or URL is twice",
-    "warns": "the member or its peer URL is not in the list, another is there twice, or replicas without a list",
+    "why": "etcd does not start, or treats two members as one.",
+    "title": "The member is listed in --initial-cluster",
+    "threshold": "its name is listed with its advertised peer URLs, and no other name or URL is repeated",
+    "warns": "the member or its peer URL is not listed, another member is listed twice, or replicas have no list",
     "source": "etcd's clustering guide"
   },
   "pod-order": {
     "id": "pod-order",
-    "why": "Nor does it come back after all members were down.",
-    "title": "No pod waits for a majority that waits for it",
-    "threshold": "podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a majority",
-    "warns": "a pod that is ready only with a majority, while the others wait for it",
+    "why": "The same deadlock prevents recovery after all members were down.",
+    "title": "Readiness probes do not deadlock the bootstrap",
+    "threshold": "podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a quorum",
+    "warns": "a pod needs a quorum to become ready, while the other pods wait for it",
     "source": "Kubernetes' guide to StatefulSets"
   },
   "election-ratio": {
     "id": "election-ratio",
-    "why": "A disk, a network or a CPU that stands still for so long starts an election, and nothing is written meanwhile.",
+    "why": "A disk, network or CPU stall of that length triggers an election, during which writes stop.",
     "title": "The election timeout outlasts a short stall",
-    "threshold": "{electionMs} ms, the default, or ten heartbeats; etcd refuses fewer than five",
-    "warns": "an election timeout below {electionMs} ms and ten heartbeats; etcd wants five",
+    "threshold": "{electionMs} ms (the default) or ten heartbeats; etcd rejects fewer than five",
+    "warns": "an election timeout below both {electionMs} ms and ten heartbeats; etcd requires five",
     "limits": {
       "electionMs": 1000
     },
@@ -576,26 +576,26 @@ export const configRules = {
   },
   "open-ports": {
     "id": "open-ports",
-    "why": "Whoever reaches the port reads and changes all data; in Kubernetes that is every secret.",
-    "title": "Only those with a certificate get in",
-    "threshold": "TLS and client certificates on every port that others reach",
-    "warns": "a port that others reach has no TLS, or asks for no certificate",
+    "why": "Anyone who can reach the port can read and change all data, including every Kubernetes Secret.",
+    "title": "Exposed ports require a client certificate",
+    "threshold": "TLS and client certificates on every port that other hosts can reach",
+    "warns": "an exposed port has no TLS, or requires no client certificate",
     "source": "etcd's transport security guide"
   },
   "advertised-urls": {
     "id": "advertised-urls",
-    "why": "Clients and members that ask for the members get these URLs.",
-    "title": "Others are told an address that they can reach",
-    "threshold": "no 0.0.0.0, no localhost in a cluster, and peer URLs at which the member listens",
-    "warns": "`0.0.0.0`, `localhost` in a cluster, or an address at which the member does not listen",
+    "why": "Clients and peers get these URLs from the member list and connect to them.",
+    "title": "The advertised URLs are reachable",
+    "threshold": "no 0.0.0.0, no localhost in a cluster, and peer URLs that the member listens on",
+    "warns": "`0.0.0.0`, `localhost` in a cluster, or an address that the member does not listen on",
     "source": "etcd's clustering guide"
   },
   "sizes": {
     "id": "sizes",
-    "why": "A larger database takes minutes to start, to defragment and to send to a member; a longer log takes memory.",
-    "title": "The quota and the log have sizes that etcd is made for",
-    "threshold": "a quota up to {quotaGiB} GiB, a snapshot each {entries} entries or sooner",
-    "warns": "a quota above {quotaGiB} GiB or none, more than {entries} entries between snapshots",
+    "why": "A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory.",
+    "title": "The quota and the snapshot count are within etcd's limits",
+    "threshold": "a quota of at most {quotaGiB} GiB, and a Raft snapshot at least every {entries} entries",
+    "warns": "a quota above {quotaGiB} GiB or disabled, or more than {entries} entries between Raft snapshots",
     "limits": {
       "quotaGiB": 8,
       "entries": 100000
@@ -604,10 +604,10 @@ export const configRules = {
   },
   "auto-compaction": {
     "id": "auto-compaction",
-    "why": "etcd keeps every value that a key ever had, and at its quota it refuses writes.",
-    "title": "Old revisions are removed",
-    "threshold": "--auto-compaction-retention, up to {hours} hours, or {revisions} revisions and more",
-    "warns": "none outside Kubernetes, or hours and revisions mixed up",
+    "why": "Without compaction etcd keeps every revision of every key, and rejects writes once it reaches its quota.",
+    "title": "Old revisions are compacted",
+    "threshold": "--auto-compaction-retention of at most {hours} hours, or at least {revisions} revisions",
+    "warns": "no auto-compaction outside Kubernetes, or hours and revisions mixed up",
     "limits": {
       "hours": 168,
       "revisions": 100
@@ -616,36 +616,36 @@ export const configRules = {
   },
   "known-flags": {
     "id": "known-flags",
-    "why": "etcd does not start with a flag that it does not know. Of variables and keys in a file it takes no notice.",
-    "title": "etcd knows every setting, and so does its next release",
-    "threshold": "no unknown and no removed flag",
-    "warns": "a flag, variable or key that etcd does not know, or that ends with a release",
+    "why": "etcd does not start with an unknown flag, and ignores unknown environment variables and configuration keys.",
+    "title": "This etcd version and the next recognize every setting",
+    "threshold": "no unknown or removed flag",
+    "warns": "an unknown flag, environment variable or configuration key, or one that a later version removes",
     "source": "etcd's upgrade guides"
   },
   "ignored-settings": {
     "id": "ignored-settings",
-    "why": "It looks as if it counted, and does not.",
-    "title": "Every setting reaches etcd",
-    "threshold": "no line that systemd drops, and no setting beside a configuration file",
-    "warns": "a line that sets nothing, a name that nothing fills in, or a setting beside a configuration file",
+    "why": "The setting appears to be applied, but etcd does not use it.",
+    "title": "Every setting takes effect",
+    "threshold": "no line that systemd ignores, and no flag or variable alongside a configuration file",
+    "warns": "a line without effect, an unexpanded placeholder, or a flag or variable alongside a configuration file",
     "source": "systemd.exec(5); etcd's configuration guide"
   },
   "one-cluster": {
     "id": "one-cluster",
-    "why": "Members that are started with different ones form clusters of their own, and refuse each other.",
-    "remedy": "Give all members the same.",
-    "title": "The members find each other",
-    "threshold": "one --initial-cluster and one --initial-cluster-token, and peer URLs at which somebody listens",
-    "warns": "members with other lists or tokens, or that nobody can connect to",
+    "why": "Members with different bootstrap settings form separate clusters and reject each other.",
+    "remedy": "Use the same values on all members.",
+    "title": "The members can form one cluster",
+    "threshold": "the same --initial-cluster and --initial-cluster-token, and reachable peer URLs",
+    "warns": "members have different lists or tokens, or none accepts peer connections",
     "source": "etcd's clustering guide"
   },
   "same-settings": {
     "id": "same-settings",
-    "why": "The member with the shortest timeout starts elections, and the one with the smallest quota stops all writes.",
-    "remedy": "Give all members the same.",
-    "title": "The members have the same timeouts, quota and release",
+    "why": "The member with the shortest timeout triggers elections, and the one with the smallest quota stops all writes.",
+    "remedy": "Use the same values on all members.",
+    "title": "The members have the same timeouts, quota and version",
     "threshold": "no difference",
-    "warns": "members with other timeouts, quotas or releases",
+    "warns": "members differ in timeouts, quota or version",
     "source": "etcd's tuning guide; own"
   }
 } as const satisfies Record<string, Rule>;
@@ -653,40 +653,40 @@ export const configRules = {
 export const directoriesRules = {
   "directory-majority": {
     "id": "directory-majority",
-    "why": "An acknowledged write is in the logs of a majority, and need not be in any other.",
+    "why": "An acknowledged write is guaranteed to be only in the WALs of a quorum.",
     "remedy": "If a quorum of members still has its data, start them, and do nothing else. Otherwise run \"bench fix restore\" with all the directories.",
-    "title": "A majority of the members can start",
-    "threshold": "more than half of the voters, and they have all that any has committed",
-    "warns": "fewer than a majority can start, or they are older copies",
+    "title": "A quorum of members can start",
+    "threshold": "more than half of the voting members, with every committed entry",
+    "warns": "fewer than a quorum can start, or the directories are older copies",
     "source": "Raft",
     "trouble": "no-majority",
     "remedies": {
-      "outdated": "Do not start them together, because the older ones can elect a leader that drops the newer writes. Use the current data of these members, or run \"bench fix restore\" with all the directories."
+      "outdated": "Do not start these directories together: the older copies can elect a leader that drops the newer writes. Use the current data of these members, or run \"bench fix restore\" with all the directories."
     },
     "effect": "no-writes"
   },
   "directory-history": {
     "id": "directory-history",
-    "why": "Terms and indexes of two histories say nothing about which is newer.",
-    "remedy": "Keep all, and do not start them together. Find out which one your clients have used last, and leave the others out.",
-    "title": "The directories have one history",
-    "threshold": "one cluster, and the newest log has all that the others have committed",
-    "warns": "of two clusters, or with committed entries that differ",
+    "why": "Raft terms and indexes from diverged histories do not show which data is newer.",
+    "remedy": "Keep all directories, and do not start them together. Find out which one your clients used last, and leave out the others.",
+    "title": "The directories share one history",
+    "threshold": "one cluster, and the newest WAL has every entry that the others have committed",
+    "warns": "from two clusters, or with conflicting committed entries",
     "source": "Raft",
     "trouble": "unequal-clusters",
     "effect": "wrong-data"
   },
   "directory-whole": {
     "id": "directory-whole",
-    "why": "etcd does not start on it, or starts without some of its data.",
-    "remedy": "Keep it as it is. What is whole in it still counts.",
-    "title": "etcd can start on each directory",
-    "threshold": "the checksums of the log fit, the pages of the database are sound, and the two fit together",
-    "warns": "a log or a database is damaged or missing; fails if no database is left",
+    "why": "etcd does not start from this directory, or starts with data missing.",
+    "remedy": "Keep the directory unchanged. Its intact parts are still taken into account.",
+    "title": "etcd can start from each directory",
+    "threshold": "the WAL checksums match, the database pages are intact, and the two are consistent",
+    "warns": "a WAL or database is corrupt or missing; fails if no database is usable",
     "trouble": "broken-data",
     "remedies": {
-      "replace": "Leave it stopped, and keep its data. When the others run, \"bench fix replace\" gives it theirs.",
-      "backup": "Keep them as they are. Restore the newest snapshot with \"bench fix restore\"."
+      "replace": "Leave this member stopped, and keep its data. Once the others are running, rebuild it with \"bench fix replace\".",
+      "backup": "Keep the directories unchanged. Restore the newest snapshot with \"bench fix restore\"."
     },
     "effect": "thin-margin"
   }
@@ -1158,45 +1158,45 @@ export const runRules = {
 export const upgradeRules = {
   "upgrade-route": {
     "id": "upgrade-route",
-    "why": "etcd supports no upgrade that leaves out a minor release, and only late patch releases prepare the data for the next one.",
-    "title": "The members may go to this release in one step",
-    "threshold": "one minor release at a time, from a late patch release",
-    "warns": "a minor release is left out, a member is too old for the step, or the new release has a known fault",
+    "why": "etcd does not support skipping a minor version, and only recent patch versions prepare the data for the next one.",
+    "title": "The members can be upgraded to this version in one step",
+    "threshold": "one minor version at a time, from a recent patch version",
+    "warns": "a minor version is skipped, a member is too old for the step, or the target has a known bug",
     "source": "etcd's upgrade guides"
   },
   "stored-members": {
     "id": "stored-members",
-    "why": "etcd 3.6 takes the members from the database. It does not start with two learners there, counts members again that are gone, and dials old peer URLs after a later restart, so that there is no leader.",
-    "title": "The database stores the members that are listed",
+    "why": "etcd 3.6 reads the member list from the database. It does not start with two stored learners, counts removed members again, and dials outdated peer URLs after a later restart, which leaves the cluster without a leader.",
+    "title": "The stored member list matches the live one",
     "threshold": "the same ids, learners and peer URLs",
-    "warns": "the database has other members, learners or peer URLs than the running list",
+    "warns": "the database's members, learners or peer URLs differ from the live member list",
     "source": "etcd issues 19557 and 20967"
   },
   "replayed-log": {
     "id": "replayed-log",
-    "why": "At its start a member replays its log from the newest raft snapshot, and ends with a panic at an entry that it does not know.",
-    "title": "The new release knows all entries that it replays",
-    "threshold": "no request of API v2 since the raft snapshot that it refuses",
-    "warns": "a request of API v2 since the raft snapshot, at which the new release ends",
+    "why": "At startup a member replays its WAL from the last Raft snapshot, and panics on an entry that it does not support.",
+    "title": "The target version can replay the WAL",
+    "threshold": "no unsupported v2 API request since the last Raft snapshot",
+    "warns": "the WAL has a v2 API request since the last Raft snapshot that crashes the target version",
     "source": "etcd issue 20809; own"
   },
   "v2-keys": {
     "id": "v2-keys",
     "why": "3.5 is the last release that has this API. 3.6 ends when it finds such keys in the last snapshot of the log.",
-    "remedy": "Ask who wrote them, and move what is needed to API v3: no backup has them. Then delete them at a member of 3.5 with --enable-v2, and let each member write a raft snapshot.",
-    "title": "No keys of API v2 are left",
-    "threshold": "none in the raft snapshot",
-    "warns": "the raft snapshot has keys, users or roles of API v2",
+    "remedy": "Find out which client wrote the keys, and migrate what is needed to the v3 API: no backup contains them. Then delete them through a 3.5 member with --enable-v2, and have each member write a Raft snapshot.",
+    "title": "No v2 keys are left",
+    "threshold": "none in the Raft snapshot",
+    "warns": "the Raft snapshot has v2 keys, users or roles",
     "source": "etcd's upgrade guide for 3.6",
     "trouble": "old-keys"
   },
   "upgrade-settings": {
     "id": "upgrade-settings",
-    "why": "etcd does not start with a flag that it does not know. A variable or a key that it does not know is lost, and it starts without.",
-    "remedy": "Change them on each member when its program is replaced, and keep the old settings for the way back. A distribution changes those that it has set itself.",
-    "title": "The new release takes all settings",
-    "threshold": "no flag that ends its start, and no variable or key that it passes over",
-    "warns": "a flag ends the start of the new release, or a variable or a key of the configuration file is lost",
+    "why": "etcd does not start with an unknown flag. It ignores an unknown environment variable or configuration key, so that setting is lost.",
+    "remedy": "Change these settings on each member when you replace its binary, and keep the old configuration for a rollback. A distribution updates the settings that it manages.",
+    "title": "The target version accepts the configuration",
+    "threshold": "no flag that it rejects, and no environment variable or configuration key that it ignores",
+    "warns": "the target version rejects a flag, or ignores an environment variable or configuration key",
     "source": "etcd's upgrade guides"
   },
   "upgrade-users": {
@@ -1205,17 +1205,17 @@ export const upgradeRules = {
     "remedy": "Add no user and change no password until all members run 3.5. If that has happened, set these passwords again with \"etcdctl user passwd\" when all are new. etcd supports this upgrade only while users are off.",
     "title": "No password can be lost between 3.4 and 3.5",
     "threshold": "no users",
-    "warns": "there are users, and a member runs 3.4",
-    "source": "etcd's upgrade guide for 3.5, which supports no rolling upgrade with users; own",
+    "warns": "the cluster has users, and a member runs 3.4",
+    "source": "etcd's upgrade guide for 3.5, which rules out a rolling upgrade with authentication enabled; own",
     "trouble": "lost-passwords"
   },
   "upgrade-backup": {
     "id": "upgrade-backup",
-    "why": "If the upgrade goes wrong when all members are new, the backup may be the only way back.",
-    "remedy": "Save one just before the upgrade. \"bench fix upgrade\" does.",
-    "title": "There is a backup from just before the upgrade",
+    "why": "Once all members are upgraded, the backup may be the only rollback.",
+    "remedy": "Save a snapshot just before the upgrade. \"bench fix upgrade\" does this for you.",
+    "title": "A backup was saved just before the upgrade",
     "threshold": "{minutes} minutes",
-    "warns": "the backup of `--backup` is older than {minutes} minutes",
+    "warns": "the backup in `--backup` is older than {minutes} minutes",
     "limits": {
       "minutes": 60
     }

@@ -30,8 +30,8 @@ describe('a configuration', () => {
 
   it.each([
     ['--name a # mine', 'no comment within the command'],
-    ['\\ --name a', 'a backslash before a space keeps it'],
-    ['--pre-vote true --name a b', 'a switch takes its value after "="'],
+    ['\\ --name a', 'backslash'],
+    ['--pre-vote true --name a b', 'boolean flag'],
   ])('names the first word that is no flag in %j', async (words, wanted) => {
     const { findings } = await verdictOn(`services: { kv: { image: etcd, command: 'etcd ${words}' } }`, 'compose.yml');
     const evidence = findings.find(({ id }) => id === 'start')?.evidence ?? '';

@@ -60,7 +60,7 @@ it('a higher term counts more than a longer log', () => {
 
 it('one of three has more in its log than in its database, and proves nothing', () => {
   const { first, why } = told(directory('a', { applied: 99, commit: 99, revision: 9 }));
-  expect(first).toBe('WARNING a has the best data: revision 9, and 1 more write in its log');
+  expect(first).toBe('WARNING a has the best data: revision 9, and 1 more write in its WAL');
   expect(why).toContain('acknowledged writes may be missing');
 });
 
@@ -79,7 +79,7 @@ it.each([
 it('a log beside a damaged database still proves, or shows what is missing', () => {
   expect(told(directory('a'), directory('b', { lost: 'database' })).why).toContain('no acknowledged write is missing');
   expect(told(directory('a'), directory('b', { lost: 'database', ends: [107] })).why).toContain(
-    'it lacks 7 writes of the log of b',
+    'lacks 7 writes from the WAL of b',
   );
 });
 
@@ -92,13 +92,13 @@ it('after a power cut two databases are damaged, and the third is behind its raf
   const behind = { ...directory('a', { applied: 40 }), misfit: 'its database ends before its raft snapshot' };
   const { first, why } = told(behind, ...['b', 'c'].map((id) => directory(id, { lost: 'database' })));
   expect(first).toBe('WARNING the database of a has the best data: revision 40');
-  expect(why).toContain('it lacks 60 writes');
+  expect(why).toContain('lacks 60 writes');
 });
 
 it('two older copies are not started, because they could elect a leader', () => {
   const { first, why } = told(directory('a'), directory('b'), directory('c', { ends: [500], commit: 499 }));
   expect(first).toMatch(/^WARNING c has the best data/);
-  expect(why).toContain('a and b must be of an earlier time');
+  expect(why).toContain('a and b must be older');
 });
 
 it('a member that is far behind lacks at least what the newest log still has', () => {
@@ -107,10 +107,10 @@ it('a member that is far behind lacks at least what the newest log still has', (
 });
 
 it.each([
-  ['of different clusters', directory('b', { clusterId: 'c2' })],
-  ['separate ways', directory('b', { ends: [85, 88], commit: 88, voters: 'b' })],
-  ['separate ways', directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 })],
-])('nobody chooses between two that are %s', (words, other) => {
+  ['different clusters', directory('b', { clusterId: 'c2' })],
+  ['diverged', directory('b', { ends: [85, 88], commit: 88, voters: 'b' })],
+  ['diverged', directory('b', { first: 1, ends: [9], commit: 9, applied: 9, revision: 1e9 })],
+])('no directory is chosen: %s', (words, other) => {
   const { first, why } = told(directory('a', { first: 50 }), other);
   expect(first).toMatch(/^INCONCLUSIVE/);
   expect(why).toContain(words);

@@ -1,11 +1,13 @@
 /** What `bench check --upgrade-to` and `bench fix upgrade` make of evidence. test/peers/cli/upgrade*.test.ts have real clusters. */
 import { describe, expect, it } from 'vitest';
+import { unknownContent } from '../../src/bolt/snapshot.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 import type { ReplayEvidence, StoredList, UpgradeEvidence } from '../../src/collect/upgrade-evidence.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
 import { targetOf, wantedFor } from '../../src/checks/state/upgrade-route.ts';
+import { judgeUpgradeOfFiles } from '../../src/checks/upgrade/files-verdict.ts';
 import type { UpgradeSubject } from '../../src/checks/upgrade/subject.ts';
 import { judgeUpgrade } from '../../src/checks/upgrade/upgrade-verdict.ts';
 import { upgradeProcedure } from '../../src/fix/upgrade.ts';
@@ -56,14 +58,14 @@ it.each([
 ])('the target %s is %s', (text, target) => expect(targetOf(text!)).toBe(target));
 
 it.each([
-  ['3.4.23', '3.5', 'pass', 'may go to 3.5'],
-  ['3.5.1', '3.5.33', 'pass', 'may go to 3.5.33'],
-  ['3.5.33', '3.6', 'pass', 'may go to 3.6'],
+  ['3.4.23', '3.5', 'pass', 'upgraded to 3.5'],
+  ['3.5.1', '3.5.33', 'pass', 'upgraded to 3.5.33'],
+  ['3.5.33', '3.6', 'pass', 'upgraded to 3.6'],
   ['3.6.14 3.5.33 3.5.33', '3.6.14', 'pass', 'infra2 and infra3 run 3.5.33'],
-  ['3.6.14', '3.6', 'pass', 'all run 3.6 already'],
-  ['3.5.26', '3.6', 'warn', "etcd's guide asks for 3.5.32"],
-  ['3.5.33', '3.6.2', 'warn', 'Go to the newest 3.6'],
-  ['3.5.33 3.5.33 3.5.21', '3.6', 'fail', 'infra3 runs 3.5.21, and 3.6 needs 3.5.26'],
+  ['3.6.14', '3.6', 'pass', 'run 3.6.14 already'],
+  ['3.5.26', '3.6', 'warn', 'recommends 3.5.32'],
+  ['3.5.33', '3.6.2', 'warn', 'latest 3.6'],
+  ['3.5.33 3.5.33 3.5.21', '3.6', 'fail', 'infra3 runs 3.5.21, but 3.6 requires 3.5.26'],
   ['3.6.4', '3.7', 'fail', 'to 3.6.11 or a later 3.6, then to 3.7'],
   ['3.3.27', '3.7', 'fail', 'to 3.4, then to 3.5.32 or a later 3.5, then to 3.6.11 or a later 3.6, then to 3.7'],
   ['3.6.14', '3.5', 'fail', 'is a downgrade'],
@@ -84,7 +86,7 @@ it.each([
 
 it('has no raft snapshot written under 3.4, where the next probe undoes it', () => {
   const finding = findingOf(subjectOf(running('3.4.23'), '3.6', replays({ v2Requests: { QGET: 9 } })), 'replayed-log');
-  expect(finding).toMatchObject({ commands: [], remedy: expect.stringContaining('when all run 3.5') as string });
+  expect(finding).toMatchObject({ commands: [], remedy: expect.stringContaining('all members run 3.5') as string });
 });
 
 it('says of whom it has read nothing', () => {
@@ -92,9 +94,9 @@ it('says of whom it has read nothing', () => {
   const subject = subjectOf(running('3.5.33'), '3.6', { replays: some });
   const stored = found(subject.upgrade.stored!.value!.slice(0, 1));
   const { meaning, notes } = judgeUpgrade({ ...subject, upgrade: { ...subject.upgrade, stored } });
-  expect(meaning).toContain('nothing that was looked at');
+  expect(meaning).toContain('the checks that could run');
   expect(notes).toEqual(
-    ['a list of its own, and that of', 'raft snapshot of'].map(
+    ['member list of', 'Raft snapshot of'].map(
       (words) => expect.stringContaining(`${words} infra2 and infra3`) as string,
     ),
   );
@@ -130,15 +132,21 @@ describe.each<[string, (cluster: ClusterEvidence) => Partial<ClusterEvidence>]>(
 });
 
 it.each([
-  { what: "kubeadm's own flags", text: kubeadmPod, to: '3.7', status: 'pass', says: 'takes them' },
+  { what: "kubeadm's own flags", text: kubeadmPod, to: '3.7', status: 'pass', says: 'accepts every setting' },
   {
     what: 'a key',
     text: 'name: a\ndata-dir: /var/lib/etcd\nexperimental-compaction-batch-limit: 50\n',
     to: '3.7',
     status: 'warn',
-    says: 'is lost: 3.7 has --compaction-batch-limit',
+    says: 'ignored by 3.7: use --compaction-batch-limit',
   },
-  { what: 'a value', text: 'ETCD_V2_DEPRECATION=not-yet\n', to: '3.6', status: 'fail', says: 'ends the start of 3.6' },
+  {
+    what: 'a value',
+    text: 'ETCD_V2_DEPRECATION=not-yet\n',
+    to: '3.6',
+    status: 'fail',
+    says: 'prevents 3.6 from starting',
+  },
 ])('settings with $what: $status', async ({ text, to, status, says }) => {
   const configurations = (await launchesOf('etcd.conf', text, {})).map(settingsOf);
   const finding = findingOf({ ...subjectOf(running('3.5.33'), to), configurations }, 'upgrade-settings');
@@ -159,4 +167,69 @@ it('plans only what is left, and hands the leadership to a member that is new', 
     step.do === 'by-hand' ? step.where : step.do === 'move-leader' ? `to ${step.to.name}` : step.do,
   );
   expect(words).toEqual(['save', 'on infra2', 'to infra3', 'on infra1']);
+});
+
+describe('without a cluster', () => {
+  const { checkedAt } = healthy;
+  const statusesOf = ({ findings }: { readonly findings: readonly Finding[] }): Record<string, string> =>
+    Object.fromEntries(findings.map(({ id, status }) => [id, status]));
+  const nothing = { stored: null, replays: null, hasUsers: null };
+
+  it.each([
+    { text: 'etcd --name a', to: '3.6', verdict: 'PASS', route: 'skip', settings: 'pass' },
+    { text: 'etcd --name a --enable-v2', to: '3.6', verdict: 'FAIL', route: 'skip', settings: 'fail' },
+    {
+      text: 'docker run bitnami/etcd:3.5.21 etcd --name a',
+      to: '3.6',
+      verdict: 'FAIL',
+      route: 'fail',
+      settings: 'pass',
+    },
+    {
+      text: 'docker run bitnami/etcd:3.5.33 etcd --name a',
+      to: '3.6',
+      verdict: 'PASS',
+      route: 'pass',
+      settings: 'pass',
+    },
+    { text: 'docker run bitnami/etcd:3.5 etcd --name a', to: '3.6', verdict: 'PASS', route: 'skip', settings: 'pass' },
+  ])('$text to $to is $verdict', async ({ text, to, verdict, route, settings }) => {
+    const configurations = (await launchesOf('etcd.sh', `${text}\n`, {})).map(settingsOf);
+    const config = { checkedAt, name: 'etcd.sh', configurations, leftOut: null };
+    const answer = judgeUpgradeOfFiles({ checkedAt, config, upgrade: { ...nothing, to } });
+    expect(answer.verdict).toBe(verdict);
+    expect(statusesOf(answer)).toMatchObject({
+      'upgrade-route': route,
+      'upgrade-settings': settings,
+      'replayed-log': 'skip',
+    });
+    expect(answer.meaning).toMatch(/not checked: cluster health.*--endpoints/);
+  });
+
+  it('is inconclusive if no file could be judged', () => {
+    const backup = { checkedAt, backup: unseen('no snapshot'), contents: null };
+    expect(judgeUpgradeOfFiles({ checkedAt, backup, upgrade: { ...nothing, to: '3.6' } }).exitCode).toBe(4);
+  });
+
+  it.each([
+    { clusterVersion: '3.5', learners: 0, ports: [1, 2, 3], status: 'skip', trouble: undefined },
+    { clusterVersion: '3.5', learners: 1, ports: [1, 2, 3], status: 'warn', trouble: 'reverted-learners' },
+    { clusterVersion: '3.5', learners: 2, ports: [1, 2, 3], status: 'fail', trouble: 'reverted-learners' },
+    { clusterVersion: '3.6', learners: 2, ports: [1, 2, 3], status: 'skip', trouble: undefined },
+    { clusterVersion: '3.5', learners: 0, ports: [1, 2, 1], status: 'fail', trouble: 'former-members' },
+  ])('a backup of $clusterVersion with $learners learners and peers at $ports: $status', (each) => {
+    const { clusterVersion, learners, ports, status, trouble } = each;
+    const members = ports.map((port, i) => ({ id: `a${i}`, peerUrls: [`http://a:${port}`], isLearner: i < learners }));
+    const saved = { file: 'etcd.db', savedAt: checkedAt };
+    const file = found({ ...unknownContent, ...saved, hasHash: true, bytes: 4096, packing: null, unread: null });
+    const stored = found([{ from: { kind: 'backup', ...saved }, members } as const]);
+    const upgrade = { ...nothing, to: '3.6', stored, clusterVersion };
+    const { findings } = judgeUpgradeOfFiles({
+      checkedAt,
+      backup: { checkedAt, backup: file, contents: null },
+      upgrade,
+    });
+    const finding = findings.find(({ id }) => id === 'stored-members')!;
+    expect([finding.status, finding.trouble]).toEqual([status, trouble]);
+  });
 });

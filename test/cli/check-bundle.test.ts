@@ -69,9 +69,9 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
   });
 
   it.each([
-    ['4711', 'fail', 'initial-cluster-token: xxxxx: etcd wants text here: "xxxxx" with quotes'],
-    ['"4711"', 'pass', 'it takes all of them'],
-    ['[4711]', 'fail', 'initial-cluster-token: []: etcd wants text'],
+    ['4711', 'fail', 'initial-cluster-token: xxxxx: etcd expects a quoted string here: "xxxxx"'],
+    ['"4711"', 'pass', 'accepts every value'],
+    ['[4711]', 'fail', 'initial-cluster-token: []: etcd expects a quoted string'],
   ])('keeps the type of a token that it hides: %s', async (token, status, words) => {
     const config = await configOf(`name: a\ndata-dir: /d\ninitial-cluster-token: ${token}\n`);
     const { findings } = judgeEvidence(withoutSecrets(config));

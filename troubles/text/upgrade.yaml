@@ -40,7 +40,7 @@ files:
   noVersion: these files do not record the current etcd version
   noPatch: 'these files record only the minor version, {from}; {to} requires {from}.{patch} or later on every member'
   noBackup: no readable snapshot was given with --backup
-  noDirectory: only the data directory of a member has its WAL and Raft snapshot
+  noDirectory: the WAL and the Raft snapshot are read only on a member's host, with --endpoints local
   notCompared: '{file} stores {count} {count|member|members} ({peerUrls}), but there is no live member list to compare with'
   learners: '{file} stores {count} {count|learner|learners} ({peerUrls}); etcd 3.5 can store a promoted member as a learner'
   sharedUrls: '{file} stores more than one member with the peer URL {peerUrls}'

@@ -119,9 +119,9 @@ describe('k3s and rke2', () => {
     {
       arg: 'auto-compaction-retention=1',
       status: 'fail',
-      says: 'a.yaml:1: auto-compaction-retention=1: etcd wants a time such as 1h',
+      says: 'a.yaml:1: auto-compaction-retention=1: etcd expects a duration such as 1h',
     },
-    { arg: 'auto-compaction-retention=1h', status: 'warn', says: 'etcd 3.4 and 3.5 want --auto-compaction-mode' },
+    { arg: 'auto-compaction-retention=1h', status: 'warn', says: 'etcd 3.4 and 3.5 expect --auto-compaction-mode' },
   ])('write $arg into the file of etcd', async ({ arg, status, says }) => {
     const { findings } = await verdictOn(`etcd-arg: [${arg}]\n`, 'a.yaml');
     const finding = findings.find(({ id }) => id === 'auto-compaction');

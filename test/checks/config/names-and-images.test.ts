@@ -59,7 +59,7 @@ const kept: readonly Kept[] = [
     ),
     says: {
       'initial-cluster': 'couldn\'t find local name "--data-dir"',
-      start: 'kv.service:2: /d: etcd wants flags alone',
+      start: 'kv.service:2: /d: etcd expects only flags',
       'ignored-settings': 'nothing sets host, so systemd leaves it out',
     },
   },
@@ -94,9 +94,9 @@ const kept: readonly Kept[] = [
     path: 'kv.yaml',
     text: pods(`[etcd, --name=$(POD), ${kvMembers}, ${retention}]`, podName).replace(', { image: ui }', ''),
     says: {
-      'listen-urls': 'its container has a localhost of its own',
+      'listen-urls': 'outside its container',
       'initial-cluster': 'but missing from --initial-advertise-peer-urls=http://localhost:2380',
-      'advertised-urls': 'the member tells its peers http://localhost:2380',
+      'advertised-urls': 'the member advertises http://localhost:2380',
     },
   },
   {
@@ -107,25 +107,25 @@ const kept: readonly Kept[] = [
       podName,
       2,
     ),
-    says: { 'advertised-urls': 'all 2 are like that, so the cluster never forms' },
+    says: { 'advertised-urls': 'cannot bootstrap because all 2 replicas' },
   },
   {
     what: 'a StatefulSet has more pods than the list',
     path: 'kv.yaml',
     text: pods(`[etcd, ${kvMember}, ${kvMembers}, ${retention}]`, podName, 4),
-    says: { 'initial-cluster': 'has 4 replicas, and --initial-cluster is without kv-2 and kv-3' },
+    says: { 'initial-cluster': 'has 4 replicas, but --initial-cluster omits kv-2 and kv-3' },
   },
   {
     what: 'a StatefulSet has fewer pods than the list',
     path: 'kv.yaml',
     text: pods(`[etcd, ${kvMember}, ${kvMembers}, ${retention}]`, podName),
-    says: { 'initial-cluster': 'has 1 replica, and --initial-cluster has kv-1 too' },
+    says: { 'initial-cluster': 'has 1 replica, but --initial-cluster also lists kv-1' },
   },
   {
     what: 'a pod of a StatefulSet has another domain in the list',
     path: 'kv.yaml',
     text: pods(`[etcd, ${kvMember}, ${kvMembers.replace('kv-1.kv', 'kv-1.db')}, ${retention}]`, podName, 2),
-    says: { 'initial-cluster': 'the URL of kv-1 in --initial-cluster is unlike that of kv-0' },
+    says: { 'initial-cluster': 'the URL of kv-1 in --initial-cluster does not follow the pattern of kv-0' },
   },
   {
     what: 'something else fills in the number of pods',
@@ -143,13 +143,13 @@ const kept: readonly Kept[] = [
     what: 'the pods of a StatefulSet do not know each other',
     path: 'kv.yaml',
     text: pods(`[etcd, --name=$(POD), ${retention}]`, podName, 3),
-    says: { 'initial-cluster': '3 are started, each as a cluster of its own' },
+    says: { 'initial-cluster': '3 replicas starts its own' },
   },
   {
     what: 'no shell takes the command of a pod apart',
     path: 'kv.yaml',
     text: pods(`["etcd --name a", ${retention}]`),
-    says: { start: 'each of its flags in an entry of its own (exec: "etcd --name a": executable file not found' },
+    says: { start: 'separate argument (exec: "etcd --name a": executable file not found' },
   },
   {
     what: 'no shell reads a unit',
@@ -164,7 +164,7 @@ const kept: readonly Kept[] = [
     what: 'a command has several words where no shell reads it',
     path: 'kv.service',
     text: unit(`ExecStart=/bin/etcd --name $(hostname -s) ${retention}`),
-    says: { 'known-flags': 'no command for a shell', 'ignored-settings': 'systemd runs no shell' },
+    says: { 'known-flags': 'command substitution', 'ignored-settings': 'systemd runs no shell' },
   },
   {
     what: 'a shell reads the unit that it writes',
@@ -182,21 +182,21 @@ const kept: readonly Kept[] = [
     what: 'Terraform reads the units of a machine before it starts',
     path: 'kv.ign',
     text: JSON.stringify({ systemd: { units: [{ name: 'etcd.service', dropins: [{ name: 'a.conf', contents }] }] } }),
-    says: { 'open-ports': 'https://${ip}:2380 asks for no certificate' },
+    says: { 'open-ports': 'https://${ip}:2380 requires no client certificate' },
   },
   {
     what: 'variables have the names of flags',
     path: 'kv.sh',
     text: `docker run --net host -v /d:/var/lib/etcd -e NAME=kv1 -e initial-cluster=kv1=http://kv1:2380 etcd etcd ${retention}\n`,
     says: {
-      'ignored-settings': 'NAME sets nothing: the variable of --name is ETCD_NAME; kv.sh:1: initial-cluster sets',
+      'ignored-settings': '--name is ETCD_NAME; kv.sh:1: initial-cluster has no effect',
     },
   },
   {
     what: 'a variable had another name in etcd 2',
     path: 'etcd.conf',
     text: 'ETCD_NAME=a\nETCD_CA_FILE=/ca.crt\n',
-    says: { 'known-flags': 'etcd.conf:2: ETCD_CA_FILE is ignored: etcd has ETCD_TRUSTED_CA_FILE' },
+    says: { 'known-flags': 'etcd.conf:2: ETCD_CA_FILE is ignored: did you mean ETCD_TRUSTED_CA_FILE' },
   },
   {
     what: 'ETCD_VERSION stops an etcd 3.4',
@@ -214,7 +214,7 @@ const kept: readonly Kept[] = [
     what: 'a key stands in the wrong group',
     path: 'etcd.yml',
     text: 'name: a\nauto-compaction-mode: periodic\nauto-compaction-retention: 1h\npeer-transport-security: { peer-client-cert-auth: true }\n',
-    says: { 'known-flags': 'ignored: etcd has peer-transport-security.client-cert-auth' },
+    says: { 'known-flags': 'ignored: did you mean peer-transport-security.client-cert-auth' },
   },
   {
     what: 'a part of a unit leaves the name to the machine',
@@ -299,21 +299,21 @@ const kept: readonly Kept[] = [
     path: 'kv.sh',
     text: `docker run -v /d:/var/lib/etcd etcd etcd --name a ${retention} ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
     says: {
-      'advertised-urls': 'leads others to their own machine',
-      'listen-urls': 'http://localhost:2379 only, and its container has',
+      'advertised-urls': 'connect to their own host',
+      'listen-urls': 'only on http://localhost:2379, which',
     },
   },
   {
     what: 'a published port leads to a container where etcd listens at localhost',
     path: 'compose.yml',
     text: 'services: { kv: { image: etcd, command: --auto-compaction-retention=1, volumes: [/var/lib/etcd], ports: [2379:2379] } }',
-    says: { 'listen-urls': 'http://localhost:2379 only' },
+    says: { 'listen-urls': 'only on http://localhost:2379' },
   },
   {
     what: 'the unit may set what a file of variables needs',
     path: 'kv.env',
     text: 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\n',
-    says: { 'listen-urls': 'ETCD_ADVERTISE_CLIENT_URLS is not in this file' },
+    says: { 'listen-urls': 'ETCD_ADVERTISE_CLIENT_URLS is not set in this file' },
   },
   {
     what: 'k3s writes the file of its etcd',

@@ -44,7 +44,7 @@ describe('settings in plain sight', () => {
     );
     expect(failed!.verdict).toBe('PASS');
     expect(missing!.findings.find(({ id }) => id === 'start')!.evidence).toContain(
-      'kv.txt:2: /opt/etcd: systemd wants a program',
+      'kv.txt:2: /opt/etcd: systemd expects an executable',
     );
     const bare = 'Process: 7 ExecStart=/opt/etcd (code=exited, status=203/EXEC)\n';
     expect(await verdictOn(bare, 'kv.txt')).toMatchObject({ verdict: 'FAIL' });
@@ -55,7 +55,7 @@ describe('settings in plain sight', () => {
     const { verdict, findings } = await verdictOn(text, 'kv.nomad');
     expect(verdict).toBe('FAIL');
     expect(findings.find(({ id }) => id === 'start')!.evidence).toContain(
-      'kv.nomad:3: --quota-backend-bytes=8G: etcd wants a whole number',
+      'kv.nomad:3: --quota-backend-bytes=8G: etcd expects an integer',
     );
   });
 });

@@ -54,27 +54,27 @@ describe('a systemd unit', () => {
       path: `${folder}/kv.service`,
       program: '/opt/etcd',
       files: machine,
-      says: '/opt/etcd: systemd wants a program there',
+      says: '/opt/etcd: systemd expects an executable',
     },
     // A copy of its settings, and a unit for another machine.
     { path: `${folder}/kv.service`, program: '/opt/etcd', files: {}, says: null },
     { path: 'kv.service', program: '/opt/etcd', files: machine, says: null },
     { path: 'kv.service', program: 'etcd', files: {}, says: null },
-    { path: 'kv.service', program: './etcd', files: {}, says: './etcd: systemd wants the whole path' },
+    { path: 'kv.service', program: './etcd', files: {}, says: './etcd: systemd expects an absolute path' },
     {
       path: 'kv.service',
       program: 'GOMAXPROCS=2 /bin/etcd',
       files: {},
-      says: 'GOMAXPROCS=2: systemd wants the whole path',
+      says: 'GOMAXPROCS=2: systemd expects an absolute path',
     },
     { path: 'kv.service.j2', program: './etcd', files: {}, says: null },
-    { path: 'kv.service', program: '/bin/sh -c "exec etcd', files: {}, says: 'systemd wants an end for each quote' },
+    { path: 'kv.service', program: '/bin/sh -c "exec etcd', files: {}, says: 'systemd expects balanced quotes' },
     { path: 'kv.service', program: `/usr/bin/env A="it's \\"a\\"" etcd`, files: {}, says: null },
   ])('starts no program: $path, $program', async ({ path, program, files, says }) => {
     const { findings } = await verdictOn(unit(`ExecStart=${program} --name a`), path, files);
     const { status, evidence } = findings.find(({ id }) => id === 'start')!;
     expect(status).toBe(says === null ? 'pass' : 'fail');
-    expect(evidence).toContain(says ?? 'it takes all of them');
+    expect(evidence).toContain(says ?? 'accepts every value');
   });
 
   it('asks for a script that is not here', async () => {

@@ -114,9 +114,9 @@ it.concurrent(
       bundle,
     ]);
     expect(meaning).toMatch(
-      /; its backup restores in .*s with etcd 3\.4\.\d+: 12 keys, the newest of 2021-03-04 03:00:12 UTC$/,
+      /; its backup restores in .*s with etcd 3\.4\.\d+: 12 keys, the newest from 2021-03-04 03:00:12 UTC$/,
     );
-    expect(told).toMatch(/^pass: restores in .*; all are as in the file$/);
+    expect(told).toMatch(/^pass: restores in .*; all keys match the file$/);
     expect(restore).toMatchObject({ outcome: 'restored', keys: 12, isSame: true, alarms: [] });
     expect(JSON.parse((await bench('check', bundle, '--json')).stdout)).toMatchObject({ meaning, restore });
   },
@@ -128,11 +128,14 @@ it.concurrent(
     const TMPDIR = mkdtempSync(join(folder, 'untouched-'));
     const before = statSync(TMPDIR).mtimeMs;
     const cut = written('cut.db', readFileSync(snapshot).subarray(0, 40_000));
-    expect(await tried([cut], { TMPDIR })).toMatchObject({ verdict: 'FAIL', told: 'skip: not tried: it is damaged' });
+    expect(await tried([cut], { TMPDIR })).toMatchObject({
+      verdict: 'FAIL',
+      told: 'skip: no test restore: it is damaged',
+    });
 
     const other = await startEtcd();
     const ofOther = await tried([snapshot, '--endpoints', other.url], { TMPDIR }).finally(() => other.stop());
-    expect(ofOther.told).toBe('skip: not tried: it is of another cluster');
+    expect(ofOther.told).toBe('skip: no test restore: it is of another cluster');
 
     const sparse = written('sparse.db', readFileSync(snapshot).subarray(0, -32));
     const { blocks, bsize } = statfsSync(temporary);
@@ -173,7 +176,7 @@ it('fails if the server returns another value than the file has', async () => {
   const restoresOther = `[ $1 = version ] || { shift 3; set -- snapshot restore ${other} "$@"; }; exec ${realEtcdctl} "$@"`;
   expect(await tried([snapshot], pathWith({ etcdctl: restoresOther, etcd: `exec ${realEtcd} "$@"` }))).toMatchObject({
     verdict: 'FAIL',
-    told: expect.stringMatching(/returns other keys, values or revisions than the file has$/) as string,
+    told: expect.stringMatching(/returns keys, values or revisions that differ from the file$/) as string,
   });
 });
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFile, mkdtemp, readdir, readFile, rm, truncate, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type BackupEvidence, gatherBackup } from '../../../src/collect/backup.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
@@ -53,7 +53,7 @@ async function checked(...args: readonly string[]): Promise<Record<string, strin
 it('knows how far a whole one is behind its cluster', async () => {
   expect(await checked(folder, '--endpoints', etcd.url)).toEqual({
     age: `pass: ${snapshot} is 0 minutes old`,
-    integrity: expect.stringMatching(/^pass: .* KiB, and its sha256 fits$/) as string,
+    integrity: expect.stringMatching(/^pass: .* KiB, and its sha256 matches$/) as string,
     revision: 'pass: 5 revisions behind the cluster',
   });
 });
@@ -116,7 +116,7 @@ it('knows the members of releases 3.4 and 3.5, and a backup of etcd v2', async (
   await newer.stop();
   expect((await gatherBackup(snapshot)).value?.peerUrls).toEqual([etcd.peerUrl]);
   expect((await checked(file, '--endpoints', etcd.url))['revision']).toBe(
-    `warn: ${file} is of another cluster: none of its members (${newer.peerUrl}) is in this one`,
+    `warn: ${file} is from another cluster: none of its members (${newer.peerUrl}) belongs to this cluster`,
   );
   expect((await gatherBackup(`${folder}/v2`)).value?.damage).toMatch(/as a backup of etcd v2$/);
   await Promise.all([rm(file), rm(`${folder}/v2`, { recursive: true })]);
@@ -144,4 +144,38 @@ it('misses one in a folder without any', async () => {
   const empty = await mkdtemp(join(folder, 'empty-'));
   await writeFile(join(empty, 'notes.txt'), 'none yet');
   expect((await checked(empty))['age']).toBe(`fail: ${empty} holds no snapshot (*.db)`);
+});
+
+describe('--upgrade-to without a cluster', () => {
+  async function upgrading(to: string, ...args: readonly string[]) {
+    const { stdout, stderr, code } = await bench('check', '--json', '--upgrade-to', to, ...args);
+    expect(stderr).toBe('');
+    const { findings, meaning } = JSON.parse(stdout) as CheckVerdict;
+    return { code, meaning, ...Object.fromEntries(findings.map(({ id, status }) => [id, status])) };
+  }
+
+  it('judges a snapshot of 3.4, and names what was not checked', async () => {
+    const passed = await upgrading('3.5', '--backup', snapshot);
+    expect(passed).toMatchObject({
+      code: 0,
+      'upgrade-route': 'pass',
+      'upgrade-users': 'pass',
+      'backup-integrity': 'pass',
+    });
+    expect(passed.meaning).toMatch(/not checked: cluster health and the configuration .*--endpoints/);
+    expect(await upgrading('3.6', '--backup', snapshot)).toMatchObject({
+      code: 1,
+      'upgrade-route': 'fail',
+      'replayed-log': 'skip',
+    });
+  });
+
+  it('judges a snapshot with a configuration, and so does its bundle', async () => {
+    const [script, bundle] = [join(folder, 'start.sh'), join(folder, 'upgrade.tar.gz')];
+    await writeFile(script, 'etcd --name a --logger=capnslog\n');
+    const failed = await upgrading('3.5', '--backup', snapshot, '--config', script, '--bundle', bundle);
+    expect(failed).toMatchObject({ code: 1, 'upgrade-route': 'pass', 'upgrade-settings': 'fail' });
+    expect(JSON.parse((await bench('check', bundle, '--json')).stdout)).toMatchObject({ meaning: failed.meaning });
+    await Promise.all([rm(script), rm(bundle)]);
+  });
 });

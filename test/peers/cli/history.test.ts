@@ -152,7 +152,7 @@ it('the revision went back, as Prometheus and a newer backup tell', async () => 
   expect(causes[0]?.words).toMatch(/^the revision went back from 10 to 2, seen at .*: the cluster was restored/);
   expect(findings.find(({ id }) => id === 'backup-revision')).toMatchObject({
     status: 'warn',
-    evidence: expect.stringMatching(/newer\.db, which is 8 revisions ahead of it/) as unknown,
+    evidence: expect.stringMatching(/newer\.db is 8 revisions ahead/) as unknown,
   });
 });
 

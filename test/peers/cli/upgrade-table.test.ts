@@ -36,26 +36,31 @@ const rows = [
     cause: 'reverted-learners',
     says: /infra2 and infra3 are stored as learners/,
   },
-  { ...formerMembers, id: 'stored-members', cause: 'former-members', says: /3 members more than listed are stored/ },
+  {
+    ...formerMembers,
+    id: 'stored-members',
+    cause: 'former-members',
+    says: /3 stored members are not in the live list/,
+  },
   {
     ...movedPeers,
     id: 'stored-members',
     cause: 'old-peer-urls',
-    says: /infra1 is stored with http\S+, and listed with http/,
+    says: /infra1 is stored with http\S+ but listed with http/,
   },
   {
     ...healthOf34,
     id: 'replayed-log',
     cause: 'old-api-entry',
-    says: /the log has \d+ reads? of API v2 \(each GET of \/health/,
+    says: /the WAL has \d+ v2 API reads? \(every GET \/health/,
   },
   {
     ...startOf35,
     id: 'replayed-log',
     cause: 'old-entry',
-    says: /the log has \d+ requests of API v2 \(each start of 3\.5/,
+    says: /the WAL has \d+ internal v2 API requests \(3\.5/,
   },
-  { ...keysOfV2, id: 'v2-keys', cause: 'old-api', says: /1 top-level key of API v2/ },
+  { ...keysOfV2, id: 'v2-keys', cause: 'old-api', says: /1 top-level v2 key/ },
 ].filter(({ row }) => wanted.includes(row));
 
 async function look({ members: [first], user }: RollingCluster, to: string): Promise<CheckVerdict> {
@@ -89,9 +94,9 @@ async function rehearseOn(cluster: RollingCluster, to: Release): Promise<Rehears
 }
 
 /** Does what the finding says, and nothing else. */
-async function follow({ remedy, commands }: Finding, cluster: RollingCluster, input = ''): Promise<void> {
+async function follow({ id, remedy, commands }: Finding, cluster: RollingCluster, input = ''): Promise<void> {
   if (remedy!.startsWith('Upgrade all members to 3.5.32 or a later 3.5.')) await cluster.roll(etcd35Late);
-  if (remedy!.includes('delete them at a member of 3.5 with --enable-v2')) {
+  if (id === 'v2-keys') {
     await cluster.restart(cluster.members[0]!, undefined, ['--enable-v2']);
     await fetch(`${cluster.members[0]!.url}/v2/keys/flannel`, { method: 'DELETE' });
   }

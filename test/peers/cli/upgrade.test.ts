@@ -41,8 +41,8 @@ describe.concurrent('the look', () => {
     const [backup, bundle] = [join(cluster.folder, 'backup.db'), join(cluster.folder, 'bundle.tar.gz')];
     await eventually(() => cluster.etcdctl(['snapshot', 'save', backup]));
     const { code, stdout } = await passing(() => bench(...words(), '--all', '--backup', backup, '--bundle', bundle));
-    expect(flat(stdout)).toMatch(/^PASS nothing stands in the way of 3\.6: 3 members of etcd 3\.5\.33/);
-    expect(flat(stdout)).toMatch(/pass replayed-log: .* since a raft snapshot that is \d+ minutes? old/);
+    expect(flat(stdout)).toMatch(/^PASS nothing blocks the upgrade to 3\.6: 3 members of etcd 3\.5\.33/);
+    expect(flat(stdout)).toMatch(/pass replayed-log: .* since a Raft snapshot that is \d+ minutes? old/);
     expect(stdout).toContain(`next: bench fix upgrade --to 3.6 --endpoints ${cluster.members[0]!.url}`);
     expect(code).toBe(0);
     expect((await bench('check', bundle, '--all')).stdout).toBe(stdout);
@@ -52,9 +52,9 @@ describe.concurrent('the look', () => {
     `on another machine reads snapshots, and says what it has not read${isRefused ? ': unshare is refused here' : ''}`,
     async () => {
       const text = flat((await fromElsewhere()).stdout);
-      expect(text).toContain('PASS nothing that was looked at stands in the way');
-      expect(text).toMatch(/It has read snapshots of infra1 \(\d+(\.\d+)? KiB\)/);
-      expect(text).toContain('skip replayed-log: the log and the raft snapshot of no member');
+      expect(text).toContain('PASS the checks that could run found nothing');
+      expect(text).toMatch(/was read from snapshots of infra1 \(\d+(\.\d+)? KiB\)/);
+      expect(text).toContain("skip replayed-log: no member's WAL");
     },
   );
 
@@ -65,8 +65,8 @@ describe.concurrent('the look', () => {
       await eventually(() => cluster.etcdctl(['snapshot', 'save', file]));
       await writeFile(`${file}.gz`, gzipSync(await readFile(file)));
       const text = flat((await fromElsewhere('--backup', `${file}.gz`)).stdout);
-      expect(text).toContain(`pass stored-members: the same as listed, in ${file}.gz`);
-      expect(text).not.toContain('It has read');
+      expect(text).toContain(`pass stored-members: the stored member list matches the live one in ${file}.gz`);
+      expect(text).not.toContain('was read from');
     },
   );
 
@@ -76,15 +76,17 @@ describe.concurrent('the look', () => {
     const { findings } = JSON.parse((await bench(...words(), '--json', '--config', unit)).stdout) as CheckVerdict;
     const { status, evidence } = findings.find(({ id }) => id === 'upgrade-settings')!;
     expect(status).toBe('fail');
-    expect(evidence).toMatch(/service:3: --enable-v2\S* ends the start of 3\.6.*service:2: ETCD_PROXY=off is lost/);
+    expect(evidence).toMatch(
+      /service:3: --enable-v2\S* prevents 3\.6 from starting.*service:2: ETCD_PROXY=off is ignored/,
+    );
   });
 });
 
 it.each([
   ['check --upgrade-to 3.6', '--upgrade-to needs --endpoints'],
-  ['check --endpoints 127.0.0.1:1 --upgrade-to latest', '--upgrade-to latest is no version of etcd'],
+  ['check --endpoints 127.0.0.1:1 --upgrade-to latest', '--upgrade-to latest is not a supported'],
   ['check --endpoints 127.0.0.1:1 --upgrade-to 3.6 --every 5s', '--upgrade-to is for one look'],
-  ['fix upgrade --endpoints 127.0.0.1:1', 'to which version?'],
+  ['fix upgrade --endpoints 127.0.0.1:1', 'target version is missing'],
   ['fix upgrade --endpoints 127.0.0.1:1 --to 3.6 --wait soon', '--wait soon is no time to wait'],
   ['fix defrag --endpoints 127.0.0.1:1 --to 3.6', '--to is for bench fix upgrade'],
 ])('bench %s is refused', async (words, says) => {
@@ -128,7 +130,7 @@ class Guide {
 describe('bench fix upgrade', { timeout: 300_000 }, () => {
   it('refuses a step over two releases', async () => {
     const { code, stderr } = await bench('fix', 'upgrade', '--to', '3.7', '--yes', '--endpoints', cluster.endpoints);
-    expect(flat(stderr)).toContain('more than one minor release before 3.7');
+    expect(flat(stderr)).toContain('more than one minor version behind 3.7');
     expect(code).toBe(2);
   });
 

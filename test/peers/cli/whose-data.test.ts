@@ -125,7 +125,7 @@ it.concurrent.for([etcd34, etcd35, etcd37])(
       );
       const before = readFileSync(segment);
       expect((await check(best)).meaning).toMatch(
-        /has the best data: revision [\d,]+, and [\d,]+ more writes? in its log$/,
+        /has the best data: revision [\d,]+, and [\d,]+ more writes? in its WAL$/,
       );
       expect(await restore(site, best.dataDir)).toMatch(/acknowledged writes may be missing[^]*Nothing was changed/i);
       expect(readdirSync(site.folder)).toEqual([]);
