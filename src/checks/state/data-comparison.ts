@@ -1,9 +1,9 @@
 /**
- * Which members hold the same data, and which one does not: a pure function of the evidence. etcd's own alarm CORRUPT does not
- * tell: it names a healthy follower when the leader is the odd one, and after some restarts a member that is all right.
+ * Which members have the same data, and which differ. The CORRUPT alarm does not show that: it names a healthy follower when the
+ * leader differs, and a healthy member after some restarts.
  *
- * A majority proves who is many, not who is right. Two members that lost their disks make a new, empty cluster if they are started
- * with `--initial-cluster-state=new`, and only the odd one has the data. So nobody is odd who has keys that the majority lacks.
+ * A majority does not prove whose data is right. Two members that lost their disks form a new, empty cluster if they are started
+ * with `--initial-cluster-state=new`, and only the third has the data. So a member with keys that the majority lacks is never `odd`.
  */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { hasEqualData, hasOtherData } from '../../collect/other-data.ts';
@@ -11,9 +11,9 @@ import { hasEqualData, hasOtherData } from '../../collect/other-data.ts';
 export interface DataComparison {
   /** The voters with equal data, if they are a majority of all voters and have every key; otherwise none. */
   readonly agreeing: readonly MemberEvidence[];
-  /** The voters whose data differ from those of the agreeing ones. These have all their keys. */
+  /** The voters whose data differs from that of the agreeing ones, which have all their keys. */
   readonly odd: readonly MemberEvidence[];
-  /** Voters that differ from another one. If none is odd, nobody can say which of them is right. */
+  /** Voters that differ from another one. If none is odd, it is unknown which of them is right. */
   readonly differing: readonly MemberEvidence[];
 }
 
@@ -31,8 +31,8 @@ export function compareData({ members, keySets }: Compared): DataComparison {
 }
 
 /**
- * Whether the others were seen to have all its keys, and some since the same revision: else they were written anew, with other values.
- * Bundles of older releases do not have the keys.
+ * Whether the others have all its keys, and share at least one at the same revision: otherwise the keys were rewritten with other
+ * values. Bundles of older versions have no key sets.
  */
 function hasNoOwnKeys(
   { id }: MemberEvidence,

@@ -1,14 +1,14 @@
 /**
- * How each member is, from what it says itself and what the others see of it: a pure function of the evidence. No single
- * witness is enough. A member may be out of reach for this machine and work, or answer here and be cut off from the others.
+ * The state of each member, from its own responses and from what its peers report. Neither source is enough alone: a member may
+ * be unreachable from this host but healthy, or respond here but be partitioned from its peers.
  */
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 
 /**
- * `up`: it answers. `unreached`: it does not answer this machine, and other members reach it. `hangs`: it takes connections,
- * and neither this machine nor another member hears it. `down`: nobody hears it. `unstarted`: it was added and never
- * started. `unknown`: it does not answer, and no other member tells whether it runs.
+ * `up`: it responds. `unreached`: it is unreachable from this host, but its peers reach it. `hangs`: it accepts connections, but
+ * responds neither to this host nor to its peers. `down`: nobody reaches it. `unstarted`: it was added but never started.
+ * `unknown`: it does not respond, and no peer reports whether it is running.
  */
 export type MemberState = 'up' | 'unreached' | 'hangs' | 'down' | 'unstarted' | 'unknown';
 
@@ -20,15 +20,15 @@ export function memberState(member: MemberEvidence, { members }: Pick<ClusterEvi
   const isSilent = views.some(({ heard, connected }) => heard === false || !connected);
   if (isSilent) return member.takesConnections === true ? 'hangs' : 'down';
   if (views.length > 0 && member.takesConnections === true && isMissingVote(member, members)) return 'hangs';
-  // Followers do not hear each other, but lose the connection within moments when a process ends. One that stands still keeps it,
-  // and so does one beyond a broken network: with that one there would be a leader.
+  // Followers exchange no messages, but lose the connection within moments when a process exits. A paused member keeps its
+  // connections, and so does a partitioned one. If either were healthy, there would be a leader.
   const isConnected = views.length > 0 && member.takesConnections !== true && leaderOf(members) !== null;
   return isConnected ? 'unreached' : 'unknown';
 }
 
 /**
- * Whether those that answer would have a leader if this member ran, because it would complete their majority. Without a
- * majority it may only wait for one: see `isWaiting`.
+ * Whether this member would complete a quorum, so that there would be a leader if it were healthy. Without quorum it may merely
+ * be waiting: see `isWaiting`.
  */
 function isMissingVote(member: MemberEvidence, members: readonly MemberEvidence[]): boolean {
   const voters = members.filter(({ isLearner }) => !isLearner);
@@ -36,18 +36,18 @@ function isMissingVote(member: MemberEvidence, members: readonly MemberEvidence[
   return leaderOf(members) === null && able.length > voters.length / 2;
 }
 
-/** It runs, and after its start it answers no client until there is a leader. */
+/** After startup, etcd serves no client until there is a leader. */
 export function isWaiting(member: MemberEvidence, { members }: Pick<ClusterEvidence, 'members'>): boolean {
   const isRunning = memberState(member, { members }) === 'unreached';
   return isRunning && member.takesConnections === true && leaderOf(members) === null;
 }
 
-/** Its peer port answers, so it does not stand still. With users on, a member that is cut off answers no client that has a token. */
+/** Its peer port responds, so it is not paused. With authentication enabled, a partitioned member serves no client with a token. */
 export function isAwake({ clockAheadMs, certificates }: MemberEvidence): boolean {
   return clockAheadMs.value !== null || certificates.some(({ port }) => port === 'peer');
 }
 
-/** Whether another server answers in its place, such as itself after it was started as a new cluster. */
+/** Whether another server responds in its place, for example after it was restarted as a new cluster. */
 export function isDisplaced(
   { id, status }: MemberEvidence,
   { outsiders }: Pick<ClusterEvidence, 'outsiders'>,
@@ -55,7 +55,7 @@ export function isDisplaced(
   return status.value === null && outsiders.some(({ listedAs }) => listedAs === id);
 }
 
-/** What other members see of this one. Followers do not hear each other, so their silence says nothing. */
+/** What its peers report about this member. Followers exchange no messages, so silence between them means nothing. */
 export function viewsOf(
   member: MemberEvidence,
   members: readonly MemberEvidence[],
@@ -76,7 +76,7 @@ export function viewsOf(
 export function isOutOfReach(member: MemberEvidence, evidence: Pick<ClusterEvidence, 'members'>): boolean {
   const { members } = evidence;
   const hasLeader = leaderOf(members) !== null;
-  // A member that is cut off reaches nobody, which says nothing about the others.
+  // A partitioned member reaches nobody, which says nothing about the others.
   const views = viewsOf(member, members).filter(({ by }) => !hasLeader || statusOf(by)?.leaderId !== null);
   return runs(member, evidence) && views.length > 0 && views.every(({ connected }) => !connected);
 }
@@ -86,7 +86,7 @@ export function otherTls({ peerPortHasTls = null, peerUrls: [url = ''] }: Member
   return peerPortHasTls === url.startsWith('https:') ? null : peerPortHasTls;
 }
 
-/** It answers, or another member hears it. */
+/** It responds, or a peer receives its messages. */
 export function runs(member: MemberEvidence, evidence: Pick<ClusterEvidence, 'members'>): boolean {
   return ['up', 'unreached'].includes(memberState(member, evidence));
 }
@@ -96,14 +96,14 @@ export interface QuorumState {
   readonly voters: readonly MemberEvidence[];
   /** The voters that run. */
   readonly alive: readonly MemberEvidence[];
-  /** The voters that run and are not cut off: with a leader, those that follow it. */
+  /** The voters that are running and not partitioned: with a leader, those that follow it. */
   readonly voting: readonly MemberEvidence[];
-  /** The voters of which nobody can say whether they run. */
+  /** The voters whose state is unknown. */
   readonly unknown: readonly MemberEvidence[];
   /** The quorum: how many voters a write needs. */
   readonly majority: number;
   readonly leader: MemberEvidence | null;
-  /** How many more voters may fail, whichever they are, before there is no majority; -1 if there is none now. */
+  /** How many more voters may fail, whichever they are, before quorum is lost; -1 if it is lost already. */
   readonly lossesLeft: number;
 }
 
@@ -117,7 +117,7 @@ export function quorumStateOf(evidence: Pick<ClusterEvidence, 'members'>): Quoru
     const status = statusOf(member);
     return leader === null || status === null || status.leaderId === leader.id;
   });
-  // Two members that are out of reach can only meet at one that is not.
+  // Two members with unreachable peer URLs can communicate only through one that is reachable.
   const hubs = voting.filter((member) => !isOutOfReach(member, evidence));
   const surely = hubs.length === 0 ? voting.length - majority : Math.min(voting.length - majority, hubs.length - 1);
   const lossesLeft = voting.length + unknown.length < majority ? -1 : Math.max(0, surely);
@@ -125,8 +125,8 @@ export function quorumStateOf(evidence: Pick<ClusterEvidence, 'members'>): Quoru
 }
 
 /**
- * Whether voters that nobody here reaches may work, beyond a broken network: they would be a majority with a leader of its own. A
- * machine that takes or refuses connections is in reach.
+ * Whether the unreachable voters could be a quorum with its own leader, behind a network partition. A host that accepts or
+ * refuses connections is reachable.
  */
 export function mayWorkApart(evidence: Pick<ClusterEvidence, 'members'>): boolean {
   const { voters, leader, majority } = quorumStateOf(evidence);
@@ -139,19 +139,19 @@ export function mayWorkApart(evidence: Pick<ClusterEvidence, 'members'>): boolea
   return leader === null && far.length >= majority;
 }
 
-/** Without it every command hangs that changes something: compact, alarm disarm, member remove. */
+/** Without quorum, every command that changes state hangs: compact, alarm disarm, member remove. */
 export function hasMajority(evidence: Pick<ClusterEvidence, 'members'>): boolean {
   const { leader, alive, majority } = quorumStateOf(evidence);
   return leader !== null && alive.length >= majority;
 }
 
-/** The voters that do not run, if writes stop as soon as one more ends. */
+/** The voters that are down, if one more failure would lose quorum. */
 export function missedMembers(evidence: ClusterEvidence): readonly MemberEvidence[] {
   const { voters, alive, majority } = quorumStateOf(evidence);
   return alive.length > majority ? [] : voters.filter((member) => !alive.includes(member));
 }
 
-/** The one that the newest term has, also if it does not answer this machine. */
+/** The leader of the newest term, even if it is unreachable from this host. */
 function leaderOf(members: readonly MemberEvidence[]): MemberEvidence | null {
   const views = members.flatMap((member) => statusOf(member) ?? []);
   const newest = Math.max(...views.filter(({ leaderId }) => leaderId !== null).map(({ term }) => term));
@@ -164,7 +164,7 @@ export function nameWithId({ members }: Pick<ClusterEvidence, 'members'>, id: st
   return members.find((member) => member.id === id)?.name ?? id;
 }
 
-/** Of all members that answer; 0 if none does. */
+/** Of all members that respond; 0 if none does. */
 export function highestRevision({ members }: Pick<ClusterEvidence, 'members'>): number {
   return Math.max(0, ...members.map((member) => statusOf(member)?.revision ?? 0));
 }

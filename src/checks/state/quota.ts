@@ -1,4 +1,4 @@
-/** Each member's own quota. etcd refuses every write in the cluster as soon as one member has reached its own. */
+/** Each member's own quota. etcd rejects every write in the cluster as soon as one member has reached its own. */
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 
@@ -17,14 +17,14 @@ export function quotaShareOf(member: MemberEvidence): number | null {
   return quota === null || status === null ? null : status.dbSizeBytes / quota;
 }
 
-/** etcd refuses every put, because a member has reached its quota. */
+/** etcd rejects every put, because a member has reached its quota. */
 export function isOutOfSpace({ alarms }: Pick<ClusterEvidence, 'alarms'>): boolean {
   return alarms.value?.some(({ name }) => name === 'NOSPACE') === true;
 }
 
 /**
- * The alarm is still raised, and there is room: somebody compacted and defragmented, and etcd never disarms an alarm by
- * itself. False if it is not known how full a member is, or if one that raised the alarm does not answer.
+ * The alarm is still raised, although there is free space: somebody compacted and defragmented, and etcd never disarms an alarm by
+ * itself. False if it is not known how full a member is, or if one that raised the alarm does not respond.
  */
 export function isAlarmLeft(evidence: Pick<ClusterEvidence, 'alarms' | 'members'>): boolean {
   const raisedBy = evidence.alarms.value?.flatMap(({ name, memberId }) => (name === 'NOSPACE' ? [memberId] : [])) ?? [];
@@ -40,7 +40,7 @@ export interface SmallQuota {
   readonly othersBytes: number;
 }
 
-/** Null unless smaller quotas are the only reason why members are nearly full: room in the database would not last. */
+/** Null unless smaller quotas are the only reason why members are nearly full: reclaimed space would not last. */
 export function smallQuota({ members }: Pick<ClusterEvidence, 'members'>): SmallQuota | null {
   const quotas = members.flatMap((member) => quotaOf(member) ?? []);
   const othersBytes = Math.max(...quotas);
@@ -51,20 +51,20 @@ export function smallQuota({ members }: Pick<ClusterEvidence, 'members'>): Small
 }
 
 export interface LargeFiles {
-  /** The members that are full, though others have room for the same data. */
+  /** The members that are full, although others have headroom with the same data. */
   readonly members: readonly MemberEvidence[];
   /** Of the largest file, and what it would have after a defragmentation. */
   readonly bytes: number;
   readonly neededBytes: number;
 }
 
-/** Null unless a defragmentation of some members alone makes room, because the others had theirs. */
+/** Null unless defragmenting only some members frees enough space, because the others are already defragmented. */
 export function largeFiles({ members }: Pick<ClusterEvidence, 'members'>): LargeFiles | null {
   const sized = members.filter((member) => quotaShareOf(member) !== null);
   const full = sized.filter((member) => quotaShareOf(member)! >= quotaShareWarn);
   const others = sized.filter((member) => !full.includes(member));
   if (full.length === 0 || others.length === 0) return null;
-  // The others' files count as well, because the figure "in use" may be old.
+  // The others' files count as well, because the size in use may be stale.
   const neededBytes = Math.min(
     ...others.map((member) => statusOf(member)!.dbSizeBytes),
     ...full.map((member) => statusOf(member)!.dbSizeInUseBytes),
@@ -75,8 +75,8 @@ export function largeFiles({ members }: Pick<ClusterEvidence, 'members'>): Large
 }
 
 /**
- * Whether its figure "in use" is from before the last compaction: 3.4 and 3.5 count what that has freed only from the next
- * write on. This sees it if all history is compacted, so that nothing was written since.
+ * Whether its size in use predates the last compaction: 3.4 and 3.5 update it only at the next write. This is detectable if all
+ * history is compacted, because then nothing was written since.
  */
 export function isUseOld(member: MemberEvidence): boolean {
   const { version = '', revision = Infinity } = statusOf(member) ?? {};

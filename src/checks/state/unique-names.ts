@@ -1,4 +1,4 @@
-/** One name for one member, in all that is said about a cluster. */
+/** Gives each member a unique name for reports and commands. */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 
 /** etcd allows two members with one name. Advice about one of them must not reach the other, nor its --initial-cluster. */
