@@ -2,6 +2,7 @@
 import { formatBytes, formatNumber } from '../base/figures.ts';
 import type { Table } from '../checks/answer.ts';
 import type { CheckClients, ClientRow } from '../checks/check-verdict.ts';
+import { text } from '../troubles/text/clients.gen.ts';
 import { sentence } from './answer-words.ts';
 import { html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
@@ -19,15 +20,14 @@ export function clientLines(clients: CheckClients, width: number): string[] {
 export function clientSection(clients: CheckClients): Markup {
   const table = tableOf(clients);
   return html`<section>
-    <h2>Clients</h2>
+    <h2>${text.summary.title}</h2>
     <p class="lead">${prose(sentences(clients))}</p>
     ${table.rows.length > 0 && answerTable(table)}
   </section>`;
 }
 
 function sentences({ words, remedy, note, clients }: CheckClients): string {
-  const left = clients.length - rowsMax;
-  const more = left > 0 ? `The table has the largest ${rowsMax}, and --json all.` : null;
+  const more = clients.length > rowsMax ? text.summary.more({ rows: rowsMax }) : null;
   return [sentence(words), remedy, note, more].filter((each) => each !== null).join(' ');
 }
 
@@ -42,11 +42,14 @@ function tableOf({ clients }: CheckClients): Table {
       ...[client.connections, client.opened, client.ended].map(formatNumber),
       ...[client.bytesInPerSec, client.bytesOutPerSec].map((bytes) => (bytes === null ? '–' : formatBytes(bytes))),
     ]);
-  const columns = ['client', 'program', 'connections', 'new', 'ended', 'sends/s', 'gets/s'];
+  const columns = ['client', 'program', 'connections', 'new', 'closed', 'sent/s', 'received/s'];
   return { kind: 'table', title: '', of: 'results', columns, rows };
 }
 
 function programWords({ program, pid, processes, what }: ClientRow): string {
-  const named = program === null ? null : `${program} (${processes === 1 ? pid : `${processes} processes`})`;
+  const named =
+    program === null
+      ? null
+      : `${program} (${processes === 1 ? pid : text.identity.processes({ processes: processes! })})`;
   return [named, what].filter((each) => each !== null).join(', ') || '–';
 }

@@ -2,6 +2,7 @@
 import { formatBytes, formatNumber, formatShare } from '../base/figures.ts';
 import type { Table } from '../checks/answer.ts';
 import type { CheckTraffic } from '../checks/check-verdict.ts';
+import { text } from '../troubles/text/traffic.gen.ts';
 import { sentence } from './answer-words.ts';
 import { commandLine, html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
@@ -10,7 +11,7 @@ import { textTable, wrapText } from './text.ts';
 /** The JSON has all rows. */
 const rowsMax = 12;
 
-/** `isNews`: no finding has told who writes, and what to do. */
+/** `isNews`: no finding contains the advice already. */
 export function trafficLines(
   traffic: CheckTraffic,
   { width, isNews }: { readonly width: number; readonly isNews: boolean },
@@ -26,7 +27,7 @@ export function trafficLines(
 
 export function trafficSection(traffic: CheckTraffic): Markup {
   return html`<section>
-    <h2>What is written</h2>
+    <h2>${text.title}</h2>
     <p class="lead">${prose(sentences(traffic))}</p>
     ${traffic.commands.map(commandLine)} ${tables(traffic).map((table) => answerTable(table))}
   </section>`;
@@ -40,9 +41,10 @@ function tables({ prefixes, keys }: CheckTraffic): readonly Table[] {
   const shown = prefixes
     .slice(0, rowsMax)
     .map((each) => [
-      each.prefix === '' ? '(no prefix)' : each.prefix,
+      each.prefix || text.noPrefix,
       ...[each.writesPerSec, each.createsPerSec, each.deletesPerSec].map(formatNumber),
-      ...[formatBytes(each.bytesPerSec), formatShare(each.share)],
+      formatBytes(each.bytesPerSec),
+      formatShare(each.share),
     ]);
   const hot = keys.map((each) => [each.key, formatNumber(each.writesPerSec), formatBytes(each.bytesPerSec)]);
   const all = [

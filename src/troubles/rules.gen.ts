@@ -55,46 +55,38 @@ export const clusterRules = {
     "id": "members",
     "why": "The others carry the load of a member that is away, and the cluster survives fewer losses.",
     "remedy": "Look whether etcd runs there, and at the network and the firewall before it.",
-    "title": "Every member runs and answers",
-    "threshold": "all members, and all endpoints that were named",
-    "warns": "a member or a named endpoint does not answer",
-    "trouble": "member-silent",
-    "remedies": {
-      "stranger": "Check the address of the endpoint. If a member was there, it was removed, and its log says \"permanently removed\": it only comes back after \"member add\", and with an empty data directory.",
-      "strangersOfOne": "Check the addresses. If others were members, they were removed when {name} was started with --force-new-cluster, and their logs say \"permanently removed\". They may hold newer writes, and end again if they are started while {name} runs. Stop it, copy all data directories, and compare the revisions (bench check --backup DIR/member/snap/db). Whoever has the highest stays.",
-      "apart": "Look first whether only the network between is broken: then they have a leader of their own, clients write there, and all is well as soon as it is mended. If they are down, start them where the data directories are whole.",
-      "downWithoutMajority": "See in {their} log why etcd stopped, and start it where the data directory is whole. Do not start a member whose log says \"tocommit ... is out of range\" or \"has already been bootstrapped\": it lost its data.",
-      "down": "See in {their} log why etcd stopped, and start it. Only if the log says \"tocommit ... is out of range\" or \"has already been bootstrapped\", so that the data are lost, or if the machine is gone for good, it has to be replaced or removed. The same if it says \"forcing restart\": after --force-new-cluster its old data would end the others.",
-      "firewall": "Look at the firewall between it and this machine: clients may be kept out too."
-    }
+    "title": "Every member is running and responds",
+    "threshold": "all members, and all endpoints on the command line",
+    "warns": "a member or a given endpoint does not respond",
+    "trouble": "member-silent"
   },
   "quorum-margin": {
     "id": "quorum-margin",
     "why": "Every write needs a majority of the voters. Those that are down or never started count too.",
     "remedy": "Bring back the members that are away. Run three or five members.",
-    "title": "One more member may fail",
-    "threshold": "more voters than the majority",
-    "warns": "one more loss stops writes",
+    "title": "The cluster tolerates a member failure",
+    "threshold": "more healthy voting members than the quorum",
+    "warns": "one more failure stops writes",
     "source": "Raft",
     "trouble": "thin-margin"
   },
   "leader": {
     "id": "leader",
-    "why": "A member without the leader takes no writes, and the reads that it answers may be old.",
-    "remedy": "Check that the members reach each other on their peer ports. Their logs say who does not.",
+    "why": "A member without a leader accepts no writes, and its serializable reads may be stale.",
+    "remedy": "Check that the members can reach each other on their peer ports. To see which connections fail, run \"bench check --log FILE\" on their server logs.",
     "title": "All members follow one leader",
     "threshold": "one leader, the same for all",
-    "warns": "there is none, or members disagree",
+    "warns": "there is no leader, or members disagree",
     "source": "Raft",
     "trouble": "no-leader"
   },
   "outsiders": {
     "id": "outsiders",
-    "why": "Clients that reach it get other answers than from the cluster, and lose what they write to it.",
+    "why": "Clients that reach that server read different data, and their writes never reach the cluster.",
     "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
-    "title": "Every server that answers belongs to this cluster",
-    "threshold": "one cluster, with one list of members",
-    "warns": "a server of another cluster answers, or one that was removed",
+    "title": "Every server that responds belongs to this cluster",
+    "threshold": "one cluster, with one member list",
+    "warns": "a removed member, or a server of another cluster, responds",
     "trouble": "other-cluster"
   },
   "peer-connections": {
@@ -102,23 +94,17 @@ export const clusterRules = {
     "why": "Members that the others cannot connect to do not reach each other either. They need a third one between them.",
     "remedy": "If it has a new address, write that into the list now, while there is a majority. If not, look at the firewall, and at the certificate of its peer port.",
     "title": "Members can connect to each other",
-    "threshold": "each at the peer URL that the list has",
-    "warns": "members cannot connect to the peer URL that the list has for one",
+    "threshold": "each at its peer URL in the member list",
+    "warns": "members cannot connect to a peer URL in the member list",
     "source": "etcd, runtime reconfiguration",
-    "trouble": "peer-url",
-    "remedies": {
-      "withoutMajority": "The list can only be changed with a majority. Bring back a member that the others can connect to, or give one of these its old address and TLS settings back. Then write the new addresses into the list.",
-      "blocked": "This machine reaches it at that URL. Look at the network, the firewall and DNS between the members, and at the certificates of their peer ports. The logs of the others say what happens when they dial.",
-      "hasTls": "The others need peer certificates of the same CA first, one after another, and then the list needs https. Or start it without TLS on its peer port, as before.",
-      "hasNoTls": "Start it with TLS on its peer port, as before."
-    }
+    "trouble": "peer-url"
   },
   "peer-links": {
     "id": "peer-links",
     "why": "When the leader stops, these two cannot elect one of them, and writes stop.",
     "remedy": "Look at the firewall and the routes between these two, for their peer ports in both directions. Do not restart the leader before.",
     "title": "Followers are connected to each other",
-    "threshold": "each with each, at two looks",
+    "threshold": "every pair, in two samples",
     "warns": "two followers are not connected to each other",
     "source": "own; etcd_network_active_peers",
     "trouble": "followers-apart"
@@ -127,46 +113,34 @@ export const clusterRules = {
     "id": "first-snapshot",
     "why": "It answers no client, and acknowledges no write, but the majority that a write needs is counted with it.",
     "remedy": "Wait, and restart no other member meanwhile. The log of the new one says \"saved database snapshot\" when it has all.",
-    "title": "New members have the data",
-    "threshold": "no member that waits for its first snapshot",
-    "warns": "a new member waits for its data, or never gets them",
+    "title": "New members have received their first snapshot",
+    "threshold": "no member is waiting for its first snapshot",
+    "warns": "a new member is waiting for its snapshot, or the transfer keeps failing",
     "source": "Raft; etcd, \"failed to send database snapshot\"",
-    "trouble": "first-snapshot",
-    "remedies": {
-      "failing": "The logs say why: \"failed to save incoming database snapshot\" at the new member, such as a full disk, and \"failed to send database snapshot\" at the leader, such as a proxy or a firewall that ends long connections between them."
-    }
+    "trouble": "first-snapshot"
   },
   "reads": {
     "id": "reads",
     "why": "Clients that are connected to this member wait, or get errors, while its status looks healthy.",
     "remedy": "Look into the log of that member for the error that its clients get.",
-    "title": "Every member answers reads",
-    "threshold": "a linearizable and a serializable read at each member, within 2 s, or 8 s at the second try",
-    "warns": "a member answers its status, and no read",
-    "trouble": "failed-reads",
-    "remedies": {
-      "unheard": "Give clients the other endpoints until this is over. Look at the firewall and the network between the members, in both directions. If all is well there, look whether etcd can write its log and its data.",
-      "late": "Give clients the other endpoints until this is over. Look whether etcd can write its log there: when journald, the container runtime or a full disk holds it up, reads wait. Then look at the disk of the data, and at the way to the leader. If all is well, restart {whom}.",
-      "token": "With --auth-token=jwt, give all members the same key pair. Without it, restart {whom}: etcd before 3.5.2 knows no token after it was added with a snapshot, until it restarts. Then update it."
-    }
+    "title": "Every member serves reads",
+    "threshold": "a linearizable and a serializable read on each member, within 2 s, or 8 s on retry",
+    "warns": "a member responds to status requests, but not to reads",
+    "trouble": "failed-reads"
   },
   "alarms": {
     "id": "alarms",
-    "why": "While NOSPACE is raised, etcd refuses every put. While CORRUPT is, it refuses every write, and reads go on, which may be wrong.",
+    "why": "While NOSPACE is raised, etcd rejects every put. While CORRUPT is raised, it rejects every write, and reads may return wrong data.",
     "title": "No alarm is raised",
     "threshold": "none",
     "warns": "any",
-    "source": "etcd, maintenance guide",
-    "remedies": {
-      "corruptAlone": "Save a snapshot, and look whether its keys are as they should be (bench check --backup FILE --contents). If so, disarm the alarm. If not, restore the newest backup that is right: bench fix restore FILE.",
-      "corruptUncompared": "Compare the data first, with all members running, and as root if etcd has users. Replace nothing before: the alarm can name a healthy member."
-    }
+    "source": "etcd, maintenance guide"
   },
   "corruption": {
     "id": "corruption",
-    "why": "Readers get different answers from different members, and the difference never goes away by itself.",
+    "why": "Clients read different data from different members, and the difference never heals by itself.",
     "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
-    "title": "All members hold the same data",
+    "title": "All members have the same data",
     "threshold": "equal hashes at one revision",
     "warns": "members have different data at one revision",
     "source": "etcd, data corruption",
@@ -178,30 +152,22 @@ export const clusterRules = {
     "why": "At the quota etcd raises the alarm NOSPACE and refuses every put.",
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "title": "The database is well below its quota",
-    "threshold": "{quotaShareWarn} of the quota, {quotaShareFail} is a failure",
+    "threshold": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
     "warns": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
     "limits": {
       "quotaShareWarn": 0.8,
       "quotaShareFail": 0.95
     },
     "source": "own; etcd-mixin (etcdDatabaseQuotaLowSpace)",
-    "trouble": "quota-near",
-    "remedies": {
-      "events": "Find who makes so many (kubectl get events -A), keep them for less than an hour (--event-ttl of kube-apiserver), or give them an etcd of their own (--etcd-servers-overrides).",
-      "secrets": "Helm keeps ten revisions of each release as secrets: set --history-max, and uninstall what nobody needs.",
-      "configmaps": "Find the largest, and move files that are no configuration to another store.",
-      "pods": "Delete pods that have ended: set ttlSecondsAfterFinished for jobs, and lower --terminated-pod-gc-threshold.",
-      "jobs": "Set ttlSecondsAfterFinished for jobs, and lower the history limits of cron jobs.",
-      "replicasets": "Lower revisionHistoryLimit of the deployments: each keeps ten old replica sets."
-    }
+    "trouble": "quota-near"
   },
   "fragmentation": {
     "id": "fragmentation",
     "why": "Unused space counts towards the quota, and every snapshot and backup copies it.",
     "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests meanwhile. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "title": "The database file is mostly in use",
-    "threshold": "less than half unused, in files above {fragmentedBytesMin}",
-    "warns": "half of a database file above {fragmentedBytesMin} is unused",
+    "threshold": "less than half is free space, in files above {fragmentedBytesMin}",
+    "warns": "half of a database file above {fragmentedBytesMin} is free space",
     "limits": {
       "fragmentedBytesMin": 104857600
     },
@@ -212,9 +178,9 @@ export const clusterRules = {
     "id": "history-kept",
     "why": "etcd keeps every value that a key ever had until somebody compacts. The database grows to its quota.",
     "remedy": "Compact now, and let etcd do it each hour (--auto-compaction-retention=1h). Kubernetes compacts by itself, every 5 minutes.",
-    "title": "Old revisions are removed",
+    "title": "Old revisions are compacted",
     "threshold": "compacted at least once in {keptRevisionsMin} revisions",
-    "warns": "{keptRevisionsMin} revisions and never a compaction",
+    "warns": "{keptRevisionsMin} revisions without any compaction",
     "limits": {
       "keptRevisionsMin": 100000
     },
@@ -224,32 +190,24 @@ export const clusterRules = {
     "id": "refusals",
     "why": "What is refused is not written, and trying it again does not help.",
     "remedy": "The error in the log of the client says why, and \"bench explain\" says what it means.",
-    "title": "etcd accepts what clients write",
-    "threshold": "less than {invalidShareMin} refused as invalid, and less than {otherShareMin} for other reasons",
-    "warns": "{invalidShareMin} of the writes are refused as invalid, or {otherShareMin} for other reasons",
+    "title": "etcd accepts client writes",
+    "threshold": "less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons",
+    "warns": "{invalidShareMin} of writes are rejected as invalid, or {otherShareMin} for other reasons",
     "limits": {
       "invalidShareMin": 0.05,
       "otherShareMin": 0.2,
       "busyShareMin": 0.05
     },
-    "source": "own; the codes of etcd's errors",
+    "source": "own; etcd's gRPC status codes",
     "trouble": "refused-writes",
-    "remedies": {
-      "invalid": "The error in the log of the client says why. Most often it is \"request is too large\": above 1.5 MiB, so split the value, or raise --max-request-bytes on every member. Another is \"user name is empty\": the client has to log in.",
-      "invalidTransaction": "The error in the log of the client says why. Most often it is \"too many operations in txn request\": split them, or raise --max-txn-ops (128 by default) on every member. Others are a request above 1.5 MiB (--max-request-bytes), one key twice in a transaction, and a client without a user name.",
-      "denied": "Find the client by its errors (\"permission denied\"), and give its role these keys, or let it stop.",
-      "token": "The client has to log in again when it gets \"invalid auth token\". Official clients do.",
-      "lease": "The client has to renew its lease in time, and to grant a new one after \"requested lease not found\".",
-      "busy": "Let clients write less at once, and look at the disks: etcd refuses writes when 5,000 are not applied yet."
-    },
     "effect": "slow"
   },
   "connections": {
     "id": "connections",
-    "why": "Each connection takes a file descriptor. When none is left new clients wait without an answer, and so do health checks.",
+    "why": "Each connection uses a file descriptor. When none is left, new clients and health checks hang.",
     "remedy": "Find who keeps so many connections (ss -tnp on that machine): a client needs one, and closes it when it ends. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart one member after the other.",
-    "title": "Members have room for more connections",
-    "threshold": "{connectionShareWarn} of the connections that etcd can take",
+    "title": "Members can accept more connections",
+    "threshold": "{connectionShareWarn} of the connections that etcd can accept",
     "limits": {
       "connectionShareWarn": 0.8
     },
@@ -260,9 +218,9 @@ export const clusterRules = {
     "id": "logins",
     "why": "etcd needs 50 to 100 ms of CPU for each login, and other requests wait meanwhile.",
     "remedy": "Let each client log in once and keep its connection and its token. Scripts that start etcdctl for each request: use client certificates (--client-cert-auth) in place of passwords, which need no login.",
-    "title": "Clients log in once, not for each request",
-    "threshold": "one login for {requestsPerLoginMax} requests",
-    "warns": "a login for {requestsPerLoginMax} requests, or more",
+    "title": "Clients authenticate once, not for each request",
+    "threshold": "one login per {requestsPerLoginMax} requests",
+    "warns": "at least one login per {requestsPerLoginMax} requests",
     "limits": {
       "requestsPerLoginMax": 10
     },
@@ -274,9 +232,9 @@ export const clusterRules = {
     "id": "watchers",
     "why": "Each watch takes memory, and each change of a key is sent to all its watches. etcd ends when its memory is full.",
     "remedy": "Restart the clients one after the other: etcd_debugging_mvcc_watcher_total falls with the one that does it. It has to cancel a watch before it opens another in its place.",
-    "title": "Clients cancel the watches that they do not need",
-    "threshold": "from {watchersMin} on: more in each stream than there are keys",
-    "warns": "more watches in each stream than there are keys",
+    "title": "Clients cancel unused watches",
+    "threshold": "{watchersMin} watches or more, and more per stream than there are keys",
+    "warns": "more watches per stream than there are keys",
     "limits": {
       "watchersMin": 1000
     },
@@ -287,8 +245,8 @@ export const clusterRules = {
     "why": "Its cache is behind, and etcd keeps the events for it in memory. After the next compaction it has to list all keys again.",
     "remedy": "Find the client: \"bench check --endpoints local --traffic\" on the machine of that member names it. Restart it. If it falls behind again, give it more CPU or a faster network, or let it watch less.",
     "title": "Clients read their watches",
-    "threshold": "no {eventsMin} events that wait for a slow watch at three looks",
-    "warns": "{eventsMin} events wait for a slow watch, and stay there for seconds",
+    "threshold": "fewer than {eventsMin} events pending for a slow watcher, in three samples",
+    "warns": "{eventsMin} events stay pending for a slow watcher for several seconds",
     "limits": {
       "eventsMin": 100
     },
@@ -300,8 +258,8 @@ export const clusterRules = {
     "why": "Each new leader starts all leases again, and etcd ends 1,000 a second at most. Until then their keys stay.",
     "remedy": "Find who grants a new lease where it should renew its own (etcdctl lease list; lease timetolive ID --keys names the keys of one). A client needs one lease, and revokes it when it ends. Keys that end together can share one.",
     "title": "Clients renew or revoke their leases",
-    "threshold": "from {leasesMin} on: more than keys, or {leasesMany}, and more than {leasesPerClient} for each connection",
-    "warns": "many more than clients, and more than keys or {leasesMany}",
+    "threshold": "{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}",
+    "warns": "many more leases than clients, and more than there are keys or {leasesMany}",
     "limits": {
       "leasesMin": 1000,
       "leasesMany": 20000,
@@ -311,11 +269,11 @@ export const clusterRules = {
   },
   "bulk-reads": {
     "id": "bulk-reads",
-    "why": "etcd builds each answer in memory as a whole. Other requests wait meanwhile, and large answers can use up its memory.",
-    "remedy": "Find who lists a whole prefix each time: the log of etcd says \"apply request took too long\" or \"read-only range request\" with the prefix and its size. Let it read once and then watch, or read page by page (--limit).",
-    "title": "Clients read little at once",
-    "threshold": "{bulkBytesMin} a second, without watches, backups and single keys",
-    "warns": "clients read {bulkBytesMin} a second, without single keys, watches and backups",
+    "why": "etcd builds each response in memory. Large responses delay other requests, and can cause an OOM kill.",
+    "remedy": "Find the client that repeatedly lists a whole prefix: the server log shows the prefix and response size in \"apply request took too long\" or \"read-only range request\". Make it list once and then watch, or paginate its reads (--limit).",
+    "title": "Clients avoid large range reads",
+    "threshold": "{bulkBytesMin}/s, excluding watches, backups and single keys",
+    "warns": "clients read {bulkBytesMin}/s, excluding watches, backups and single keys",
     "limits": {
       "bulkBytesMin": 10485760
     },
@@ -324,11 +282,11 @@ export const clusterRules = {
   },
   "cpu": {
     "id": "cpu",
-    "why": "Requests, syncs and heartbeats wait for a CPU, and late heartbeats start elections.",
-    "remedy": "Find who asks so much: many large lists, logins or new connections cost most, and --traffic shows who writes. Or give etcd more cores.",
-    "title": "The members have CPU left",
-    "threshold": "{cpuShareMax} of the CPUs that etcd may use, during the check",
-    "warns": "{cpuShareMax} of its CPUs are busy with etcd; on its machine also of its quota",
+    "why": "Requests, fsyncs and heartbeats wait for a CPU, and late heartbeats trigger elections.",
+    "remedy": "Find the source of the load: large lists, logins and new connections cost the most, and --traffic shows who writes. Alternatively, give etcd more cores.",
+    "title": "Members have CPU headroom",
+    "threshold": "{cpuShareMax} of the CPUs available to etcd, during the check",
+    "warns": "etcd uses {cpuShareMax} of its CPUs, or of its CPU limit if checked on its host",
     "limits": {
       "cpuShareMax": 0.8
     },
@@ -339,7 +297,7 @@ export const clusterRules = {
     "id": "wal-fsync-latency",
     "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
     "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
-    "title": "The log's fsync takes under {ms} ms",
+    "title": "A WAL fsync takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
     "warns": "a mean above {ms} ms during the check",
     "limits": {
@@ -369,9 +327,9 @@ export const clusterRules = {
     "id": "elections",
     "why": "Nothing is written during an election, for about one election timeout.",
     "remedy": "Find what delays heartbeats: the disk, the CPU or the network. All members need the same --heartbeat-interval and --election-timeout.",
-    "title": "The leader seldom changes",
+    "title": "Leader changes are rare",
     "threshold": "{perHour} changes an hour",
-    "warns": "more than {perHour} changes of the leader an hour",
+    "warns": "more than {perHour} leader changes an hour",
     "limits": {
       "perHour": 3
     },
@@ -381,8 +339,8 @@ export const clusterRules = {
   "member-behind": {
     "id": "member-behind",
     "why": "A member that is behind answers old data to serializable reads, and cannot take over as leader.",
-    "remedy": "Look at the disk and the network of that member. It gets a snapshot when it is too far behind.",
-    "title": "No member is behind",
+    "remedy": "Check the member's disk latency, CPU and network path to the leader. Run \"bench check --endpoints local\" on its host, and \"bench check --log FILE\" on its server log.",
+    "title": "No member lags behind the leader",
     "threshold": "less than a minute of writes behind the leader",
     "warns": "more than a minute of writes behind the leader",
     "trouble": "member-behind"
@@ -391,8 +349,8 @@ export const clusterRules = {
     "id": "round-trip",
     "why": "Every write waits for a round trip to a majority. With default timeouts, longer ones start elections.",
     "remedy": "Put the members closer together. If they have to be far apart, raise --heartbeat-interval above the round trip time and --election-timeout to ten times that.",
-    "title": "Members are close to each other",
-    "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times what is usual",
+    "title": "Peer round trips are fast and stable",
+    "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip",
     "warns": "{roundTripMsMax} ms between members, or unstable",
     "limits": {
       "roundTripMsMax": 50,
@@ -406,7 +364,7 @@ export const clusterRules = {
     "id": "clocks",
     "why": "etcd works all the same, but leases, certificates and the times in logs differ.",
     "remedy": "Let all members take their time from the same servers (chrony, systemd-timesyncd).",
-    "title": "The clocks of the members agree",
+    "title": "The members' clocks agree",
     "threshold": "{secondsMax} s",
     "warns": "{secondsMax} s apart",
     "limits": {
@@ -417,21 +375,16 @@ export const clusterRules = {
   },
   "certificates": {
     "id": "certificates",
-    "why": "Members and clients refuse each other without a valid certificate.",
+    "why": "Without a valid certificate, TLS handshakes with peers and clients fail.",
     "remedy": "Replace it by one that the others accept. \"bench check --endpoints ...\" looks at all of them.",
-    "title": "Certificates are valid, and have what others look for in them",
-    "threshold": "{daysWarn} days, {daysFail} days is a failure; names and uses as members and Go clients need them",
-    "warns": "ends within {daysWarn} days; {daysFail} fails; or members, Go clients or etcd itself refuse it",
+    "title": "Certificates are valid, with the required names and key usages",
+    "threshold": "{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require",
+    "warns": "expires within {daysWarn} days; {daysFail} fails; or peers, Go clients or etcd itself reject it",
     "limits": {
       "daysWarn": 30,
       "daysFail": 7
     },
-    "trouble": "certificate",
-    "remedies": {
-      "ofMember": "Make a certificate that has it, and restart the member with it.",
-      "forClients": "Make certificates that have all names and addresses as subject alternative names (SAN), and restart one member after the other.",
-      "forApi": "Give it a certificate that clients may use: since etcd 3.5 its own (--client-cert-file, --client-key-file), before that the one of the server, made for both uses (extendedKeyUsage = serverAuth, clientAuth) by an issuer in --trusted-ca-file. etcdctl and Kubernetes do not need this API: --enable-grpc-gateway=false turns it off, and ends the lines \"bad certificate\" in the log."
-    }
+    "trouble": "certificate"
   },
   "object-size": {
     "id": "object-size",
@@ -439,7 +392,7 @@ export const clusterRules = {
     "remedy": "Split it, or keep its data in another store. A higher --max-request-bytes, on every member, helps for a while: large requests delay all others.",
     "title": "Every object fits into a request",
     "threshold": "{requestShareWarn} of {requestBytesMax}, the default of --max-request-bytes",
-    "warns": "with `--contents`: {requestShareWarn} of {requestBytesMax}, the limit of a request",
+    "warns": "with `--contents`: {requestShareWarn} of the {requestBytesMax} request size limit",
     "limits": {
       "requestBytesMax": 1572864,
       "requestShareWarn": 0.8
@@ -451,25 +404,18 @@ export const clusterRules = {
     "id": "heavy-writer",
     "why": "Less of these writes helps at once, and a faster disk or a larger quota only for a while.",
     "remedy": "Find out who writes there, and let it write less often, or only what has changed.",
-    "title": "Nobody writes more than the cluster carries",
-    "threshold": "half of all writes or bytes, while the disks are slow or the quota fills",
-    "warns": "with `--traffic`: half of all writes, while disks are slow or the quota fills",
-    "trouble": "heavy-writer",
-    "remedies": {
-      "events": "Find who makes so many events, and why. Until then an etcd of their own keeps them away from the rest (--etcd-servers-overrides of kube-apiserver).",
-      "nodeLeases": "Each node renews its lease every 10 s, and has to: this is what so many nodes need. Give the WAL a faster disk.",
-      "lease": "Let its owner renew it less often: every 2 s is the default (--leader-elect-retry-period, or RetryPeriod in operators).",
-      "objects": "Find who writes them, and let it write a status only when that has changed.",
-      "key": "Find out who writes it, and let it write only what has changed. A lock or a heartbeat needs no puts: its lease keeps the key."
-    }
+    "title": "No single writer overloads the cluster",
+    "threshold": "half of all writes or bytes, while disks are slow or the quota is filling",
+    "warns": "with `--traffic`: half of all writes, while disks are slow or the quota is filling",
+    "trouble": "heavy-writer"
   },
   "heavy-client": {
     "id": "heavy-client",
     "why": "It takes CPU, memory or connections of etcd that all other clients need.",
     "remedy": "Let it read once and then watch, and use one connection for all its requests.",
-    "title": "No client makes trouble alone",
-    "threshold": "half of the bytes or connections that are too many, {connectionsMany} connections, or a watch that is not read",
-    "warns": "with `--traffic`: one reads most, has {connectionsMany} connections, or reads no watch",
+    "title": "No single client overloads a member",
+    "threshold": "half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch",
+    "warns": "with `--traffic`: one client reads the most, has {connectionsMany} connections, or does not read its watch",
     "limits": {
       "connectionsMany": 1000
     },
@@ -478,10 +424,10 @@ export const clusterRules = {
   },
   "membership": {
     "id": "membership",
-    "why": "A member that takes no part makes the majority larger, or is forgotten until it is needed.",
-    "title": "The membership is as it should stay",
-    "threshold": "an odd number of voters, no learner, none that never started, one version",
-    "warns": "an even number of voters, a learner, two versions, 0.0.0.0 advertised to clients",
+    "why": "An unstarted member raises the quorum without voting, and a forgotten learner adds no fault tolerance.",
+    "title": "No membership change or upgrade is unfinished",
+    "threshold": "an odd number of voting members, no learner, no unstarted member, one version",
+    "warns": "an even number of voting members, a learner, two versions, 0.0.0.0 advertised to clients",
     "source": "etcd FAQ, \"Why an odd number of cluster members?\""
   },
   "downgrade": {
@@ -489,8 +435,8 @@ export const clusterRules = {
     "why": "The cluster keeps to the older release in what it offers and in how it stores data.",
     "remedy": "Finish it, one member after the other. If nobody is at it, switch it off before you restart anything: \"bench check --endpoints ...\" prints the command.",
     "title": "No downgrade is left unfinished",
-    "threshold": "none is switched on",
-    "warns": "one is switched on and not finished",
+    "threshold": "no downgrade is enabled",
+    "warns": "a downgrade is enabled but not finished",
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   }
@@ -695,10 +641,10 @@ export const directoriesRules = {
 export const historyRules = {
   "worst-hour-disk": {
     "id": "worst-hour-disk",
-    "why": "A backup, a neighbour or a nightly job takes the disk for an hour, and writes are slow meanwhile.",
-    "remedy": "Look what else ran on that machine in that hour, and move it.",
+    "why": "A backup, a noisy neighbor or a nightly job can saturate the disk for an hour, which slows writes.",
+    "remedy": "Find what else ran on that host in that hour, and move it.",
     "title": "The disks were fast in every hour of the week",
-    "threshold": "p99 of {fsyncMs} ms for an fsync, {commitMs} ms for a backend commit",
+    "threshold": "p99 of {fsyncMs} ms for a WAL fsync, {commitMs} ms for a backend commit",
     "warns": "a p99 above the limits of `wal-fsync-latency` and `backend-commit-latency`, in any hour",
     "limits": {
       "fsyncMs": 10,
@@ -710,10 +656,10 @@ export const historyRules = {
   "worst-hour-elections": {
     "id": "worst-hour-elections",
     "why": "Nothing is written during an election, for about one election timeout.",
-    "remedy": "Look what the disks and the network did in that hour.",
+    "remedy": "Check disk and network latency in that hour.",
     "title": "No hour of the week had many elections",
-    "threshold": "{perHour} changes of the leader",
-    "warns": "more than {perHour} changes of the leader in an hour",
+    "threshold": "{perHour} leader changes",
+    "warns": "more than {perHour} leader changes in an hour",
     "limits": {
       "perHour": 3
     },
@@ -721,11 +667,11 @@ export const historyRules = {
   },
   "quota-forecast": {
     "id": "quota-forecast",
-    "why": "At the quota etcd refuses every put.",
-    "remedy": "Find out which keys grow (the command shows it), compact more often, or raise the quota.",
-    "title": "The quota lasts for a while",
-    "threshold": "{daysMin} days at the pace of the last week",
-    "warns": "full within {daysMin} days, at the pace of one member over a day or more, without its jumps",
+    "why": "At the quota, etcd rejects every put.",
+    "remedy": "Find which keys are growing with the command below, compact more often, or raise the quota.",
+    "title": "The database will not reach its quota soon",
+    "threshold": "{daysMin} days at last week's growth rate",
+    "warns": "full within {daysMin} days, at one member's growth rate over a day or more, ignoring jumps",
     "limits": {
       "daysMin": 30
     },
@@ -744,20 +690,10 @@ export const historyRules = {
   },
   "prometheus": {
     "id": "prometheus",
-    "why": "The last week is not judged. If the alerts come from there, they do not see this cluster either.",
-    "title": "Prometheus tells the last week of this cluster",
-    "threshold": "it answers, and scrapes the members",
-    "warns": "it does not answer, or does not scrape the members",
-    "remedies": {
-      "login": "Name a user who may read it: --prometheus https://USER:PASSWORD@HOST.",
-      "unscraped": "Give the Prometheus that scrapes them, or let this one do so.",
-      "noMetric": "Let it keep this metric: metric_relabel_configs may drop it.",
-      "certificate": "Name the authority of its certificate to Node: NODE_EXTRA_CA_CERTS=ca.crt.",
-      "limit": "Raise the limit there (--query.max-samples or --query.timeout of Prometheus), or repeat it when less is asked.",
-      "path": "Give the address up to /api/v1, with the path of a proxy: https://HOST/prometheus. For Grafana it is https://HOST/api/datasources/proxy/uid/UID.",
-      "untold": "Mend what the error names, and check again.",
-      "unreached": "Look whether that address is right, and reached from here."
-    }
+    "why": "The last week cannot be checked. Alerts from that Prometheus do not cover this cluster either.",
+    "title": "Prometheus has this cluster's last week",
+    "threshold": "it responds, and scrapes the members",
+    "warns": "it does not respond, or does not scrape the members"
   }
 } as const satisfies Record<string, Rule>;
 

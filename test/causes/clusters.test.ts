@@ -83,7 +83,7 @@ describe('one of three', () => {
     limit('8:');
     const { first, commands } = await said(leader!);
     limit('1024:');
-    expect(first).toMatch(new RegExp(`^${follower!.name} takes connections and answers no client`));
+    expect(first).toMatch(new RegExp(`^${follower!.name} accepts connections but serves no clients`));
     expect(commands).not.toContain('member remove');
   });
 
@@ -92,7 +92,7 @@ describe('one of three', () => {
     signal(follower!.pid!, 'SIGSTOP');
     const { first, commands } = await said(leader!);
     signal(follower!.pid!, 'SIGCONT');
-    expect(first).toMatch(new RegExp(`^${follower!.name} hangs: it takes connections and does not answer`));
+    expect(first).toMatch(new RegExp(`^${follower!.name} hangs: it accepts connections`));
     expect(commands).not.toContain('member remove');
   });
 
@@ -104,10 +104,10 @@ describe('one of three', () => {
     network.disturb({ between: [place, [0, 1, 2].filter((other) => other !== place)], cut: 'silent' });
     await expect
       .poll(async () => (await said(leader!)).first, { timeout: 30_000 })
-      .toMatch(new RegExp(`^${cutOff.name} is cut off: it knows no leader`));
+      .toMatch(new RegExp(`^${cutOff.name} is partitioned: it has no leader`));
     await changeMembers(leader!, 'remove', id);
     const { first } = await said(...cluster.members);
-    expect(first).toBe(`the server ${cutOff.name} was removed from the cluster, and still runs and answers`);
+    expect(first).toBe(`the server ${cutOff.name} was removed from the cluster, but is still serving requests`);
   });
 });
 
@@ -131,15 +131,15 @@ describe('two of three', () => {
       .map(({ name }) => name)
       .sort()
       .join(' and ');
-    expect(first).toMatch(new RegExp(`^${names} run, but the others cannot connect to them at their peer URLs`));
-    expect(first).toContain(`When ${leader!.name} stops, ${names} cannot reach each other, and writes stop`);
+    expect(first).toMatch(new RegExp(`^${names} are running, but the other members cannot connect to their peer URLs`));
+    expect(first).toContain(`${leader!.name} stops, ${names} cannot reach each other, and writes stop`);
   });
 
   it('are left without a leader when that one stops', async () => {
     await members[0]!.kill();
     await expect
       .poll(async () => (await said(...members)).first, { timeout: 30_000 })
-      .toMatch(new RegExp(`^${members[0]!.name} is down: .*No member leads, so nothing can be written$`));
+      .toMatch(new RegExp(`^${members[0]!.name} is down: .*no leader, so writes fail$`));
   });
 });
 
@@ -156,8 +156,8 @@ describe('the only voter', () => {
     await expect
       .poll(async () => (await said(voter)).first, { timeout: 30_000 })
       .toBe(
-        `the member with the peer URL ${peerUrl} was added and never started. ` +
-          'Nothing can be written: 1 of 2 voters runs, and 2 must',
+        `the member with peer URL ${peerUrl} was added but never started. ` +
+          'Quorum is lost, so writes fail: 1 of 2 voting members is up, and 2 are required',
       );
   });
 });

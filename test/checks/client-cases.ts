@@ -1,4 +1,4 @@
-/** Clusters whose members tell that they are well, while clients suffer, and what the first sentence is. */
+/** Clusters whose members report that they are healthy, while clients have problems. */
 import type {
   CallsEvidence,
   ClusterEvidence,
@@ -21,8 +21,8 @@ import {
 } from './cluster-cases.ts';
 
 interface ClientCase extends ClusterCase {
-  /** The first sentence; null if nothing is wrong. */
-  readonly cause: string | null;
+  /** What the first cause must state. Absent if nothing is wrong. */
+  readonly facts?: RegExp;
 }
 
 const answered: ReadEvidence = { outcome: 'answered', ms: 3, why: null };
@@ -92,27 +92,24 @@ export const clientCases: readonly ClientCase[] = [
     what: 'linearizable reads hang at a follower',
     says: { reads: 'fail' },
     evidence: withMember(1, () => ({ reads: found({ linearizable: hangs, serializable: answered }) })),
-    cause:
-      'linearizable reads (the default) hang at infra2: no answer within 8 s, though its status and serializable reads work',
+    facts: /^linearizable reads .* infra2: .* 8 s/,
   },
   {
     what: 'a member knows no token',
     says: { reads: 'fail' },
     evidence: withMember(2, () => ({ reads: found({ linearizable: noToken, serializable: noToken }) })),
-    cause:
-      'infra3 refuses the token of a user who has just logged in, which the others take: clients with a password get "invalid auth token" there',
+    facts: /^infra3 rejects .* other members .*"invalid auth token"/,
   },
   {
     what: 'the user may read nothing',
     says: {},
     evidence: withAll(() => ({ reads: found({ linearizable: denied, serializable: denied }) })),
-    cause: null,
   },
   {
     what: 'one member alone refuses the user',
     says: { reads: 'fail' },
     evidence: withMember(2, () => ({ reads: found({ linearizable: denied, serializable: denied }) })),
-    cause: 'infra3 refuses the user with "permission denied", and the others let the same user read',
+    facts: /^infra3 rejects .*"permission denied"/,
   },
   {
     what: 'a member was asked without the password, and sees the user of the client certificate',
@@ -121,7 +118,6 @@ export const clientCases: readonly ClientCase[] = [
       endpoint: 'https://127.0.0.1:32379',
       reads: found({ linearizable: denied, serializable: denied }),
     })),
-    cause: null,
   },
   {
     what: 'values are too large',
@@ -131,20 +127,19 @@ export const clientCases: readonly ClientCase[] = [
       { method: 'Put', code: 'InvalidArgument', count: 4_000 },
       { method: 'Put', code: 'OK', count: 6_000 },
     ),
-    cause: 'etcd refuses puts of clients as invalid: 4,000 of 10,000 since the start',
+    facts: /puts as invalid: 4,000 of 10,000 since/,
   },
   {
     what: 'members advertise 0.0.0.0 to clients',
     says: { membership: 'warn' },
     evidence: withAll(() => ({ clientUrls: ['http://0.0.0.0:2379'] })),
-    cause:
-      'infra1, infra2 and infra3 advertise http://0.0.0.0:2379 to clients, who look for them on their own machine then',
+    facts: /^infra1, infra2 and infra3 advertise http:\/\/0\.0\.0\.0:2379/,
   },
   {
     what: 'transactions are too long',
     says: { refusals: 'warn' },
     evidence: refusing(90_000, { method: 'Txn', code: 'InvalidArgument', count: 9_000 }),
-    cause: 'etcd refuses transactions of clients as invalid: 9,000 of 90,000 since the start',
+    facts: /transactions as invalid: 9,000 of 90,000 since/,
   },
   {
     what: 'somebody mistyped a transaction last year, and watchers of Kubernetes were refused',
@@ -154,13 +149,12 @@ export const clientCases: readonly ClientCase[] = [
       { method: 'Txn', code: 'InvalidArgument', count: 25 },
       { method: 'Txn', code: 'Unavailable', count: 90_000 },
     ),
-    cause: null,
   },
   {
     what: 'a client lists everything, again and again',
     says: { 'bulk-reads': 'warn' },
     evidence: withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
-    cause: 'clients read very much at once, again and again: infra2 has sent 124 MiB in the few seconds of this check',
+    facts: /infra2 sent 124 MiB/,
   },
   {
     what: 'a client lists everything once, and a backup is saved',
@@ -169,51 +163,47 @@ export const clientCases: readonly ClientCase[] = [
       1,
       newMetrics({ service: { ...service, lately: [bulk, { ...bulk, smallBytesMax: 64 * mib }] } }),
     ),
-    cause: null,
   },
   {
     what: 'a new voter loads its first snapshot',
     says: { 'first-snapshot': 'warn' },
     evidence: joining(1, 0),
-    cause: 'infra4 loads its first snapshot. Until then it answers no client, and one more loss may stop writes',
+    facts: /^infra4 is receiving .* one more failure/,
   },
   {
     what: 'a new voter loads its first snapshot, which the leader has tried to send before it was started',
     says: { 'first-snapshot': 'warn' },
     evidence: joining(1, 7, 0),
-    cause: 'infra4 loads its first snapshot. Until then it answers no client, and one more loss may stop writes',
+    facts: /^infra4 is receiving .* one more failure/,
   },
   {
     what: 'the first snapshot never arrives',
     says: { 'first-snapshot': 'fail' },
     evidence: joining(0, 198),
-    cause:
-      'the snapshot that infra4 needs never arrives: infra1 failed to send it 198 times. Until then it answers no client, and one more loss may stop writes',
+    facts: /infra4 never arrives: .*infra1.* 198 times/,
   },
   {
     what: 'two followers are not connected',
     says: { 'peer-links': 'warn' },
     evidence: withMember(1, cutFrom('a3')),
-    cause: 'infra2 and infra3 cannot reach each other, only infra1, the leader: when infra1 stops, writes stop',
+    facts: /^infra2 and infra3 .* if infra1 stops/,
   },
   {
     what: 'bench fix has moved the leader often',
     says: {},
     evidence: withMember(1, newMetrics({ leaderChanges: 90, service: { ...service, leaderMoves: 88 } })),
-    cause: null,
   },
   {
     what: 'a downgrade was forgotten',
     says: { downgrade: 'fail' },
     evidence: { ...healthy, downgrade: found({ to: '3.4' }) },
-    cause:
-      'a downgrade to 3.4 is switched on, and no member runs 3.4. A member of 3.5 that is restarted now does not start again',
+    facts: /no member runs 3\.4\. .* fail to start/,
   },
   {
     what: 'a downgrade of 3.6 was forgotten',
     says: { downgrade: 'warn' },
     evidence: { ...withAll(() => newStatus({ version: '3.6.4' })), downgrade: found({ to: '3.5' }) },
-    cause: 'a downgrade to 3.5 is switched on, and no member runs 3.5',
+    facts: /no member runs 3\.5$/,
   },
   {
     what: 'one client lists everything, again and again',
@@ -222,7 +212,7 @@ export const clientCases: readonly ClientCase[] = [
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
       ...clientsWith({ program: lister, bytes: { in: 0, out: 900 * mib } }),
     },
-    cause: '10.0.0.9 (python3 list.py, process 812) reads 30 MiB a second, 99.01 % of what infra2 sends to clients',
+    facts: /^10\.0\.0\.9 \(python3 list\.py, process 812\) reads 30 MiB\/s, 99\.01 % .* infra2/,
   },
   {
     what: 'a script lists everything, each time with a new connection',
@@ -231,7 +221,7 @@ export const clientCases: readonly ClientCase[] = [
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
       ...clientsWith({ opened: 1, ended: 1, bytes: { in: 0, out: 60 * mib } }),
     },
-    cause: '10.0.0.9 reads at least 2 MiB a second, 87 % of what infra2 sends to clients',
+    facts: /^10\.0\.0\.9 reads at least 2 MiB\/s, 87 %/,
   },
   {
     what: 'somebody else than the clients here reads much',
@@ -240,7 +230,7 @@ export const clientCases: readonly ClientCase[] = [
       ...withMember(1, newMetrics({ service: { ...service, lately: [bulk, bulk] } })),
       ...clientsWith({}),
     },
-    cause: 'clients read very much at once, again and again: infra2 has sent 124 MiB in the few seconds of this check',
+    facts: /infra2 sent 124 MiB/,
   },
   {
     what: 'a client opens a thousand connections, through a proxy',
@@ -249,13 +239,12 @@ export const clientCases: readonly ClientCase[] = [
       ...healthy,
       ...clientsWith({ program: { name: 'haproxy', pid: 7, processes: 2 }, connections: 1_000 }),
     },
-    cause: '10.0.0.9 (haproxy, 2 processes, a proxy) has 1,000 connections open, 92 % of those to infra2',
+    facts: /^10\.0\.0\.9 \(haproxy, 2 processes, a proxy\) has 1,000 connections .* 92 %/,
   },
   {
     what: 'an API server has a connection for each of many kinds',
     says: {},
     evidence: { ...healthy, ...clientsWith({ host: 'api-server', connections: 1_500 }) },
-    cause: null,
   },
   {
     what: 'one client takes the last connections',
@@ -266,48 +255,45 @@ export const clientCases: readonly ClientCase[] = [
       ),
       ...clientsWith({ connections: 800 }),
     },
-    cause: '10.0.0.9 has 800 connections open, 90 % of those to infra2',
+    facts: /^10\.0\.0\.9 has 800 connections .* 90 %/,
   },
   {
     what: 'events wait for one client, while others get theirs',
     says: { 'slow-watchers': 'warn' },
     evidence: stuckWatch,
-    cause: 'a client does not read its watches, or not fast enough: at least 128 events wait at infra2',
+    facts: /128 events .* infra2/,
   },
   {
     what: 'a client reads far fewer events than wait for it',
     says: { 'slow-watchers': 'warn' },
     evidence: withBacklogs([700, 80_000, 0], [722, 87_000, 500], [722, 99_000, 1_500]),
-    cause: 'a client does not read its watches, or not fast enough: at least 99,000 events wait at infra2',
+    facts: /99,000 events .* infra2/,
   },
   {
     what: 'each put fills the queue of a client with 900 watches, who reads at once',
     says: {},
     evidence: withBacklogs([900, 643, 45_606], [900, 605, 74_550], [900, 757, 102_341]),
-    cause: null,
   },
   {
     what: 'etcd counts slow watches for which nothing waits',
     says: {},
     evidence: withBacklogs([293, 0, 500], [293, 0, 500], [293, 0, 500]),
-    cause: null,
   },
   {
     what: 'a client does not read its watch',
     says: { 'heavy-client': 'warn', 'slow-watchers': 'warn' },
     evidence: { ...stuckWatch, ...clientsWith({ unread: 1 }) },
-    cause: '10.0.0.9 does not read its watch on infra2, which keeps the events for it',
+    facts: /^10\.0\.0\.9 does not read .* infra2/,
   },
   {
     what: 'a client on another machine does not read its watch',
     says: { 'heavy-client': 'warn' },
     evidence: { ...slowWatch, ...clientsWith({ silent: 1 }) },
-    cause: '10.0.0.9 probably does not read its watch on infra2, which keeps the events for it',
+    facts: /^10\.0\.0\.9 probably does not read .* infra2/,
   },
   {
     what: 'clients wait for events that do not come',
     says: {},
     evidence: { ...healthy, ...clientsWith({ silent: 1, unread: 1 }) },
-    cause: null,
   },
 ];

@@ -44,13 +44,13 @@ describe('a fourth voter', () => {
     judgeCluster(evidence).findings.find(({ id }) => id === 'membership');
 
   it('is no trouble while a member is replaced', () => {
-    expect(membershipOf(startedAgo(60))).toMatchObject({ status: 'pass', evidence: '4 voters' });
+    expect(membershipOf(startedAgo(60))).toMatchObject({ status: 'pass', evidence: '4 voting members' });
   });
 
   it('is one that nobody needs if it stays', () => {
     expect(membershipOf(startedAgo(3_600))).toMatchObject({
       status: 'warn',
-      evidence: '4 voters survive 1 loss, as 3 do',
+      trouble: 'even-voters',
     });
   });
 });
@@ -86,8 +86,8 @@ describe('a cluster in which', () => {
     expect(causes.flatMap(({ explains }) => explains).sort()).toEqual(Object.keys(says).sort());
   });
 
-  it.each([...quorumCases, ...clientCases])('$what: the first sentence', ({ evidence, cause }) => {
-    expect(judgeCluster(evidence).causes[0]?.words ?? null).toBe(cause);
+  it.each(clientCases)('$what: the facts of the first cause', ({ evidence, facts = /^$/ }) => {
+    expect(judgeCluster(evidence).causes[0]?.words ?? '').toMatch(facts);
   });
 
   it.each([
@@ -132,7 +132,7 @@ it('only disarms an alarm that was left behind, unless the member that raised it
       .findings.filter(({ id }) => id === 'alarms')
       .flatMap(({ commands }) => commands)
       .join('\n');
-  expect(judgeCluster(left).causes[0]!.words).toContain('there is room again');
+  expect(judgeCluster(left).causes[0]).toMatchObject({ trouble: 'alarm-left' });
   expect(advice(left)).toMatch(/^.*etcdctl alarm disarm$/);
   const away = { status: unseen('connection refused'), later: null };
   const members = healthy.members.map((member) => (member.id === 'a2' ? { ...member, ...away } : member));

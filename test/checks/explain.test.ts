@@ -65,7 +65,7 @@ it('tells a check by its id, and then the trouble that it finds', () => {
   const explanation = explain('quota-used');
   expect(explanation).toMatchObject({ trouble: 'quota-near', checks: [{ id: 'quota-used', of: 'cluster' }] });
   expect(renderExplanation(explanation, 120)).toMatch(
-    /^The check quota-used of a cluster: .*\nLimit: 80 % of the quota, 95 % is a failure\. Source: .*\n\nIts database is nearly/,
+    /^The check quota-used of a cluster: .*\nLimit: 80 % of the quota; 95 % fails\. Source: .*\n\nIts database is nearly/,
   );
 });
 

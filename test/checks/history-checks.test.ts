@@ -27,8 +27,8 @@ it.each([
   [403, 'Forbidden', /USER:PASSWORD@HOST/],
   [401, '{"message":"Unauthorized"}', /USER:PASSWORD@HOST/],
   [200, '<html>', /up to \/api\/v1/],
-  [200, '{"data":{"result":[]}}', /the Prometheus that scrapes them/],
-  [500, '{"error":"no space left"}', /whether that address is right/],
+  [200, '{"data":{"result":[]}}', /scrape configuration/],
+  [500, '{"error":"no space left"}', /reachable/],
 ])('the answer %i %s gets its own remedy', async (status, page, remedy) => {
   const server = createServer((_, response) => response.writeHead(status, { connection: 'close' }).end(page));
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -39,7 +39,7 @@ it.each([
 
 it.each([
   { what: 'that was too much', faults: { faults: { 'quota-forecast': 'limit' } } as const, remedy: /--query\.timeout/ },
-  { what: 'that failed in an older bundle', faults: {}, remedy: /what the error names/ },
+  { what: 'that failed in an older bundle', faults: {}, remedy: /reported error/ },
 ])('a query $what skips its own check, and says what to do', ({ faults, remedy }) => {
   const failed = { 'quota-forecast': 'no answer within 15 s' };
   const evidence = { ...healthy, history: { ...quietWeek, failed, ...faults } };

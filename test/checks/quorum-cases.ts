@@ -1,4 +1,4 @@
-/** Clusters whose members are down, cut off, unstarted or elsewhere, with the first sentence about each. */
+/** Clusters whose members are down, cut off, unstarted or elsewhere. test/golden has the causes and the report of each. */
 import type { ClusterEvidence, MemberEvidence, OutsiderEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 import { type ClusterCase, healthy } from './cluster-cases.ts';
@@ -126,54 +126,41 @@ const outsider: OutsiderEvidence = {
 
 const margin = { members: 'fail', 'quorum-margin': 'fail' } as const;
 
-export const quorumCases: readonly (ClusterCase & { readonly cause: string | null })[] = [
+export const quorumCases: readonly ClusterCase[] = [
   {
     what: 'c is down',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down' }),
-    cause:
-      'c is down: it does not answer (connection refused), and a, the leader, hears nothing from it. One more loss stops all writes',
   },
   {
     what: 'c is down, one of five',
     says: { members: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down', d: 'up', e: 'up' }),
-    cause: 'c is down: it does not answer (connection refused), and a, the leader, hears nothing from it',
   },
   {
     what: 'only a runs',
     says: { ...margin, leader: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'down', c: 'down' }),
-    cause:
-      'b and c are down: they do not answer (connection refused), and a cannot connect to them. Nothing can be written: 1 of 3 voters runs, and 2 must',
   },
   {
     what: 'c is paused',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'hangs' }),
-    cause:
-      'c hangs: it takes connections and does not answer, and a, the leader, hears nothing from it. One more loss stops all writes',
   },
   {
     what: 'c is down, and b, which led, is paused',
     says: { ...margin, leader: 'fail' },
     evidence: stillConnected(clusterOf({ a: 'up', b: 'hangs', c: 'down' }), 'b1', null),
-    cause:
-      'c is down: it does not answer (connection refused), and a cannot connect to it; b hangs: it takes connections and does not answer, and the others do not hear it. Nothing can be written: 1 of 3 voters runs, and 2 must',
   },
   {
     what: 'three of five are down, and b was restarted since',
     says: { ...margin, leader: 'fail' },
     evidence: stillConnected(clusterOf({ a: 'up', b: 'hangs', c: 'down', d: 'down', e: 'down' }), 'b1', true),
-    cause:
-      'c, d and e are down: they do not answer (connection refused), and a cannot connect to them; b runs and answers no client, as etcd does after its start until there is a leader. Nothing can be written: 2 of 5 voters run, and 3 must',
   },
   {
     what: 'a is alone on its side of a broken network',
     says: { ...margin, leader: 'fail' },
     evidence: timedOut(clusterOf({ a: 'up', b: 'down', c: 'down' })),
-    cause:
-      'b and c are down or out of reach: they do not answer (timed out), and a cannot connect to them. Nothing can be written on this side: 1 of 3 voters is in reach, and 2 must be',
   },
   {
     what: 'the network has just broken, and a has not noticed that its connections are dead',
@@ -182,88 +169,66 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
       (evidence, id) => stillConnected(evidence, id, null),
       timedOut(clusterOf({ a: 'up', b: 'down', c: 'down' })),
     ),
-    cause: 'b and c do not answer (timed out), and no other member tells whether they run. No member in reach leads',
   },
   {
     what: 'c has no file descriptor left',
     says: { members: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'noFiles' }),
-    cause:
-      'c takes connections and answers no client, though a, the leader, hears it: its file descriptors may be used up, or the network to it is very slow',
   },
   {
     what: 'c has a new peer address',
     says: { 'peer-connections': 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'moved' }),
-    cause: 'c runs, but the others cannot connect to it at its peer URL http://10.0.0.3:2380 in the member list',
   },
   {
     what: 'b and c have new peer addresses',
     says: { 'peer-connections': 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf({ a: 'up', b: 'moved', c: 'moved' }),
-    cause:
-      'b and c run, but the others cannot connect to them at their peer URLs http://10.0.0.2:2380 and http://10.0.0.3:2380 in the member list. When a stops, b and c cannot reach each other, and writes stop',
   },
   {
     what: 'b and c have new peer addresses, and a has stopped',
     says: { 'peer-connections': 'fail', members: 'fail', leader: 'fail' },
     evidence: clusterOf({ a: 'down', b: 'moved', c: 'moved' }),
-    cause:
-      'a is down: it does not answer (connection refused), and b and c cannot connect to it; b and c run, but the others cannot connect to them at their peer URLs http://10.0.0.2:2380 and http://10.0.0.3:2380 in the member list. No member leads, so nothing can be written',
   },
   {
     what: 'the network keeps c from the others',
     says: { 'peer-connections': 'fail', 'quorum-margin': 'fail', leader: 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'cutOff' }),
-    cause:
-      'c is cut off: it knows no leader, and the others cannot connect to it at its peer URL http://10.0.0.3:2380 in the member list. One more loss stops all writes',
   },
   {
     what: 'a fourth voter never started',
     says: { 'quorum-margin': 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'unstarted' }),
-    cause:
-      'the member with the peer URL http://10.0.0.4:2380 was added and never started. One more loss stops all writes',
   },
   {
     what: 'c is down, and the voter that was to replace it never started',
     says: { ...margin, leader: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down', d: 'unstarted' }),
-    cause:
-      'c is down: it does not answer (connection refused), and a and b cannot connect to it; the member with the peer URL http://10.0.0.4:2380 was added and never started. Nothing can be written: 2 of 4 voters run, and 3 must',
   },
   {
     what: 'a second voter never started',
     says: { 'quorum-margin': 'fail', leader: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'unstarted' }),
-    cause:
-      'the member with the peer URL http://10.0.0.2:2380 was added and never started. Nothing can be written: 1 of 2 voters runs, and 2 must',
   },
   {
     what: 'there are two voters',
     says: { 'quorum-margin': 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up' }),
-    cause: '2 voters survive no loss, as 1 does',
   },
   {
     what: 'a learner never started',
     says: { membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'unstartedLearner' }),
-    cause:
-      'the member with the peer URL http://10.0.0.4:2380 is a learner and never started; etcd takes no other learner until it is promoted or removed',
   },
   {
     what: 'a learner was never promoted',
     says: { membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'learner' }),
-    cause: 'd is a learner: it does not vote, and refuses most requests',
   },
   {
     what: 'c was started as new',
     says: { outsiders: 'fail', 'quorum-margin': 'fail' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'unstarted' }, { outsiders: [outsider] }),
-    cause:
-      'the server c runs a cluster of its own, though the others have it in their member list. One more loss stops all writes',
   },
   {
     what: 'c was started as new, and clients have written to it',
@@ -272,8 +237,6 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
       { a: 'up', b: 'up', c: 'down' },
       { outsiders: [{ ...outsider, status: { ...outsider.status!, revision: 51 } }] },
     ),
-    cause:
-      'the server c runs a cluster of its own, though the others have it in their member list. One more loss stops all writes',
   },
   {
     what: 'c was forced into a cluster of its own, and has the newest writes',
@@ -286,8 +249,6 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
         ],
       },
     ),
-    cause:
-      'the server c runs a cluster of its own, as after a start with --force-new-cluster: its member list has only c. One more loss stops all writes',
   },
   {
     what: 'two servers were started with defaults',
@@ -307,8 +268,6 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
         ],
       },
     ),
-    cause:
-      'http://10.0.0.3:2379 and default are two clusters with the same ids: each was started alone, with default settings',
   },
   {
     what: 'd was removed, and nobody told it',
@@ -317,65 +276,51 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
       { a: 'up', b: 'up', c: 'up' },
       { outsiders: [{ ...outsider, kind: 'removed', name: 'd', listedAs: null, ownList: ['a', 'b', 'c', 'd'] }] },
     ),
-    cause: 'the server d was removed from the cluster, and still runs and answers',
   },
   {
     what: 'this machine only reaches a, through a tunnel',
     says: {},
     evidence: clusterOf({ a: 'up', b: 'far', c: 'far' }),
-    cause: null,
   },
   {
     what: 'this machine only reaches a, and the pages of metrics are off',
     says: { members: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'far', c: 'far' }, { hasMetrics: false }),
-    cause: 'b and c do not answer (timed out), and no other member tells whether they run',
   },
   {
     what: 'c does not answer, and the pages of metrics are off',
     says: margin,
     evidence: clusterOf({ a: 'up', b: 'up', c: 'down' }, { hasMetrics: false }),
-    cause:
-      'c does not answer (connection refused), and no other member tells whether it runs. If it is down, one more loss stops all writes',
   },
   {
     what: 'a tunnel leads to one follower',
     says: {},
     evidence: clusterOf({ a: 'far', b: 'up', c: 'far' }, { outsiders: [] }),
-    cause: null,
   },
   {
     what: 'a learner has lost its data, and panics',
     says: { members: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'learnerDown' }),
-    cause: 'd, a learner, is down: it does not answer (connection refused), and a, the leader, hears nothing from it',
   },
   {
     what: 'two of four voters never started',
     says: { 'quorum-margin': 'fail', leader: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'unstarted', d: 'unstarted' }),
-    cause:
-      'the members with the peer URLs http://10.0.0.3:2380 and http://10.0.0.4:2380 were added and never started. Nothing can be written: 2 of 4 voters run, and 3 must',
   },
   {
     what: 'the link between c and the leader is cut, and b reaches both',
     says: { 'quorum-margin': 'fail', leader: 'fail' },
     evidence: withoutLink(clusterOf({ a: 'up', b: 'up', c: 'up' }), 'a1', 'c1'),
-    cause:
-      'c is cut off: it knows no leader, and a, the leader, cannot connect to it, though b can. One more loss stops all writes',
   },
   {
     what: 'two members have one name, and one of them is down',
     says: margin,
     evidence: renamed(clusterOf({ a: 'up', b: 'up', c: 'down' }), 'b'),
-    cause:
-      'b@10.0.0.3:2380 is down: it does not answer (connection refused), and a, the leader, hears nothing from it. One more loss stops all writes',
   },
   {
     what: 'one of six voters is down in the middle of a migration',
     says: { members: 'fail', membership: 'warn' },
     evidence: clusterOf({ a: 'up', b: 'up', c: 'up', d: 'up', e: 'up', f: 'down' }),
-    cause: 'f is down: it does not answer (connection refused), and a, the leader, hears nothing from it',
   },
   {
     what: 'a new machine was set up as a cluster of its own, and named with the others',
@@ -384,7 +329,6 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
       { a: 'up', b: 'up', c: 'up' },
       { outsiders: [{ ...outsider, name: 'd', listedAs: null, ownList: ['d'] }] },
     ),
-    cause: 'the server d runs a cluster of its own',
   },
   {
     what: 'c was started with --force-new-cluster, and the others have ended',
@@ -398,7 +342,5 @@ export const quorumCases: readonly (ClusterCase & { readonly cause: string | nul
         })),
       },
     ),
-    cause:
-      "c is the only member of its cluster, and http://10.0.0.8:2379 and http://10.0.0.9:2379 do not answer (connection refused) and are no members' URLs",
   },
 ];

@@ -7,7 +7,7 @@ import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../src/checks/repairs/replacement.ts';
 import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
 import { clientCases } from './client-cases.ts';
-import { healthy } from './cluster-cases.ts';
+import { clusterCases, healthy } from './cluster-cases.ts';
 import { clusterOf, quorumCases } from './quorum-cases.ts';
 
 const otherData: Partial<MemberEvidence> = { hash: found({ revision: 80_000, compactRevision: 79_000, hash: 0x123 }) };
@@ -45,7 +45,7 @@ describe('bench fix is named', () => {
 
   it('with the connection that was typed, and nothing else', () => {
     expect(guidedFix({ ...healthy, command }, ['defrag'])).toEqual([
-      "# bench does this step by step: bench fix defrag --endpoints=https://infra1:2379 --cacert 'my ca.crt' --insecure-skip-tls-verify",
+      "# bench can do this step by step: bench fix defrag --endpoints=https://infra1:2379 --cacert 'my ca.crt' --insecure-skip-tls-verify",
     ]);
   });
 
@@ -106,7 +106,7 @@ describe('an only member with the default peer URL', () => {
 
   it('is made known before there is a second one', () => {
     const { remedy, commands } = findingOf(alone({ a: 'up' }), 'quorum-margin');
-    expect(remedy).toContain('Before you add one, let others find this one');
+    expect(remedy).toContain('peer URL');
     expect(commands.join('\n')).toMatch(shown);
     expect(findingOf(clusterOf({ a: 'up' }), 'quorum-margin').commands).toEqual([]);
   });
@@ -114,7 +114,7 @@ describe('an only member with the default peer URL', () => {
   it('is the reason why the second one never started', () => {
     const evidence = alone({ a: 'up', b: 'unstarted' });
     const { remedy, commands } = findingOf(evidence, 'membership');
-    expect(remedy).toMatch(/^It cannot join: the member list has http:\/\/localhost:2380 for a/);
+    expect(remedy).toMatch(/cannot join: the member list has http:\/\/localhost:2380 for a/);
     expect(commands).toEqual([]);
     expect(findingOf(evidence, 'quorum-margin').commands.join('\n')).toContain('bench fix restore DATA-DIR');
   });
@@ -137,14 +137,32 @@ describe('without a quorum', () => {
     const [apart, down] = ['a is alone on', 'only a runs'].map(
       (name) => commandsFor(quorumCases.find(({ what }) => what.startsWith(name))!.evidence)[0],
     );
-    expect(apart).toMatch(/^# never while they run beyond a broken network/);
-    expect(down).toMatch(/^# only if/);
+    expect(apart).toMatch(/^# never .* network partition/);
+    expect(down).toMatch(/^# only if .* lost:$/);
   });
 
   it('a restored cluster does not wait for a member that never started', () => {
     const restore = commandsFor(clusterOf({ a: 'up', b: 'unstarted' })).at(-1);
     expect(restore).toMatch(/bench fix restore SNAPSHOT --initial-cluster=a=http:\/\/10\.0\.0\.1:2380$/);
   });
+});
+
+it('a member that is down is replaced only if its data is lost', () => {
+  const { findings } = judgeCluster(clusterOf({ a: 'up', b: 'up', c: 'down' }));
+  expect(findings.find(({ id }) => id === 'members')!.commands[0]).toMatch(/^# only if .* lost:$/);
+});
+
+it.each([
+  ['a member stands still behind the others', 'member-behind'],
+  ['linearizable reads hang at a follower', 'reads'],
+  ['members follow two leaders', 'leader'],
+  ['c does not answer, and the pages of metrics are off', 'members'],
+])('a symptom gets a next step and no repair: %s', (name, id) => {
+  const { evidence } = [...clusterCases, ...quorumCases, ...clientCases].find(({ what }) => what === name)!;
+  const { remedy, commands } = judgeCluster(evidence).findings.find((finding) => finding.id === id)!;
+  expect(remedy).toContain('bench check --log');
+  expect(remedy).not.toMatch(/restart|replace/i);
+  expect(commands).toEqual([]);
 });
 
 it('a put is not refused for what only transactions can have', () => {

@@ -41,9 +41,9 @@ const procedures: Readonly<Record<string, (evidence: ClusterEvidence, words: rea
   replace: (evidence, words) => replaceProcedure(evidence, words, []),
 };
 
-const guide = '# bench does this step by step: ';
+const guide = '# bench can do this step by step: ';
 /** They stand around the steps. */
-const hints = /^# (to see before|in a configuration file|if that is not enough|each line asks for|only )/;
+const hints = /^# (to see first|if etcd uses a configuration file|if that is not enough|each command prompts|only )/;
 
 /** What the checks print for a cluster, below the words of `bench fix` if there are any. Some of them stand alone. */
 const printed = cases.flatMap(({ what, evidence }) =>

@@ -1,13 +1,12 @@
-/** Checks of what clients do to a cluster: connections, watches and leases that they leave behind, watches that they do not read, and logins. */
-import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
+/** Checks of client behavior: leaked connections, watches and leases, slow watchers, and frequent logins. */
 import { check } from '../check.ts';
 import type { BacklogEvidence, ClusterEvidence, UseEvidence } from '../../collect/cluster-evidence.ts';
 import type { Seen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/clients.gen.ts';
 import { type ClusterCheck, inMetrics, type Told } from './needs.ts';
-import { each } from './remedies.ts';
 
 type With<Name extends keyof UseEvidence> = UseEvidence & { readonly [Key in Name]: NonNullable<UseEvidence[Key]> };
 
@@ -27,17 +26,11 @@ export const connections: ClusterCheck = check({
     const shares = all.map(([, use]) => use.openFiles / Math.max(1, use.openFilesMax - ownFiles));
     const full = all.filter((_, i) => shares[i]! >= connectionShareWarn);
     const most = Math.max(...shares);
-    const seen = `${formatShare(most)} of the file descriptors for clients are in use`;
-    if (full.length === 0) return { status: 'pass', evidence: seen };
-    return {
-      status: most >= 1 ? 'fail' : 'warn',
-      members: full.map(([member]) => member),
-      evidence: each(
-        full,
-        ({ openFiles, openFilesMax: max }) =>
-          `has ${formatNumber(openFiles)} of ${formatNumber(max)} files open, mostly connections, of which it accepts ${formatNumber(max - ownFiles)}`,
-      ),
-    };
+    if (full.length === 0) return { status: 'pass', evidence: text.connections.passed({ share: most }) };
+    const seen = full.map(([member, { openFiles: open, openFilesMax: limit }]) =>
+      text.connections.full({ member, open, limit, accepted: limit - ownFiles }),
+    );
+    return { status: most >= 1 ? 'fail' : 'warn', members: full.map(([member]) => member), evidence: seen.join(', ') };
   },
 });
 
@@ -58,23 +51,18 @@ export const logins: ClusterCheck = check({
     const lately = sumOf(all.flatMap(([, use]) => use.lately ?? []));
     const isLong = total.logins >= loginsMin && perSec >= loginsPerSecMin && total.share >= loginShareMin;
     const isNow = lately.logins >= latelyMin && lately.share >= loginShareMin;
-    const seen = isNow && !isLong ? `${lately.words} during this check` : `${total.words} since the start`;
-    if (!isLong && !isNow) return { status: 'pass', evidence: seen };
-    const share = isLong ? total.share : lately.share;
-    return { status: 'warn', evidence: `clients log in for ${requestWords(share)}: ${seen}` };
+    const shown = isNow && !isLong ? lately : total;
+    const counts = text.logins.counts({ ...shown, isNow: shown === lately });
+    if (!isLong && !isNow) return { status: 'pass', evidence: counts };
+    const every = Math.round(1 / shown.share);
+    return { status: 'warn', evidence: text.logins[every <= 1 ? 'always' : 'often']({ every, counts }) };
   },
 });
 
-function sumOf(uses: readonly NonNullable<UseEvidence['lately']>[]): { logins: number; share: number; words: string } {
+function sumOf(uses: readonly NonNullable<UseEvidence['lately']>[]): { logins: number; others: number; share: number } {
   const count = sum(uses, (use) => use.logins);
   const others = sum(uses, (use) => use.requests) - count;
-  const words = `${formatCount(count, 'login')} for ${formatCount(others, 'other request')}`;
-  return { logins: count, share: count / Math.max(1, others), words };
-}
-
-function requestWords(share: number): string {
-  const every = Math.round(1 / share);
-  return every <= 1 ? 'every request' : every === 2 ? 'every second request' : `one of ${every} requests`;
+  return { logins: count, others, share: count / Math.max(1, others) };
 }
 
 const { watchersMin } = clusterRules.watchers.limits;
@@ -86,11 +74,8 @@ export const watchers: ClusterCheck = check({
     // A client has one stream for all its watches. With more watches than keys it watches a key twice.
     const doubled = all.filter(([, use]) => use.watchers >= watchersMin && use.watchers > use.keys * use.watchStreams);
     const most = Math.max(...all.map(([, use]) => use.watchers));
-    if (doubled.length === 0) return { status: 'pass', evidence: `${formatNumber(most)} on a member at most` };
-    const seen = doubled.map(
-      ([{ name }, use]) =>
-        `clients keep ${formatNumber(use.watchers)} watches open on ${name}, in ${formatCount(use.watchStreams, 'stream')}, though the database has only ${formatCount(use.keys, 'key')}`,
-    );
+    if (doubled.length === 0) return { status: 'pass', evidence: text.watchers.passed({ most }) };
+    const seen = doubled.map(([member, use]) => text.watchers.leaked({ ...use, member, streams: use.watchStreams }));
     return { status: 'warn', evidence: seen.join('; ') };
   },
 });
@@ -100,10 +85,8 @@ export const slowWatchers: ClusterCheck = check({
   needs: (evidence) => inMetrics(evidence, ({ backlogs = [] }) => (backlogs.length < 2 ? null : backlogs)),
   judge: (all) => {
     const stuck = all.filter(([, looks]) => isStuck(looks));
-    if (stuck.length === 0) return { status: 'pass', evidence: 'none stays behind' };
-    const seen = stuck.map(
-      ([{ name }, looks]) => `at least ${formatNumber(looks.at(-1)!.events)} events wait at ${name}`,
-    );
+    if (stuck.length === 0) return { status: 'pass', evidence: text.watchers.noneSlow };
+    const seen = stuck.map(([member, looks]) => text.watchers.pending({ member, events: looks.at(-1)!.events }));
     return {
       status: 'warn',
       members: stuck.map(([member]) => member),
@@ -112,14 +95,14 @@ export const slowWatchers: ClusterCheck = check({
   },
 });
 
-/** The check takes a third look if events wait at two. */
+/** The collector takes a third sample if events are pending in the first two. */
 const looksMin = 3;
 /** Events for other clients pass through meanwhile. */
 const passingShareMax = 0.05;
 
 /**
- * Many watches of one client fill its queue for a moment with each put, also if it reads at once. Then the queue comes and goes, and
- * many times as much passes through it. That of a client that does not read stays as it is, whatever others get meanwhile.
+ * A client with many watches fills its queue briefly with each put, even if it reads promptly. Its backlog then fluctuates, and
+ * is small compared with the events sent. The backlog of a client that does not read stays constant, whatever others receive.
  */
 function isStuck(looks: readonly BacklogEvidence[]): boolean {
   const waiting = looks.map(({ events }) => events);
@@ -140,13 +123,12 @@ export const leases: ClusterCheck = check({
     const count = Math.max(...all.map(([, use]) => use.leases));
     const keys = Math.max(...all.map(([, use]) => use.keys));
     const files = sum(all, ([, use]) => use.openFiles);
-    const seen = `${formatCount(count, 'lease')} granted and not ended`;
     const isLeft = count >= leasesMin && count > leasesPerClient * files;
-    if (!isLeft || (count <= keys && count < leasesMany)) return { status: 'pass', evidence: seen };
-    const unused = count > keys ? `, though the database has only ${formatCount(keys, 'key')}` : '';
+    if (!isLeft || (count <= keys && count < leasesMany))
+      return { status: 'pass', evidence: text.leases.passed({ count }) };
     return {
       status: 'warn',
-      evidence: `leases pile up: ${seen}${unused}, by fewer than ${formatNumber(files)} clients`,
+      evidence: text.leases.leaked({ count, clients: files, keys: count > keys ? keys : null }),
     };
   },
 });

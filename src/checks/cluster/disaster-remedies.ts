@@ -1,11 +1,12 @@
 /** Recovery from lost quorum, and from two clusters where there should be one. */
-import { shellLine } from '../../base/shell-line.ts';
+import { comment, shellLine } from '../../base/shell-line.ts';
 import {
   type ClusterEvidence,
   type MemberEvidence,
   type OutsiderEvidence,
   statusOf,
 } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/quorum.gen.ts';
 import { byDistribution, describeDistribution } from '../repairs/by-distribution.ts';
 import { isVendor } from '../repairs/distribution.ts';
 import { findData, isStopped, stopControlPlane } from '../repairs/distributions/kubeadm.ts';
@@ -27,39 +28,31 @@ export function planForcedStart(evidence: ClusterEvidence): readonly PrintedStep
   const [survivor] = voters.toSorted((a, b) => applied(b) - applied(a));
   if (survivor === undefined || survivor.endpoint === null || survivor.status.value === null) return [];
   const all = on(...evidence.members.map(({ name }) => name));
+  const { recovery } = text;
   return byDistribution(evidence, (distribution) => {
     if (isVendor(distribution)) {
       const task = { task: 'lostQuorum', affected: voters.map(namedMember), member: namedMember(survivor) } as const;
       // That chart enables authentication, and no login works without a quorum.
       const saving = distribution.id === 'bitnami' ? [] : [{ do: 'save', member: survivor } as const];
-      const found = `# ${shellLine([survivor.name])} has the newest data of the members that respond. Writes that only the others have will be lost`;
-      return [byHand('before you start', [found]), ...saving, ...vendorSteps(distribution, task)];
+      const found = comment(recovery.newest({ name: shellLine([survivor.name]) }));
+      return [byHand(recovery.before, [found]), ...saving, ...vendorSteps(distribution, task)];
     }
     const isKubeadm = distribution.id === 'kubeadm';
     const restore = shellLine([`--initial-cluster=${clusterList([survivor], survivor)}`]);
     return [
-      byHand(
-        all,
-        isKubeadm ? ['# stop the control plane, if the host is reachable', ...stopControlPlane] : ['# stop etcd'],
-      ),
+      byHand(all, isKubeadm ? [comment(recovery.stopControlPlane), ...stopControlPlane] : [comment(recovery.stop)]),
       byHand(on(survivor.name), [
-        ...(voters.length > 1 ? [otherDirectories] : []),
-        ...(isKubeadm ? [] : [separateWal]),
-        ...(isKubeadm ? [isStopped, findData] : []),
+        ...(voters.length > 1 ? [comment(recovery.otherDirectories)] : []),
+        ...(isKubeadm ? [isStopped, findData] : [comment(recovery.separateWal)]),
         `bench fix restore ${isKubeadm ? '"$DATA"' : 'DATA-DIR'} ${restore}`,
       ]),
     ];
   });
 }
 
-const separateWal =
-  '# if etcd has a --wal-dir, pass a copy of the data directory that has a copy of the WAL as member/wal';
-const otherDirectories =
-  '# copy every other data directory that is still readable to this host, and add its path to the next command';
-
 /**
- * Prints how all members get the data of one snapshot, which may not say itself who they are. It changes nothing. Without those
- * that never started: the restored cluster would wait for them, and may have no majority.
+ * The command that prints a restore plan. It lists the members because a snapshot may not. Members that never started are left
+ * out: the restored cluster would wait for them, and might not reach quorum.
  */
 export function restoreCommand({ members }: ClusterEvidence, snapshot = 'SNAPSHOT'): string {
   const voters = members.filter(({ isLearner, clientUrls }) => !isLearner && clientUrls.length > 0);
@@ -74,7 +67,7 @@ export function planJoin(evidence: ClusterEvidence, member: MemberEvidence, name
   if (describeDistribution(evidence) !== null) return planReplacement(evidence, [{ ...member, name }]);
   const named = { name, peerUrls: member.peerUrls };
   const members = evidence.members.map((each) => (each === member ? named : each));
-  return [onMachine([named], `stop etcd, and move away ${itsData}`), onMachine([named], startWords(members))];
+  return [onMachine([named], text.recovery.moveData({ itsData })), onMachine([named], startWords(members))];
 }
 
 /**
@@ -86,8 +79,5 @@ export function planReturn(evidence: ClusterEvidence, outsider: OutsiderEvidence
   if (listed === undefined || outsider.status === null || outsider.status.revision > highestRevision(evidence))
     return [];
   const isPlain = describeDistribution(evidence) === null;
-  return [
-    ...(isPlain ? [onMachine([listed], 'stop etcd, and take --force-new-cluster out of its settings')] : []),
-    ...planReplacement(evidence, [listed]),
-  ];
+  return [...(isPlain ? [onMachine([listed], text.recovery.unforce)] : []), ...planReplacement(evidence, [listed])];
 }

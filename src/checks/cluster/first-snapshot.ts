@@ -1,23 +1,23 @@
 /**
- * Members that get their first snapshot. Such a member runs, takes connections, and answers no client until it has the
- * snapshot. It counts as a voter from the start.
+ * Members that are receiving their first snapshot. Such a member accepts connections, but serves no client until it has the
+ * snapshot. It counts toward quorum from the start.
  */
-import { formatCount } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence, SnapshotsEvidence } from '../../collect/cluster-evidence.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/members.gen.ts';
 import { check } from '../check.ts';
 import { memberState, quorumStateOf, runs } from '../state/member-state.ts';
-import { whoWords, wordsFor } from './member-words.ts';
+import { whoWords } from './member-words.ts';
 import { asked, type ClusterCheck, withLeader } from './needs.ts';
 
-/** Once may be a leader that changed, or a member that was restarted. */
+/** A single failure may be due to a leader change or a restart. */
 const failuresMin = 2;
 
 /**
- * Snapshots that others have sent to a member that does not answer; null if there are none, or if one has arrived. What failed
- * while nobody could connect to it is no sign of life.
+ * Snapshots sent to a member that does not respond; null if there are none, or if one has arrived. Failures while the member
+ * was unreachable do not show that it is running.
  */
 function firstSnapshot({ id, status }: MemberEvidence, { members }: ClusterEvidence): SnapshotsEvidence | null {
   if (status.value !== null) return null;
@@ -44,7 +44,7 @@ export function waitsForSnapshot(member: MemberEvidence, evidence: ClusterEviden
   return firstSnapshot(member, evidence) !== null;
 }
 
-/** The cluster without those that wait, if all others run: what they cannot do yet is no trouble of its own. */
+/** Leaves out members that wait for a snapshot, if all others are up, so that no other check reports them. */
 export function withoutWaiting(evidence: ClusterEvidence): ClusterEvidence {
   const settled = evidence.members.filter((member) => !waitsForSnapshot(member, evidence));
   return settled.every((member) => memberState(member, evidence) === 'up')
@@ -64,45 +64,32 @@ export const firstSnapshots: ClusterCheck = check({
     });
   },
   judge: (waiting, evidence) => {
-    if (waiting.length === 0) return { status: 'pass', evidence: 'none waits for a snapshot' };
+    if (waiting.length === 0) return { status: 'pass', evidence: text.firstSnapshot.passed };
     const failing = waiting.filter((member) => isFailing(member, evidence));
     const loading = waiting.filter((member) => !failing.includes(member));
-    const { seen, effect } = marginWithout(waiting, evidence);
-    const parts = [...failing.map((member) => failingWords(member, evidence)), ...loadingWords(loading)];
+    const { leader } = quorumStateOf(evidence);
+    const seen = failing.map((member) =>
+      text.firstSnapshot.failing({ who: whoWords([member]), leader, failed: firstSnapshot(member, evidence)!.failed }),
+    );
+    if (loading.length > 0) seen.push(text.firstSnapshot.loading({ who: whoWords(loading), members: loading }));
+    const effect = effectOf(waiting, evidence);
     return {
       status: failing.length > 0 || effect === 'no-writes' ? 'fail' : 'warn',
       effect,
       members: waiting,
-      evidence: `${parts.join('; ')}. Until then ${wordsFor(waiting).they} answer${wordsFor(waiting).s} no client${seen}`,
-      ...(failing.length > 0 && {
-        trouble: 'snapshot-not-sent',
-        remedy: clusterRules['first-snapshot'].remedies.failing,
-      }),
+      evidence: describeEffect[effect]({ seen: seen.join('; '), members: waiting }),
+      ...(failing.length > 0 && { trouble: 'snapshot-not-sent', remedy: text.firstSnapshot.remedy }),
     };
   },
 });
 
-function loadingWords(members: readonly MemberEvidence[]): readonly string[] {
-  if (members.length === 0) return [];
-  const { their, s } = wordsFor(members);
-  return [`${whoWords(members)} load${s} ${their} first snapshot`];
-}
+const { later, thinMargin, noWrites } = text.firstSnapshot;
+const describeEffect = { later, 'thin-margin': thinMargin, 'no-writes': noWrites };
 
-function failingWords(member: MemberEvidence, evidence: ClusterEvidence): string {
-  const { failed } = firstSnapshot(member, evidence)!;
-  const { leader } = quorumStateOf(evidence);
-  return `the snapshot that ${whoWords([member])} needs never arrives: ${leader?.name ?? 'the leader'} failed to send it ${formatCount(failed, 'time')}`;
-}
-
-/** What the next loss means while `waiting` acknowledge nothing. Learners do not count. */
-function marginWithout(
-  waiting: readonly MemberEvidence[],
-  evidence: ClusterEvidence,
-): { readonly seen: string; readonly effect: 'no-writes' | 'thin-margin' | 'later' } {
+/** The effect on quorum while `waiting` acknowledge no writes. Learners do not count. */
+function effectOf(waiting: readonly MemberEvidence[], evidence: ClusterEvidence): keyof typeof describeEffect {
   const { voters, majority } = quorumStateOf(evidence);
   const able = voters.filter((voter) => !waiting.includes(voter) && runs(voter, evidence));
-  if (waiting.every(({ isLearner }) => isLearner) || able.length > majority) return { seen: '', effect: 'later' };
-  return able.length === majority
-    ? { seen: ', and one more loss may stop writes', effect: 'thin-margin' }
-    : { seen: ', and nothing can be written', effect: 'no-writes' };
+  if (waiting.every(({ isLearner }) => isLearner) || able.length > majority) return 'later';
+  return able.length === majority ? 'thin-margin' : 'no-writes';
 }

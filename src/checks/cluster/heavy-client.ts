@@ -1,62 +1,65 @@
-/** Finds the one client that is the reason for a trouble, from the evidence of `--traffic`. */
-import { formatBytes, formatNumber, formatShare } from '../../base/figures.ts';
+/** Finds the one client that causes a problem, from the evidence of `--traffic`. */
 import type { ClientEvidence, ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/clients.gen.ts';
 import { nameWithId } from '../state/member-state.ts';
 import { allOf, check, type Finding, isFound, type Problem } from '../check.ts';
 import { isApiServer, isProxy, whoWords } from './client-words.ts';
 import { mostOf, shareOf } from './clients.ts';
 import type { ClusterCheck } from './needs.ts';
 
-/** Less explains no trouble. */
+/** A lower rate causes no problem. */
 const heavyBytesPerSec = 1024 * 1024;
 const { connectionsMany } = clusterRules['heavy-client'].limits;
 
 interface ClientTrouble extends Problem {
-  /** The ids of findings that it is the reason for. */
+  /** The ids of findings that it causes. */
   readonly explains: readonly string[];
 }
 
-/** What one client does alone. `has` tells whether other checks have found a trouble. */
+/** Problems that a single client causes. `has` returns whether another check has a finding. */
 export function clientTroubles(evidence: ClusterEvidence, has: (id: string) => boolean): readonly ClientTrouble[] {
   const all = evidence.clients?.value ?? null;
   if (all === null) return [];
-  const who = (client: ClientEvidence): string => whoWords(client, evidence);
-  const memberOf = (client: ClientEvidence): string => nameWithId(evidence, client.member);
-  const behind = (client: ClientEvidence): string =>
-    isProxy(client) ? ' It stands for others: look there who they are.' : '';
+  const about = (client: ClientEvidence) => ({
+    who: whoWords(client, evidence),
+    member: nameWithId(evidence, client.member),
+  });
+  const advise = (client: ClientEvidence, remedy: string): string =>
+    isProxy(client) ? `${remedy} ${text.heavy.behindProxy}` : remedy;
   const troubles: ClientTrouble[] = unreadBy(evidence, all).map(({ client, isSure }) => ({
-    seen: `${who(client)} ${isSure ? 'does' : 'probably does'} not read its watch on ${memberOf(client)}, which keeps the events for it`,
-    remedy: `Restart this client. If it falls behind again, give it more CPU or a faster network, or let it watch less.${behind(client)}`,
+    seen: text.heavy.unread({ ...about(client), isSure }),
+    remedy: advise(client, text.heavy.unreadRemedy),
     trouble: 'slow-watcher',
     explains: ['slow-watchers'],
   }));
   const [reader, holder] = [mostOf(all, 'bytes'), mostOf(all, 'connections')];
-  const bytesPerSec = (reader?.bytes?.out ?? 0) / all.seconds;
-  // What was carried by connections that have ended is not known.
-  const least = (reader?.ended ?? 0) > 0 ? 'at least ' : '';
-  if (reader !== null && has('bulk-reads') && bytesPerSec >= heavyBytesPerSec) {
+  const bytes = (reader?.bytes?.out ?? 0) / all.seconds;
+  if (reader !== null && has('bulk-reads') && bytes >= heavyBytesPerSec) {
+    // The bytes of connections that have closed are not counted.
+    const isLowerBound = reader.ended > 0;
     troubles.push({
-      seen: `${who(reader)} reads ${least}${formatBytes(bytesPerSec)} a second, ${formatShare(shareOf(reader, 'bytes', all))} of what ${memberOf(reader)} sends to clients`,
-      remedy: `Let it read once and then watch, or read page by page (--limit).${behind(reader)}`,
+      seen: text.heavy.reads({ ...about(reader), isLowerBound, bytes, share: shareOf(reader, 'bytes', all) }),
+      remedy: advise(reader, text.heavy.readsRemedy),
       trouble: 'large-reads',
       explains: ['bulk-reads'],
     });
   }
   const isMany = holder !== null && holder.connections >= connectionsMany && !isApiServer(holder);
   if (holder !== null && (has('connections') || isMany)) {
+    const share = shareOf(holder, 'connections', all);
     troubles.push({
-      seen: `${who(holder)} has ${formatNumber(holder.connections)} connections open, ${formatShare(shareOf(holder, 'connections', all))} of those to ${memberOf(holder)}`,
-      remedy: `Let it use one connection for all its requests, and close what it does not need.${behind(holder)}`,
+      seen: text.heavy.connections({ ...about(holder), connections: holder.connections, share }),
+      remedy: advise(holder, text.heavy.connectionsRemedy),
       explains: ['connections'],
     });
   }
   return troubles;
 }
 
-/** From outside a client that does not read looks like one that waits. So that is only told if it can be no other. */
+/** From outside, a client that does not read looks like an idle one, so it is only named if it is the sole candidate. */
 function unreadBy(
   { members }: ClusterEvidence,
   { clients }: ClientsEvidence,
@@ -71,14 +74,13 @@ function unreadBy(
   });
 }
 
-/** Whether one client is the reason for what other checks have found, which is in `findings`. */
+/** Whether a single client causes one of `findings`. */
 export const heavyClient = (findings: readonly Finding[]): ClusterCheck =>
   check({
     ...clusterRules['heavy-client'],
-    needs: ({ clients }) => known(clients?.value, clients?.missing ?? 'nobody looked'),
-    judge: (_, evidence) =>
-      allOf(
-        clientTroubles(evidence, (id) => isFound(findings, id)),
-        'none explains a trouble',
-      ),
+    needs: ({ clients }) => known(clients?.value, clients?.missing ?? text.heavy.notCollected),
+    judge: (_, evidence) => {
+      const problems = clientTroubles(evidence, (id) => isFound(findings, id));
+      return allOf(problems, text.heavy.passed);
+    },
   });

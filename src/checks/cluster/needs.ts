@@ -1,4 +1,4 @@
-/** What several checks of a cluster need. All of them say in the same words that it is missing. */
+/** The evidence that several cluster checks need, and the reason for skipping them if it is missing. */
 import {
   type ClusterEvidence,
   type MemberEvidence,
@@ -8,15 +8,18 @@ import {
   statusOf,
 } from '../../collect/cluster-evidence.ts';
 import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen.ts';
+import { text } from '../../troubles/text/members.gen.ts';
 import type { Check } from '../check.ts';
 import { quorumStateOf } from '../state/member-state.ts';
 
 export type ClusterCheck = Check<ClusterEvidence>;
 
-/** Members, each with what it tells. */
+const { skipped } = text;
+
+/** Members, each with the value that it reports. */
 export type Told<T> = readonly (readonly [member: MemberEvidence, value: T])[];
 
-/** What the members tell that have ever started. */
+/** Members that never started are left out. */
 export function told<T>(
   { members }: Pick<ClusterEvidence, 'members'>,
   of: (member: MemberEvidence) => Seen<T>,
@@ -24,23 +27,23 @@ export function told<T>(
   const asked = members.filter(({ clientUrls }) => clientUrls.length > 0).map((member) => ({ member, ...of(member) }));
   const all = asked.flatMap(({ member, value }) => (value === null ? [] : [[member, value] as const]));
   const silent = asked.flatMap(({ member, missing }) => (missing === null ? [] : [{ ...member, missing }]));
-  // A member that answers otherwise has the better reason.
-  const { missing = 'no member tells it' } = silent.find(({ later }) => later !== null) ?? silent[0] ?? {};
-  return all.length === 0 ? unseen(`not known: ${missing}`) : foundExcept(all, silent);
+  // A member that responded to other requests has the more specific reason.
+  const { missing = skipped.notReported } = silent.find(({ later }) => later !== null) ?? silent[0] ?? {};
+  return all.length === 0 ? unseen(skipped.because({ why: missing })) : foundExcept(all, silent);
 }
 
-/** The same for a part of the metrics, which is null in those that do not have it. */
+/** `of` returns null for a member that lacks the metrics. */
 export function inMetrics<T>(
   evidence: ClusterEvidence,
   of: (metrics: MetricsEvidence, member: MemberEvidence) => T | null | undefined,
 ): Seen<Told<T>> {
   return told(evidence, (member) => {
     const { value, missing } = member.metrics;
-    return value === null ? unseen(missing) : known(of(value, member), 'too few metrics');
+    return value === null ? unseen(missing) : known(of(value, member), skipped.noMetric);
   });
 }
 
-/** What members did for clients, and for how long. */
+/** Request counters, with the uptime that they cover. */
 export function services(evidence: ClusterEvidence): Seen<Told<ServiceEvidence & { readonly seconds: number }>> {
   return inMetrics(
     evidence,
@@ -48,35 +51,36 @@ export function services(evidence: ClusterEvidence): Seen<Told<ServiceEvidence &
   );
 }
 
-/** What the members say that answer. */
 export function statuses(evidence: ClusterEvidence): Seen<Told<StatusEvidence>> {
-  return told(evidence, (member) => known(statusOf(member), member.status.missing ?? 'it does not answer'));
+  return told(evidence, (member) => known(statusOf(member), member.status.missing ?? skipped.noResponse));
 }
 
-/** What each member would tell of the cluster. */
+/** For a cluster-wide value, which any member can report. */
 export function any<T>({ value, missing }: Seen<Told<T>>): Seen<T> {
   return value === null ? unseen(missing) : found(value[0]![1]);
 }
 
-/** What the cluster was asked for. Older bundles do not have all of it. */
+/** The result of a cluster-wide request. Older bundles lack some. */
 export function asked<T>(seen: Seen<T> | undefined): Seen<T> {
-  return seen?.missing === null ? seen : unseen(`not known: ${seen?.missing ?? 'nobody asked'}`);
+  return seen?.missing === null ? seen : unseen(skipped.because({ why: seen?.missing ?? skipped.notCollected }));
 }
 
-/** What members tell that says something only beside another one's. */
+/** For values that are only meaningful if at least two members report them. */
 export function compared<T>(
   { members }: Pick<ClusterEvidence, 'members'>,
   of: (member: MemberEvidence) => Seen<T>,
 ): Seen<Told<T>> {
   if (members.length === 1) return alone;
   const seen = told({ members }, of);
-  return seen.missing === null && seen.value.length === 1 ? unseen(`not known of ${seen.except ?? 'others'}`) : seen;
+  if (seen.missing !== null || seen.value.length > 1) return seen;
+  return unseen(skipped.forMembers({ members: seen.except ?? skipped.others }));
 }
 
-export const alone = unseen('one member has no peers');
+export const alone = unseen(skipped.singleMember);
+export const leaderless = unseen(skipped.noLeader);
 
-/** What means nothing while no member leads. */
+/** For evidence that is meaningless without a leader. */
 export function withLeader<T>(evidence: ClusterEvidence, of: (leader: MemberEvidence) => Seen<T>): Seen<T> {
   const { leader } = quorumStateOf(evidence);
-  return leader === null ? unseen('no member leads') : of(leader);
+  return leader === null ? leaderless : of(leader);
 }

@@ -1,23 +1,24 @@
-/** The addresses at which members look for each other, as the member list has them. */
+/** Peer URLs in the member list. */
 import { endpointOf, isLocal } from '../../collect/ask-servers.ts';
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/members.gen.ts';
 import { onMachine } from '../repairs/plain.ts';
 import { newAddress } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
 
 /**
- * Whether other machines would look for it on themselves. An only member works so, with etcd's default URL or after a restore
- * without --initial-advertise-peer-urls, until a second one is added: that one never joins, and nothing can be written.
+ * Whether all its peer URLs are loopback addresses, as with etcd's default or after a restore without
+ * --initial-advertise-peer-urls. That works until a second member is added: it can never join, and quorum is lost.
  */
 export function isHidden({ clientUrls, peerUrls }: MemberEvidence): boolean {
   return clientUrls.length > 0 && peerUrls.length > 0 && peerUrls.every(isLocalUrl);
 }
 
-/** Makes it known at an address that other machines reach. */
+/** Moves its peer URL to an address that other hosts can reach. */
 export function showSteps(member: MemberEvidence): readonly PrintedStep[] {
   const known = member.clientUrls.filter((url) => !isLocalUrl(url));
   return [
-    onMachine([member], 'start etcd again with an address that other machines reach in --listen-peer-urls'),
+    onMachine([member], text.connections.steps.listen),
     { do: 'update', member, peerUrls: newUrlsOf({ ...member, clientUrls: known }) },
   ];
 }

@@ -1,19 +1,18 @@
 /** Checks of the quorum: how many voters may fail, the leader, and members that are behind. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatNumber } from '../../base/figures.ts';
 import { comment } from '../../base/shell-line.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { check } from '../check.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/quorum.gen.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';
 import { isInside } from './member-checks.ts';
-import { isOutOfReach, mayWorkApart, memberState, quorumStateOf } from '../state/member-state.ts';
-import { apartWords, marginWords, whoWords, wordsFor } from './member-words.ts';
-import { type ClusterCheck, statuses, told, type Told, withLeader } from './needs.ts';
+import { isOutOfReach, mayWorkApart, memberState, quorumStateOf, viewsOf } from '../state/member-state.ts';
+import { marginWords, observerNames, whoWords } from './member-words.ts';
+import { type ClusterCheck, leaderless, statuses, told, type Told, withLeader } from './needs.ts';
 import { isHidden, showSteps } from './peer-address.ts';
-import { each, guidedReplacement } from './remedies.ts';
+import { namesOf } from './remedies.ts';
 
 export const quorumMargin: ClusterCheck = {
   ...clusterRules['quorum-margin'],
@@ -22,53 +21,37 @@ export const quorumMargin: ClusterCheck = {
     const seen = marginWords(evidence);
     if (lossesLeft > 0) return { status: 'pass', evidence: seen };
     if (lossesLeft < 0) {
-      const missing = majority - voting.length;
-      const remedy = `Writes go on as soon as ${missing} more ${missing === 1 ? 'runs' : 'run'}.`;
-      return {
-        status: 'fail',
-        trouble: 'no-majority',
-        effect: 'no-writes',
-        evidence: seen,
-        remedy,
-        commands: lastResort(evidence),
-      };
+      const remedy = text.margin.restore({ missing: majority - voting.length });
+      const commands = lastResort(evidence);
+      return { status: 'fail', trouble: 'no-majority', effect: 'no-writes', evidence: seen, remedy, commands };
     }
-    if (leading === null) return { status: 'skip', evidence: 'no member leads' };
-    if (unknown.length > 0 && !isInside(evidence)) {
-      const names = `${whoWords(unknown)} run${wordsFor(unknown).s}`;
-      return { status: 'skip', evidence: `not known: no member tells whether ${names}` };
-    }
+    if (leading === null) return { status: 'skip', evidence: leaderless.missing };
+    if (unknown.length > 0 && !isInside(evidence))
+      return { status: 'skip', evidence: text.margin.undecided({ who: whoWords(unknown), members: unknown }) };
     const isSmall = voting.length === voters.length && voters.length <= 2;
     const hidden = isSmall && voters.length === 1 ? voters.filter(isHidden) : [];
-    const warning =
-      hidden.length === 0 ? '' : ' Before you add one, let others find this one, or nothing can be written then.';
+
     return {
       status: isSmall ? 'warn' : 'fail',
-      effect: voters.length === 1 ? 'later' : 'thin-margin', // so it was built: whatever is wrong now comes first
+      effect: voters.length === 1 ? 'later' : 'thin-margin', // by design, so current problems rank first
       evidence: seen,
-      remedy: isSmall ? `Run three or five members.${warning}` : null, // otherwise another check says what is wrong
+      remedy: isSmall ? text.margin[hidden.length === 0 ? 'grow' : 'growHidden'] : null, // another check has the remedy
       commands: printSteps(evidence, hidden.flatMap(showSteps)),
     };
   },
 };
 
-/** The way back without the voters that are missing. Those that never started have no data, and no name. */
+/** Recovery without the missing voters. Members that never started have no data and no name. */
 function lastResort(evidence: ClusterEvidence): readonly string[] {
-  const started = evidence.members.filter((member) => memberState(member, evidence) !== 'unstarted');
-  const steps = printSteps({ ...evidence, members: started }, planForcedStart({ ...evidence, members: started }));
-  const isAnyDown = started.some(({ status }) => status.value === null);
-  const condition = isAnyDown
-    ? 'the data or the machines of those that are down are lost'
-    : 'no other member can be started';
-  const restore = comment(
-    `only if no member has its data any more, from a snapshot and without what was written later: ${restoreCommand(evidence)}`,
-  );
-  const danger = mayWorkApart(evidence)
-    ? [
-        '# never while they run beyond a broken network: there would be two clusters, each with writes that the other lacks',
-      ]
-    : [];
-  return steps.length === 0 ? [...danger, restore] : [...danger, `# only if ${condition}:`, ...steps, restore];
+  const { ifLost, ifNoneStarts, fromSnapshot, splitBrain } = text.recovery;
+  const members = evidence.members.filter((member) => memberState(member, evidence) !== 'unstarted');
+  const steps = printSteps({ ...evidence, members }, planForcedStart({ ...evidence, members }));
+  const condition = members.some(({ status }) => status.value === null) ? ifLost : ifNoneStarts;
+  return [
+    ...(mayWorkApart(evidence) ? [comment(splitBrain)] : []),
+    ...(steps.length === 0 ? [] : [comment(condition), ...steps]),
+    comment(fromSnapshot({ command: restoreCommand(evidence) })),
+  ];
 }
 
 export const leader: ClusterCheck = check({
@@ -77,24 +60,36 @@ export const leader: ClusterCheck = check({
   judge: (all, evidence) => {
     const { leader: first, lossesLeft } = quorumStateOf(evidence);
     const apart = all.flatMap(([member, { leaderId }]) => (leaderId === first?.id ? [] : [member]));
-    if (first !== null && apart.length === 0) return { status: 'pass', evidence: `${first.name} leads` };
-    // Other checks say what to do against a lost majority and peer URLs that lead nowhere.
+    if (first !== null && apart.length === 0)
+      return { status: 'pass', evidence: text.leader.passed({ leader: first }) };
+    // Other checks have the remedies for lost quorum and unreachable peer URLs.
     const isExplained = lossesLeft < 0 || evidence.members.some((member) => isOutOfReach(member, evidence));
-    // One that waits for its disk stays with the leader that it had.
-    const isSearching = apart.some((member) => statusOf(member)?.leaderId === null);
-    return {
-      status: 'fail',
-      effect: first === null ? 'no-writes' : 'thin-margin',
-      trouble: first === null ? 'no-leader' : isSearching ? 'cut-off' : 'member-apart',
-      members: first === null ? undefined : apart,
-      evidence: first === null ? leaderlessWords(evidence) : apartWords(apart, first, evidence),
-      remedy: isExplained ? null : undefined,
-    };
+    const failed = { status: 'fail', remedy: isExplained ? null : undefined } as const;
+    if (first === null) {
+      const seen = text.leader[mayWorkApart(evidence) ? 'noneReachable' : 'none'];
+      return { ...failed, effect: 'no-writes', trouble: 'no-leader', evidence: seen };
+    }
+    // A member that is stalled on its disk keeps reporting its previous leader.
+    const trouble = apart.some((member) => statusOf(member)?.leaderId === null) ? 'cut-off' : 'member-apart';
+    const seen = apart.map((member) => describeApart(member, first, evidence)).join('; ');
+    return { ...failed, effect: 'thin-margin', trouble, members: apart, evidence: seen };
   },
 });
 
-function leaderlessWords(evidence: ClusterEvidence): string {
-  return mayWorkApart(evidence) ? 'no member in reach leads' : 'no member leads, so nothing can be written';
+function describeApart(member: MemberEvidence, leader: MemberEvidence, evidence: ClusterEvidence): string {
+  const other = evidence.members.find(({ id }) => id === statusOf(member)?.leaderId);
+  if (other !== undefined) return text.leader.split({ member, other, leader });
+  // One broken link can partition a member, even though a third member reaches both ends.
+  const views = viewsOf(member, evidence.members);
+  const [connected, disconnected] = [true, false].map((wanted) =>
+    observerNames(
+      views.flatMap((view) => (view.connected === wanted ? view.by : [])),
+      evidence,
+    ),
+  );
+  return connected && disconnected
+    ? text.leader.partlyPartitioned({ member, connected, disconnected })
+    : text.leader.partitioned({ member, leader });
 }
 
 /** Fewer entries do not count as a lag, because applying takes a moment. */
@@ -104,80 +99,71 @@ const lagMsMax = 60_000;
 export const memberBehind: ClusterCheck = check({
   ...clusterRules['member-behind'],
   needs: lags,
-  judge: (lags, evidence) => {
+  judge: (lags) => {
     const behind = lags.filter(([, { entries, ms }]) => entries >= lagEntriesMin && ms > lagMsMax);
-    if (behind.length === 0) return { status: 'pass', evidence: 'all are at the same entry, or close to it' };
-    const members = behind.map(([member]) => member);
-    const replacement = behind.length === 1 ? guidedReplacement(evidence, ...members) : [];
-    return {
-      status: 'warn',
-      members,
-      evidence: each(behind, lagWords),
-      commands:
-        replacement.length === 0
-          ? []
-          : ['# only if it never catches up, though its disk and network are sound:', ...replacement],
-    };
+    if (behind.length === 0) return { status: 'pass', evidence: text.lag.passed };
+    const seen = behind.map(([member, { entries, ms }]) =>
+      text.lag.behind({ member, entries, lagMs: Number.isFinite(ms) ? ms : null }),
+    );
+    return { status: 'warn', members: behind.map(([member]) => member), evidence: seen.join(', ') };
   },
 });
 
 interface Lag {
   readonly entries: number;
-  /** For so long the leader has written them. */
+  /** How long the leader takes to write that many, at its current rate. */
   readonly ms: number;
 }
 
-/** The check's own requests for the alarms: without others the leader writes nothing. */
+/** This check's own alarm requests go through Raft, so even an idle leader writes these. */
 const ownEntries = 3;
 
 /** How far members are behind the leader: their later index is compared with its index of a second before. */
 function lags(evidence: ClusterEvidence): Seen<Told<Lag>> {
   return withLeader(evidence, ({ status: { value: before }, later: after }) => {
-    if (before === null || after === null) return unseen('no leader answers');
+    if (before === null || after === null) return unseen(text.lag.leaderSilent);
     const written = after.appliedIndex - before.appliedIndex;
     const perMs = written <= ownEntries ? 0 : written / 1e3;
     return told(evidence, ({ status, later }) => {
-      if (later === null) return unseen(status.missing ?? 'it does not answer any more');
+      if (later === null) return unseen(status.missing ?? text.lag.stoppedResponding);
       const entries = before.appliedIndex - later.appliedIndex;
       return found({ entries, ms: entries / perMs });
     });
   });
 }
 
-function lagWords({ entries, ms }: Lag): string {
-  return `is ${formatNumber(entries)} entries behind${Number.isFinite(ms) ? `, ${formatDurationMs(ms)} of writes` : ''}`;
-}
-
 /** A member that has just started may still connect. */
 const uptimeSecondsMin = 15;
 
-/** Followers that cannot reach each other. Nobody notices while both reach the leader. */
+/** Followers that cannot reach each other. This has no symptom while both reach the leader. */
 export const peerLinks: ClusterCheck = check({
   ...clusterRules['peer-links'],
   needs: (evidence) =>
     withLeader(evidence, () => {
       const members = settledFollowers(evidence);
-      return members.length < 2 ? unseen('fewer than two followers') : told({ members }, ({ metrics }) => metrics);
+      return members.length < 2 ? unseen(text.links.tooFew) : told({ members }, ({ metrics }) => metrics);
     }),
   judge: (_, evidence) => {
     const followers = settledFollowers(evidence);
     const pairs = followers.flatMap((one, i) =>
-      followers.slice(i + 1).flatMap((other) => (sees(one, other) || sees(other, one) ? [[one, other] as const] : [])),
+      followers
+        .slice(i + 1)
+        .flatMap((other) => (isCut(one, other) || isCut(other, one) ? [[one, other] as const] : [])),
     );
-    if (pairs.length === 0) return { status: 'pass', evidence: 'all that follow are connected' };
-    const names = pairs.map(([one, other]) => `${one.name} and ${other.name}`).join(', and ');
+    if (pairs.length === 0) return { status: 'pass', evidence: text.links.passed };
+    const names = pairs.map(namesOf).join(', and ');
     const { leader, voters, majority } = quorumStateOf(evidence);
     const isTight = voters.length - 1 - pairs.length < majority;
     return {
       status: 'warn',
       members: followers.filter((each) => pairs.some((pair) => pair.includes(each))),
       effect: isTight ? 'thin-margin' : 'later',
-      evidence: `${names} cannot reach each other, only ${leader!.name}, the leader${isTight ? `: when ${leader!.name} stops, writes stop` : ''}`,
+      evidence: text.links.broken({ pairs: names, leader: leader!, critical: isTight ? leader : null }),
     };
   },
 });
 
-/** Those that follow the leader for a while, and that others connect to. Other checks say the rest. */
+/** Reachable followers that have been up for a while. Other checks cover the rest. */
 function settledFollowers(evidence: ClusterEvidence): readonly MemberEvidence[] {
   const { leader, voters } = quorumStateOf(evidence);
   return voters.filter(
@@ -189,7 +175,6 @@ function settledFollowers(evidence: ClusterEvidence): readonly MemberEvidence[] 
   );
 }
 
-/** Whether `one` has no connection to `other`. */
-function sees(one: MemberEvidence, other: MemberEvidence): boolean {
+function isCut(one: MemberEvidence, other: MemberEvidence): boolean {
   return one.metrics.value?.peers.find(({ id }) => id === other.id)?.cut === true;
 }

@@ -1,56 +1,46 @@
 /**
- * Writes that etcd refuses. Its metrics count them by code, not by message, so a code names several reasons.
+ * Writes that etcd rejects. Its metrics count them by gRPC code, not by message, so one code covers several reasons.
  *
- * Reads are left out: health checks and expired list tokens of Kubernetes are refused in every healthy cluster. So are codes of
- * a time-out or an election, which clients try again.
+ * Reads are left out: every healthy Kubernetes cluster rejects health checks and expired list tokens. So are the codes for
+ * timeouts and elections, which clients retry.
  */
-import { formatNumber } from '../../base/figures.ts';
 import type { CallsEvidence } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/clients.gen.ts';
 import { allOf, check } from '../check.ts';
 import { type ClusterCheck, services } from './needs.ts';
 import { isOutOfSpace } from '../state/quota.ts';
 
 interface Reason {
   readonly code: string;
-  /** Ends the sentence `etcd refuses transactions of clients`. */
-  readonly words: string;
-  readonly remedy: keyof typeof troubleOf;
-  /** Fewer of all calls are normal. Default: `otherShareMin`. */
+  readonly id: keyof typeof rejections.reason;
+  readonly trouble: TroubleId;
+  /** A smaller share of all calls is normal. Default: `otherShareMin`. */
   readonly shareMin?: number;
-  /** What was refused before this check may be over, as after a full quota. */
+  /** Rejections from before this check may be over, as after a full quota. */
   readonly onlyLately?: boolean;
 }
 
-const { limits, remedies } = clusterRules.refusals;
+const { limits } = clusterRules.refusals;
+const { rejections } = text;
 
 const reasons: readonly Reason[] = [
-  { code: 'InvalidArgument', words: 'as invalid', remedy: 'invalid', shareMin: limits.invalidShareMin },
-  { code: 'PermissionDenied', words: 'because the user may not write these keys', remedy: 'denied' },
-  { code: 'Unauthenticated', words: 'because their token has expired or is unknown', remedy: 'token' },
-  { code: 'NotFound', words: 'because their lease has ended', remedy: 'lease' },
+  { code: 'InvalidArgument', id: 'invalid', trouble: 'refused-writes', shareMin: limits.invalidShareMin },
+  { code: 'PermissionDenied', id: 'denied', trouble: 'permission-denied' },
+  { code: 'Unauthenticated', id: 'token', trouble: 'old-token' },
+  { code: 'NotFound', id: 'lease', trouble: 'lease-gone' },
   {
     code: 'ResourceExhausted',
-    words: 'because it has too many unfinished ones',
-    remedy: 'busy',
+    id: 'busy',
+    trouble: 'too-many-requests',
     shareMin: limits.busyShareMin,
     onlyLately: true,
   },
 ];
 
-/** An invalid request can be several of them. */
-const troubleOf = {
-  denied: 'permission-denied',
-  token: 'old-token',
-  lease: 'lease-gone',
-  busy: 'too-many-requests',
-  invalid: 'refused-writes',
-} as const;
-
-const names: Readonly<Record<string, string>> = { Txn: 'transactions', Put: 'puts', DeleteRange: 'deletions' };
-
-/** Since the start: fewer, or more seldom ones, may be somebody's typing errors of long ago. */
+/** Since startup. Fewer or rarer rejections may be old typing errors. */
 const countMin = 20;
 const perSecMin = 0.01;
 /** During the check. */
@@ -69,11 +59,11 @@ export const refusals: ClusterCheck = check({
       sum(all, ([, { sinceStart, seconds }]) => countOf(sinceStart.writes, call) / seconds);
     const isFull = isOutOfSpace({ alarms });
     const troubles = reasons.flatMap(({ shareMin = limits.otherShareMin, ...reason }) =>
-      Object.keys(names).flatMap((method) => {
+      Object.entries(rejections.requests).flatMap(([method, requests]) => {
         const call = { method, code: reason.code };
-        if (isFull && reason.code === 'ResourceExhausted') return []; // the check of alarms says so
+        if (isFull && reason.code === 'ResourceExhausted') return []; // reported by the alarms check
         const isNow = countOf(lately, call) >= latelyMin && shareOf(lately, call) >= shareMin;
-        // So many writes would have one that is refused.
+        // If the problem persisted, this many writes would include a rejection.
         const isOver = looks.length > 0 && countOf(lately, call) === 0 && countOf(lately, { method }) >= 3 / shareMin;
         const isLong =
           !isOver &&
@@ -82,14 +72,18 @@ export const refusals: ClusterCheck = check({
           shareOf(total, call) >= shareMin &&
           perSecOf(call) >= perSecMin;
         if (!isNow && !isLong) return [];
-        const seen = isLong ? `${ofAll(total, call)} since the start` : `${ofAll(lately, call)} during this check`;
-        const remedy = remedies[method === 'Txn' && reason.remedy === 'invalid' ? 'invalidTransaction' : reason.remedy];
-        const trouble = troubleOf[reason.remedy];
-        return [{ trouble, seen: `etcd refuses ${names[method]!} of clients ${reason.words}: ${seen}`, remedy }];
+        const calls = isLong ? total : lately;
+        const [rejected, sent] = [countOf(calls, call), countOf(calls, { method })];
+        const seen = rejections.found({ requests, reason: rejections.reason[reason.id], rejected, all: sent, isLong });
+        const remedy =
+          rejections.remedy[method === 'Txn' && reason.id === 'invalid' ? 'invalidTransaction' : reason.id];
+        return [{ trouble: reason.trouble, seen, remedy }];
       }),
     );
     const isCalm = looks.length > 0 && lately.length > 0 && lately.every(({ code }) => code === 'OK');
-    return { ...allOf(troubles, calmWords(total)), isOver: troubles.length === 0 && isCalm };
+    const rejected = sum(total, ({ code, count }) => (code === 'OK' ? 0 : count));
+    const passed = rejections.passed({ rejected, all: sum(total, ({ count }) => count) });
+    return { ...allOf(troubles, passed), isOver: troubles.length === 0 && isCalm };
   },
 });
 
@@ -104,14 +98,4 @@ function countOf(calls: Calls, { method, code }: Partial<Call>): number {
 /** Of all calls of its method. */
 function shareOf(calls: Calls, call: Call): number {
   return countOf(calls, call) / Math.max(1, countOf(calls, { method: call.method }));
-}
-
-function ofAll(calls: Calls, call: Call): string {
-  return `${formatNumber(countOf(calls, call))} of ${formatNumber(countOf(calls, { method: call.method }))}`;
-}
-
-function calmWords(calls: Calls): string {
-  const all = sum(calls, ({ count }) => count);
-  const good = sum(calls, ({ code, count }) => (code === 'OK' ? count : 0));
-  return `${formatNumber(all - good)} of ${formatNumber(all)} writes were refused since the start`;
 }

@@ -1,8 +1,9 @@
-/** Who may be replaced, and the guided repair that remedies name above the lines that do the same. */
+/** Which members may be replaced, and the `bench fix` hint that precedes the equivalent manual commands. */
 import { formatList } from '../../base/figures.ts';
 import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import { valueOf } from '../../bench/guards/cleanup.ts';
+import { text } from '../../troubles/text/members.gen.ts';
 import type { Finding } from '../check.ts';
 import { connectionOf, endpointsBeside, printSteps } from '../repairs/print-steps.ts';
 import { awayBeside, planReplacement } from '../repairs/replacement.ts';
@@ -10,8 +11,8 @@ import { compareData } from '../state/data-comparison.ts';
 import { hasMajority, memberState, quorumStateOf } from '../state/member-state.ts';
 
 /**
- * `bench fix`, as a comment above the commands that it carries out itself, so that nobody pastes both. Empty where it would
- * refuse, because it needs a majority with a leader.
+ * `bench fix` as a comment above the equivalent commands, so that nobody pastes both. Empty without quorum and a leader, which
+ * it requires.
  */
 export function guidedFix(
   evidence: ClusterEvidence,
@@ -19,7 +20,7 @@ export function guidedFix(
   command = connectionOf(evidence),
 ): readonly string[] {
   if (!hasMajority(evidence)) return [];
-  return [comment(`bench does this step by step: ${fixLine(words, command)}`)];
+  return [comment(text.hints.guided({ command: fixLine(words, command) }))];
 }
 
 /** `bench fix` with the connection of this command. */
@@ -33,7 +34,7 @@ export function fixLine(words: readonly string[], command: readonly string[]): s
 
 const connectionFlags: ReadonlySet<string> = new Set(['--endpoints', '--cacert', '--cert', '--key', '--user']);
 
-/** The same for members that may be replaced: the others run, and have equal data. A learner would come back as a voter. */
+/** Empty unless the other members are running and have equal data. A learner would come back as a voter. */
 export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): readonly string[] {
   const { voters, alive } = quorumStateOf(evidence);
   const { odd, differing } = compareData(evidence);
@@ -45,8 +46,8 @@ export function guidedReplacement(evidence: ClusterEvidence, ...members: readonl
   const words = ['replace', ...members.map((member) => (isUnique(member) ? member.name : member.id))];
   const command = connectionOf(evidence);
   const isLost = members.some((member) => isOnlyEndpoint(evidence, member) && alive.length > 0);
-  if (!isLost) return guidedFix(evidence, words, command);
-  return guidedFix(evidence, words, withFlag(command, '--endpoints', endpointsBeside(evidence, members).join(',')));
+  const endpoints = endpointsBeside(evidence, members).join(',');
+  return guidedFix(evidence, words, isLost ? withFlag(command, '--endpoints', endpoints) : command);
 }
 
 /** How members are replaced by empty ones, which get the data from the others. Only if `mayReplace`. */
@@ -57,13 +58,13 @@ export function replacementCommands(
   return [...guidedReplacement(evidence, ...members), ...printSteps(evidence, planReplacement(evidence, members))];
 }
 
-/** Whether the user has named this member alone. Once it is removed, the cluster cannot be found there. */
+/** Whether --endpoints has only this member. Once it is removed, the cluster cannot be found there. */
 export function isOnlyEndpoint(evidence: ClusterEvidence, member: MemberEvidence): boolean {
   const typed = typedEndpoints(evidence);
   return typed.length > 0 && typed.every((url) => isAt(member, url));
 }
 
-/** Whether the user has named an URL of this member. */
+/** Whether --endpoints has a URL of this member. */
 export function isNamed(evidence: ClusterEvidence, member: MemberEvidence): boolean {
   return typedEndpoints(evidence).some((url) => isAt(member, url));
 }
@@ -77,11 +78,11 @@ function isAt({ endpoint, clientUrls }: MemberEvidence, url: string): boolean {
   return [endpoint ?? '', ...clientUrls].some((own) => placeOf(own) === placeOf(url));
 }
 
-/** Adds what to do before several commands are pasted that ask for a password: each would take the next line for it. */
+/** When several commands are pasted, the password prompt of one would consume the next. */
 export function withPasswordHint(finding: Finding, evidence: ClusterEvidence): Finding {
   if (valueOf('--user', connectionOf(evidence)) === null) return finding;
   const asking = finding.commands.filter((line) => !isComment(line));
-  const hint = '# each line asks for the password: to paste several, set ETCDCTL_PASSWORD first';
+  const hint = comment(text.hints.password);
   return asking.length < 2 ? finding : { ...finding, commands: [hint, ...finding.commands] };
 }
 
@@ -91,9 +92,8 @@ export function namesOf(members: readonly Pick<MemberEvidence, 'name'>[]): strin
 }
 
 /**
- * Whether this member can be removed, emptied or restored without a loss: a majority was seen to hold the same data, and
- * this member has others, or does not run as far as anybody can tell. Without a quorum the answer is always no: copy every
- * data directory first.
+ * Whether this member can be removed, wiped or restored without data loss: a quorum was seen to have equal data, and this
+ * member differs from it or is down. Always false without quorum, where every data directory must be copied first.
  */
 export function mayReplace(evidence: ClusterEvidence, member: MemberEvidence): boolean {
   const { agreeing, odd } = compareData(evidence);

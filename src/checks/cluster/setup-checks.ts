@@ -1,17 +1,18 @@
 /** Checks of the cluster's setup: its members and their versions. */
-import { formatCount } from '../../base/figures.ts';
+import { comment } from '../../base/shell-line.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { describeDistribution } from '../repairs/by-distribution.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planJoin } from './disaster-remedies.ts';
 import { isDisplaced, memberState, quorumStateOf } from '../state/member-state.ts';
-import { stateWords, survivalWords, unstartedVoters, whoWords, wordsFor } from './member-words.ts';
+import { describeTolerance, stateWords, unstartedVoters, whoWords } from './member-words.ts';
 import { asked, type ClusterCheck } from './needs.ts';
 import { troubles, ways } from '../../troubles/table.gen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/members.gen.ts';
 import { isHidden, isLocalUrl } from './peer-address.ts';
-import { mayReplace, namesOf } from './remedies.ts';
+import { mayReplace } from './remedies.ts';
 
 export const membership: ClusterCheck = {
   ...clusterRules.membership,
@@ -21,19 +22,18 @@ export const membership: ClusterCheck = {
     const problems = [
       ...members.flatMap((member) => memberProblem(member, evidence) ?? []),
       ...(voters % 2 === 0 && voters > 2 && unstartedVoters(evidence).length === 0 && !isChanging(evidence)
-        ? [{ trouble: 'even-voters' as const, seen: survivalWords(voters), remedy: troubles['even-voters'].remedy }]
+        ? [{ trouble: 'even-voters' as const, seen: describeTolerance(voters), remedy: troubles['even-voters'].remedy }]
         : []),
       ...versionProblem(evidence),
       ...addressProblem(evidence),
     ];
     const silent = members.filter((member) => statusOf(member) === null);
-    const unknown = silent.length === 0 ? '' : `; the version of ${namesOf(silent)} is not known`;
     const troubled = members.filter((member) => memberProblem(member, evidence) !== null);
-    return { ...allOf(problems, `${formatCount(voters, 'voter')}${unknown}`), members: troubled };
+    return { ...allOf(problems, text.membership.passed({ voters, silent })), members: troubled };
   },
 };
 
-/** Who replaces a member may add the new one first, and remove the old one when all is well. */
+/** A replacement may add the new member first, and remove the old one once the cluster is healthy. */
 const changeSecondsMax = 600;
 /** Members of a new cluster start together. */
 const togetherSecondsMax = 5;
@@ -53,33 +53,26 @@ function memberProblem(member: MemberEvidence, evidence: ClusterEvidence): Probl
 }
 
 function unstartedProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
-  const { isLearner } = member;
+  const { cannotJoin, unstartedLearner, unstartedVoter, start, or } = text.membership;
   const canRemove = mayReplace(evidence, member);
   const hidden = member.peerUrls.every(isLocalUrl) ? [] : evidence.members.filter(isHidden);
   if (hidden.length > 0) {
-    const urls = hidden.flatMap(({ peerUrls }) => peerUrls).join(' and ');
-    return {
-      trouble: 'never-started',
-      seen: stateWords('unstarted', [member], evidence),
-      remedy: `It cannot join: the member list has ${urls} for ${namesOf(hidden)}, which leads it to its own machine. Add it again when that is mended.`,
-    };
+    const remedy = cannotJoin({ urls: hidden.flatMap(({ peerUrls }) => peerUrls), hidden });
+    return { trouble: 'never-started', seen: stateWords('unstarted', [member], evidence), remedy };
   }
+  const join = describeDistribution(evidence) === null ? planJoin(evidence, member, 'NAME').slice(-1) : [];
   return {
     trouble: 'never-started',
-    seen: isLearner
-      ? `${whoWords([member])} is a learner and never started; etcd takes no other learner until it is promoted or removed`
-      : `${stateWords('unstarted', [member], evidence)}, and counts as a voter all the same`,
-    remedy: `Start it${canRemove ? ', or remove it if nobody needs it' : ''}. Its own name is not known yet: NAME stands for it.`,
+    seen: (member.isLearner ? unstartedLearner : unstartedVoter)({ who: whoWords([member]) }),
+    remedy: start({ canRemove }),
     commands: [
-      ...(describeDistribution(evidence) === null
-        ? printSteps(evidence, planJoin(evidence, member, 'NAME').slice(-1))
-        : []),
-      ...(canRemove ? ['# or:', ...printSteps(evidence, [{ do: 'remove', member }])] : []),
+      ...printSteps(evidence, join),
+      ...(canRemove ? [comment(or), ...printSteps(evidence, [{ do: 'remove', member }])] : []),
     ],
   };
 }
 
-/** etcd promotes a learner that has this share of the leader's log. */
+/** etcd promotes a learner that has this share of the leader's Raft log. */
 const readyShare = 0.9;
 
 function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Problem {
@@ -89,70 +82,58 @@ function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Prob
   const isReady = ownIndex >= readyShare * leaderIndex;
   return {
     trouble: 'learner-left',
-    seen: `${member.name} is a learner: it does not vote, and refuses most requests`,
-    remedy: `${isReady ? 'It has caught up: promote it' : 'Promote it once it has caught up'}. Until then give clients the endpoint of a voter.`,
+    seen: text.membership.learner({ member }),
+    remedy: text.membership.promote({ isReady }),
     commands: isReady ? printSteps(evidence, [{ do: 'promote', member }]) : [],
   };
 }
 
 function versionProblem({ members }: ClusterEvidence): readonly Problem[] {
   const versions = [...new Set(members.flatMap((member) => statusOf(member)?.version ?? []))];
-  const seen = `versions ${versions.sort().join(' and ')} run beside each other`;
+  const seen = text.membership.mixedVersions({ versions: versions.sort() });
   const isRisky = versions.some((version) => /^3\.([6-9]|\d\d)\./.test(version)) && versions.some(isBeforeBridge);
   return versions.length > 1
     ? [{ trouble: 'upgrade-left', seen, remedy: isRisky ? ways.bridge : troubles['upgrade-left'].remedy }]
     : [];
 }
 
-/** What nobody finds out before the upgrade. */
+/** Nothing else warns of this before the upgrade. */
 export function upgradeNotes({ members }: ClusterEvidence): readonly string[] {
   const isConcerned = members.some((member) => isBeforeBridge(statusOf(member)?.version ?? ''));
-  return isConcerned ? ['before an upgrade to etcd 3.6, all members need 3.5.26 or a later 3.5'] : [];
+  return isConcerned ? [text.membership.upgradeNote] : [];
 }
 
-/** Of 3.5, before the release from which the way to 3.6 is safe. */
+/** A 3.5 version from which the upgrade to 3.6 is unsafe. */
 function isBeforeBridge(version: string): boolean {
   return /^3\.5\.(1?\d|2[0-5])$/.test(version);
 }
 
-/** Clients that ask for the endpoints, as many do by themselves, connect to what members advertise. */
+/** Many clients discover endpoints automatically, and connect to the advertised URLs. */
 function addressProblem({ members }: ClusterEvidence): readonly Problem[] {
   const isNowhere = (url: string): boolean => /^https?:\/\/(0\.0\.0\.0|\[::\])(:|\/|$)/.test(url);
   const lost = members.filter(({ clientUrls }) => clientUrls.length > 0 && clientUrls.every(isNowhere));
   if (lost.length === 0) return [];
-  const { their, them, s } = wordsFor(lost);
-  const urls = [...new Set(lost.flatMap(({ clientUrls }) => clientUrls))].join(' and ');
-  return [
-    {
-      trouble: 'no-client-address',
-      seen: `${namesOf(lost)} advertise${s} ${urls} to clients, who look for ${them} on their own machine then`,
-      remedy: `Restart ${them}${s === '' ? ', one after the other,' : ''} with ${their} own address in --advertise-client-urls.`,
-    },
-  ];
+  const facts = { members: lost, urls: [...new Set(lost.flatMap(({ clientUrls }) => clientUrls))] };
+  const { wildcardUrl, advertise } = text.membership;
+  return [{ trouble: 'no-client-address', seen: wildcardUrl(facts), remedy: advertise(facts) }];
 }
 
-/** A downgrade that is switched on. etcd switches it off by itself once all members run the older release. */
+/** etcd disables a downgrade by itself once all members run the older version. */
 export const downgrade: ClusterCheck = check({
   ...clusterRules.downgrade,
   needs: ({ downgrade: seen }) => asked(seen),
   judge: ({ to }, evidence) => {
-    if (to === null) return { status: 'pass', evidence: 'none is switched on' };
+    if (to === null) return { status: 'pass', evidence: text.downgrade.passed };
     const isOlder = (member: MemberEvidence): boolean => statusOf(member)?.version.startsWith(`${to}.`) === true;
     const done = evidence.members.filter(isOlder);
     const left = evidence.members.filter((member) => !isOlder(member));
-    // etcd 3.5 ends at its start with "invalid downgrade; server version is not allowed to join when downgrade is enabled".
-    const isTrap = left.some((member) => statusOf(member)?.version.startsWith('3.5.') === true);
-    const progress = done.length === 0 ? `no member runs ${to}` : `only ${whoWords(done)} run${wordsFor(done).s} ${to}`;
-    const danger = isTrap ? '. A member of 3.5 that is restarted now does not start again' : '';
-    return {
-      status: isTrap ? 'fail' : 'warn',
-      effect: isTrap ? 'thin-margin' : 'later',
-      evidence: `a downgrade to ${to} is switched on, and ${progress}${danger}`,
-      remedy:
-        done.length > 0
-          ? 'Finish it, one member after the other.'
-          : `If nobody is at it, switch it off${isTrap ? ' before you restart anything. It takes etcdctl of 3.6 or later, and etcd 3.5 answers "request timed out" though it has done it: run this check again' : ''}.`,
-      commands: done.length === 0 ? printSteps(evidence, [{ do: 'cancel-downgrade' }]) : [],
-    };
+    // etcd 3.5 exits at startup with "invalid downgrade; server version is not allowed to join when downgrade is enabled".
+    const blocksRestart = left.some((member) => statusOf(member)?.version.startsWith('3.5.') === true);
+    const facts = { to, done, blocksRestart };
+    const found = blocksRestart ? ({ status: 'fail', effect: 'thin-margin' } as const) : ({ status: 'warn' } as const);
+    const { unfinished, finish, notStarted, cancel, cancelFirst } = text.downgrade;
+    if (done.length > 0) return { ...found, evidence: unfinished(facts), remedy: finish };
+    const commands = printSteps(evidence, [{ do: 'cancel-downgrade' }]);
+    return { ...found, evidence: notStarted(facts), remedy: blocksRestart ? cancelFirst : cancel, commands };
   },
 });

@@ -1,10 +1,10 @@
 /** Checks of the database's space: alarms, the quota, unused pages, and history that is not compacted. */
-import { formatBytes, formatCount, formatShare } from '../../base/figures.ts';
-import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/space.gen.ts';
 import { isCorrupt } from '../state/data-comparison.ts';
 import { check, type CheckJudgement } from '../check.ts';
-import { fillingWords, clusterContents } from './contents.ts';
+import { clusterContents, contentsRemedy, fillingWords } from './contents.ts';
 import { corruptAlarmAdvice } from './corruption.ts';
 import { flagWords, hourlyCompaction } from '../setting-words.ts';
 import { hasMajority, missedMembers, nameWithId } from '../state/member-state.ts';
@@ -20,11 +20,10 @@ import {
 import { blockerOf } from '../repairs/preconditions.ts';
 import { answering, printSteps } from '../repairs/print-steps.ts';
 import { planCompaction } from '../repairs/space.ts';
-import { each, guidedFix, namesOf } from './remedies.ts';
+import { guidedFix } from './remedies.ts';
 import {
   blockedRemedy,
   compactionObstacle,
-  defragLater,
   nearlyFullAdvice,
   outOfSpaceAdvice,
   restartCommands,
@@ -34,21 +33,19 @@ export const alarms: ClusterCheck = check({
   ...clusterRules.alarms,
   needs: ({ alarms: raised }) => asked(raised),
   judge: (raised, evidence) => {
-    if (raised.length === 0) return { status: 'pass', evidence: 'none' };
+    if (raised.length === 0) return { status: 'pass', evidence: text.alarms.passed };
     const seen = raised
-      .map(({ name, memberId }) =>
-        name === 'CORRUPT'
-          ? `the alarm CORRUPT names ${memberId === '0' ? 'nobody' : nameWithId(evidence, memberId)}`
-          : `${nameWithId(evidence, memberId)} raised ${name}`,
-      )
+      .map(({ name: alarm, memberId }) => {
+        const member = nameWithId(evidence, memberId);
+        if (alarm !== 'CORRUPT') return text.alarms.raised({ member, alarm });
+        return memberId === '0' ? text.alarms.corruptUnnamed : text.alarms.corrupt({ member });
+      })
       .join(', ');
     const failed = { status: 'fail', effect: 'no-writes', evidence: seen } as const;
-    if (isCorrupt(evidence)) {
-      return { ...failed, trouble: 'unequal-data', ...corruptAlarmAdvice(evidence, seen) };
-    }
+    if (isCorrupt(evidence)) return { ...failed, trouble: 'unequal-data', ...corruptAlarmAdvice(evidence, seen) };
     if (isOutOfSpace(evidence))
       return { ...failed, trouble: isAlarmLeft(evidence) ? 'alarm-left' : 'quota', ...outOfSpaceAdvice(evidence) };
-    return { ...failed, remedy: "Look in etcd's log for the reason: this release of bench does not know the alarm." };
+    return { ...failed, remedy: text.alarms.unknown };
   },
 });
 
@@ -60,16 +57,16 @@ export const quotaUsed: ClusterCheck = check({
   judge: (shares, evidence) => {
     const most = Math.max(...shares.map(([, share]) => share));
     const limited = shares.filter(([, share]) => share > 0);
-    if (limited.length === 0) return { status: 'pass', evidence: 'no member has a quota' };
-    const seen = `${each(limited, (share) => `uses ${formatShare(share)}`)} of the quota`;
-    if (most < quotaShareWarn) return { status: 'pass', evidence: seen };
+    if (limited.length === 0) return { status: 'pass', evidence: text.quota.none };
+    const used = limited.map(([member, share]) => text.quota.share({ member, share })).join(', ');
+    if (most < quotaShareWarn) return { status: 'pass', evidence: text.quota.used({ shares: used }) };
     const contents = clusterContents(evidence);
     const { remedy, commands } = nearlyFullAdvice(evidence);
-    const first = compactionObstacle(evidence) === null ? (contents?.remedy ?? '') : '';
+    const first = compactionObstacle(evidence) === null ? contentsRemedy(evidence) : '';
     return {
       status: most < quotaShareFail ? 'warn' : 'fail',
       members: shares.filter(([, share]) => share >= quotaShareWarn).map(([member]) => member),
-      evidence: contents === null ? seen : `${seen}; ${fillingWords(contents)}`,
+      evidence: text.quota.used({ shares: used, contents: contents && fillingWords(contents) }),
       remedy: `${first} ${remedy}`.trim(),
       commands,
     };
@@ -82,44 +79,37 @@ export const fragmentation: ClusterCheck = check({
   ...clusterRules.fragmentation,
   needs: statuses,
   judge: (all, evidence) => {
-    const fragmented = all.flatMap(([member, { dbSizeBytes, dbSizeInUseBytes }]): [MemberEvidence, string][] => {
-      const unused = dbSizeBytes - dbSizeInUseBytes;
-      if (dbSizeBytes < fragmentedBytesMin || unused < dbSizeBytes / 2) return [];
-      return [[member, `uses ${formatBytes(dbSizeInUseBytes)} of ${formatBytes(dbSizeBytes)}`]];
-    });
-    if (fragmented.length === 0)
-      return unseenFragmentation(evidence) ?? { status: 'pass', evidence: 'little is unused' };
-    const seen = `database files are mostly unused: ${each(fragmented, (words) => words)}`;
-    const members = fragmented.map(([member]) => member);
-    const found = { status: 'warn', members, evidence: seen } as const;
-    if (isOutOfSpace(evidence)) return { ...found, remedy: 'See the advice for the alarm.' };
-    const missed = missedMembers(evidence);
-    if (!hasMajority(evidence)) return { ...found, remedy: 'Defragment when a majority runs again, and not before.' };
-    if (missed.length > 0) return { ...found, remedy: defragLater(missed) };
+    const fragmented = all.filter(
+      ([, size]) => size.dbSizeBytes >= fragmentedBytesMin && size.dbSizeInUseBytes <= size.dbSizeBytes / 2,
+    );
+    if (fragmented.length === 0) return judgeUnfragmented(evidence);
+    const uses = fragmented.map(([member, size]) =>
+      text.fragmentation.use({ member, usedBytes: size.dbSizeInUseBytes, fileBytes: size.dbSizeBytes }),
+    );
+    const seen = text.fragmentation.found({ uses: uses.join(', ') });
+    const found = { status: 'warn', members: fragmented.map(([member]) => member), evidence: seen } as const;
+    if (isOutOfSpace(evidence)) return { ...found, remedy: text.alarms.seeAlarm };
+    if (!hasMajority(evidence)) return { ...found, remedy: text.fragmentation.noQuorum };
+    const down = missedMembers(evidence);
+    if (down.length > 0) return { ...found, remedy: text.fragmentation.later({ down }) };
     const steps = planDefragmentation(evidence);
-    if (defragmented(steps).length === 0)
-      return { ...found, remedy: 'A learner can only be defragmented while it is stopped.' };
+    if (defragmented(steps).length === 0) return { ...found, remedy: text.fragmentation.learner };
     const blocker = blockerOf(evidence, steps);
     if (blocker !== null) return { ...found, remedy: blockedRemedy(blocker) };
-    const sentences = [
-      `Defragment one member after the other, the leader last. Each stands still meanwhile: ${defragPauses(steps)}.`,
-      ...defragDangers(evidence, steps),
-    ];
-    return {
-      ...found,
-      remedy: sentences.join(' '),
-      commands: [...guidedFix(evidence, ['defrag']), ...printSteps(evidence, steps)],
-    };
+    const remedy = [text.fragmentation.remedy({ pauses: defragPauses(steps) }), ...defragDangers(evidence, steps)].join(
+      ' ',
+    );
+    return { ...found, remedy, commands: [...guidedFix(evidence, ['defrag']), ...printSteps(evidence, steps)] };
   },
 });
 
-/** Large files that look used, because nothing was written since the last compaction. */
-function unseenFragmentation(evidence: ClusterEvidence): CheckJudgement | null {
+/** A large file can look fully used if nothing was written since the last compaction. */
+function judgeUnfragmented(evidence: ClusterEvidence): CheckJudgement {
   const old = answering(evidence).find(
     (member) => isUseOld(member) && (statusOf(member)?.dbSizeBytes ?? 0) >= fragmentedBytesMin,
   );
-  if (old === undefined) return null;
-  return { status: 'skip', evidence: `not known until the next write: ${old.name} was compacted since the last one` };
+  if (old === undefined) return { status: 'pass', evidence: text.fragmentation.passed };
+  return { status: 'skip', evidence: text.fragmentation.stale({ member: old }) };
 }
 
 const { keptRevisionsMin } = clusterRules['history-kept'].limits;
@@ -133,22 +123,18 @@ export const historyKept: ClusterCheck = check({
       ),
     ),
   judge: ({ compacted, kept }, evidence) => {
-    const seen = `${formatCount(kept, 'revision')} kept${compacted > 0 ? '' : ', and none was ever removed'}`;
+    const seen = text.history.kept({ kept, isCompacted: compacted > 0 });
     if (compacted > 0 || kept < keptRevisionsMin) return { status: 'pass', evidence: seen };
     const obstacle = compactionObstacle(evidence);
     if (obstacle !== null) return { status: 'warn', evidence: seen, remedy: obstacle };
-    const missed = missedMembers(evidence);
-    const when = missed.length === 0 ? 'one after the other' : `when ${namesOf(missed)} is back`;
+    const down = missedMembers(evidence);
+    const allUp = down.length === 0;
+    const restarts = allUp ? restartCommands(evidence, defragOrder(evidence, evidence.members), hourlyCompaction) : [];
     return {
       status: 'warn',
       evidence: seen,
-      remedy: `Compact now, and let etcd do it each hour: restart the members with ${flagWords(hourlyCompaction)}, ${when}. Kubernetes compacts by itself, every 5 minutes.`,
-      commands: [
-        ...printSteps(evidence, planCompaction(evidence)),
-        ...(missed.length === 0
-          ? restartCommands(evidence, defragOrder(evidence, evidence.members), hourlyCompaction)
-          : []),
-      ],
+      remedy: text.history.remedy({ flags: flagWords(hourlyCompaction), allUp, down }),
+      commands: [...printSteps(evidence, planCompaction(evidence)), ...restarts],
     };
   },
 });

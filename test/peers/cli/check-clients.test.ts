@@ -54,7 +54,7 @@ describe('three members of etcd', () => {
     execFileSync('prlimit', ['--pid', String(pid), '--nofile=1024:']);
     for (const socket of sockets) socket.destroy();
     expect(sentences(verdict)).toEqual([
-      expect.stringMatching(/^infra1 has 1\d\d of 230 files open, mostly connections, of which it accepts 80$/),
+      expect.stringMatching(/^infra1 has 1\d\d of 230 file descriptors open, .* 80 connections$/),
     ]);
     expect(verdict.verdict).toBe('FAIL');
   });
@@ -62,7 +62,9 @@ describe('three members of etcd', () => {
   it('answer more logins than requests, and tell only root whether their data are equal', async () => {
     for (let i = 0; i < 40; i++) await client.unary(Auth.Authenticate, { name: 'app', password });
     const verdict = await checkAs('app');
-    expect(sentences(verdict)).toEqual([expect.stringMatching(/^clients log in for every request: 4\d logins for /)]);
+    expect(sentences(verdict)).toEqual([
+      expect.stringMatching(/^clients authenticate for every request: 4\d logins for /),
+    ]);
     expect(verdict.findings.find(({ id }) => id === 'corruption')!.evidence).toContain('to root alone');
   });
 
@@ -78,9 +80,9 @@ describe('three members of etcd', () => {
     const verdict = await checkAs('root', '--contents');
     watch.cancel();
     expect(sentences(verdict)).toEqual([
-      'clients keep 1,500 watches open on infra0, in 1 stream, though the database has only 1 key',
-      expect.stringMatching(/^leases pile up: 3,000 leases granted and not ended, though the database has only 1 key/),
-      expect.stringMatching(/^\\x00\\x01\\xff\\x2f has an object of 1\.3 MiB, close to the limit of a request/),
+      expect.stringMatching(/1,500 watches open on infra0, in 1 stream, .* 1 key$/),
+      expect.stringMatching(/^leases .* 3,000 are active .* 1 key$/),
+      expect.stringMatching(/^\\x00\\x01\\xff\\x2f has an object of 1\.3 MiB, close to the request size limit/),
     ]);
   });
 });
@@ -110,8 +112,10 @@ it('a certificate is for servers only, and has a name that Go does not look for'
     );
     const { evidence } = findings.find(({ id }) => id === 'certificates')!;
     expect(causes[0]!.explains).toEqual(['certificates']);
-    expect(evidence).toMatch(/Go clients refuse .* infra0 lacks the subject alternative name localhost/);
-    expect(evidence).toContain('HTTP API does not work on infra0, infra1, infra2: its certificate is for servers only');
+    expect(evidence).toMatch(/Go clients reject .* infra0 lacks the subject alternative name localhost/);
+    expect(evidence).toContain(
+      'HTTP API does not work on infra0, infra1 and infra2: its certificate is for servers only',
+    );
   } finally {
     await Promise.all(members.map((member) => member.stop()));
     await rm(folder, { recursive: true });

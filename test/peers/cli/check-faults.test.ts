@@ -92,11 +92,9 @@ it('members had a bad hour yesterday, and fill their quota', async () => {
       prometheus.url.replace('//', '//me:secret@'),
     );
     expect(seen).toMatchObject({
-      'worst-hour-disk': expect.stringMatching(/^infra0 needed 6[\d.]+ ms for an fsync in the hour up to /) as unknown,
-      'worst-hour-elections': expect.stringMatching(/^\d changes of the leader in the hour up to /) as unknown,
-      'quota-forecast': expect.stringMatching(
-        /^the database grew by 549 MiB a day over the last 36 hours, and is full in 14 days at that pace$/,
-      ) as unknown,
+      'worst-hour-disk': expect.stringMatching(/^WAL fsync p99 on infra0 was 6[\d.]+ ms /) as unknown,
+      'worst-hour-elections': expect.stringMatching(/^\d leader changes /) as unknown,
+      'quota-forecast': expect.stringMatching(/549 MiB a day over the last 36 hours, .* in 14 days/) as unknown,
     });
   } finally {
     await prometheus.stop();

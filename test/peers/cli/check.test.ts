@@ -83,7 +83,11 @@ describe('three members of etcd', () => {
     }).toThrow('database space exceeded');
     const { troubles, causes } = await checked('--endpoints', members[0]!.url);
     expect(troubles).toMatchObject({ alarms: { status: 'fail' } });
-    expect(causes[0]!.words).toMatch(/^Every put is refused because the database reached its quota of 7\.6 MiB/);
+    expect(causes[0]).toMatchObject({
+      id: 'space-quota',
+      trouble: 'quota',
+      words: expect.stringContaining('7.6 MiB') as unknown,
+    });
     for (const command of troubles['alarms']!.commands) shell(command);
     expect((await checked('--endpoints', members[0]!.url)).verdict).toBe('PASS');
     shell(put, megabyte);
@@ -98,18 +102,16 @@ describe('three members of etcd', () => {
     members[2] = await members[2]!.restart();
     const { troubles } = await checked('--endpoints', members[0]!.url);
     expect(Object.keys(troubles)).toEqual(['corruption']);
-    expect(troubles['corruption']!.evidence).toMatch(/^the data of infra2 differ from the others' at revision/);
+    expect(troubles['corruption']).toMatchObject({ trouble: 'unequal-data', members: ['infra2'] });
   });
 
   it('are one fewer, and the others are judged all the same', async () => {
     await members[2]!.stop(true);
     const { troubles, causes } = await checked('--endpoints', members.map(({ url }) => url).join());
     expect(Object.keys(troubles)).toEqual(['members', 'quorum-margin']);
-    expect(causes.map(({ words }) => words)).toEqual([
-      expect.stringMatching(
-        /^infra2 is down: it does not answer \(connection refused\), and infra\d, the leader, hears nothing from it\. One more loss stops all writes$/,
-      ),
-    ]);
+    expect(causes).toMatchObject([{ trouble: 'member-down', members: ['infra2'] }]);
+    expect(troubles['members']!.evidence).toMatch(/\(connection refused\), and the leader \(infra\d\)/);
+    expect(troubles['quorum-margin']!.effect).toBe('thin-margin');
   });
 
   it('are no more', async () => {

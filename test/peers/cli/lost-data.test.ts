@@ -108,7 +108,7 @@ describe.concurrent('the only member with the data is kept', () => {
       const { site, others, keeper, access } = scene;
       await put(others[0]!, ['new-first']);
       const returning = back();
-      await expectKept(scene, new RegExp(`^${keeper.name} answers no client, and the data there differ from those of`));
+      await expectKept(scene, new RegExp(`^${keeper.name} serves no clients, and its data differs from that of`));
 
       await put(others[0]!, keysOf('new', 60));
       await returning;
@@ -116,7 +116,7 @@ describe.concurrent('the only member with the data is kept', () => {
       const verdict = await expectKept(
         scene,
         new RegExp(
-          `^The data of ${names} differ from those of ${keeper.name}: 30 keys are only on ${keeper.name}, and \\d+ only on`,
+          `^The data of ${names} differs from that of ${keeper.name}: 30 keys are only on ${keeper.name}, and \\d+ keys? (is|are) only on`,
           'i',
         ),
       );
@@ -136,7 +136,7 @@ describe.concurrent('the only member with the data is kept', () => {
         const { site, others } = scene;
         await put(others[0]!, ['new-first']);
         await back();
-        const verdict = await expectKept(scene, new RegExp(`differ from those of .*1 key is only on`));
+        const verdict = await expectKept(scene, new RegExp(`differs from that of .*1 key is only on`));
         await follow(scene, verdict);
         expect(await site.keys()).toEqual(expect.arrayContaining(old));
       });

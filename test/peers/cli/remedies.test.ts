@@ -22,7 +22,7 @@ function cluster(name: string, release: Release, args: readonly string[], cases:
 }
 
 const corrupted = (content: string): string => content.replaceAll('planted-value', 'changed-value');
-const differs = (name: string): RegExp => new RegExp(`^The data of ${name} differ from the others', and etcd refuses`);
+const differs = (name: string): object => ({ corruption: { members: [name] }, alarms: { trouble: 'unequal-data' } });
 
 cluster('members of etcd 3.4', etcd34, [], (of) => {
   it.sequential('are replaced if their data differ', async () => {
@@ -30,8 +30,8 @@ cluster('members of etcd 3.4', etcd34, [], (of) => {
     const [, odd] = await patient.roles();
     await patient.edit(odd!, corrupted);
     await patient.accuse(await patient.idOf(odd!));
-    const { first, troubles } = await patient.check();
-    expect(first).toMatch(differs(odd!));
+    const { troubles } = await patient.check();
+    expect(troubles).toMatchObject(differs(odd!));
     await patient.follow(troubles['corruption']);
     await patient.expectHealthy();
   });
@@ -40,7 +40,7 @@ cluster('members of etcd 3.4', etcd34, [], (of) => {
     const patient = of();
     await patient.accuse('0');
     const { first, troubles } = await patient.check();
-    expect(first).toMatch(/^the alarm CORRUPT names nobody, and the members' data are equal/);
+    expect(first).toMatch(/names no member, .* stale$/);
     expect(troubles['alarms']!.commands).toHaveLength(1);
     await patient.follow(troubles['alarms']);
     await patient.expectHealthy();
@@ -56,7 +56,7 @@ cluster('members of etcd 3.4', etcd34, [], (of) => {
     await patient.etcdctl(leader, `member add ${alone} --peer-urls=${peerUrl}`);
     await patient.restart(alone!, [`--initial-cluster=${alone}=${peerUrl}`]);
     const { first, troubles } = await patient.check(leader);
-    expect(first).toMatch(new RegExp(`^the server ${alone} runs a cluster of its own`));
+    expect(first).toMatch(new RegExp(`^the server ${alone} runs a separate cluster`));
     await patient.follow(troubles['outsiders']);
     await patient.expectHealthy();
   });
@@ -69,8 +69,8 @@ cluster('members of etcd 3.5', etcd35, [], (of) => {
     await patient.edit(odd!, corrupted);
     await patient.etcdctl(leader, `move-leader ${await patient.idOf(odd!)}`);
     await patient.accuse(await patient.idOf(named!));
-    const { first, troubles } = await patient.check();
-    expect(first).toMatch(differs(odd!));
+    const { troubles } = await patient.check();
+    expect(troubles).toMatchObject(differs(odd!));
     await patient.follow(troubles['corruption']);
     await patient.expectHealthy();
   });
@@ -91,7 +91,7 @@ cluster('members of etcd 3.5', etcd35, [], (of) => {
     await patient.etcdctl(leader, `compact ${revision}`);
     await patient.put('g', 'x', leader); // etcd refuses to hash the compacted revision itself
     const { first, troubles } = await patient.check();
-    expect(first).toMatch(new RegExp(`^the data of ${odd} differ from the others': after the same entries it is at`));
+    expect(first).toMatch(new RegExp(`^the data of ${odd} differs .* at revision \\d+, not \\d+`));
     await patient.follow(troubles['corruption']);
     await patient.expectHealthy();
   });
@@ -103,7 +103,8 @@ cluster('members with a small quota', etcd34, ['--quota-backend-bytes=8000000'],
     await patient.fill();
     await patient.member('infra2').kill();
     const full = await patient.check();
-    expect(full.first).toMatch(/^Every put is refused because the database reached its quota of 7\.6 MiB/);
+    expect(full.first).toContain('7.6 MiB');
+    expect(full.troubles['alarms']!.trouble).toBe('quota');
     expect(full.troubles['alarms']!.remedy).toContain('infra2 will raise the alarm again');
     await patient.follow(full.troubles['alarms']);
     await patient.put('away', 'x');
@@ -123,7 +124,7 @@ cluster('members with a small quota', etcd34, ['--quota-backend-bytes=8000000'],
     }
     await patient.fill();
     const { first, troubles } = await patient.check();
-    expect(first).toBe('Every put is refused because infra1 is full: its quota is 7.6 MiB, and the others have 61 MiB');
+    expect(first).toMatch(/infra1.* 7\.6 MiB.* 61 MiB/);
     await patient.follow(troubles['alarms']);
     await patient.expectHealthy();
   });
@@ -144,7 +145,7 @@ cluster('members that are away', etcd34, [], (of) => {
     const patient = of();
     await patient.etcdctl('infra0', 'member add infra3 --learner --peer-urls=http://127.0.0.1:9');
     const { first, troubles } = await patient.check();
-    expect(first).toMatch(/is a learner and never started/);
+    expect(first).toMatch(/is a learner that never started/);
     const { commands } = troubles['membership']!;
     await patient.run(commands.slice(commands.indexOf('# or:') + 1)); // the other way is to start it
     await patient.expectHealthy();
@@ -161,7 +162,7 @@ cluster('members that are away', etcd34, [], (of) => {
       `--initial-cluster=infra1=${newPeerUrl}`,
     ]);
     const { first, troubles } = await patient.check();
-    expect(first).toMatch(/^infra1 runs, but the others cannot connect to it/);
+    expect(first).toMatch(/^infra1 is running, but .* its peer URL/);
     await patient.follow(troubles['peer-connections']);
     await patient.expectHealthy();
   });

@@ -160,7 +160,7 @@ cluster('members of 3.5', etcd35, 3, (of) => {
       ...[`--listen-peer-urls=${url}`, `--initial-advertise-peer-urls=${url}`, `--initial-cluster=infra1=${url}`],
     ]);
     const { first, troubles } = await patient.check();
-    expect(first).toMatch(/the peer port of infra1 speaks TLS, and the member list has http for it/);
+    expect(first).toMatch(/the peer port of infra1 uses TLS, but the member list has an http URL/);
     await patient.run(troubles['peer-connections']!.commands.map(placed));
     await patient.expectHealthy();
     await rm(folder, { recursive: true });

@@ -107,9 +107,7 @@ describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $versi
       const refused = patient.put('overwritten', 'x'.repeat(1_400_000), forgotten);
       await expect(refused).rejects.toThrow('database space exceeded');
       const { first, troubles: left } = await patient.check();
-      expect(first).toMatch(
-        new RegExp(`^Every put is refused because ${forgotten} alone is full: \\d+ % of its file is unused`),
-      );
+      expect(first).toMatch(new RegExp(`${forgotten} is full: \\d+ % of its database file`));
       const { commands } = left['alarms']!;
       expect(commands.map((command) => / (move-leader|defrag|alarm disarm)/.exec(command)?.[1])).toEqual([
         'move-leader',
@@ -130,7 +128,7 @@ describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $versi
       () => patient.check(),
       ({ troubles }) => troubles['leader'] !== undefined,
     );
-    expect(alone.troubles['quota-used']!.remedy).toMatch(/^Bring back a majority first/);
+    expect(alone.troubles['quota-used']!.remedy).toMatch(/^Restore quorum first/);
     const commands = Object.values(alone.troubles).flatMap((finding) => finding.commands);
     expect(commands.filter((command) => / (compact|defrag|disarm)/.test(command))).toEqual([]);
     await Promise.all(['infra1', 'infra2'].map((name) => patient.restart(name)));
@@ -151,7 +149,7 @@ describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $versi
     const hint = commands.find((command) => command.endsWith(' --contents'))!;
     const { findings } = JSON.parse((await bench(...wordsAfter('bench ', hint))).stdout) as CheckVerdict;
     const finding = findings.find(({ id }) => id === 'alarms')!;
-    expect(finding.remedy).toMatch(/^The keys themselves take .* of the quota, so delete some first/);
+    expect(finding.remedy).toMatch(/^Live data uses .* of the quota, so delete some keys first/);
     await patient.etcdctl('infra0', 'del --prefix /heap/');
     const [guided] = finding.commands; // a comment, with the command after its colon
     const { code, stdout } = await bench(...wordsAfter('bench ', guided!), '--yes');
@@ -180,7 +178,7 @@ describe.concurrent.each([etcd34, etcd35, etcd36, etcd37])('one member of etcd $
     }
     const { troubles } = await patient.check();
     expect(troubles['alarms']!.evidence).toBe(
-      'the alarm CORRUPT names nobody, and nothing was compared: infra0 is the only member',
+      'the CORRUPT alarm names no member, and there is nothing to compare: infra0 is the only member',
     );
     expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the CORRUPT alarm is raised/);
     const [save, , disarm] = troubles['alarms']!.commands;

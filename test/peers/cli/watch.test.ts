@@ -138,10 +138,10 @@ it('tells each change once', { timeout: 300_000 }, async () => {
   const alert = (labels: string): Promise<void> =>
     vi.waitFor(async () => expect(await prometheus.query(`ALERTS{${labels}}`)).toBe(1), patient);
 
-  await told(/^The certificate of .*client\.crt ends on .* in 4 days$/);
+  await told(/^The certificate of .*client\.crt expires on .* in 4 days$/);
   await alert('alertname="BenchCheckCause",cause="certificates"');
   await renew('client', 300);
-  await told(/^Over: the certificate of .*client\.crt ends/, /^Healthy: 3 members of etcd 3\.4\.23, \w+ leads$/);
+  await told(/^Over: the certificate of .*client\.crt expires/, /^Healthy: 3 members of etcd 3\.4\.23, \w+ leads$/);
 
   const i = members.findIndex(({ name }) => text.lines().at(-1)!.includes(`${name} leads`));
   const leader = members[i]!;

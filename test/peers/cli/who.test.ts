@@ -52,7 +52,7 @@ describe('clients of an etcd on this machine', () => {
     const verdict = await check('--html', join(folder, 'page.html'), '--bundle', join(folder, 'b.tgz'));
     listing.ends = true;
     await lists;
-    const reads = new RegExp(`^${me} reads [\\d.]+ MiB a second, (9\\d|100)[\\d.]* % of what infra0 sends to clients$`);
+    const reads = new RegExp(`^${me} reads [\\d.]+ MiB/s, (9\\d|100)[\\d.]* % of what infra0 sends to clients$`);
     expect(causeIn(verdict).words).toMatch(reads);
     expect(causeIn(verdict).explains.toSorted()).toEqual(['bulk-reads', 'heavy-client']);
     expect(await readFile(join(folder, 'page.html'), 'utf8')).toContain('<h2>Clients</h2>');
@@ -91,7 +91,7 @@ describe('clients of an etcd on this machine', () => {
       expect.objectContaining({ id: 'slow-watchers', trouble: 'slow-watcher', members: ['infra0'] }),
     );
     expect(causeIn(verdict).words).toBe(
-      `127.0.0.1 (etcdctl, process ${watcher.pid}) does not read its watch on infra0, which keeps the events for it`,
+      `127.0.0.1 (etcdctl, process ${watcher.pid}) does not read its watch on infra0, which buffers the events`,
     );
   });
 });
@@ -151,6 +151,8 @@ describe.skipIf(isRefused)(`in network namespaces${isRefused ? ': unshare is ref
     const told = async (name: string): Promise<unknown> => clientIn(await readFile(join(folder, name), 'utf8'));
     expect(await told('kubernetes')).toEqual([{ ...unseen, what: 'probably an API server' }]);
     const withoutBytes = { bytesInPerSec: null, bytesOutPerSec: null };
-    expect(await told('without-ss')).toEqual([{ ...unseen, ...withoutBytes, what: 'NAT, with others behind it' }]);
+    expect(await told('without-ss')).toEqual([
+      { ...unseen, ...withoutBytes, what: 'NAT, with other clients behind it' },
+    ]);
   });
 });

@@ -1,0 +1,54 @@
+/** `--contents` and `--traffic` give advice only when a finding calls for it. */
+import { describe, expect, it } from 'vitest';
+import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { clusterContents, judgeContents } from '../../src/checks/cluster/contents.ts';
+import { clusterTraffic } from '../../src/checks/cluster/traffic.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found } from '../../src/collect/seen.ts';
+import { healthy, newMetrics, newStatus, withAll } from './cluster-cases.ts';
+
+const mib = 1024 ** 2;
+const slowDisk = withAll(newMetrics({ walFsync: { count: 50_000, p99Ms: 38 } }));
+const nearlyFull = withAll(() => newStatus({ dbSizeBytes: 1700 * mib, dbSizeInUseBytes: 1690 * mib }));
+
+describe('--traffic, with the 1.9 lease renewals a second of an idle kubeadm cluster', () => {
+  const leases = { prefix: '/registry/leases', isKind: true, creates: 0, updates: 57, deletes: 0, bytes: 30_000 };
+  const gaps = { behind: 0, rate: 0, lost: 0 };
+  const traffic = found({ seconds: 30, askedSeconds: 30, gaps, prefixes: [leases], keys: [] });
+  const trafficOf = (cluster: ClusterEvidence) =>
+    clusterTraffic({ ...cluster, traffic }, judgeCluster({ ...cluster, traffic }).findings);
+
+  it('has no advice for a healthy cluster', () => {
+    expect(trafficOf(healthy)).toMatchObject({ remedy: null, commands: [], prefixes: [{ writesPerSec: 1.9 }] });
+  });
+
+  it.each([
+    ['slow disks', slowDisk],
+    ['a nearly full quota', nearlyFull],
+  ])('has advice for %s', (_, cluster) => {
+    expect(trafficOf(cluster)!.remedy).toContain('lease');
+    expect(trafficOf(cluster)!.commands).toEqual([expect.stringContaining('kubectl get leases')]);
+  });
+});
+
+describe('--contents', () => {
+  const events = { prefix: '/registry/events', isKind: true, keys: 9_000, revisions: 9_000, bytes: 100 * mib };
+  const read = { keys: 9_000, keysSeen: 9_000, stopped: null, prefixes: [events], largest: null };
+  const contents = found(read);
+  const remedyFor = (cluster: ClusterEvidence) =>
+    clusterContents({ ...cluster, contents }, judgeCluster({ ...cluster, contents }).findings)!.remedy;
+
+  it('advises no deletion while there is enough space', () => {
+    expect([remedyFor(healthy), remedyFor(slowDisk), judgeContents(contents, 0)!.remedy]).toEqual([null, null, null]);
+  });
+
+  it('advises a deletion near the quota, and after NOSPACE', () => {
+    expect(remedyFor(nearlyFull)).toContain('--event-ttl');
+    expect(remedyFor({ ...nearlyFull, alarms: found([{ memberId: 'a1', name: 'NOSPACE' }]) })).toContain('--event-ttl');
+  });
+
+  it('says how to finish a partial read, even in a healthy cluster', () => {
+    const partial = found({ ...read, keys: 90_000, stopped: 'the time was up' });
+    expect(clusterContents({ ...healthy, contents: partial })!.remedy).toContain('--contents=10m');
+  });
+});

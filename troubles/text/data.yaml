@@ -1,0 +1,43 @@
+# Members with different data, and the CORRUPT alarm.
+passed: equal at revision {revision}
+compacted: a compaction ran during the comparison; try again
+
+# One side is provably right.
+odd:
+  hash: the data of {odd} differs from the other members' at revision {revision}
+  revision: "the data of {odd} differs from the other members': after the same Raft entries it is at revision {revision}, not {expected}"
+  replace: 'The other members form a quorum with equal data: replace {member}{isLeader|, after moving leadership to another member|}.'
+  replaceLater: 'The other members form a quorum with equal data. Replace {member} once they have a leader: until then no member can be removed.'
+  next: Then run this check again for the next member.
+  upgrade: 'etcd 3.5.0 to 3.5.2 can corrupt its data when it is killed: upgrade.'
+
+alarm:
+  alone: '{alarm}, and there is nothing to compare: {member} is the only {hasLearners|voting member|member}'
+  aloneRemedy: 'Save a snapshot, and verify its keys (bench check --backup FILE --contents). If they are correct, disarm the alarm. Otherwise restore the newest good backup: bench fix restore FILE.'
+  ifCorrect: 'only after you have verified its data:'
+  odd: Follow the advice of the corruption check. The data of {odd} differs, whichever member the alarm names.
+  undecided: Follow the advice of the corruption check. It is not yet known which data is correct, whichever member the alarm names.
+  stale: "{alarm}, but the members' data is equal[ up to revision {revision}]: the alarm is stale"
+  disarm: Disarm the alarm. No member needs to be replaced.
+  oneDown: "{alarm}; {member} does not respond, and the other members' data is equal"
+  start: Start {member} and check again. If it cannot be started, replace it.
+  uncompared: "{alarm}, and the members' data has not been compared"
+  compare: 'Compare the data first, with all members running, and as root if authentication is enabled. Do not replace a member before that: the alarm can name a healthy one.'
+
+# Neither side is provably right.
+undecided:
+  silent: '{silent} {silent|serves|serve} no clients, and {silent|its|their} data differs from that of {others}'
+  noQuorum: '{members} do not all have the same data, and no quorum was seen to agree'
+  uncompared: '{members} do not all have the same data, and their keys could not be compared ({why})'
+  sameKeys: the data of {first} differs from that of {others}, although they have the same keys
+  ownKeys: 'the data of {first} differs from that of {others}: {counts}'
+  count: '{keys} {keys|key is|keys are} only on {members}[ ({prefixes})]'
+  remedy: 'Do not remove, wipe or restore any member yet. {cause} Save a snapshot of each side[, copy the data directory of {silent}], and inspect them (bench check --backup FILE --contents). {restore} Keep the other files: they have the remaining data.'
+  restoreChosen: Then restore all members from the snapshot that has the keys you need.
+  restoreFrom: Then restore all members from the snapshot of {member}, because the others have no keys.
+  cause:
+    unknown: 'A majority can be wrong: members that lost their data and were started with --initial-cluster-state=new agree with each other.'
+    newCluster: '{many} appear to have lost their data, and formed a new cluster when they were started with --initial-cluster-state=new.'
+    lostOrDeleted: Either {many} lost the keys that exist only on {few}, or those keys were deleted and {few} missed the deletion.
+  copy: stop etcd, and copy {itsData}
+  ifDecided: 'only after you have decided which snapshot is correct:'

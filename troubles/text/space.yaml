@@ -1,0 +1,95 @@
+# Alarms, the quota, fragmentation, compaction, and what fills the database (--contents).
+alarms:
+  passed: none
+  corrupt: the CORRUPT alarm names {member}
+  corruptUnnamed: the CORRUPT alarm names no member
+  raised: '{member} raised {alarm}'
+  unknown: 'Check the server log for the reason: this version of bench does not know that alarm.'
+  seeAlarm: See the advice for the alarm.
+
+quota:
+  none: no member has a quota
+  share: '{member} uses {share}'
+  used: '{shares} of the quota[; {contents}]'
+  largeFiles: '{members|only |}{members} {members|is|are} full: {unusedShare} of {members|its database file|their database files} is free space, which defragmenting {members} reclaims'
+
+fragmentation:
+  passed: little free space in the database files
+  stale: 'not known until the next write: {member} was compacted after the last one'
+  use: '{member} uses {usedBytes} of {fileBytes}'
+  found: 'database files are mostly free space: {uses}'
+  noQuorum: Do not defragment until quorum is restored.
+  learner: A learner can only be defragmented while it is stopped.
+  remedy: 'Defragment one member at a time, the leader last. Each member blocks requests meanwhile: {pauses}.'
+  later: 'Defragment once {down} {down|is|are} back: if another member crashed meanwhile, quorum would be lost.'
+  blocked: 'Do not defragment now: {reason}. {remedy}. Then run this check again.'
+  compactMeanwhile: Compacting is safe meanwhile, and makes the copy smaller.
+
+history:
+  kept: '{kept} {kept|revision|revisions} kept{isCompacted||, never compacted}'
+  remedy: 'Compact now, and enable hourly auto-compaction: restart the members with {flags}, {allUp|one at a time|but not yet}[: wait for {down} to come back]. Kubernetes compacts every 5 minutes by itself.'
+  noQuorum: 'Restore quorum first: without it, etcd can neither compact nor disarm an alarm.'
+  corrupt: 'Resolve the CORRUPT alarm first: etcd rejects compactions while it is raised.'
+
+# Used both before and after NOSPACE is raised.
+reclaim:
+  defragment: Defragment
+  compactAndDefragment: Compact the history ({kept}), and defragment
+  sameQuota: Restart {members} with the other members' quota of {quotaBytes}
+  noQuota: Restart {members} without a quota, like the other members
+  liveData: find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm
+  deleteFirst: Live data uses {share} of the quota, so delete some keys first. {advice} Then reclaim the space.
+  # Comments among commands.
+  seeContents: 'to see first whether live data fills the quota, and which keys: {command}'
+  compactAll: 'if that is not enough, compact the last hour of history too, then defragment again: {command}'
+  restart: start etcd again with {flags}
+  inFile: 'if etcd uses a configuration file, it ignores flags; set this there: {lines}'
+
+full:
+  disarm: 'Disarm the alarm: there is free space again, but etcd never clears the alarm by itself.'
+  smallQuota: '{restart}, then disarm the alarm. Compacting would not help for long.'
+  largeFiles: Defragment {members}, then disarm the alarm. The other members need much less space for the same data.
+  reclaim: '{reclaim} one member at a time, then disarm the alarm.'
+  staleUse: The size "in use" is only accurate after that, or after the next write.
+  learners: A learner such as {learners} can only be defragmented while it is stopped.
+  down: '{down} will raise the alarm again: repeat this check once {down|it is|they are} back.'
+  ifItReturns: 'If the alarm returns although no history is left, live data fills the quota: delete some keys and check again, or restart each member with a larger --quota-backend-bytes.'
+
+nearlyFull:
+  smallQuota: '[Start {down} first: a restart now would lose quorum. ]{restart}.'
+  compactNow: 'Compact now: etcd reuses the freed pages before it grows the file.'
+  largeFiles: 'Defragment {members}: the other members need much less space for the same data. A member blocks requests meanwhile: {pauses}.'
+  reclaim: '{reclaim}, or restart each member with a larger --quota-backend-bytes (up to 8 GiB). A member blocks requests while it is defragmented: {pauses}.'
+
+contents:
+  unknown: 'what fills the database is not known: {why}'
+  empty: it has no keys
+  unprefixed: data without a prefix
+  largest: '{prefix} uses {share} of {inUseBytes}: {keys} {keys|key|keys}[ with {revisions} revisions] of about {valueBytes}'
+  filledBy: '{kind} fill the database: {largest}'
+  partial: 'Only the first {share} of {keys} {keys|key|keys} were read: {why}.'
+  readMore: 'Other prefixes may be larger: allow more time (--contents=10m), or read a snapshot (--backup FILE --contents).'
+  remedy:
+    history: Compact the history, and enable hourly auto-compaction ({flags}; Kubernetes compacts by itself).
+    customResources: Find the operator that creates these custom resources, and configure it to keep fewer.
+    other: Find the client that writes to this prefix, and delete the keys that are not needed.
+  # By the last part of the Kubernetes prefix.
+  remedyByKind:
+    events: Find the source of the events (kubectl get events -A), keep them for less than an hour (--event-ttl of kube-apiserver), or move them to a separate etcd (--etcd-servers-overrides).
+    secrets: 'Helm keeps ten revisions of each release as secrets: set --history-max, and uninstall unused releases.'
+    configmaps: Find the largest ConfigMaps, and move files that are not configuration to another store.
+    pods: 'Delete terminated pods: set ttlSecondsAfterFinished for jobs, and lower --terminated-pod-gc-threshold.'
+    jobs: Set ttlSecondsAfterFinished for jobs, and lower the history limits of cron jobs.
+    replicasets: 'Lower revisionHistoryLimit of the deployments: each keeps ten old replica sets.'
+  table:
+    title: What fills the database
+    noPrefix: (no prefix)
+    smaller: '{count} smaller {count|prefix|prefixes}: {share}'
+    rest: 'Partly filled pages, and the history of deleted keys: {share}'
+    largestValue: 'The largest value that was read: {bytes}, in {prefix}'
+
+objectSize:
+  notRead: no value was read
+  unprefixed: a key without a prefix
+  passed: the largest value that was read is {bytes}, in {where}
+  large: '{where} has an object of {bytes}, {fits|close to|above} the request size limit ({limitBytes} unless --max-request-bytes is set)'
