@@ -1,7 +1,8 @@
-/** What the answer of a run begins with: of all that was judged, what its reader has asked. */
+/** The headline of a run: the result that the user asked for, which is not always the verdict. */
 import type { RunResult } from '../bench/result/result.ts';
 import type { Answer } from './answer.ts';
 import { hasHeld, type Outcome, type OutcomeWord, type Recommendation, type RunVerdict } from './verdict.ts';
+import { text } from '../troubles/text/verdict.gen.ts';
 
 /** `meaning` is that of the verdict. */
 type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets'>;
@@ -16,9 +17,9 @@ const outcomeWords: Readonly<Record<Outcome, OutcomeWord>> = {
 
 export function runHeadline(result: RunResult, judged: Judged): Headline {
   const { recommendation, targets } = judged;
-  const told = recommendation === null ? measured(result, judged) : advised(result, judged, recommendation);
-  const labels = targets.flatMap(({ target, label }) => (label === target ? [] : `${label} is --target ${target}`));
-  return { ...told, notes: [...told.notes, ...(labels.length === 0 ? [] : [labels.join(', ')])] };
+  const headline = recommendation === null ? measured(result, judged) : advised(result, judged, recommendation);
+  const labels = targets.flatMap(({ target, label }) => (label === target ? [] : text.server.label({ label, target })));
+  return { ...headline, notes: [...headline.notes, ...(labels.length === 0 ? [] : [labels.join(', ')])] };
 }
 
 function measured({ workload }: RunResult, { verdict, meaning, comparison, targets }: Judged): Headline {

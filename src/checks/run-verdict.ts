@@ -21,7 +21,13 @@ import {
   whereOf,
 } from './decision/meaning.ts';
 import { nextCommand } from './decision/next-command.ts';
-import { bothTimes, decidingLoad, secondDecides, wasRepeated, withSteadyAdvice } from './decision/bad-moment.ts';
+import {
+  describeRepeat,
+  decidingLoad,
+  secondDecides,
+  wasRepeated,
+  dropAdviceForTransientCauses,
+} from './decision/bad-moment.ts';
 import { stageTable } from './decision/upgrade-stages.ts';
 import { decide, type TargetEvidence } from './decision/decision.ts';
 import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from './run/index.ts';
@@ -33,7 +39,7 @@ import { capacityAdvice } from './compare/capacity.ts';
 import { gateAnswer, narrowingOf } from './compare/gate.ts';
 import { parameterAdvice } from './compare/parameter.ts';
 import { comparePairedRounds } from './compare/paired-rounds.ts';
-import { compareSavedRuns, disturbanceOf, repeatWhenQuiet, type Side } from './compare/saved-runs.ts';
+import { compareSavedRuns, disturbanceOf, type Side } from './compare/saved-runs.ts';
 import { dotsOf, subjectOf, subjectOfLoad } from './compare/subject.ts';
 import { recommend } from './compare/recommendation.ts';
 import { runHeadline } from './run-headline.ts';
@@ -45,6 +51,8 @@ import {
   type TargetVerdict,
   type VerdictWord,
 } from './verdict.ts';
+import { text } from '../troubles/text/comparison.gen.ts';
+import { text as searchText } from '../troubles/text/search.gen.ts';
 
 const failed = ['FAIL', ExitCode.fail] as const;
 const undecided = ['INCONCLUSIVE', ExitCode.inconclusive] as const;
@@ -71,12 +79,12 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const judged = evidence.map(judgeTarget);
   const again = wasRepeated(result);
   const wasMoment = again && secondDecides(judged, result);
-  const targets = again ? [withSteadyAdvice(judged), ...judged.slice(1)] : judged;
+  const targets = again ? [dropAdviceForTransientCauses(judged), ...judged.slice(1)] : judged;
   const sides = evidence.map(({ target: info, summary, rounds }, i): Side => {
     const search = result.searches?.find(({ target }) => target === info.name)?.search;
     return { info, summary, rounds, search, judged: targets[i]! };
   });
-  const recommendation = besideOthers(recommendationOf(result, sides), evidence);
+  const recommendation = doubtUnderContention(recommendationOf(result, sides), evidence);
   // A variant that does not serve does not spoil the verdict if another one is recommended.
   const served = targets.filter((_, i) => recommendation === null || result.targets[i]!.gaveUp === undefined);
   // What did not happen again decides nothing.
@@ -85,7 +93,7 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const [word, code] = regression === undefined ? wordOf(result, serving, recommendation) : gate[regression.outcome];
   const decisive = targets.findIndex((target) => target.verdict === word);
   const paired = again || recommendation !== null ? null : comparePairedRounds(result, sides);
-  const comparison = again ? bothTimes(evidence[0]!, targets) : (paired?.facts ?? []);
+  const comparison = again ? describeRepeat(evidence[0]!, targets) : (paired?.facts ?? []);
   const meaning = targets.length === 1 || again ? serving[0]!.meaning : meaningOfAll(word, targets);
   // Of a run that says nothing about its targets, the difference says nothing either.
   const { remedy = null, rounds = null } = (hasHeld(word) || word === 'FAIL' ? paired : null) ?? {};
@@ -125,29 +133,29 @@ function recommendationOf(result: RunResult, sides: readonly Side[]): Recommenda
     const target = { ...result.targets[0]!, ...targets[0]! };
     if (parameter !== undefined) return parameterAdvice({ ...search, parameter }, summaries[0]!, target);
     const answer = capacityAdvice(search, summaries[0]!, target);
-    return { ...answer, details: [...edgeWords(result, summaries[0]!, targets[0]!), ...answer.details] };
+    // By its nature, the highest rate that meets a goal has little headroom.
+    const close = closeThresholds(judgeThresholds(result.workload.thresholds, summaries[0]!), summaries[0]!);
+    if (target.verdict !== 'PASS' || close.length === 0) return answer;
+    const warning = searchText.littleHeadroom({ thresholds: close.map(({ words }) => words).join(', ') });
+    return { ...answer, details: [warning, ...answer.details] };
   }
   const recommendation = recommend(result, summaries);
   // What other virtual machines take costs all variants the same, because they take turns.
   const undisturbed = targets.filter((_, i) => !result.targets[i]!.variant?.neighbour); // a neighbour is part of its test
   const [noise] = undisturbed.flatMap((target) => disturbanceOf(target, ['other-programs']) ?? []);
   if (recommendation === null || noise === undefined) return recommendation;
-  return { ...recommendation, details: [`${noise}: repeat this ${repeatWhenQuiet}`, ...recommendation.details] };
+  return { ...recommendation, details: [text.contention.repeat({ noise }), ...recommendation.details] };
 }
 
-/** If no variant holds beside others, one may hold without them. */
-function besideOthers(found: Recommendation | null, evidence: readonly TargetEvidence[]): Recommendation | null {
+/** If no variant passed while other processes were busy, one may pass on an idle host. */
+function doubtUnderContention(
+  found: Recommendation | null,
+  evidence: readonly TargetEvidence[],
+): Recommendation | null {
   const [othersTook] = evidence.flatMap((each) => spoiltByOthers(each, []) ?? []);
   if (found?.noneHolds !== true || othersTook === undefined) return found;
-  const doubt = `one may hold when nothing else runs here: ${othersTook}`;
+  const doubt = text.contention.mayPass({ noise: othersTook });
   return { ...found, othersTook, details: [doubt, ...found.details] };
-}
-
-/** The highest rate that keeps a goal has little room by its nature. */
-function edgeWords({ workload }: RunResult, summary: TargetSummary, { verdict }: TargetVerdict): readonly string[] {
-  const close = closeThresholds(judgeThresholds(workload.thresholds, summary), summary);
-  if (verdict !== 'PASS' || close.length === 0) return [];
-  return [`little room is left (${close.map(({ words }) => words).join(', ')}): plan with half of this rate`];
 }
 
 function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSummary): TargetEvidence {
@@ -200,14 +208,9 @@ function wordOf(
   recommendation: Recommendation | null,
 ): readonly [VerdictWord, number] {
   if (interrupted !== null) return byPrecedence[0]!;
-  const worst = worstOf(serving);
+  const worst = byPrecedence.find(([word]) => serving.some((target) => target.verdict === word)) ?? undecided;
   if (recommendation?.noneHolds !== true || worst[1] !== ExitCode.pass) return worst;
   return recommendation.othersTook === undefined ? failed : undecided;
-}
-
-function worstOf(targets: readonly TargetVerdict[]): readonly [VerdictWord, number] {
-  const present = byPrecedence.find(([word]) => targets.some((target) => target.verdict === word));
-  return present ?? ['INCONCLUSIVE', ExitCode.inconclusive];
 }
 
 /** A failure has its own exit code. Remaining keys have a higher priority, the verdict a lower one. */

@@ -9,6 +9,7 @@ import {
   type TargetVerdict,
   type ThresholdFinding,
 } from './verdict.ts';
+import { text } from '../troubles/text/verdict.gen.ts';
 
 export interface VerdictDocument extends Pick<RunVerdict, 'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next'> {
   readonly formatVersion: number;
@@ -69,8 +70,7 @@ export function causeOf({ found, why, where }: Pick<TargetVerdict, 'found' | 'wh
 }
 
 function withDelay({ withoutDelay, evidence, ...finding }: ThresholdFinding): Finding & { readonly figure: Figure } {
-  const delay = withoutDelay === null ? '' : `; ${withoutDelay} without the generator's delay`;
-  return { ...finding, evidence: evidence + delay };
+  return { ...finding, evidence: text.thresholds.withoutDelay({ evidence, withoutDelay }) };
 }
 
 function comparisonOf({ recommendation, comparison }: RunVerdict): string | null {
@@ -80,7 +80,7 @@ function comparisonOf({ recommendation, comparison }: RunVerdict): string | null
 /** With one target its cause. With several their comparison, and the causes of those that decided. */
 function causeOfRun(run: RunVerdict): string {
   const [only, ...others] = run.targets;
-  if (only === undefined) return 'no target was measured';
+  if (only === undefined) return text.noTarget;
   if (others.length === 0) return causeOf(only);
   const decisive = run.targets.filter(({ verdict }) => hasHeld(verdict) === hasHeld(run.verdict));
   const causes = (decisive.length === 0 ? run.targets : decisive).map(

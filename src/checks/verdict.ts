@@ -40,7 +40,7 @@ export interface TargetVerdict extends Answer {
   readonly label: string;
   readonly verdict: VerdictWord;
   readonly causes: readonly RunCause[];
-  /** The tested system: "etcd 3.4.23 on this machine". */
+  /** The tested system: "etcd 3.4.23 on this host". */
   readonly tested: string;
   /** The most important first: `p99 812 ms, limit 100 ms`. */
   readonly found: readonly string[];

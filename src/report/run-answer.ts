@@ -15,6 +15,7 @@ import {
   unique,
   unknown,
 } from './words.ts';
+import { text } from '../troubles/text/variants.gen.ts';
 
 /** For the terminal: with the remedies, the setting and the figures, which the page shows in parts of their own. */
 export function wholeAnswerOf(input: ReportInput): Answer {
@@ -50,8 +51,9 @@ export function hadLoad({ verdict }: ReportInput): boolean {
   return verdict.targets[0]?.rehearsal?.hadLoad ?? true;
 }
 
+const { interval, heartbeat, range } = text.column;
 /** What a narrow table leaves out, the first one first. */
-const minor = ['95 % interval', 'server CPU/op', 'p99.9', 'heartbeat', 'range', 'offered', 'p50', 'slowest'];
+const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, range, 'offered', 'p50', 'slowest'];
 
 /** The variants, rates or runs that are compared, side by side. */
 export function variantTable({ title, of, outcome, columns, rows }: Recommendation): Table {

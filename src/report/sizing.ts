@@ -37,10 +37,10 @@ export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput):
   const { description } = result.workload;
   const reasons = verdict.verdict === 'PASS' ? [] : (verdict.targets[0]?.facts ?? []);
   const facts: readonly (readonly [title: string, ...lines: (string | null | undefined)[]])[] = [
-    ['What limits it', sizing.limit],
+    ['Bottleneck', sizing.limit],
     ['What would help', sizing.help],
-    ['How sure it is', sizing.range],
-    ['What the load is', description, sizing.unit],
+    ['Confidence', sizing.range],
+    ['Workload', description, sizing.unit],
     ['What was tested', [verdict.targets[0]?.tested, ...(verdict.targets[0]?.where ?? [])].join(', ')],
     ['Keep in mind', ...verdict.notes],
   ];
@@ -71,10 +71,10 @@ function wholeLoads({ wholeLoads: loads }: Sizing): Markup | null {
     cells: [
       statusIcon(holds ? 'pass' : 'fail'),
       html`<b>${name}</b>`,
-      html`<b>${holds ? 'held' : 'failed'}</b>`,
+      html`<b>${holds ? 'passed' : 'failed'}</b>`,
       prose(words),
     ],
   }));
-  return html`<h2>The whole loads</h2>
-    ${table([{ title: '', kind: 'state' }, 'load', 'result', 'figures'], rows, '')}`;
+  return html`<h2>Full runs</h2>
+    ${table([{ title: '', kind: 'state' }, 'load', 'result', 'metrics'], rows, '')}`;
 }

@@ -1,62 +1,44 @@
 /** The answer of a search for the highest rate. */
-import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, formatPerSecond, formatShare } from '../../base/figures.ts';
-import type { Probe, RateSearch } from '../../bench/result/result.ts';
-import type { Goal } from '../../bench/workload/workload.ts';
+import { formatPerSecond } from '../../base/figures.ts';
+import type { RateSearch } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Recommendation } from '../verdict.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
-import { leadOf, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { formatP99, leadOf, probeRows, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { text } from '../../troubles/text/search.gen.ts';
 
 export function capacityAdvice(search: RateSearch, summary: TargetSummary, target: SearchedTarget): Recommendation {
-  const { goal, probes } = search;
-  const [most] = probes;
-  const { held } = carriedOf(search);
+  const [unthrottled] = search.probes;
   const sizing = sizingOf(search, { summary, target, nameOf: formatPerSecond });
+  const maximum = unthrottled === undefined ? [] : [text.rate.maximum(unthrottled)];
   return {
     advice: adviceOf(search, summary, target) ?? sizing.headline,
-    details: [
-      ...sizingDetails(sizing),
-      ...(most === undefined ? [] : [`as fast as replies come it serves ${formatPerSecond(most.achievedPerSec)}`]),
-    ],
-    title: 'Rates that were tried',
+    details: [...sizingDetails(sizing), ...maximum],
+    title: text.table.rates,
     lead: leadOf(search),
-    columns: ['served', 'p99', 'failed', 'within the goal'],
-    rows: probes.map((probe) => ({ name: nameOf(probe), chosen: probe === held, cells: cellsOf(probe, goal) })),
+    columns: ['served', 'p99', 'failed', text.table.meetsGoal],
+    rows: probeRows(search, ({ ratePerSec, p99Ms, holds }) => [
+      ratePerSec === null ? text.table.unthrottled : formatPerSecond(ratePerSec),
+      p99Ms === null ? '–' : formatP99(p99Ms, search),
+      holds ? 'yes' : 'no',
+    ]),
     tradeOff: null,
     sizing,
   };
 }
 
-/** Null if the search has no answer. */
-function adviceOf(
-  search: RateSearch,
-  { offeredPerSec, latency }: TargetSummary,
-  { verdict, tested }: SearchedTarget,
-): string | null {
-  const { goal } = search;
+/** Null if the search has no result. */
+function adviceOf(search: RateSearch, summary: TargetSummary, { verdict, tested }: SearchedTarget): string | null {
   const { held, isLeast } = carriedOf(search);
-  const limit = formatDurationMs(goal.p99Ms);
-  const { p99 } = latency.summary;
-  const rate = offeredPerSec === null ? 'no rate' : formatPerSecond(offeredPerSec);
-  const seen = p99 === null ? '' : `: ${p99Words(p99, goal)} in the whole load`;
-  if (verdict === 'PASS')
-    return `${tested} carries ${isLeast ? 'at least ' : ''}${rate} with a p99 of up to ${limit}${seen}`;
-  if (verdict !== 'FAIL' || held !== null) return null;
-  return `No rate was found at which ${tested} keeps its p99 below ${limit} for the whole load; the last was ${rate}${seen}`;
-}
-
-function nameOf({ ratePerSec, confirms, again }: Probe): string {
-  if (ratePerSec === null) return 'as fast as replies come';
-  return `${formatPerSecond(ratePerSec)}${confirms === true ? ', whole load' : again === true ? ', once more' : ''}`;
-}
-
-function cellsOf({ achievedPerSec, p99Ms, errorFraction, holds }: Probe, goal: Goal): readonly string[] {
-  const p99 = p99Ms === null ? '–' : p99Words(p99Ms, goal);
-  return [formatPerSecond(achievedPerSec), p99, formatShare(errorFraction), holds ? 'yes' : 'no'];
-}
-
-/** `99.97 ms` beside a limit of 100 ms, and not the same figure as that. */
-function p99Words(p99Ms: number, goal: Goal): string {
-  return apartFrom(goal.p99Ms, formatDurationMs, ' ms')(p99Ms);
+  const { p99 } = summary.latency.summary;
+  const rate = summary.offeredPerSec === null ? text.rate.unknown : formatPerSecond(summary.offeredPerSec);
+  const values = {
+    tested,
+    isLeast,
+    rate,
+    goalMs: search.goal.p99Ms,
+    p99: p99 === null ? null : formatP99(p99, search),
+  };
+  if (verdict === 'PASS') return text.rate.sustains(values);
+  return verdict === 'FAIL' && held === null ? text.rate.noneFound(values) : null;
 }

@@ -1,6 +1,5 @@
 /** The answer of `bench run --fail-if-worse`: is the second target worse than the first one, by more than the limit? */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
+import { formatNumber } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import { missChance, pairsToTell, type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
 import { geometricMean } from '../../bench/measure/statistics.ts';
@@ -9,15 +8,16 @@ import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { turnsMsMax } from '../../bench/workload/steady.ts';
 import type { Narrowing, Outcome, Recommendation, Regression } from '../verdict.ts';
 import { changesOf, remedyFor } from './differences.ts';
-import { edgeOf, figureOf, isWithinLimit, outcomeOf, type Paired, ratioOf, timesWords, valuesOf } from './pairs.ts';
+import { edgeOf, figureOf, formatInterval, isWithinLimit, outcomeOf, type Paired, ratioOf, valuesOf } from './pairs.ts';
 import type { Side as Judged } from './saved-runs.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 interface Side extends Judged {
   /** The geometric mean of its pairs, so that the two divide to the ratio. */
   readonly value: number | null;
 }
 
-interface Told {
+interface Decided {
   readonly outcome: Outcome;
   readonly words: string;
   readonly facts: readonly string[];
@@ -47,15 +47,15 @@ export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recomme
     ...(result.interrupted === null && result.failure === null && !isUnclean && { outcome, regression }),
     ...((outcome === 'worse' || outcome === 'better') && { remedy: remedyFor(before, after, outcome) }),
     details: [...facts, ...changesOf(before, after)],
-    notes: pairs.length === 0 ? [] : [turnsWords(pairs)],
-    title: 'Both sides',
+    notes: pairs.length === 0 ? [] : [text.gate.alternated({ pairs: pairs.length, tookMs: durationOf(pairs) })],
+    title: text.gate.title,
     of: 'target',
-    columns: ['side', `${figure.name} of a pair`, 'requests', 'failed'],
+    columns: ['side', text.gate.perPair({ metric: figure.name }), 'requests', 'failed'],
     rows: [before, after].map((side) => ({
       name: side.summary.label,
       chosen: false,
       cells: [
-        side === before ? 'old' : 'new',
+        side === before ? text.gate.baseline : text.gate.candidate,
         side.value === null ? '–' : figure.format(side.value),
         formatNumber(side.summary.completed + side.summary.errors),
         formatNumber(side.summary.errors),
@@ -76,90 +76,74 @@ export function narrowingOf(result: RunResult): Narrowing | null {
   const soFar = ratios.map((_, i) => ratioSoFar(ratios.slice(0, i + 1))!);
   const { name, moreIsBetter } = figureOf(paired.workload);
   return {
-    title: `The ${name} of the new one, as a multiple of the old one's`,
-    legend: `a dot for each pair, and what was sure after it; ${moreIsBetter ? 'higher' : 'lower'} is better`,
-    ...{ ratios, soFar, times: timesWords(soFar.at(-1)!) },
-    limit: { value: edgeOf(paired), name: `${formatShare(paired.worseMax)} worse` },
+    title: text.gate.chart.title({ metric: name }),
+    legend: text.gate.chart.legend({ moreIsBetter }),
+    ...{ ratios, soFar, times: formatInterval(soFar.at(-1)!) },
+    limit: { value: edgeOf(paired), name: text.gate.chart.limit({ limitShare: paired.worseMax }) },
   };
 }
 
-/** A target FAILs here by failed requests, lost events, or its end. How fast it was says nothing then. */
-function byFailures(before: Side, after: Side): Told | null {
-  const [hadFailed, hasFailed] = [before, after].map(({ judged }) => judged.verdict === 'FAIL');
-  if (hadFailed) {
-    const facts = [before, ...(hasFailed ? [after] : [])].map(
-      ({ summary, judged }) => `${summary.label}: ${judged.facts[0]}`,
-    );
-    return {
-      outcome: 'unclear',
-      words: `the old one fails, so ${after.summary.label} cannot be compared with it`,
-      facts,
-    };
+/** A target FAILs here by failed requests, lost events or a crash. Its speed is irrelevant then. */
+function byFailures(before: Side, after: Side): Decided | null {
+  const failing = [before, after].filter(({ judged }) => judged.verdict === 'FAIL');
+  const { label: name } = after.summary;
+  if (failing.length === 0) return null;
+  if (failing.includes(before)) {
+    const facts = failing.map(({ summary, judged }) => `${summary.label}: ${judged.facts[0]}`);
+    return { outcome: 'unclear', words: text.gate.baselineFails({ name }), facts };
   }
-  if (!hasFailed) return null;
-  const [what, ...facts] = after.judged.facts;
+  const [reason = '', ...facts] = after.judged.facts;
   const [was, is] = [before.summary.errorFraction, after.summary.errorFraction];
   const failed = { figure: 'failed', before: was, after: is, low: null, high: null };
-  return { outcome: 'worse', words: `${after.summary.label} is worse: ${what}`, facts, failed };
+  return { outcome: 'worse', words: text.gate.fails({ name, reason }), facts, failed };
 }
 
-function bySpeed(paired: Paired & RunResult, ratio: RatioSoFar | null, before: Side, after: Side): Told {
-  const { label: name } = after.summary;
-  const limit = formatShare(paired.worseMax);
-  const notSure = `whether ${name} is worse by more than ${limit} is not sure`;
-  const ends = paired.rounds.flatMap(({ target, earlyEnd }) =>
-    earlyEnd === null || earlyEnd.reason === 'interrupted' ? [] : [`${target} ended early: ${earlyEnd.words}`],
+function bySpeed(paired: Paired & RunResult, ratio: RatioSoFar | null, before: Side, after: Side): Decided {
+  const gate = { name: after.summary.label, limitShare: paired.worseMax };
+  const unclear = (result: string, facts: readonly string[]): Decided => {
+    return { outcome: 'unclear', words: text.gate.outcome.unclear({ ...gate, result }), facts };
+  };
+  const ends = paired.rounds.flatMap(({ target, earlyEnd: end }) =>
+    end === null || end.reason === 'interrupted' ? [] : [text.gate.stoppedEarly({ target, reason: end.words })],
   );
-  if (ratio === null) return { outcome: 'unclear', words: `${notSure}: no pair was measured`, facts: ends };
-  const figure = figureOf(paired.workload);
-  const [was, is] = [before, after].map(({ value }) => figure.format(value!));
-  const seen = `${figure.name} ${is} instead of ${was}, ${timesWords(ratio)}`;
+  if (ratio === null) return unclear(text.gate.noPair, ends);
+  const { name: metric, format } = figureOf(paired.workload);
+  const values = { metric, before: format(before.value!), after: format(after.value!) };
+  const result = text.gate.result({ ...values, ratio: formatInterval(ratio) });
   const found = outcomeOf(ratio, paired);
   const outcome = found === 'unclear' && isWithinLimit(ratio, paired) ? 'same' : found;
-  const spent = outcome === 'same' ? spentGenerator(paired, before, after) : null;
-  if (spent !== null) return { outcome: 'unclear', words: `${notSure}: ${seen}`, facts: [spent] };
-  const words = {
-    worse: `${name} is worse by more than ${limit}`,
-    same: `${name} is not worse by more than ${limit}${found === 'same' ? '' : ', and may be better'}`,
-    better: `${name} is better`,
-    unclear: notSure,
-  }[outcome];
-  const sure = `that is sure: such an answer is wrong in at most ${formatNumber((missChance / 2) * 100)} of 100 comparisons`;
-  return {
-    outcome,
-    words: `${words}: ${seen}`,
-    facts: outcome === 'unclear' ? [...ends, longerWords(paired, ratio)] : [sure],
-  };
+  if (outcome === 'unclear') return unclear(result, [...ends, estimateTimeNeeded(paired, ratio)]);
+  if (outcome === 'same' && isGeneratorSaturated(paired, before, after))
+    return unclear(result, [text.gate.generatorSaturated]);
+  const words = text.gate.outcome[outcome]({ ...gate, result, mayBeBetter: found !== 'same' });
+  return { outcome, words, facts: [text.gate.significant({ percent: (missChance / 2) * 100 })] };
 }
 
 /** A lane that uses this share of a core has no time for more requests. */
 const laneBusyMin = 0.9;
 
 /** Two servers that are both faster than bench look the same. */
-function spentGenerator({ rounds }: RunResult, ...sides: readonly Side[]): string | null {
+function isGeneratorSaturated({ rounds }: RunResult, ...sides: readonly Side[]): boolean {
   const lanes = rounds.flatMap(measuredPhases)[0]?.generator.lanes ?? Infinity;
-  if (sides.some(({ summary }) => (summary.generator.cpuCores ?? 0) < laneBusyMin * lanes)) return null;
-  return 'bench had no CPU time for more requests, so both may be faster: give it more cores, or compare at a fixed --rate';
+  return sides.every(({ summary }) => (summary.generator.cpuCores ?? 0) >= laneBusyMin * lanes);
 }
 
 /** About a day. */
 const pairsMax = 8_000;
 
-function longerWords(paired: Paired, ratio: RatioSoFar): string {
-  if (ratio.pairs === 1) return 'one pair does not tell: give --within 10m';
-  const noise = `the pairs differ by ${formatShare(Math.expm1(ratio.noise))} from each other`;
+function estimateTimeNeeded(paired: Paired, ratio: RatioSoFar): string {
+  if (ratio.pairs === 1) return text.gate.onePair;
+  const noiseShare = Math.expm1(ratio.noise);
   const needed = pairsToTell(ratio, edgeOf(paired), pairsMax);
-  if (needed === null) return `${noise}, and the ratio is so near the limit that a day would not tell`;
-  const pairMs = sum(paired.pairs, ({ tookMs }) => tookMs) / paired.pairs.length;
+  if (needed === null) return text.gate.tooClose({ noiseShare });
+  const pairMs = durationOf(paired.pairs) / paired.pairs.length;
   const minutes = (pairs: number): number => Math.ceil((pairs * pairMs) / 60_000);
-  const longer = formatCount(minutes(needed - ratio.pairs), 'minute');
   // Half of all comparisons take longer than the estimate.
   const within = Math.min(minutes(1.5 * needed) + 1, turnsMsMax / 60_000);
-  const advice = minutes(needed) > within ? 'that is more than a gate can run' : `give --within ${within}m`;
-  return `${noise}: at this ratio it takes about ${longer} longer; ${advice}`;
+  const advice = minutes(needed) > within ? text.gate.exceedsMaximum : text.gate.useWithin({ within: `${within}m` });
+  return text.gate.needsLonger({ noiseShare, minutes: minutes(needed - ratio.pairs), advice });
 }
 
-function turnsWords(pairs: readonly Pair[]): string {
-  const tookMs = sum(pairs, (pair) => pair.tookMs);
-  return `${formatCount(pairs.length, 'pair')} in ${formatDurationMs(tookMs)}, in turns of half a second: what else ran on the machine hit both alike`;
+function durationOf(pairs: readonly Pair[]): number {
+  return sum(pairs, ({ tookMs }) => tookMs);
 }

@@ -1,11 +1,12 @@
-/** How the first target of a run compares with each other one, by the rounds in which they took turns. */
+/** How the first target of a run compares with each other one, by the rounds in which they alternated. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { apartFrom, formatCount, formatNumber, formatPerSecond } from '../../base/figures.ts';
+import { apartFrom, formatList, formatNumber, formatPerSecond } from '../../base/figures.ts';
 import type { Ratio, RunResult } from '../../bench/result/result.ts';
 import { rateOf } from '../../bench/result/run-summary.ts';
-import { apartWords, changesOf, type Compared, fewRoundsWords, remedyFor } from './differences.ts';
+import { changesOf, type Compared, describeSeparation, doubtSeparation, remedyFor } from './differences.ts';
 import type { Loaded } from './subject.ts';
 import { differs } from './variant-figures.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 type Side = Compared & Loaded;
 
@@ -14,7 +15,7 @@ export interface PairedAnswer {
   readonly facts: readonly string[];
   /** What to do about the difference; null if nothing was compared. */
   readonly remedy: string | null;
-  /** How many rounds to try next; null if these tell enough. */
+  /** How many rounds to try next; null if these are enough. */
   readonly rounds: number | null;
 }
 
@@ -40,10 +41,10 @@ export function comparePairedRounds(result: RunResult, sides: readonly Side[]): 
   );
   if (chosen === undefined) return { facts, remedy: null, rounds: null };
   const { other, outcome } = chosen;
-  if (outcome === 'alike') return { facts, remedy: 'this load is no reason to prefer one of them', rounds: null };
+  if (outcome === 'alike') return { facts, remedy: text.remedy.alike, rounds: null };
   if (outcome !== 'unclear') return { facts, remedy: remedyFor(first!, other, outcome), rounds: null };
   const rounds = Math.max(5, 2 * other.rounds.length);
-  return { facts, remedy: `to be sure whether they differ, repeat this with --rounds ${rounds}`, rounds };
+  return { facts, remedy: text.remedy.moreRounds({ rounds }), rounds };
 }
 
 /** Within this factor a difference does not matter. */
@@ -60,53 +61,46 @@ function factsOf(ratio: Ratio, first: Side, other: Side): readonly string[] {
   const { metric, pairs = [] } = ratio;
   const [a, b] = [first.summary.label, other.summary.label];
   const [ofA, ofB] = [pairs.map(([value]) => value), pairs.map(([, value]) => value)];
-  const apart = apartWords({ name: a, values: ofA }, { name: b, values: ofB }, metric === rateMetric);
-  const changes = changesOf(first, other);
+  const separated = describeSeparation({ name: a, values: ofA }, { name: b, values: ofB }, metric === rateMetric);
+  const changes = changesOf(first, other).join(', ');
   return [
-    ratioWords({ ...ratio, a, b }, apart !== null),
-    ...(apart === null || differs(ratio) ? [] : [`${apart}, but ${fewRoundsWords(pairs.length)}`]),
-    ...(changes.length === 0 ? [] : [`with ${b}: ${changes.join(', ')}`]),
-    ...pairWords(ratio),
+    describeRatio({ ...ratio, a, b }, separated !== null),
+    ...(differs(ratio) ? [] : doubtSeparation(separated, pairs.length)),
+    ...(changes === '' ? [] : [text.paired.changes({ name: b, changes })]),
+    ...listRounds(ratio),
   ];
 }
 
 /** Rounds in which a target served nothing have no ratio, and would otherwise be missing in the comparison. */
 function incomparable(pair: readonly Side[]): readonly string[] {
-  const failed = pair.flatMap(({ summary: { label }, rounds }) => {
+  const failed = pair.flatMap(({ summary: { label: name }, rounds }) => {
     const empty = rounds.filter((round) => rateOf([round]) === 0).length;
-    return empty === 0
-      ? []
-      : `${label} served nothing in ${formatNumber(empty)} of ${formatCount(rounds.length, 'round')}`;
+    return empty === 0 ? [] : text.paired.servedNothing({ name, empty, rounds: rounds.length });
   });
-  const names = pair.map(({ summary }) => summary.label).join(' and ');
-  return failed.length === 0 ? [] : [`${names} cannot be compared: ${failed.join(', ')}`];
+  const names = pair.map(({ summary }) => summary.label);
+  return failed.length === 0 ? [] : [text.incomparable({ names, reason: failed.join(', ') })];
 }
 
 /** Adds digits so that a ratio is not rounded to 1. */
-const ratioOf = apartFrom(1, formatNumber, '');
+const formatRatio = apartFrom(1, formatNumber, '');
 
-/**
- * `etcd 3.4.23 serves 0.66 times the rate of etcd 3.7.1 (95 % interval 0.57 to 0.77)`, or, when the interval contains 1,
- * `etcd 3.4.23 and etcd 3.7.1: no difference shown (1.26, interval 0.49 to 3.22)`. The p99 in the tables is of all rounds together, so
- * two of them do not divide to this ratio.
- */
-function ratioWords({ metric, a, b, value, low, high }: Ratio, areApart: boolean): string {
-  const [verb, figure, how] = metric === rateMetric ? ['serves', 'rate', ''] : ['has', 'p99', ' round by round'];
-  const ratio = `${a} ${verb} ${ratioOf(value)} times the ${figure} of ${b}`;
-  if (low === null || high === null) return `${ratio} (one round each: --rounds 5 shows how sure that is)`;
-  const interval = `interval ${ratioOf(low)} to ${ratioOf(high)}`;
-  if (low > 1 || high < 1) return `${ratio}${how} (95 % ${interval})`;
-  if (areApart) return `${ratio}${how}, which is not sure (${interval})`;
-  return `${a} and ${b}: no difference shown (${ratioOf(value)}${how}, ${interval})`;
+/** The p99 in the tables is of all rounds together, so two of them do not divide to this ratio. */
+function describeRatio({ metric, a, b, value, low, high }: Ratio, areSeparated: boolean): string {
+  const sides = { a, b, ratio: formatRatio(value), isLatency: metric !== rateMetric };
+  const claim = text.paired[sides.isLatency ? 'p99' : 'rate'](sides);
+  if (low === null || high === null) return text.paired.oneRound({ claim });
+  const result = low > 1 || high < 1 ? 'significant' : areSeparated ? 'notSignificant' : 'noDifference';
+  return text.paired[result]({ ...sides, claim, low: formatRatio(low), high: formatRatio(high) });
 }
 
 const pairsShown = 5;
 
-/** `rates by round: 3,167/s and 7,901/s, 5,210/s and 7,640/s`. The ratio is made of these. */
-function pairWords({ metric, pairs = [] }: Ratio): readonly string[] {
-  if (pairs.length === 0) return [];
-  const [name, format] = metric === rateMetric ? ['rates', formatPerSecond] : ['p99', formatDurationMs];
-  const shown = pairs.slice(0, pairsShown).map((pair) => pair.map(format).join(' and '));
-  const more = pairs.length - shown.length;
-  return [`${name} by round: ${shown.join(', ')}${more === 0 ? '' : `, and ${more} more`}`];
+/** The values from which the ratio is computed. */
+function listRounds({ metric, pairs = [] }: Ratio): readonly string[] {
+  const isLatency = metric !== rateMetric;
+  const shown = pairs
+    .slice(0, pairsShown)
+    .map((pair) => formatList(pair.map(isLatency ? formatDurationMs : formatPerSecond)));
+  const more = pairs.length - shown.length || null;
+  return pairs.length === 0 ? [] : [text.paired.byRound({ isLatency, pairs: shown.join(', '), more })];
 }

@@ -3,19 +3,20 @@
  *
  *   worse     the whole interval is worse than the limit
  *   same      none of it is, and the ratio is within the limit on both sides
- *   better    the whole interval is better than the old one, and the ratio by more than the limit
+ *   better    the whole interval is better than the baseline, and the ratio by more than the limit
  *   unclear   else
  *
- * Two processes of one program may differ by a few percent for as long as they live. So "better" needs more than the limit too.
+ * Two processes of one binary may differ by a few percent for as long as they live. So "better" needs more than the limit too.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatNumber, formatPerSecond } from '../../base/figures.ts';
+import { formatPerSecond } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import { type RatioSoFar, ratioSoFar } from '../../bench/measure/always-valid.ts';
 import type { Pair, PairSide } from '../../bench/result/result.ts';
 import type { Workload } from '../../bench/workload/workload.ts';
 import { errorFractionMax } from '../run/thresholds.ts';
 import type { Outcome } from '../verdict.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 export interface Paired {
   readonly pairs: readonly Pair[];
@@ -39,12 +40,12 @@ export function figureOf({ phases }: Paired['workload']): PairFigure {
   return phases.at(-1)?.arrival.model === 'open' ? p99 : rate;
 }
 
-/** The ratio of the new one to the old one at the limit. */
+/** The ratio of the candidate to the baseline at the limit. */
 export function edgeOf({ workload, worseMax }: Paired): number {
   return figureOf(workload).moreIsBetter ? 1 - worseMax : 1 + worseMax;
 }
 
-/** The values of the old one and of the new one. A pair in which one of them served nothing has none. */
+/** The values of the baseline and of the candidate. A pair in which one of them served nothing has none. */
 export function valuesOf({ pairs, workload }: Paired): readonly (readonly [before: number, after: number])[] {
   const { of } = figureOf(workload);
   return pairs.flatMap((pair) => {
@@ -85,18 +86,18 @@ export function isSettled(paired: Paired): boolean {
   return fails('before') || fails('after') || outcomeOf(ratioOf(paired), paired) !== 'unclear';
 }
 
-/** `pair 9: p99 12 ms, then 14.1 ms; so far 1.02 to 1.31 times` */
+/** The progress line for the last pair. */
 export function pairWords(paired: Paired): string {
-  const { name, format, of } = figureOf(paired.workload);
+  const { name: metric, format, of } = figureOf(paired.workload);
   const { before, after } = paired.pairs.at(-1)!;
-  const [was, is] = [of(before), of(after)].map((value) => (value === null ? 'none' : format(value)));
+  const show = (value: number | null): string => (value === null ? text.gate.noValue : format(value));
   const ratio = ratioOf(paired);
-  const soFar = ratio === null ? '' : `; so far ${timesWords(ratio)}`;
-  return `pair ${paired.pairs.length}: ${name} ${was} of the old one, ${is} of the new one${soFar}`;
+  const values = { pair: paired.pairs.length, metric, before: show(of(before)), after: show(of(after)) };
+  return text.gate.progress({ ...values, ratio: ratio && formatInterval(ratio) });
 }
 
 /** `0.74 to 0.83 times`, or `about 0.8 times` while there is no interval, or one too wide to read. */
-export function timesWords({ value, low, high }: RatioSoFar): string {
-  if (low === null || high === null || high / low > 100) return `about ${formatNumber(value)} times`;
-  return `${formatNumber(low)} to ${formatNumber(high)} times`;
+export function formatInterval({ value, low, high }: RatioSoFar): string {
+  if (low === null || high === null || high / low > 100) return text.ratio.about({ value });
+  return text.ratio.between({ low, high });
 }

@@ -1,6 +1,6 @@
-/** The answer of `--search PARAMETER`: how much of it the target carries. */
+/** The answer of `--search PARAMETER`: how much of it the target sustains. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatBytes, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { formatNumber } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import { plannedBytesOf } from '../../bench/plan/planned-data.ts';
 import type { RateSearch } from '../../bench/result/result.ts';
@@ -8,13 +8,14 @@ import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import { prefixesOf, type Workload } from '../../bench/workload/workload.ts';
 import type { Recommendation } from '../verdict.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
-import { leadOf, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { leadOf, probeRows, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { text } from '../../troubles/text/search.gen.ts';
 
 export type Parameter = NonNullable<RateSearch['parameter']>;
 
 /** `2.4 times this load` for `speed`, `2,300 nodes`, `podsPerSec=20` */
 export function valueWords({ name }: Pick<Parameter, 'name'>, value: number): string {
-  if (name === 'speed') return value === 1 ? 'this load' : `${formatNumber(value)} times this load`;
+  if (name === 'speed') return value === 1 ? text.parameter.thisLoad : text.parameter.multiple({ value });
   return /^[a-z]+s$/.test(name) ? `${formatNumber(value)} ${name}` : `${name}=${value}`;
 }
 
@@ -24,45 +25,28 @@ export function parameterAdvice(
   target: SearchedTarget,
 ): Recommendation {
   const { parameter, probes } = search;
-  const { held } = carriedOf(search);
-  const sizing = sizingOf(search, { summary, target, nameOf: (value) => valueWords(parameter, value) });
-  const advice = adviceOf(search, summary, target);
+  const { held, isLeast } = carriedOf(search);
+  const nameOf = (value: number): string => valueWords(parameter, value);
+  const sizing = sizingOf(search, { summary, target, nameOf });
+  const { verdict, tested } = target;
+  const hasResult = verdict === 'PASS' || (verdict === 'FAIL' && held === null);
+  const value = nameOf((held ?? probes.at(-1))?.value ?? 0);
+  const values = { tested, isLeast, value, p99Ms: summary.latency.summary.p99 };
   return {
-    advice: advice ?? sizing.headline,
-    details: [...(advice !== null && held !== null ? [sizing.headline] : []), ...sizingDetails(sizing)],
-    title: 'Values that were tried',
+    advice: hasResult ? text.parameter[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
+    details: [...(hasResult && held !== null ? [sizing.headline] : []), ...sizingDetails(sizing)],
+    title: text.table.values,
     of: parameter.name,
     lead: leadOf(search),
     columns: ['served', 'p99', 'failed', 'thresholds'],
-    rows: probes.map((probe) => ({
-      name: `${formatNumber(probe.value ?? 0)}${probe.confirms === true ? ', whole load' : probe.again === true ? ', once more' : ''}`,
-      chosen: probe === held,
-      cells: [
-        formatPerSecond(probe.achievedPerSec),
-        probe.p99Ms === null ? '–' : formatDurationMs(probe.p99Ms),
-        formatShare(probe.errorFraction),
-        probe.broken ?? 'hold',
-      ],
-    })),
+    rows: probeRows(search, ({ value = 0, p99Ms, broken = text.table.met }) => [
+      formatNumber(value),
+      p99Ms === null ? '–' : formatDurationMs(p99Ms),
+      broken,
+    ]),
     tradeOff: null,
     sizing,
   };
-}
-
-/** Null if the search has no answer. */
-function adviceOf(
-  search: RateSearch & { readonly parameter: Parameter },
-  { latency }: TargetSummary,
-  { verdict, tested }: SearchedTarget,
-): string | null {
-  const { held, isLeast } = carriedOf(search);
-  const words = valueWords(search.parameter, (held ?? search.probes.at(-1))?.value ?? 0);
-  const { p99 } = latency.summary;
-  const seen = p99 === null ? '' : `, with a p99 of ${formatDurationMs(p99)}`;
-  if (verdict === 'PASS') return `${tested} carries ${isLeast ? 'at least ' : ''}${words}${seen}`;
-  return verdict === 'FAIL' && held === null
-    ? `${tested} does not carry ${words}, the least that was tried${seen}`
-    : null;
 }
 
 /** What the value of the workload stands for, from the loads `at` it and at `twice` as much. Null if neither requests nor keys follow it. */
@@ -70,13 +54,13 @@ export function unitWords(parameter: Parameter, at: Workload, twice: Workload): 
   const more = (of: (workload: Workload) => number): number => of(twice) - of(at);
   const [rate, keys] = [more(rateOf), more(keysOf)];
   const parts = [
-    ...(rate > 0 ? [`${formatNumber(rate)} requests a second`] : []),
-    ...(keys > 0 ? [`${formatNumber(keys)} keys with up to ${formatBytes(more(bytesOf))}`] : []),
+    ...(rate > 0 ? [text.parameter.requests({ rate })] : []),
+    ...(keys > 0 ? [text.parameter.keys({ keys, sizeBytes: more(bytesOf) })] : []),
   ];
   if (parts.length === 0) return null;
   const rest = rateOf(at) - rate;
-  const besides = rest < 0.5 ? '' : `; ${formatNumber(rest)} more requests a second do not depend on ${parameter.name}`;
-  return `${valueWords(parameter, parameter.value)}: ${parts.join(', and ')}${besides}`;
+  const value = valueWords(parameter, parameter.value);
+  return text.parameter.unit({ value, parts, fixedRate: rest < 0.5 ? null : rest, name: parameter.name });
 }
 
 /** Of the fastest phase. */

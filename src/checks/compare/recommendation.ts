@@ -1,40 +1,35 @@
 /**
- * Recommends one of a run's variants, depending on the settings in which they differ. Recommends nothing unless every
+ * Recommends one of a run's variants, depending on the configuration in which they differ. Recommends nothing unless every
  * variant has at least one round.
  */
 import type { Measured, TargetSummary } from '../../bench/result/run-summary.ts';
 import { ways } from '../../troubles/table.gen.ts';
 import type { Recommendation } from '../verdict.ts';
-import { apartWords, fewRoundsWords } from './differences.ts';
+import { describeSeparation, doubtSeparation } from './differences.ts';
 import { timeoutFigures } from './timeout-figures.ts';
 import { recommendTimeouts } from './timeouts.ts';
 import {
   compared,
   differs,
-  diskWords,
+  compareP99,
+  describeDisks,
+  ratioValues,
+  tableOf,
   figuresOfVariants,
   isTooWide,
-  latencyCells,
-  p99Words,
-  rateAgainstLatency,
-  rateCells,
   ratioOf,
-  requestNoun,
-  shareCell,
-  timesWords,
-  tooFewRounds,
   type VariantFigures,
 } from './variant-figures.ts';
-import { capital, formatCount, formatNumber } from '../../base/figures.ts';
 import { largestKnown, medianKnown, totalKnown } from '../../bench/measure/statistics.ts';
 import { summarizeMembers } from '../../bench/result/server-summary.ts';
+import { text } from '../../troubles/text/variants.gen.ts';
 
 /** Also null if the run compares no variants. */
 export function recommend(result: Measured, summaries: readonly TargetSummary[]): Recommendation | null {
   const figures = figuresOfVariants(result, summaries);
   const timeouts = timeoutFigures(result, figures);
   const failed = result.targets.flatMap(({ name, gaveUp }) =>
-    gaveUp === undefined ? [] : [`${name} did not serve: ${gaveUp}`],
+    gaveUp === undefined ? [] : [text.notServing({ name, reason: gaveUp })],
   );
   if (figures.length < (timeouts === null ? 2 : 1) || figures.some(({ rates }) => rates.size === 0)) return null;
   const recommendation =
@@ -43,7 +38,7 @@ export function recommend(result: Measured, summaries: readonly TargetSummary[])
     (onlyMembersDiffer(figures) ? recommendSize(figures) : recommendDisk(figures)) ??
     recommendFastest(figures);
   const rounds = Math.min(...figures.map(({ rates }) => rates.size));
-  const early = rounds === result.roundsAsked ? [] : [`from ${rounds} of ${result.roundsAsked} rounds`];
+  const early = rounds === result.roundsAsked ? [] : [text.fewerRounds({ rounds, roundsAsked: result.roundsAsked })];
   return { ...recommendation, details: [...early, ...failed, ...recommendation.details] };
 }
 
@@ -54,35 +49,25 @@ function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
   return new Set(others).size === 1;
 }
 
-/** Takes the figures of two or more variants. If all of them carry an open loop, the latency decides. */
+/** Takes the figures of two or more variants. In an open loop, the latency decides. */
 function recommendFastest(figures: readonly VariantFigures[]): Recommendation {
   const [base] = figures as readonly [VariantFigures, ...VariantFigures[]];
   const closed = base.summary.model === 'closed';
-  const noun = requestNoun(base.variant);
   const order = [...figures].sort((a, b) => (closed ? rateOf(b) - rateOf(a) : p99Of(a) - p99Of(b)));
   const [best, second] = order as [VariantFigures, VariantFigures];
   const ratio = closed ? ratioOf(best.rates, second.rates) : ratioOf(best.p99s, second.p99s);
   const sure = ratio !== null && differs(ratio);
-  const of = closed
-    ? `the ${noun} of ${second.variant.name}`
-    : `the p99 of ${second.variant.name}${best.p99s.size > 1 ? ' round by round' : ''}`;
-  const [found, ...more] = [...(ratio === null ? [] : [timesWords(ratio, of)]), p99Words(best, second)];
+  const values = ratio && { ...ratioValues(ratio), other: second.variant, isPerRound: best.p99s.size > 1 };
+  const latency = compareP99(best, second);
+  const result = values === null ? latency : text.ratio[closed ? 'throughput' : 'p99'](values);
   const roundsOf = ({ variant, rates, p99s }: VariantFigures) => {
     return { name: variant.name, values: [...(closed ? rates : p99s).values()] };
   };
-  const apart = sure ? null : apartWords(roundsOf(second), roundsOf(best), closed);
+  const separated = sure ? null : describeSeparation(roundsOf(second), roundsOf(best), closed);
   return {
-    advice: sure
-      ? `Use ${best.variant.name}: ${found}`
-      : `No difference shown between ${best.variant.name} and ${second.variant.name}: ${found}`,
-    details: [...(apart === null ? [] : [`${apart}, but ${fewRoundsWords(best.rates.size)}`]), ...more],
-    columns: [`${noun}/s`, '95 % interval', 'p50', 'p99', `of ${base.variant.name}`],
-    rows: figures.map((each) => ({
-      name: each.variant.name,
-      chosen: sure && each === best,
-      cells: [...rateCells(each), ...latencyCells(each), shareCell(each, base)],
-    })),
-    tradeOff: rateAgainstLatency(figures, sure ? best : null),
+    advice: text.fastest[sure ? 'use' : 'noDifference']({ best: best.variant, second: second.variant, result }),
+    details: [...doubtSeparation(separated, best.rates.size), ...(values === null ? [] : [latency])],
+    ...tableOf(figures, base, sure ? best : null),
   };
 }
 
@@ -94,58 +79,41 @@ function p99Of({ summary }: VariantFigures): number {
   return summary.latency.summary.p99 ?? Infinity;
 }
 
-/**
- * Recommends the smallest cluster that survives the loss of a member, or the largest that was measured, and tells what
- * more members cost.
- */
+/** Recommends the smallest cluster that tolerates a member failure, or else the largest one, and reports the cost of more members. */
 function recommendSize(figures: readonly VariantFigures[]): Recommendation | null {
-  const sized = figures.filter(({ variant }) => variant.members !== null);
-  const bySize = [...sized].sort((a, b) => a.variant.members! - b.variant.members!);
-  const chosen = bySize.find(({ variant }) => mayFail(variant.members!) > 0) ?? bySize.at(-1);
-  const [base] = bySize;
-  if (chosen === undefined || base === undefined || sized.length < figures.length) return null;
+  if (figures.some(({ variant }) => variant.members === null)) return null;
+  const bySize = figures.toSorted((a, b) => a.variant.members! - b.variant.members!);
+  const chosen = bySize.find((each) => faultTolerance(each) > 0) ?? bySize.at(-1)!;
+  const base = bySize[0]!;
   const larger = bySize.slice(bySize.indexOf(chosen) + 1);
-  const noun = requestNoun(base.variant);
+  const { low = null, high = null } = ratioOf(chosen.rates, base.rates) ?? {};
+  const tolerance = { title: text.column.tolerates, cell: (each: VariantFigures) => String(faultTolerance(each)) };
   return {
-    advice: `Run ${name(chosen)}: ${bears(chosen)}`,
+    advice: text.size.advice(sizeOf(chosen)),
     details: [
-      ...(chosen === base ? [] : [`${name(chosen)} take ${price(chosen, base, noun)}`]),
-      ...larger.map((each, i) => `${name(each)} (${bears(each)}) take ${price(each, larger[i - 1] ?? chosen, noun)}`),
-      ...(isUnsure(chosen, base) ? ['the rounds differ too much to tell what that costs: try more --rounds'] : []),
+      ...(chosen === base ? [] : [text.size.cost(costOf(chosen, base))]),
+      ...larger.map((each, i) => text.size.largerCost(costOf(each, larger[i - 1] ?? chosen))),
+      ...(low !== null && high !== null && isTooWide(low, high) ? [text.size.noisy] : []),
     ],
-    notes: ['all members shared this machine: on machines of their own, more members cost less than this'],
-    columns: [`${noun}/s`, '95 % interval', 'p50', 'p99', `of ${name(base)}`, 'may fail'],
-    rows: figures.map((each) => ({
-      name: each.variant.name,
-      chosen: each === chosen,
-      cells: [...rateCells(each), ...latencyCells(each), shareCell(each, base), String(mayFail(each.variant.members!))],
-    })),
-    tradeOff: rateAgainstLatency(figures, chosen),
+    notes: [text.size.sharedHost],
+    ...tableOf(figures, base, chosen, { ...tolerance, baseName: sizeOf(base).size }),
   };
 }
 
-/** How many members may fail. A write needs more than half of them. */
-function mayFail(members: number): number {
-  return Math.floor((members - 1) / 2);
+/** How many members may fail without a loss of quorum. */
+function faultTolerance({ variant }: VariantFigures): number {
+  return Math.floor((variant.members! - 1) / 2);
 }
 
-function name({ variant }: VariantFigures): string {
-  return formatCount(variant.members!, 'member');
+function sizeOf(each: VariantFigures): { readonly size: string; readonly tolerance: string } {
+  const size = text.size.members({ members: each.variant.members! });
+  return { size, tolerance: text.size.tolerance({ failures: faultTolerance(each) }) };
 }
 
-function bears({ variant }: VariantFigures): string {
-  const failures = mayFail(variant.members!);
-  return `${['none', 'one', 'two', 'three'][failures] ?? failures} may fail`;
-}
-
-function price(a: VariantFigures, b: VariantFigures, noun: string): string {
-  const ratio = ratioOf(a.rates, b.rates);
-  return ratio === null ? `their time: ${p99Words(a, b)}` : timesWords(ratio, `the ${noun} of ${name(b)}`);
-}
-
-function isUnsure(chosen: VariantFigures, base: VariantFigures): boolean {
-  const { low = null, high = null } = ratioOf(chosen.rates, base.rates) ?? {};
-  return low !== null && high !== null && isTooWide(low, high);
+function costOf(each: VariantFigures, smaller: VariantFigures) {
+  const ratio = ratioOf(each.rates, smaller.rates);
+  const throughput = ratio && text.ratio.throughput({ ...ratioValues(ratio), other: sizeOf(smaller).size });
+  return { ...sizeOf(each), result: throughput ?? compareP99(each, smaller) };
 }
 
 /**
@@ -155,8 +123,8 @@ function isUnsure(chosen: VariantFigures, base: VariantFigures): boolean {
 const worthwhile = 1.1;
 
 /**
- * Judges whether a separate disk for the WAL is worth it, or what another program on the same disk costs. Null unless
- * the variants differ in their disks, or in the other program on the same disk.
+ * Judges whether a separate disk for the WAL is worth it, or what another writer on the same disk costs. Null unless
+ * the variants differ in one of these.
  */
 function recommendDisk(figures: readonly VariantFigures[]): Recommendation | null {
   const base = figures.find(
@@ -164,67 +132,28 @@ function recommendDisk(figures: readonly VariantFigures[]): Recommendation | nul
   );
   if (base === undefined || figures.some(({ variant }) => variant.data === null)) return null;
   const apart = figures.find(({ variant }) => variant.wal !== null);
-  const beside = figures.find(({ variant }) => variant.neighbour !== null);
-  const judged = apart ?? beside;
+  const judged = apart ?? figures.find(({ variant }) => variant.neighbour !== null);
   if (judged === undefined) return null;
-  const { advice, better } = apart === undefined ? neighbourAdvice(judged, base) : walAdvice(judged, base);
+  const { low, high } = intervalOf(judged, base);
+  const values = { disk: judged.variant.wal ?? '', result: compared(judged, base) };
+  const outcome = high < 1 / worthwhile ? 'worse' : isTooWide(low, high) ? 'unclear' : 'same';
+  const shouldMove = apart !== undefined && low > worthwhile;
   const others = figures.filter((each) => each !== base && each !== judged);
   return {
-    advice,
+    advice: shouldMove ? text.disk.wal.better(values) : text.disk[apart ? 'wal' : 'neighbour'][outcome](values),
     details: [
       ...others.map((each) => `${each.variant.name}: ${compared(each, base)}`),
-      ...diskWords(figures),
-      ...(better === apart ? [ways['move-wal']] : []),
+      ...describeDisks(figures),
+      ...(shouldMove ? [ways['move-wal']] : []),
     ],
-    columns: [`${requestNoun(base.variant)}/s`, '95 % interval', 'p50', 'p99', `of ${base.variant.name}`],
-    rows: figures.map((each) => ({
-      name: each.variant.name,
-      chosen: each === better,
-      cells: [...rateCells(each), ...latencyCells(each), shareCell(each, base)],
-    })),
-    tradeOff: rateAgainstLatency(figures, better),
+    ...tableOf(figures, base, shouldMove ? apart : outcome === 'worse' ? base : null),
   };
-}
-
-interface Advice {
-  readonly advice: string;
-  /** Null if neither is better. */
-  readonly better: VariantFigures | null;
-}
-
-/** `A WAL on b is worth it: 1.8 times the puts (1.6 to 2.1), p99 4 ms instead of 12 ms` */
-function walAdvice(apart: VariantFigures, base: VariantFigures): Advice {
-  const wal = `a WAL on ${apart.variant.wal!.name}`;
-  const figures = compared(apart, base);
-  const { low, high } = intervalOf(apart, base);
-  if (low > worthwhile) return { advice: `${capital(wal)} is worth it: ${figures}`, better: apart };
-  if (high < 1 / worthwhile)
-    return { advice: `Leave the WAL where the data is: ${wal} takes ${figures}`, better: base };
-  return { advice: undecided(wal, figures, { low, high }), better: null };
-}
-
-function neighbourAdvice(beside: VariantFigures, base: VariantFigures): Advice {
-  const figures = compared(beside, base);
-  const { low, high } = intervalOf(beside, base);
-  if (high < 1 / worthwhile)
-    return { advice: `Give etcd a disk of its own: beside a neighbour that writes it takes ${figures}`, better: base };
-  return { advice: undecided('a neighbour that writes', figures, { low, high }), better: null };
 }
 
 /** The interval of the ratio of the rates. Unlimited with a single round. */
 function intervalOf(a: VariantFigures, b: VariantFigures): { readonly low: number; readonly high: number } {
   const ratio = ratioOf(a.rates, b.rates);
   return { low: ratio?.low ?? 0, high: ratio?.high ?? Infinity };
-}
-
-function undecided(
-  what: string,
-  figures: string,
-  { low, high }: { readonly low: number; readonly high: number },
-): string {
-  return isTooWide(low, high)
-    ? `Not clear what ${what} changes: ${figures}. ${tooFewRounds}`
-    : `${capital(what)} makes no difference that matters: ${figures}`;
 }
 
 /**
@@ -239,30 +168,21 @@ function recommendForSlowMember(result: Measured, figures: readonly VariantFigur
   if (place === null || others.some((each) => placeApart(each, base) !== place)) return null;
   const leads = others.find(({ variant }) => variant.leader === place + 1);
   const follows = others.find((each) => each !== leads);
-  const lags = figures.map((each) => lagOf(result, each, place));
-  const harmful = others.filter((each) => isSlower(each, base));
-  const disk = others[0]!.variant.memberDisks![place]!.name;
+  const lag = (each: VariantFigures): Lag => lagOf(result, each, place);
+  const results = [
+    ...(follows === undefined ? [] : [compared(follows, base)]),
+    ...(leads === undefined ? [] : [text.slowMember.asLeader({ result: compared(leads, base) })]),
+  ].join('; ');
+  const harmful = others.filter((each) => intervalOf(each, base).high < 1);
+  const isUnclear = others.map((each) => intervalOf(each, base)).some(({ low, high }) => isTooWide(low, high));
+  // etcd does not consider disks when it elects a leader, so a disk that only slows the leader matters too.
+  const ifHarmful = harmful.some((each) => each === follows) ? 'replace' : 'replaceForLeader';
+  const conclusion = text.slowMember[harmful.length > 0 ? ifHarmful : isUnclear ? 'unclear' : 'harmless'];
+  const lagColumn = { title: text.column.lag, cell: (each: VariantFigures) => formatLag(lag(each)) };
   return {
-    advice: [
-      `One member on disk ${disk}: `,
-      follows === undefined ? '' : compared(follows, base),
-      leads === undefined ? '' : `${follows === undefined ? '' : '; '}when it leads, ${compared(leads, base)}`,
-      `. ${harmful.length === 0 && others.some((each) => isUndecided(each, base)) ? tooFewRounds : conclusion(harmful, follows)}`,
-    ].join(''),
-    details: [
-      ...(follows === undefined ? [] : lagWords(lags[figures.indexOf(follows)]!, lags[figures.indexOf(base)]!)),
-      ...diskWords(figures),
-    ],
-    columns: [
-      ...[`${requestNoun(base.variant)}/s`, '95 % interval', 'p50', 'p99', `of ${base.variant.name}`],
-      'entries behind',
-    ],
-    rows: figures.map((each, i) => ({
-      name: each.variant.name,
-      chosen: each === base && harmful.length > 0,
-      cells: [...rateCells(each), ...latencyCells(each), shareCell(each, base), entriesWords(lags[i]!)],
-    })),
-    tradeOff: rateAgainstLatency(figures, harmful.length > 0 ? base : null),
+    advice: text.slowMember.advice({ disk: others[0]!.variant.memberDisks![place]!, results, conclusion }),
+    details: [...(follows === undefined ? [] : describeLag(lag(follows), lag(base))), ...describeDisks(figures)],
+    ...tableOf(figures, base, harmful.length > 0 ? base : null, lagColumn),
   };
 }
 
@@ -270,23 +190,6 @@ function recommendForSlowMember(result: Measured, figures: readonly VariantFigur
 function placeApart({ variant: { memberDisks = [] } }: VariantFigures, base: VariantFigures): number | null {
   const places = memberDisks.flatMap(({ name }, place) => (name === base.variant.data?.name ? [] : [place]));
   return places.length === 1 ? places[0]! : null;
-}
-
-function isSlower(each: VariantFigures, base: VariantFigures): boolean {
-  const ratio = ratioOf(each.rates, base.rates);
-  return ratio !== null && differs(ratio) && ratio.value < 1;
-}
-
-function isUndecided(each: VariantFigures, base: VariantFigures): boolean {
-  const { low = null, high = null } = ratioOf(each.rates, base.rates) ?? {};
-  return low === null || high === null || isTooWide(low, high);
-}
-
-/** etcd does not consider disks when it elects a leader. */
-function conclusion(harmful: readonly VariantFigures[], follows: VariantFigures | undefined): string {
-  if (harmful.length === 0) return 'It costs nothing that shows';
-  const why = harmful.some((each) => each === follows) ? '' : ': any member may come to lead';
-  return `Give it a disk as the others have${why}`;
 }
 
 interface Lag {
@@ -308,16 +211,12 @@ function lagOf({ rounds }: Measured, { variant }: VariantFigures, place: number)
   };
 }
 
-function lagWords(lag: Lag, usual: Lag): readonly string[] {
+function describeLag(lag: Lag, usual: Lag): readonly string[] {
   if (lag.median === null) return [];
-  const snapshots = lag.snapshots ?? 0;
-  const needed = snapshots === 0 ? 'no snapshot' : formatCount(snapshots, 'snapshot');
-  return [
-    `as a follower it was ${entriesWords(lag)} log entries behind the others, with a disk as theirs ${entriesWords(usual)}; it needed ${needed}`,
-  ];
+  return [text.slowMember.lag({ lag: formatLag(lag), usual: formatLag(usual), snapshots: lag.snapshots ?? 0 })];
 }
 
-function entriesWords({ median, max }: Lag): string {
+function formatLag({ median, max }: Lag): string {
   if (median === null || max === null) return '–';
-  return `${formatNumber(Math.round(median))} (at most ${formatNumber(Math.round(max))})`;
+  return text.slowMember.entries({ median: Math.round(median), max: Math.round(max) });
 }

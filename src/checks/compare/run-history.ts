@@ -1,5 +1,6 @@
 /** How the same load went in many saved runs, and where something changed. */
-import { formatCount, formatNumber } from '../../base/figures.ts';
+import { formatNumber } from '../../base/figures.ts';
+import { sum } from '../../base/sum.ts';
 import { changePoints, ordersTried } from '../../bench/measure/change-point.ts';
 import { median } from '../../bench/measure/statistics.ts';
 import type { RunResult } from '../../bench/result/result.ts';
@@ -7,6 +8,7 @@ import { summarizeRun } from '../../bench/result/run-summary.ts';
 import { loadKey } from '../../bench/result/side-by-side.ts';
 import type { Answer } from '../answer.ts';
 import { subjectOf } from './subject.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 export interface RunSeries {
   readonly workload: string;
@@ -16,9 +18,9 @@ export interface RunSeries {
   readonly unit: 'count' | 'ms';
   /** The oldest first. */
   readonly runs: readonly HistoryRun[];
-  /** Surely none by chance, the oldest first. */
+  /** Only significant ones, the oldest first. */
   readonly changes: readonly HistoryChange[];
-  /** The last run lies beyond the others, on the bad side, and no change is sure yet; else null. */
+  /** The last run lies beyond the others, on the bad side, and no change is significant yet; else null. */
   readonly suspicion: string | null;
 }
 
@@ -40,7 +42,7 @@ export interface HistoryChange {
   /** The medians of the runs before and after it, up to the next changes. */
   readonly before: number;
   readonly after: number;
-  /** `put-max on etcd is worse since put-max-2026…: rate 205/s instead of 247/s` */
+  /** `put-max on etcd has been worse since put-max-2026…: rate 205/s instead of 247/s` */
   readonly words: string;
   /** What else changed with it, and how sure it is. */
   readonly details: readonly string[];
@@ -55,7 +57,7 @@ export interface KeyedRun extends HistoryRun, Pick<RunSeries, 'workload' | 'targ
   readonly words: (value: string) => string;
 }
 
-/** A smaller step helps nobody, however sure it is. */
+/** A smaller step helps nobody, however significant it is. */
 const stepMin = 1.05;
 
 /** Without targets that served nothing, and without variants: a run compares these itself. */
@@ -80,7 +82,7 @@ export function keyedRuns(name: string, result: RunResult): readonly KeyedRun[] 
         key: JSON.stringify([loadKey(result), target, figure]),
         setting: {
           'server version': summary.server.version ?? '',
-          disk: storage === null ? '' : `${storage.fileSystem} on ${storage.device}`,
+          disk: storage === null ? '' : text.changed.diskName(storage),
           machine: `${result.environment.hostname}, ${result.environment.cpuModel}`,
           bench: result.tool.version,
         },
@@ -100,10 +102,7 @@ export function seriesOf(all: readonly KeyedRun[]): readonly RunSeries[] {
       const changes = changesIn(runs);
       return {
         ...{ workload, target, figure, unit, changes, suspicion: suspicionOf(runs.slice(changes.at(-1)?.at ?? 0)) },
-        runs: runs.map((run) => {
-          const { name, startedAt, value, shown, setting } = run;
-          return { name, startedAt, value, shown, setting };
-        }),
+        runs: runs.map(({ name, startedAt, value, shown, setting }) => ({ name, startedAt, value, shown, setting })),
       };
     })
     .sort((a, b) => b.runs.length - a.runs.length);
@@ -120,19 +119,14 @@ function changesIn(runs: readonly KeyedRun[]): readonly HistoryChange[] {
     const [last, first] = [runs[at - 1]!, runs[at]!];
     const also = Object.entries(first.setting).flatMap(([name, is]) => {
       const was = last.setting[name] ?? '';
-      return is === was || is === '' || was === '' ? [] : [`${name} ${is} instead of ${was}`];
+      return is === was || is === '' || was === '' ? [] : [text.change({ after: `${name} ${is}`, before: was })];
     });
-    const orders = `${chance === 0 ? 'none' : formatNumber(chance)} of ${formatNumber(ordersTried)} random orders of these runs`;
-    return [
-      {
-        ...{ at, isBetter, before, after },
-        words: `${workload} on ${target} is ${isBetter ? 'better' : 'worse'} since ${first.name}: ${words(format(after))} instead of ${format(before)}`,
-        details: [
-          ...(also.length === 0 ? [] : [`with it came ${also.join(', ')}`]),
-          `that is sure: ${orders} ${chance > 1 ? 'have' : 'has'} so clear a step`,
-        ],
-      },
+    const values = { workload, target, isBetter, run: first, after: words(format(after)), before: format(before) };
+    const details = [
+      ...(also.length === 0 ? [] : [text.history.alsoChanged({ changes: also.join(', ') })]),
+      text.history.significant({ chance, orders: ordersTried }),
     ];
+    return [{ at, isBetter, before, after, words: text.history.step(values), details }];
   });
 }
 
@@ -142,27 +136,27 @@ function suspicionOf(runs: readonly KeyedRun[]): string | null {
   const { value, shown, name, workload, target, moreIsBetter, format, words } = runs.at(-1)!;
   const worst = moreIsBetter ? Math.min(...earlier) : Math.max(...earlier);
   if (earlier.length < 3 || (moreIsBetter ? worst / value : value / worst) < stepMin) return null;
-  return `${workload} on ${target} may have become worse: ${words(shown)} in ${name}, where ${formatCount(earlier.length, 'earlier run')} had ${format(worst)} at worst`;
+  const values = { value: words(shown), earlier: earlier.length, worst: format(worst) };
+  return text.history.suspicion({ workload, target, run: name, ...values });
 }
 
-/** From so many runs on a step can be sure. */
+/** With fewer runs, no step can be significant. */
 const enoughRuns = 10;
 
 /** The newest change is the answer. */
 export function historyAnswer(series: readonly RunSeries[]): Answer {
   const few = series.filter(({ runs }) => runs.length < enoughRuns).length;
-  const short = `a step is sure from about ${enoughRuns} runs on, which ${formatCount(few, 'load')} did not have`;
   return {
     ...{ verdict: null, exitCode: 0, checkedAt: null, causes: [], findings: [], next: null },
-    ...toldOf(series),
-    notes: few === 0 ? [] : [short],
+    ...headlineOf(series),
+    notes: few === 0 ? [] : [text.history.shortSeries({ enoughRuns, series: few })],
     names: series.map(({ workload }) => workload),
     blocks: [
       {
-        ...{ kind: 'table', title: 'Loads', of: 'results' },
-        columns: ['load', 'runs', 'figure', 'first', 'last', 'changes'],
+        ...{ kind: 'table', title: text.history.title, of: 'results' },
+        columns: ['workload', 'runs', 'metric', 'first', 'last', 'changes'],
         rows: series.map(({ workload, target, runs, figure, changes }) => [
-          ...[`${workload} on ${target}`, formatNumber(runs.length), figure],
+          ...[text.history.series({ workload, target }), formatNumber(runs.length), figure],
           ...[runs[0]!.shown, runs.at(-1)!.shown, formatNumber(changes.length)],
         ]),
       },
@@ -170,7 +164,7 @@ export function historyAnswer(series: readonly RunSeries[]): Answer {
   };
 }
 
-function toldOf(series: readonly RunSeries[]): Pick<Answer, 'word' | 'meaning' | 'facts'> {
+function headlineOf(series: readonly RunSeries[]): Pick<Answer, 'word' | 'meaning' | 'facts'> {
   const [newest, ...others] = series
     .flatMap(({ runs, changes }) => changes.map((change) => ({ ...change, startedAt: runs[change.at]!.startedAt })))
     .sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
@@ -181,20 +175,11 @@ function toldOf(series: readonly RunSeries[]): Pick<Answer, 'word' | 'meaning' |
     return { word: newest.isBetter ? 'BETTER' : 'WORSE', meaning: newest.words, facts };
   }
   if (suspicion !== undefined) {
-    const wait = 'a step is sure only with three runs after it: run it again';
-    return {
-      word: 'NOT SURE',
-      meaning: suspicion,
-      facts: [wait, ...more, ...(newest ? [newest.words] : []), ...older],
-    };
+    const facts = [text.history.runAgain, ...more, ...(newest ? [newest.words] : []), ...older];
+    return { word: 'NOT SURE', meaning: suspicion, facts };
   }
+  const count = (of: readonly RunSeries[]) => ({ runs: sum(of, ({ runs }) => runs.length), series: of.length });
   const long = series.filter(({ runs }) => runs.length >= enoughRuns);
-  if (long.length > 0) return { meaning: `nothing surely changed in ${countWords(long)}`, facts: [] };
-  const facts = ['to compare two runs, give bench report both of their folders'];
-  return { word: 'NOT SURE', meaning: `too few runs to tell whether something changed: ${countWords(series)}`, facts };
-}
-
-function countWords(series: readonly RunSeries[]): string {
-  const count = series.reduce((sum, { runs }) => sum + runs.length, 0);
-  return `${formatCount(count, 'saved run')} of ${formatCount(series.length, 'load')}`;
+  if (long.length > 0) return { meaning: text.history.unchanged(count(long)), facts: [] };
+  return { word: 'NOT SURE', meaning: text.history.tooFew(count(series)), facts: [text.history.compareTwo] };
 }

@@ -1,12 +1,13 @@
-/** Answers what somebody asks who compares two saved runs: is it better after the change? */
+/** Compares two saved runs: is the second one better? */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { ratioOfSamples } from '../../bench/measure/statistics.ts';
 import { carriedOf, valueOf } from '../../bench/result/carried.ts';
 import type { RateSearch, RunResult } from '../../bench/result/result.ts';
 import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
-import { apartWords, beganToFail, changesOf, type Compared, remedyFor, roundsForOrder } from './differences.ts';
+import { beganToFail, changesOf, type Compared, describeSeparation, remedyFor, roundsForOrder } from './differences.ts';
 import { type Loaded, type Subject, subjectOf } from './subject.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 /** One target of one run, and its verdict. */
 export interface Side extends Compared, Loaded {
@@ -31,19 +32,17 @@ export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Rec
     answers.filter((answer) => answer.regression?.outcome === word),
   );
   const isSearch = sides[0]!.search !== undefined;
+  const loads = isSearch ? [text.saved.sustains, text.saved.failsAt] : ['served'];
   return {
     advice: first.headline,
     outcome: first.outcome,
     ...(regression && { regression }),
     details: [...first.details, ...others.flatMap(({ headline, details }) => [headline, ...details.slice(0, 1)])],
     remedy,
-    notes: [
-      'the runs did not take turns: what changed on the machine between them counts too',
-      ...pairs.flatMap(([before, after]) => lengthWords(before, after)),
-    ],
-    title: 'Runs',
-    lead: `The same ${isSearch ? 'search' : 'load'}, at different times.`,
-    columns: [...(isSearch ? ['carries', 'too much'] : ['served']), 'p50', 'p99', 'slowest', 'failed', 'verdict'],
+    notes: [text.saved.notAlternated, ...pairs.flatMap(([before, after]) => warnOfLengths(before, after))],
+    title: text.saved.title,
+    lead: text.saved.lead({ isSearch }),
+    columns: [...loads, 'p50', 'p99', 'slowest', 'failed', 'verdict'],
     rows: sides.map((side) => ({ name: side.info.name, chosen: first.better === side, cells: cellsOf(side, subject) })),
     tradeOff: null,
   };
@@ -52,12 +51,11 @@ export function compareSavedRuns(result: RunResult, sides: readonly Side[]): Rec
 /** From this factor on the lengths of two loads differ. */
 const lengthMin = 1.1;
 
-function lengthWords(before: Side, after: Side): readonly string[] {
-  const [was, is] = [before, after].map(({ summary }) => summary.measuredMs / summary.rounds) as [number, number];
-  if (!(Math.max(was / is, is / was) >= lengthMin)) return [];
-  return [
-    `${after.info.name} was measured for ${formatDurationMs(is)}, ${before.info.name} for ${formatDurationMs(was)}: compare rates and percentiles, and not the slowest requests`,
-  ];
+function warnOfLengths(before: Side, after: Side): readonly string[] {
+  const lengthOf = ({ summary }: Side): number => summary.measuredMs / summary.rounds;
+  const [beforeMs, afterMs] = [lengthOf(before), lengthOf(after)];
+  const differ = Math.max(beforeMs / afterMs, afterMs / beforeMs) >= lengthMin;
+  return differ ? [text.saved.otherLength({ before: before.info, after: after.info, beforeMs, afterMs })] : [];
 }
 
 interface Comparison {
@@ -101,10 +99,10 @@ export function spreadOfRounds(was: readonly number[], is: readonly number[]): S
   };
 }
 
-/** A search of one round does not show how much its whole loads vary, so its limit may be off by this factor. */
+/** A search of one round does not show how much its full runs vary, so its limit may be off by this factor. */
 const singleSearchSlack = 1.25;
 
-/** Each limit lies between what held and what was too much. */
+/** Each limit lies between the highest load that passed and the lowest that failed. */
 function spreadOfSearches(before: RateSearch, after: RateSearch, rounds: number): Spread {
   const [was, is] = [limitOf(before), limitOf(after)];
   const slack = rounds > 1 ? 1 : singleSearchSlack;
@@ -117,13 +115,13 @@ function limitOf(search: RateSearch): Spread {
 }
 
 /** `0.68 to 0.76 times`. The p99 of all requests need not lie between those of the rounds. */
-function spreadWords({ low, high }: Spread, { unit }: Subject): string {
-  if (high === Infinity) return low === 0 ? 'and neither found its limit' : `at least ${formatNumber(low)} times`;
-  const range = low === 0 ? `at most ${formatNumber(high)}` : `${formatNumber(low)} to ${formatNumber(high)}`;
-  return `${range} times${unit === 'ms' ? ' round by round' : ''}`;
+function formatSpread({ low, high }: Spread, { unit }: Subject): string {
+  if (high === Infinity) return low === 0 ? text.ratio.unbounded : text.ratio.atLeast({ low });
+  const range = low === 0 ? text.ratio.atMost({ high }) : text.ratio.between({ low, high });
+  return unit === 'ms' ? text.ratio.perRound({ range }) : range;
 }
 
-/** Why it is not sure, and what would make it so. */
+/** Why a comparison is not conclusive, and what would make it so. */
 interface Doubt {
   readonly words: string;
   readonly remedy: string;
@@ -154,41 +152,34 @@ function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer 
   const changes = changesOf(before, after);
   if (was === null || is === null || was <= 0 || is <= 0) {
     const { words, remedy } = unmeasured(comparison);
-    const headline = `${after.info.name} and ${before.info.name} cannot be compared: ${words}`;
+    const headline = text.incomparable({ names: [after.info, before.info], reason: words });
     return { headline, outcome: 'unclear', better: null, details: changes, remedy };
   }
   const outcome = is > was === subject.moreIsBetter ? 'better' : 'worse';
-  const seen = `${after.info.name}: ${seenWords(subject, was, is)}`;
+  const [result, ratio] = [`${after.info.name}: ${describeChange(subject, was, is)}`, formatRatio(is / was)];
   const roundsOf = (side: Side) => ({ name: side.info.name, values: subject.ofRounds(side) });
-  const apart = apartWords(roundsOf(before), roundsOf(after), subject.moreIsBetter);
+  const separated = describeSeparation(roundsOf(before), roundsOf(after), subject.moreIsBetter);
   const isChance = spread !== null && spread.low <= 1 && spread.high >= 1;
   const doubt =
     undecided(comparison) ??
     doubted.map(disturbed).find((each) => each !== null) ??
-    (spread === null
-      ? oneRound
-      : isChance
-        ? tooWide(comparison, spread, apart !== null)
-        : contrary(comparison, spread));
+    (isChance ? tooWide(comparison, spread, separated !== null) : contrary(comparison));
   if (doubt === null) {
-    const by =
-      before.search === undefined ? `over ${formatCount(rounds, 'round')} each` : 'by what held and what failed';
+    const significant = before.search === undefined ? text.saved.significant : text.saved.significantSearch;
     return {
-      ...{ headline: `${seen}, ${timesWords(is / was)}`, outcome, better: outcome === 'better' ? after : before },
-      details: [`the difference is sure: ${spreadWords(spread!, subject)}, ${by}`, ...changes],
+      ...{ headline: `${result}, ${ratio}`, outcome, better: outcome === 'better' ? after : before },
+      details: [significant({ spread: formatSpread(spread!, subject), rounds }), ...changes],
       remedy: remedyFor(before, after, outcome),
     };
   }
-  const mingle = isChance && apart === null && withoutLimit(comparison) === undefined;
-  const how = mingle ? 'no difference shown' : `${timesWords(is / was)}, which is not sure`;
-  return {
-    ...{ headline: `${seen}, ${how}`, outcome: 'unclear', better: null, remedy: doubt.remedy },
-    details: [apart === null ? doubt.words : `${apart}, but that does not settle it: ${doubt.words}`, ...changes],
-  };
+  const overlap = isChance && separated === null && withoutLimit(comparison) === undefined;
+  const headline = overlap ? text.saved.noDifference({ result }) : text.saved.uncertain({ result, ratio });
+  const why = separated === null ? doubt.words : text.saved.separated({ separated, doubt: doubt.words });
+  return { headline, outcome: 'unclear', better: null, details: [why, ...changes], remedy: doubt.remedy };
 }
 
-function seenWords({ words, format }: Subject, was: number, is: number): string {
-  return `${words(format(is))} instead of ${format(was)}`;
+function describeChange({ words, format }: Subject, was: number, is: number): string {
+  return text.change({ after: words(format(is)), before: format(was) });
 }
 
 type Gated = Required<Pick<Answer, 'regression' | 'remedy'>>;
@@ -197,60 +188,54 @@ type Gated = Required<Pick<Answer, 'regression' | 'remedy'>>;
 function regressionOf(comparison: Comparison, limit: number): Gated {
   const { before, after, subject, was, is, spread } = comparison;
   const { name } = after.info;
-  const than = `worse by more than ${formatShare(limit)}`;
   if (beganToFail(before, after)) {
-    const [had, has] = [before.summary.errorFraction ?? 0, after.summary.errorFraction ?? 0];
-    const words = `${name} is worse: ${formatShare(has)} of its requests failed instead of ${formatShare(had)}`;
-    const figures = { figure: 'failed', before: had, after: has, low: null, high: null };
+    const [beforeShare, afterShare] = [before.summary.errorFraction ?? 0, after.summary.errorFraction ?? 0];
+    const words = text.gate.moreErrors({ name, beforeShare, afterShare });
+    const figures = { figure: 'failed', before: beforeShare, after: afterShare, low: null, high: null };
     return { regression: { limit, ...figures, outcome: 'worse', words }, remedy: remedyFor(before, after, 'worse') };
   }
   const high = spread === null || spread.high === Infinity ? null : spread.high;
   const known = { limit, figure: subject.name, before: was, after: is, low: spread?.low ?? null, high };
-  const unclear = ({ words, remedy }: Doubt): Gated => ({
-    regression: { ...known, outcome: 'unclear', words: `whether ${name} is ${than} is not sure: ${words}` },
-    remedy,
-  });
+  const gated = (outcome: Regression['outcome'], { words: result, remedy }: Doubt): Gated => {
+    const say = text.gate.outcome[outcome === 'held' ? 'same' : outcome];
+    const words = say({ name, limitShare: limit, mayBeBetter: false, result });
+    return { regression: { ...known, outcome, words }, remedy };
+  };
   const stopped = undecided(comparison);
-  if (stopped !== null) return unclear(stopped);
-  if (was === null || is === null) return unclear(unmeasured(comparison));
-  if (spread === null) return unclear(oneRound);
+  if (stopped !== null) return gated('unclear', stopped);
+  if (was === null || is === null) return gated('unclear', unmeasured(comparison));
+  if (spread === null) return gated('unclear', oneRound);
   const edge = subject.moreIsBetter ? 1 - limit : 1 + limit;
   const [isWorse, isHeld] = subject.moreIsBetter
     ? [spread.high < edge, spread.low >= edge]
     : [spread.low > edge, spread.high <= edge];
-  const seen = `${seenWords(subject, was, is)}, ${spreadWords(spread, subject)}`;
-  if (!isWorse && !isHeld) return unclear({ words: seen, remedy: moreRounds(comparison) });
+  const words = `${describeChange(subject, was, is)}, ${formatSpread(spread, subject)}`;
+  if (!isWorse && !isHeld) return gated('unclear', { words, remedy: moreRounds(comparison) });
   // A disturbance makes a run slower, never faster. So it is no excuse for the other one.
   const noise = disturbed(isWorse ? after : before);
-  if (noise !== null) return unclear({ ...noise, words: `${seen}, and ${noise.words}` });
-  const words = `${name} is ${isWorse ? '' : 'not '}${than}: ${seen}`;
-  return {
-    regression: { ...known, outcome: isWorse ? 'worse' : 'held', words },
-    remedy: isWorse ? remedyFor(before, after, 'worse') : `this load is no reason to hold ${name} back`,
-  };
+  if (noise) return gated('unclear', { ...noise, words: doubts.disturbed({ result: words, doubt: noise.words }) });
+  if (isWorse) return gated('worse', { words, remedy: remedyFor(before, after, 'worse') });
+  return gated('held', { words, remedy: text.saved.acceptable({ name }) });
 }
 
-const inTurns = 'or give both to one bench run, in which they take turns';
-const oneRound: Doubt = { words: 'one round each does not tell', remedy: `repeat both with --rounds 5, ${inTurns}` };
+const { doubt: doubts, remedy: remedies } = text.saved;
+const oneRound: Doubt = { words: doubts.oneRound, remedy: remedies.moreRounds({ rounds: 5 }) };
 
 function moreRounds(comparison: Comparison): string {
-  const { before, rounds } = comparison;
-  if (before.search === undefined) return `repeat both with --rounds ${Math.max(5, 2 * rounds)}, ${inTurns}`;
+  if (comparison.before.search === undefined)
+    return remedies.moreRounds({ rounds: Math.max(5, 2 * comparison.rounds) });
   const open = withoutLimit(comparison);
-  return open === undefined
-    ? 'to see a smaller difference, give both to one bench run of a whole load, in which they take turns'
-    : `see the report of ${open.info.name} for what ended its search, and repeat it`;
+  return open === undefined ? remedies.fullRun : remedies.repeatSearch(open.info);
 }
 
-/** A search that others, or bench itself, have ended. */
+/** A search that was cut short by other processes, or by bench itself. */
 function withoutLimit({ before, after }: Comparison): Side | undefined {
   return [before, after].find(({ search }) => search !== undefined && limitOf(search).high === Infinity);
 }
 
 function unmeasured({ before, after, was }: Comparison): Doubt {
   const { info, search } = was === null || was <= 0 ? before : after;
-  const words = search === undefined ? 'not all was measured' : `no whole load of ${info.name} has held`;
-  return { words, remedy: `see the report of ${info.name} for the reason` };
+  return { words: search === undefined ? doubts.unmeasured : doubts.noFullRun(info), remedy: remedies.seeReport(info) };
 }
 
 const decided = new Set(['PASS', 'MEASURED', 'FAIL', 'INVALID']);
@@ -258,58 +243,47 @@ const decided = new Set(['PASS', 'MEASURED', 'FAIL', 'INVALID']);
 function undecided({ before, after }: Comparison): Doubt | null {
   const side = [before, after].find(({ judged }) => !decided.has(judged.verdict));
   if (side === undefined) return null;
-  const { name } = side.info;
-  return {
-    words: `${name} is ${side.judged.verdict}`,
-    remedy: `see the report of ${name} for the reason, and repeat it`,
-  };
+  const values = { name: side.info.name, verdict: side.judged.verdict };
+  return { words: doubts.undecided(values), remedy: remedies.seeReportAndRepeat(values) };
 }
 
 /** What made a run slower than its server is; null if nothing did. */
 function disturbed({ info: { name }, judged }: Side): Doubt | null {
-  const remedy = `repeat ${name} ${repeatWhenQuiet}, ${inTurns}`;
-  if (judged.verdict === 'INVALID') return { words: `the load generator or its machine disturbed ${name}`, remedy };
+  const remedy = remedies.idleHost({ name });
+  if (judged.verdict === 'INVALID') return { words: doubts.invalid({ name }), remedy };
   const noise = disturbanceOf(judged, ['other-programs', 'cpu-steal']);
-  return noise === null ? null : { words: `during ${name}, ${noise}`, remedy };
+  return noise === null ? null : { words: doubts.contention({ name, noise }), remedy };
 }
 
-function tooWide(comparison: Comparison, spread: Spread, areApart: boolean): Doubt {
+function tooWide(comparison: Comparison, spread: Spread, areSeparated: boolean): Doubt {
   const { before, subject, rounds } = comparison;
   const open = withoutLimit(comparison);
   const remedy = moreRounds(comparison);
-  if (open !== undefined) return { words: `${open.info.name} may carry more: its search found no limit`, remedy };
-  const why =
-    before.search !== undefined
-      ? 'what held and what failed leaves room for'
-      : areApart
-        ? `${formatCount(rounds, 'round')} each are too few, and leave room for`
-        : 'the rounds differ too much to tell:';
-  return { words: `${why} ${spreadWords(spread, subject)}`, remedy };
+  if (open !== undefined) return { words: doubts.noLimit(open.info), remedy };
+  const why = before.search !== undefined ? 'searchSteps' : areSeparated ? 'fewRounds' : 'noisyRounds';
+  return { words: doubts[why]({ rounds, spread: formatSpread(spread, subject) }), remedy };
 }
 
-/** What speaks against a difference that the rounds are sure of; null if nothing does. */
-function contrary(comparison: Comparison, spread: Spread): Doubt | null {
-  const { before, after, subject, was, is } = comparison;
-  if (is! > was! !== spread.low > 1) {
-    const words = `one round decides that figure, and the others say the opposite: ${spreadWords(spread, subject)}`;
-    return { words, remedy: moreRounds(comparison) };
-  }
+/** What speaks against a difference that chance does not explain; null if nothing does. */
+function contrary(comparison: Comparison): Doubt | null {
+  const { before, after, subject, was, is, spread } = comparison;
+  if (spread === null) return oneRound;
+  if (is! > was! !== spread.low > 1)
+    return { words: doubts.outlier({ spread: formatSpread(spread, subject) }), remedy: moreRounds(comparison) };
   if (is! > was! !== subject.moreIsBetter || !beganToFail(before, after)) return null;
-  const words = `${formatShare(after.summary.errorFraction!)} of the requests of ${after.info.name} failed`;
+  const words = doubts.errors({ name: after.info.name, errorShare: after.summary.errorFraction! });
   return { words, remedy: remedyFor(before, after, 'worse') };
 }
 
-const parts = ['', '', 'half', 'a third', 'a quarter', 'a fifth'];
-
-/** `half`, `20 % less`, `the same`, `3.1 times as much` */
-function timesWords(ratio: number): string {
+/** `half`, `20 % less`, `about the same`, `3.1 times as much` */
+function formatRatio(ratio: number): string {
   const near = (value: number): boolean => Math.abs(ratio / value - 1) <= 0.05;
-  const part = parts.find((words, of) => words !== '' && near(1 / of));
-  if (part !== undefined) return part;
-  if (near(1)) return 'about the same';
-  if (near(2)) return 'double';
-  if (ratio > 2) return `${formatNumber(ratio)} times as much`;
-  return `${Math.round(Math.abs(1 - ratio) * 100)} % ${ratio < 1 ? 'less' : 'more'}`;
+  const fraction = Object.entries(text.ratio.fractions).find(([denominator]) => near(1 / Number(denominator)));
+  if (fraction !== undefined) return fraction[1];
+  if (near(1)) return text.ratio.same;
+  if (near(2)) return text.ratio.double;
+  if (ratio > 2) return text.ratio.multiple({ ratio });
+  return text.ratio.percent({ percent: Math.round(Math.abs(1 - ratio) * 100), isLess: ratio < 1 });
 }
 
 function cellsOf({ summary, judged, search }: Side, { format }: Subject): readonly string[] {
@@ -326,12 +300,7 @@ function cellsOf({ summary, judged, search }: Side, { format }: Subject): readon
   ];
 }
 
-export const repeatWhenQuiet = 'when nobody else uses the machine';
-
-/**
- * `other programs used 1.1 of 2 cores (node 0.9)`; null if nobody else used the machine. Then a difference may have
- * another reason than the one that is tested. `checks` are the ids of those that tell it.
- */
+/** The evidence of the first of `checks` that warns of contention, which may explain a difference; null if none does. */
 export function disturbanceOf({ findings }: TargetVerdict, checks: readonly string[]): string | null {
   return findings.find(({ id, status }) => checks.includes(id) && status === 'warn')?.evidence ?? null;
 }

@@ -1,5 +1,5 @@
 /**
- * The figure by which a load is compared. At a fixed rate that is the latency, because the rate says nothing. Of a search it is what
+ * The metric by which a load is compared. At a fixed rate that is the latency, because the rate says nothing. Of a search it is what
  * was searched.
  */
 import { formatDurationMs } from '../../base/duration.ts';
@@ -10,6 +10,7 @@ import type { RateSearch, RoundResult, RunResult } from '../../bench/result/resu
 import { latencyOf, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Dots } from '../verdict.ts';
 import { valueWords } from './parameter.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
 
 /** One target of one run. */
 export interface Loaded {
@@ -41,25 +42,25 @@ export function subjectOfLoad({ model }: TargetSummary): Subject {
 }
 
 const rate: Subject = {
-  ...{ name: 'rate', title: 'Rate', unit: 'count', format: formatPerSecond, moreIsBetter: true },
-  legend: 'requests per second; a dot for each round, a bar for their mean',
+  ...text.metric.rate,
+  ...{ name: 'rate', unit: 'count', format: formatPerSecond, moreIsBetter: true },
   words: (perSec) => perSec,
   ofAll: ({ summary }) => summary.achievedPerSec,
   ofRounds: ({ rounds }) => known(rounds.map((round) => rateOf([round]))),
 };
 
 const p99: Subject = {
-  ...{ name: 'p99', title: 'Latency', unit: 'ms', format: formatDurationMs, moreIsBetter: false },
-  legend: 'p99; a dot for each round, a bar for all requests together',
+  ...text.metric.p99,
+  ...{ name: 'p99', unit: 'ms', format: formatDurationMs, moreIsBetter: false },
   words: (time) => `p99 ${time}`,
   ofAll: ({ summary }) => summary.latency.summary.p99,
   ofRounds: ({ rounds }) => known(rounds.map((round) => latencyOf([round]).p99)),
 };
 
 const stop: Subject = {
-  ...{ name: 'stop', title: 'Longest stop of writes', unit: 'ms', format: formatDurationMs, moreIsBetter: false },
-  legend: 'a dot for each round, a bar for the longest',
-  words: (time) => `writes stop for ${time}`,
+  ...{ name: 'stop', title: text.metric.stop.title, unit: 'ms', format: formatDurationMs, moreIsBetter: false },
+  legend: text.metric.stop.legend,
+  words: (value) => text.metric.stop.value({ value }),
   ofAll: (loaded) => largestKnown(stop.ofRounds(loaded)),
   ofRounds: ({ rounds }) =>
     known(rounds.map(({ drill }) => largestKnown((drill?.events ?? []).map(({ writesStoppedMs }) => writesStoppedMs)))),
@@ -67,10 +68,10 @@ const stop: Subject = {
 
 function carried({ parameter }: RateSearch): Subject {
   return {
-    ...{ name: parameter?.name ?? 'rate', title: 'What is carried', unit: 'count', moreIsBetter: true },
-    legend: `${parameter?.name ?? 'requests per second'}; a dot for each whole load that held, a red diamond for each that failed`,
+    ...{ name: parameter?.name ?? 'rate', title: text.metric.search.title, unit: 'count', moreIsBetter: true },
+    legend: text.metric.search.legend({ unit: parameter?.name ?? text.metric.search.rate }),
     format: (value) => (parameter === undefined ? formatPerSecond(value) : valueWords(parameter, value)),
-    words: (value) => `carries ${value}`,
+    words: (value) => text.metric.search.value({ value }),
     ofAll: ({ search }) => {
       const held = search === undefined ? null : carriedOf(search).held;
       return held === null ? null : valueOf(held);

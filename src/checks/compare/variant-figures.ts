@@ -4,7 +4,8 @@ import { formatNumber, formatPerSecond } from '../../base/figures.ts';
 import { pairedRatio, type RatioInterval } from '../../bench/measure/statistics.ts';
 import { latencyOf, type Measured, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
-import type { TradeOff } from '../verdict.ts';
+import type { Recommendation, TradeOff } from '../verdict.ts';
+import { text } from '../../troubles/text/variants.gen.ts';
 
 export interface VariantFigures {
   readonly variant: Variant;
@@ -48,78 +49,86 @@ export function isTooWide(low: number, high: number): boolean {
   return high / low > conclusiveSpreadMax;
 }
 
-export const tooFewRounds = 'Too few rounds to tell: try more --rounds';
-
-/** `0.61 times the puts of 1 member (0.57 to 0.65)` */
-export function timesWords(ratio: RatioInterval, of: string): string {
-  const interval = rangeWords(ratio);
-  return `${formatNumber(ratio.value)} times ${of} (${interval ?? 'one round each: how sure is not known'})`;
+/** For the templates of `text.ratio`. */
+export function ratioValues(ratio: RatioInterval): { value: number; interval: string } {
+  return { value: ratio.value, interval: formatRange(ratio) ?? text.ratio.noInterval };
 }
 
-export function rangeWords({ low, high }: RatioInterval): string | null {
-  return low === null || high === null ? null : `${formatNumber(low)} to ${formatNumber(high)}`;
+function formatRange({ low, high }: RatioInterval): string | null {
+  return low === null || high === null ? null : text.ratio.interval({ low, high });
 }
 
-/** `p99 4.1 instead of 12.3 ms` */
-export function p99Words(a: VariantFigures, b: VariantFigures): string {
-  const [own, other] = [a, b].map(({ summary }) => summary.latency.summary.p99);
-  if (typeof own !== 'number' || typeof other !== 'number') return 'p99 not known';
-  return `p99 ${formatDurationMs(own)} instead of ${formatDurationMs(other)}`;
+/** `p99 4.1 ms instead of 12.3 ms` */
+export function compareP99(a: VariantFigures, b: VariantFigures): string {
+  const [ownMs, otherMs] = [a.summary.latency.summary.p99, b.summary.latency.summary.p99];
+  return ownMs === null || otherMs === null ? text.ratio.noLatency : text.ratio.latency({ ownMs, otherMs });
 }
 
-/** `1.8 times the puts (1.6 to 2.1), p99 4 ms instead of 12 ms` */
+/** `1.8 times the throughput (1.6 to 2.1), p99 4 ms instead of 12 ms` */
 export function compared(a: VariantFigures, b: VariantFigures): string {
   const ratio = ratioOf(a.rates, b.rates);
-  const latency = p99Words(a, b);
-  return ratio === null ? latency : `${timesWords(ratio, `the ${requestNoun(a.variant)}`)}, ${latency}`;
+  return ratio === null ? compareP99(a, b) : `${text.ratio.throughput(ratioValues(ratio))}, ${compareP99(a, b)}`;
 }
 
 /** A line for each disk of the variants. */
-export function diskWords(figures: readonly VariantFigures[]): readonly string[] {
+export function describeDisks(figures: readonly VariantFigures[]): readonly string[] {
   const all = figures.flatMap(({ variant: { data, wal, memberDisks = [] } }) =>
     [data ?? [], wal ?? [], memberDisks].flat(),
   );
   const disks = new Map(all.map((disk) => [disk.name, disk]));
-  return [...disks.values()].map(
-    ({ name, directory, device, fileSystem, options }) =>
-      `disk ${name}: ${directory}, ${fileSystem} on ${device} (${options})`,
-  );
+  return [...disks.values()].map(text.disk.description);
 }
 
-/** The rate as all tables have it, and its confidence interval; none if a round served nothing. */
-export function rateCells(figures: VariantFigures): readonly [rate: string, interval: string] {
-  const { achievedPerSec, rounds } = figures.summary;
-  const mean = figures.rates.size < rounds ? null : meanRate(figures);
+/** The table and the chart of the variants. Their throughput is given relative to `base`. */
+export function tableOf(
+  figures: readonly VariantFigures[],
+  base: VariantFigures,
+  chosen: VariantFigures | null,
+  extra?: { readonly title: string; readonly cell: (each: VariantFigures) => string; readonly baseName?: string },
+): Pick<Recommendation, 'columns' | 'rows' | 'tradeOff'> {
+  const { interval, relative } = text.column;
+  const columns = [
+    `${requestNoun(base.variant)}/s`,
+    interval,
+    'p50',
+    'p99',
+    relative({ base: extra?.baseName ?? base.variant }),
+  ];
+  return {
+    columns: extra ? [...columns, extra.title] : columns,
+    rows: figures.map((each) => ({
+      name: each.variant.name,
+      chosen: each === chosen,
+      cells: [...cellsOf(each, base), ...(extra ? [extra.cell(each)] : [])],
+    })),
+    tradeOff: rateAgainstLatency(figures, chosen),
+  };
+}
+
+/** The rate has no confidence interval if a round served nothing. */
+function cellsOf(each: VariantFigures, base: VariantFigures): readonly string[] {
+  const { achievedPerSec, rounds, latency } = each.summary;
+  const mean = each.rates.size < rounds ? null : meanRate(each);
+  const ratio = each === base ? null : ratioOf(each.rates, base.rates);
   return [
     achievedPerSec === null ? '–' : formatPerSecond(achievedPerSec),
-    mean === null ? '–' : (rangeWords(mean) ?? '–'),
+    (mean && formatRange(mean)) ?? '–',
+    ...[latency.summary.p50, latency.summary.p99].map((ms) => (ms === null ? '–' : formatDurationMs(ms))),
+    ratio === null ? '–' : `${formatNumber(ratio.value)} (${formatRange(ratio) ?? text.column.oneRound})`,
   ];
 }
 
-function meanRate({ rates }: Pick<VariantFigures, 'rates'>): RatioInterval | null {
+function meanRate({ rates }: VariantFigures): RatioInterval | null {
   return pairedRatio([...rates.values()].map((rate) => [rate, 1] as const));
 }
 
-export function latencyCells({ summary }: VariantFigures): readonly [p50: string, p99: string] {
-  const { p50, p99 } = summary.latency.summary;
-  const cell = (ms: number | null): string => (ms === null ? '–' : formatDurationMs(ms));
-  return [cell(p50), cell(p99)];
-}
-
-/** The requests of the load, as a noun. */
-export function requestNoun({ workload }: Variant): string {
+function requestNoun({ workload }: Variant): string {
   const mixes = workload.phases.filter(({ warmUp }) => !warmUp).flatMap(({ mix }) => mix);
   return mixes.every(({ op }) => op === 'put') ? 'puts' : 'requests';
 }
 
-/** The rate in relation to that of `base`. */
-export function shareCell(each: VariantFigures, base: VariantFigures): string {
-  const ratio = each === base ? null : ratioOf(each.rates, base.rates);
-  return ratio === null ? '–' : `${formatNumber(ratio.value)} (${rangeWords(ratio) ?? 'one round'})`;
-}
-
 /** Null if a variant has no latency. */
-export function rateAgainstLatency(figures: readonly VariantFigures[], chosen: VariantFigures | null): TradeOff | null {
+function rateAgainstLatency(figures: readonly VariantFigures[], chosen: VariantFigures | null): TradeOff | null {
   const points = figures.flatMap((each) => {
     const mean = meanRate(each);
     const { p99: y } = each.summary.latency.summary;
@@ -127,7 +136,7 @@ export function rateAgainstLatency(figures: readonly VariantFigures[], chosen: V
     const { value: x, low, high } = mean;
     return [{ name: each.variant.name, chosen: each === chosen, x, low, high, y }];
   });
-  const noun = requestNoun(figures[0]!.variant);
-  const axes = { x: { title: `${noun} per second`, unit: 'count' }, y: { title: 'p99', unit: 'ms' } } as const;
+  const title = text.column.perSecond({ noun: requestNoun(figures[0]!.variant) });
+  const axes = { x: { title, unit: 'count' }, y: { title: 'p99', unit: 'ms' } } as const;
   return points.length < figures.length ? null : { ...axes, points };
 }

@@ -1,8 +1,7 @@
 /**
- * A few bad seconds do not tell what a machine does all day, nor do seconds in which the generator stood still or others took the
- * machine. If all that breaks the thresholds lies in such a time, the load is sent once more, and the second time decides.
+ * A few bad seconds are not representative of a host, nor are seconds in which the generator stalled or other processes took the
+ * CPU. If every threshold violation falls within such a period, the load is repeated, and the repeat decides.
  */
-import { formatNumber } from '../../base/figures.ts';
 import { decidedByOthers } from '../../bench/result/other-users.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { isExcused } from '../cause/excuse.ts';
@@ -11,20 +10,21 @@ import { troubleOf, type Load } from '../cause/trouble.ts';
 import type { TargetVerdict } from '../verdict.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { brokenLimits, judgeThresholds } from '../run/thresholds.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
 
 export interface BadMoment {
   readonly badSeconds: number;
   readonly allSeconds: number;
 }
 
-/** More bad seconds are no moment: a tenth of the load, or three. */
+/** A problem is brief if it lasts for at most a tenth of the load, or three seconds. */
 const shareMax = 0.1;
 const secondsMax = 3;
-/** A shorter load has no time that is usual. */
+/** A shorter load has no baseline. */
 const allSecondsMin = 10;
 const secondMs = 1_000;
 
-/** Null if all thresholds hold, or if the trouble lasted. */
+/** Null if all thresholds hold, or if the problem persisted. */
 export function badMoment(load: Load): BadMoment | null {
   const { rounds, summary, workload } = load;
   if (rounds.some(({ earlyEnd }) => earlyEnd !== null) || workload.events.length > 0) return null;
@@ -41,22 +41,17 @@ export function badMoment(load: Load): BadMoment | null {
   return bad.size > Math.max(secondsMax, shareMax * allSeconds) ? null : { badSeconds: bad.size, allSeconds };
 }
 
-/** `2 of 60 seconds` */
-function momentWords({ badSeconds, allSeconds }: BadMoment): string {
-  return `${formatNumber(badSeconds)} of ${formatNumber(allSeconds)} seconds`;
-}
-
-/** Why a load that failed says little, for a sentence; null if it did not fail, or if it says enough. */
+/** Why a failed load should be repeated; null if it did not fail, or if the failure is conclusive. */
 export function whyAgain(load: LoadOnHost): string | null {
   const { rounds, summary, workload, target, environment } = load;
   if (workload.events.length > 0 || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
   const hindered = hinderedWords(load);
   if (hindered !== null) return hindered;
   const moment = badMoment(load);
-  if (moment !== null) return `all that was too slow or failed lies in ${momentWords(moment)}`;
+  if (moment !== null) return text.repeat.briefProblem(moment);
   if (brokenLimits(workload.thresholds, summary).length === 0) return null;
   const [taken] = rounds.flatMap((round) => decidedByOthers(round, target, environment.cpuCount) ?? []);
-  return taken === undefined ? null : `it was too slow while ${taken}`;
+  return taken === undefined ? null : text.repeat.slowWhile({ contention: taken });
 }
 
 /** What may have spoilt the load, or broken all thresholds that do not hold; null for nothing. */
@@ -74,7 +69,7 @@ export function hinderedWords(load: LoadOnHost): string | null {
   if (failed.length === 0) return null;
   for (const hindrances of [stops, [...stops, ...neighbours(load)]]) {
     if (!failed.every((each) => isExcused(each, load, hindrances))) continue;
-    return hindrances.length === 0 ? 'the generator was late' : hindranceCause(hindrances, load).words;
+    return hindrances.length === 0 ? text.repeat.generatorLate : hindranceCause(hindrances, load).words;
   }
   return null;
 }
@@ -91,16 +86,10 @@ export function decidingLoad(
 ): number | null {
   if (!wasRepeated(result)) return null;
   if (verdict === 'INVALID' || verdict === 'INCONCLUSIVE') return targets[1]?.verdict === verdict ? 1 : 0;
-  return Math.max(
-    0,
-    targets.findIndex((each) => each.verdict === verdict),
-  );
+  return targets[0]?.verdict !== verdict && targets[1]?.verdict === verdict ? 1 : 0;
 }
 
-/**
- * Whether the first time decides nothing. It does if the server failed both times, if it has left keys, or if the second load did
- * not come about.
- */
+/** The repeat decides alone, unless the server failed both times, the first load left keys, or the repeat could not run. */
 export function secondDecides(
   [first, second]: readonly TargetVerdict[],
   { failure }: Pick<RunResult, 'failure'>,
@@ -109,24 +98,17 @@ export function secondDecides(
   return failure === null && !failedTwice && first?.verdict !== 'CLEANUP FAILED';
 }
 
-/** Whether the load passed the second time. */
-function passedAgain([, second]: readonly TargetVerdict[]): boolean {
-  return second?.verdict === 'PASS';
+/** Why the load was repeated, and how the repeat went. */
+export function describeRepeat(first: LoadOnHost, [, second]: readonly TargetVerdict[]): readonly string[] {
+  const { passed, undisturbed, notPassed, fewSeconds } = text.repeat;
+  const outcome = second?.verdict === 'PASS' ? passed : second?.verdict === 'MEASURED' ? undisturbed : notPassed;
+  return [text.repeat.first({ reason: whyAgain(first) ?? fewSeconds }), outcome];
 }
 
-/** What both times say together. */
-export function bothTimes(first: LoadOnHost, targets: readonly TargetVerdict[]): readonly string[] {
-  const why = whyAgain(first) ?? 'all that was too slow or failed lies in a few seconds';
-  const verdict = targets[1]?.verdict;
-  const otherwise = verdict === 'MEASURED' ? 'nothing disturbed it' : 'it did not pass either';
-  const again = passedAgain(targets) ? 'all thresholds held' : otherwise;
-  return [`the first time, ${why}`, `the same load was sent once more, and ${again}`];
-}
-
-/** The first target with the advice that fits both times: what had no part in the second needs no remedy. */
-export function withSteadyAdvice([first, second]: readonly TargetVerdict[]): TargetVerdict {
+/** The verdict of the first attempt, without remedies for causes that did not recur in the repeat. */
+export function dropAdviceForTransientCauses([first, second]: readonly TargetVerdict[]): TargetVerdict {
   const steady = new Set(second?.causes.map(({ id }) => id));
-  const remedy = 'This was not the cause the second time, so change nothing because of it.';
+  const remedy = text.repeat.transientCause;
   const causes = first!.causes.map((cause) => (steady.has(cause.id) ? cause : { ...cause, remedy }));
   if (second?.verdict !== 'PASS') return { ...first!, causes };
   return {

@@ -4,20 +4,18 @@
  *   1. interrupted before its end        INTERRUPTED
  *   2. keys left behind                  CLEANUP FAILED
  *   3. the generator broke               INVALID
- *   4. an upgrade or the server ended    FAIL, or INCONCLUSIVE when bench ended the load before a disk was full
+ *   4. an upgrade failed, or the server exited   FAIL, or INCONCLUSIVE when bench stopped the load before a disk was full
  *   5. a write or an event is lost, or out of order   FAIL
  *   6. nothing measured, token expired, a search that did not end   INCONCLUSIVE
  *   7. planned requests never sent       INVALID
- *   8. a threshold fails, or events do not come   FAIL, or INVALID when the generator was late or stood still,
- *                                        or INCONCLUSIVE when others took what the server lacked (blame.ts)
+ *   8. a threshold fails, or events do not come   FAIL, or INVALID when the generator was late or stalled,
+ *                                        or INCONCLUSIVE when other processes starved the server (blame.ts)
  *   9. ended early, rounds or parts missing, too few samples, a drill that went wrong   INCONCLUSIVE
  *  10. thresholds hold                   PASS, or MEASURED when the workload has none
  *
- * Latency does not include requests that were refused at once, so without maxErrors at most one request in a hundred may
+ * Latency does not include requests that were rejected at once, so without maxErrors at most one request in a hundred may
  * fail. A late generator can cause time-outs, but no other errors.
  */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatPerSecond, formatNumber } from '../../base/figures.ts';
 import type { CleanupResult, EarlyEnd, RunResult } from '../../bench/result/result.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
 import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
@@ -26,7 +24,7 @@ import type { Finding } from '../check.ts';
 import { lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
 import { blameFor } from './blame.ts';
 import { drillWords } from './drill-answer.ts';
-import { outlastedWords, upgradeDecision, upgradeWords } from './upgrade-answer.ts';
+import { upgradeDecision, upgradeWords } from './upgrade-answer.ts';
 import { disorderWords, failedEvent, lostWords } from '../run/drill-checks.ts';
 import { fellBehind, unsentWords } from '../run/generator-checks.ts';
 import { lacksParts, missingPartsWords } from '../run/parts-check.ts';
@@ -35,7 +33,10 @@ import { spoiltByOthers } from '../run/other-programs.ts';
 import { failedWords } from '../run/request-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { type Broken, brokenLimits, closeThresholds, type ThresholdOutcome } from '../run/thresholds.ts';
+import { upgradeOf } from '../run/upgrade-checks.ts';
 import { eventFaultCause, eventFaultWords, outstandingWords, readLate } from '../run/watch-checks.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
+import { text as drillText } from '../../troubles/text/drill.gen.ts';
 
 /** The evidence for the verdict of a target. */
 export interface TargetEvidence extends RunEvidence {
@@ -44,9 +45,9 @@ export interface TargetEvidence extends RunEvidence {
   readonly checked: readonly Finding[];
 }
 
-/** `about` is what it tells, so that nothing is told twice: an id, or the reason of an early end. */
+/** `about` keeps a fact from being reported twice: an id, or the reason for an early end. */
 interface Fact {
-  readonly about: string | null;
+  readonly about?: string;
   readonly words: string;
 }
 
@@ -57,15 +58,15 @@ interface Decision extends Decided {
 }
 
 export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 'found'> {
-  const decided = interrupted(evidence) ?? uncleaned(evidence) ?? judged(evidence);
-  const told = new Set(decided.found.map(({ about }) => about));
+  const decided = interrupted(evidence) ?? cleanupFailed(evidence) ?? judged(evidence);
+  const reported = new Set(decided.found.map(({ about }) => about));
   const others = [
     ...drillFacts(evidence),
-    ...earlyEnds(evidence.rounds),
+    ...earlyEnds(evidence),
     ...lostRounds(evidence),
     ...missingParts(evidence),
-    ...failedRequests(evidence),
-  ].filter(({ about }) => !told.has(about));
+    ...factAbout('error-rate', failedWords(evidence.summary)),
+  ].filter(({ about }) => !reported.has(about));
   return { ...decided, found: [...decided.found, ...others].map(({ words }) => words) };
 }
 
@@ -75,11 +76,10 @@ function interrupted(evidence: TargetEvidence): Decision | null {
   // With several targets, bench has started the servers itself, and their keys are removed with them.
   if (result.targets.length > 1) {
     const lost = lostRounds(evidence);
-    return hadEnded(evidence) ? null : decision('INTERRUPTED', lost.length > 0 ? lost : 'its last round was cut short');
+    return hadEnded(evidence) ? null : decision('INTERRUPTED', lost.length > 0 ? lost : [text.interrupted.lastRound]);
   }
-  const left = rounds.find(({ cleanup }) => isUnclean(cleanup));
-  const keys = left === undefined ? 'all keys of the run are removed' : leftBehind(left.cleanup, left.prefix);
-  return decision('INTERRUPTED', [plain(`stopped by ${result.interrupted}`), plain(keys)]);
+  const keys = keysLeftBy(rounds) ?? text.cleanup.done;
+  return decision('INTERRUPTED', [text.interrupted.by({ signal: result.interrupted }), keys]);
 }
 
 /** Whether this target had all its rounds before the comparison was interrupted. */
@@ -91,12 +91,12 @@ function hadEnded({ summary, rounds, workload }: TargetEvidence): boolean {
   );
 }
 
-function uncleaned(evidence: TargetEvidence): Decision | null {
-  const round = evidence.rounds.find(({ cleanup }) => isUnclean(cleanup));
-  if (round === undefined) return null;
-  const inner = judged(evidence);
-  const found = startingWith(`the load itself: ${inner.verdict}, `, inner.found);
-  return { ...inner, verdict: 'CLEANUP FAILED', found: [plain(leftBehind(round.cleanup, round.prefix)), ...found] };
+function cleanupFailed(evidence: TargetEvidence): Decision | null {
+  const keys = keysLeftBy(evidence.rounds);
+  if (keys === null) return null;
+  const load = judged(evidence);
+  const found = rewordFirst(load.found, (fact) => text.cleanup.loadVerdict({ verdict: load.verdict, fact }));
+  return { ...load, verdict: 'CLEANUP FAILED', found: [{ words: keys }, ...found] };
 }
 
 /** If the count has failed, there is an error. Without an error, null means that there was nothing to count. */
@@ -104,9 +104,12 @@ export function isUnclean({ error, keysLeft }: CleanupResult): boolean {
   return error !== null || (keysLeft ?? 0) > 0;
 }
 
-function leftBehind({ keysLeft, error }: CleanupResult, prefix: string): string {
-  const keys = keysLeft === null ? 'keys may be left' : `${formatCount(keysLeft, 'key')} left`;
-  return `${keys} under ${prefix}${error === null ? '' : ` (${error})`}`;
+function keysLeftBy(rounds: TargetEvidence['rounds']): string | null {
+  const round = rounds.find(({ cleanup }) => isUnclean(cleanup));
+  if (round === undefined) return null;
+  const { keysLeft, error } = round.cleanup;
+  const place = { prefix: round.prefix, error };
+  return keysLeft === null ? text.cleanup.unknown(place) : text.cleanup.keysLeft({ ...place, keysLeft });
 }
 
 function judged(evidence: TargetEvidence): Decision {
@@ -117,15 +120,12 @@ function judged(evidence: TargetEvidence): Decision {
     serverDied(evidence) ??
     lostData(evidence) ??
     unmeasured(evidence) ??
-    tokenRefused(evidence) ??
+    tokenRejected(evidence) ??
     unfinishedSearch(evidence) ??
     notThePlannedLoad(evidence) ??
     failedThresholds(evidence) ??
     missingEvents(evidence) ??
-    brokenOff(evidence) ??
-    lost(evidence) ??
-    tooFewParts(evidence) ??
-    undecided(evidence) ??
+    incomplete(evidence) ??
     incompleteDrill(evidence) ??
     passed(evidence)
   );
@@ -133,193 +133,175 @@ function judged(evidence: TargetEvidence): Decision {
 
 function generatorBroke({ rounds }: TargetEvidence): Decision | null {
   const why = rounds.find(({ earlyEnd }) => earlyEnd?.reason === 'generator-broke')?.earlyEnd;
-  return why ? decision('INVALID', ending('', why)) : null;
+  return why ? decision('INVALID', factAbout(why.words, why.words)) : null;
 }
 
 function rehearsed(evidence: TargetEvidence): Decision | null {
   const decided = upgradeDecision(evidence);
   if (decided === null) return null;
-  const lost = lostData(evidence)?.found ?? [];
-  return { ...decided, found: [...decided.found.map(plain), ...lost] };
+  return decision(decided.verdict, [...decided.found, ...(lostData(evidence)?.found ?? [])], decided);
 }
 
 function serverDied(evidence: TargetEvidence): Decision | null {
   const why = brokenOffBy(evidence.rounds);
   if (why?.reason !== 'server-ended') return null;
-  return refusedByHost('FAIL', [{ about: why.words, words: `${why.words} during the load` }], evidence);
+  return withHostFault('FAIL', earlyEndFact(why, text.incomplete.serverExited), evidence);
 }
 
-/** Bench has ended the load. What was not sent after that says nothing. */
+/** Bench stopped the load itself, so unsent requests do not count against the server. */
 function filledDisk(evidence: TargetEvidence): Decision | null {
   const why = brokenOffBy(evidence.rounds);
   if (why?.reason !== 'failure' || faultCause(evidence.rounds)?.id !== 'disk-full') return null;
-  return refusedByHost('INCONCLUSIVE', earlyEnds(evidence.rounds), evidence);
+  return withHostFault('INCONCLUSIVE', earlyEnds(evidence), evidence);
 }
 
-/** Names what the operating system refused to the server, if that is known. */
-function refusedByHost(verdict: VerdictWord, found: readonly Fact[], evidence: TargetEvidence): Decision {
+/** Adds the resource that the operating system denied the server, if known. */
+function withHostFault(verdict: VerdictWord, found: readonly Fact[], evidence: TargetEvidence): Decision {
   const cause = faultCause(evidence.rounds);
-  return decision(verdict, found, cause === null ? {} : { why: [`because ${cause.words}`], causes: [cause] });
+  return decision(
+    verdict,
+    found,
+    cause === null ? {} : { why: [text.because({ cause: cause.words })], causes: [cause] },
+  );
 }
 
-/** Why a round ended early. An end of the server comes first. Null if no round did, or if the user wanted it. */
+/** Why a round ended early. A server exit comes first. The user's own limit or interrupt leaves the results valid. */
 export function brokenOffBy(rounds: TargetEvidence['rounds']): EarlyEnd | null {
-  const ends = rounds.flatMap(({ earlyEnd }) => (earlyEnd === null || isUsersEnd(earlyEnd) ? [] : [earlyEnd]));
+  const ends = endsOf(rounds).filter(({ reason }) => reason !== 'bound-used-up' && reason !== 'interrupted');
   return ends.find(({ reason }) => reason === 'server-ended') ?? ends[0] ?? null;
 }
 
-/** The round ended at the user's limit or interrupt, so its results are valid. */
-function isUsersEnd({ reason }: EarlyEnd): boolean {
-  return reason === 'bound-used-up' || reason === 'interrupted';
+/** In the order of the rounds. */
+function endsOf(rounds: TargetEvidence['rounds']): readonly EarlyEnd[] {
+  return rounds.flatMap(({ earlyEnd }) => earlyEnd ?? []);
 }
 
-function lostData(evidence: TargetEvidence): Decision | null {
-  const { rounds } = evidence;
+function lostData({ rounds }: TargetEvidence): Decision | null {
   const lost = lostWords(rounds) ?? disorderWords(rounds);
-  const what = lost ?? eventFaultWords(rounds);
-  if (what === null) return null;
-  const causes = lost === null ? [eventFaultCause(rounds)] : [];
-  return decision('FAIL', what, { causes });
+  if (lost !== null) return decision('FAIL', [lost]);
+  const fault = eventFaultWords(rounds);
+  return fault === null ? null : decision('FAIL', [fault], { causes: [eventFaultCause(rounds)] });
 }
 
 /** INCONCLUSIVE if an event did not happen as planned, or if a member did not come back. */
 function incompleteDrill(evidence: TargetEvidence): Decision | null {
-  const outlasted = outlastedWords(evidence);
-  if (outlasted !== null) return decision('INCONCLUSIVE', outlasted);
+  if (upgradeOf(evidence)?.outlastedLoad === true) return decision('INCONCLUSIVE', [drillText.upgrade.loadTooShort]);
   const event = failedEvent(evidence.rounds);
   if (event === null) return null;
-  return decision('INCONCLUSIVE', `the drill went wrong while ${doingWords(event)}: ${event.error}`);
+  return decision('INCONCLUSIVE', [text.incomplete.drillError({ doing: doingWords(event), error: event.error! })]);
 }
 
 function unmeasured(evidence: TargetEvidence): Decision | null {
   const { summary, rounds } = evidence;
   if (summary.completed + summary.errors > 0) return null;
-  const why = rounds.find(({ earlyEnd }) => earlyEnd !== null)?.earlyEnd;
-  if (why) return refusedByHost('INCONCLUSIVE', ending('nothing was measured: ', why), evidence);
+  const [why] = endsOf(rounds);
+  if (why) return withHostFault('INCONCLUSIVE', earlyEndFact(why, text.incomplete.nothingMeasured), evidence);
   const lost = rounds.length === 0 ? lostRounds(evidence) : [];
-  return decision('INCONCLUSIVE', lost.length > 0 ? lost : 'nothing was measured');
+  return decision('INCONCLUSIVE', lost.length > 0 ? lost : [text.incomplete.nothingMeasured({})]);
 }
 
-function tokenRefused(evidence: TargetEvidence): Decision | null {
-  if (!tokenEnded(evidence)) return null;
-  const what = 'the token of --user expired during the load, or the server restarted and forgot it';
-  return decision('INCONCLUSIVE', what);
+function tokenRejected(evidence: TargetEvidence): Decision | null {
+  return tokenExpired(evidence) ? decision('INCONCLUSIVE', [text.incomplete.tokenExpired]) : null;
 }
 
-/** Whether the server refused the token during the load, after it had accepted the user. */
-export function tokenEnded({ summary, result }: TargetEvidence): boolean {
+/** Whether the server rejected the token during the load, after it had accepted the user. */
+export function tokenExpired({ summary, result }: TargetEvidence): boolean {
   const user = result.command.some((word) => word === '--user' || word.startsWith('--user='));
   return user && (summary.errorsByCode['Unauthenticated'] ?? 0) > 0;
 }
 
-/** A search has an answer only if a whole load has held. It fails only if nothing held, on a machine that was free. */
+/** A search has a result only if a full run passed. It fails only if nothing passed on an otherwise idle host. */
 function unfinishedSearch({ result: { search }, rounds }: TargetEvidence): Decision | null {
   if (search === undefined) return null;
   const { held, tried } = carriedOf(search);
-  const others = search.endedBy ?? (held === null ? search.atLeastBecause : undefined);
-  if (others !== undefined) {
-    const remedy = 'Stop other programs on this machine, and repeat.';
-    const causes = [lastingCause('other-programs', null, { words: others, remedy })];
-    return decision('INCONCLUSIVE', 'the search was ended', { why: [`because ${others}`], causes });
+  const cause = search.endedBy ?? (held === null ? search.atLeastBecause : undefined);
+  if (cause !== undefined) {
+    const causes = [lastingCause('other-programs', null, { words: cause, remedy: text.search.abortedRemedy })];
+    return decision('INCONCLUSIVE', [text.search.aborted], { why: [text.because({ cause })], causes });
   }
-  const why = rounds.find(({ earlyEnd }) => earlyEnd !== null)?.earlyEnd;
-  if (why) return decision('INCONCLUSIVE', ending('the search ended early: ', why));
-  return held === null && tried !== null ? decision('INCONCLUSIVE', 'short tries held, but no whole load') : null;
+  const [why] = endsOf(rounds);
+  if (why) return decision('INCONCLUSIVE', earlyEndFact(why, text.search.endedEarly));
+  return held === null && tried !== null ? decision('INCONCLUSIVE', [text.search.onlyTrialsPassed]) : null;
 }
 
 function notThePlannedLoad(evidence: TargetEvidence): Decision | null {
   if (!fellBehind(evidence.summary)) return null;
-  return decision('INVALID', unsentWords(evidence.summary), diagnoseGenerator(evidence));
+  return decision('INVALID', [unsentWords(evidence.summary)], diagnoseGenerator(evidence));
 }
 
 function failedThresholds(evidence: TargetEvidence): Decision | null {
-  const failed = brokenLimits(evidence.workload.thresholds, evidence.summary);
+  const { workload, summary, thresholds } = evidence;
+  const failed = brokenLimits(workload.thresholds, summary);
   if (failed.length === 0) return null;
-  const { verdict, blamed, before, after, ...diagnosis } = blameFor(failed, evidence);
-  const told = (words: string | undefined): readonly Fact[] => (words === undefined ? [] : [plain(words)]);
-  if (verdict !== 'FAIL') return decision(verdict, [...told(before), ...failed.map(factOf), ...told(after)], diagnosis);
+  const { verdict, blamed, before = [], after = [], ...diagnosis } = blameFor(failed, evidence);
+  if (verdict !== 'FAIL') return decision(verdict, [before, failed.map(factOf), after].flat(), diagnosis);
   const excused = failed.filter((each) => !blamed.includes(each));
+  const { achievedPerSec } = summary;
+  const rateMet = achievedPerSec !== null && thresholds.some(({ finding, holds }) => finding.id === 'rate' && holds);
   const found = [
-    // What the events of a drill did answers the question, so it comes first.
-    ...(evidence.workload.events.length > 0 ? drillFacts(evidence) : []),
-    ...startingWith(rateHeld(evidence), blamed.map(factOf)),
-    ...excused.map(({ id, words }) =>
-      factOf({ id, words: `${words}, but the generator or its machine may have caused that` }),
+    // The impact of a drill's events is what the user asked for, so it comes first.
+    ...(workload.events.length > 0 ? drillFacts(evidence) : []),
+    ...rewordFirst(blamed.map(factOf), (fact) =>
+      rateMet ? text.thresholds.onlyRateMet({ achievedPerSec, fact }) : fact,
     ),
+    ...excused.map(({ id, words }) => ({ about: id, words: text.thresholds.excused({ threshold: words }) })),
   ];
   return { ...decision('FAIL', found, diagnosis), ...(excused.length > 0 && { excused: excused.map(({ id }) => id) }) };
 }
 
-/** Events that had not come long after the load. */
+/** Watch events that were still outstanding long after the load. */
 function missingEvents(evidence: TargetEvidence): Decision | null {
-  const what = outstandingWords(evidence.rounds);
-  if (what === null) return null;
+  const missing = outstandingWords(evidence.rounds);
+  if (missing === null) return null;
   if (readLate(evidence))
-    return decision('INVALID', `${what}, but bench had no CPU time to read them`, diagnoseGenerator(evidence));
-  const others = spoiltByOthers(evidence, []);
-  return others === null ? decision('FAIL', what) : decision('INCONCLUSIVE', what, { why: [`while ${others}`] });
+    return decision('INVALID', [text.blame.eventsUnread({ missing })], diagnoseGenerator(evidence));
+  const condition = spoiltByOthers(evidence, []);
+  if (condition === null) return decision('FAIL', [missing]);
+  return decision('INCONCLUSIVE', [missing], { why: [text.during({ condition })] });
 }
 
-/** The achieved rate, for a drill that failed for another reason. */
-function rateHeld({ thresholds, summary }: TargetEvidence): string {
-  const held = thresholds.some(({ finding, holds }) => finding.id === 'rate' && holds === true);
-  return held && summary.achievedPerSec !== null
-    ? `the rate held (${formatPerSecond(summary.achievedPerSec)}), but `
-    : '';
-}
-
-function brokenOff(evidence: TargetEvidence): Decision | null {
-  if (brokenOffBy(evidence.rounds) === null) return null;
-  return decision('INCONCLUSIVE', earlyEnds(evidence.rounds));
-}
-
-function lost(evidence: TargetEvidence): Decision | null {
-  const found = lostRounds(evidence);
+/** A round stopped early or never ran, parts of the load are missing, or a threshold has too few samples. */
+function incomplete(evidence: TargetEvidence): Decision | null {
+  if (brokenOffBy(evidence.rounds) !== null) return decision('INCONCLUSIVE', earlyEnds(evidence));
+  const lost = lostRounds(evidence);
+  if (lost.length > 0) return decision('INCONCLUSIVE', lost);
+  if (lacksParts(evidence.rounds)) return decision('INCONCLUSIVE', missingParts(evidence));
+  const unknown = evidence.thresholds.filter(({ holds }) => holds === null);
+  const found = unknown.map(({ finding, words }) => ({ about: finding.id, words }));
   return found.length === 0 ? null : decision('INCONCLUSIVE', found);
-}
-
-function tooFewParts(evidence: TargetEvidence): Decision | null {
-  return lacksParts(evidence.rounds) ? decision('INCONCLUSIVE', missingParts(evidence)) : null;
-}
-
-function undecided(evidence: TargetEvidence): Decision | null {
-  const unknown = evidence.thresholds.filter((threshold) => threshold.holds === null);
-  if (unknown.length === 0) return null;
-  const found = unknown.map(({ finding: { id }, words }) => factOf({ id, words }));
-  return decision('INCONCLUSIVE', found);
 }
 
 function passed(evidence: TargetEvidence): Decision {
   const { thresholds, summary } = evidence;
-  const { length } = thresholds;
-  const figures = `${length === 0 ? '' : `${allHold(length)}: `}${measured(evidence)}`;
+  const [count, metrics] = [thresholds.length, keyMetrics(evidence)];
+  const met = count === 0 ? metrics : text.thresholds[count === 1 ? 'oneMet' : 'allMet']({ count, metrics });
   // In a drill, rates and percentiles depend on how long the events last.
   const drilled = drillFacts(evidence);
-  const close = closeThresholds(thresholds, summary).map(({ finding: { id }, words }) =>
-    factOf({ id, words: `little room is left: ${words}` }),
+  const close = closeThresholds(thresholds, summary).flatMap(({ finding, words }) =>
+    factAbout(finding.id, text.thresholds.littleHeadroom({ threshold: words })),
   );
-  const found = [...(drilled.length === 0 ? [plain(figures)] : drilled), ...close];
-  return decision(length === 0 ? 'MEASURED' : 'PASS', found);
+  return decision(count === 0 ? 'MEASURED' : 'PASS', [...(drilled.length === 0 ? [met] : drilled), ...close]);
 }
 
-function decision(verdict: VerdictWord, found: string | readonly Fact[], reasons: Partial<Diagnosis> = {}): Decision {
-  return { verdict, found: typeof found === 'string' ? [plain(found)] : found, why: [], causes: [], ...reasons };
+function decision(verdict: VerdictWord, facts: readonly (Fact | string)[], reasons: Partial<Diagnosis> = {}): Decision {
+  const found = facts.map((fact) => (typeof fact === 'string' ? { words: fact } : fact));
+  return { verdict, why: [], causes: [], ...reasons, found };
 }
 
-function plain(words: string): Fact {
-  return { about: null, words };
+function factAbout(about: string, words: string | null): readonly Fact[] {
+  return words === null ? [] : [{ about, words }];
 }
 
-function factOf({ id, words }: Pick<Broken, 'id' | 'words'>): Fact {
+function factOf({ id, words }: Broken): Fact {
   return { about: id, words };
 }
 
-function ending(what: string, { words }: EarlyEnd): readonly Fact[] {
-  return [{ about: words, words: what + words }];
+function earlyEndFact({ words: reason }: EarlyEnd, say: (values: { reason: string }) => string): readonly Fact[] {
+  return factAbout(reason, say({ reason }));
 }
 
-function startingWith(start: string, [first, ...others]: readonly Fact[]): readonly Fact[] {
-  return first === undefined ? [] : [{ ...first, words: start + first.words }, ...others];
+function rewordFirst(facts: readonly Fact[], reword: (words: string) => string): readonly Fact[] {
+  return facts.map((fact, i) => (i === 0 ? { ...fact, words: reword(fact.words) } : fact));
 }
 
 function drillFacts(evidence: TargetEvidence): readonly Fact[] {
@@ -327,54 +309,40 @@ function drillFacts(evidence: TargetEvidence): readonly Fact[] {
 }
 
 function missingParts({ rounds }: TargetEvidence): readonly Fact[] {
-  const words = missingPartsWords(rounds);
-  return words === null ? [] : [{ about: 'parts', words }];
+  return factAbout('parts', missingPartsWords(rounds));
 }
 
-function failedRequests({ summary }: TargetEvidence): readonly Fact[] {
-  const words = failedWords(summary);
-  return words === null ? [] : [{ about: 'error-rate', words }];
-}
-
-/** `2 of 3 rounds ended early: …`, once for each reason. An interrupt is in the verdict. */
-function earlyEnds(rounds: TargetEvidence['rounds']): readonly Fact[] {
-  const ends = rounds.flatMap(({ earlyEnd }) => (earlyEnd?.reason === 'interrupted' ? [] : (earlyEnd?.words ?? [])));
-  return [...new Set(ends)].map((words) => {
-    const count = ends.filter((each) => each === words).length;
-    const who = rounds.length === 1 ? 'the load' : `${count} of ${formatCount(rounds.length, 'round')}`;
-    return { about: words, words: `${who} ended early: ${words}` };
+/** One fact for each reason. An interrupt is already in the verdict. */
+function earlyEnds({ rounds }: TargetEvidence): readonly Fact[] {
+  const reasons = endsOf(rounds).flatMap(({ reason, words }) => (reason === 'interrupted' ? [] : words));
+  const say = rounds.length === 1 ? text.incomplete.loadEnded : text.incomplete.roundsEnded;
+  return [...new Set(reasons)].map((reason) => {
+    const values = { reason, count: reasons.filter((each) => each === reason).length, rounds: rounds.length };
+    return { about: reason, words: say(values) };
   });
 }
 
-function allHold(count: number): string {
-  return count === 1 ? 'the threshold holds' : `all ${count} thresholds hold`;
+function keyMetrics({ summary: { achievedPerSec, offeredPerSec, latency, watch } }: TargetEvidence): string {
+  const { p99: p99Ms, max: maxMs } = latency.summary;
+  const eventP99Ms = watch?.latency.summary.p99 ?? null;
+  return [
+    ...(achievedPerSec === null ? [] : [text.thresholds.rate({ achievedPerSec, offeredPerSec })]),
+    ...(p99Ms === null || maxMs === null ? [] : [text.thresholds.latency({ p99Ms, maxMs })]),
+    ...(eventP99Ms === null ? [] : [text.thresholds.eventLatency({ p99Ms: eventP99Ms })]),
+  ].join(', ');
 }
 
-/** `14,998/s of 15,000/s offered, p99 3.2 ms, slowest 41 ms` */
-function measured({ summary }: TargetEvidence): string {
-  const { p99, max } = summary.latency.summary;
-  const rate = summary.achievedPerSec === null ? [] : [formatPerSecond(summary.achievedPerSec)];
-  if (summary.offeredPerSec !== null) rate.push(`of ${formatPerSecond(summary.offeredPerSec)} offered`);
-  const latency =
-    p99 === null || max === null ? [] : [`p99 ${formatDurationMs(p99)}, slowest ${formatDurationMs(max)}`];
-  const eventP99 = summary.watch?.latency.summary.p99 ?? null;
-  const events = eventP99 === null ? [] : [`event p99 ${formatDurationMs(eventP99)}`];
-  return [rate.join(' '), ...latency, ...events].filter((part) => part !== '').join(', ');
-}
-
-/** Rounds that never ran: `1 of 3 rounds ran: etcd did not start: exit code 1`. */
+/** Rounds that never ran. */
 function lostRounds(evidence: TargetEvidence): readonly Fact[] {
   const { rounds, roundsAsked } = evidence.summary;
   if (rounds >= roundsAsked) return [];
-  const ran = `${formatNumber(rounds)} of ${formatCount(roundsAsked, 'round')} ran`;
-  const words = [rounds === 0 ? 'nothing was measured' : ran, ...failureWords(evidence)].join(': ');
-  return [{ about: 'rounds', words }];
+  const values = { rounds, roundsAsked, reason: whyNoNextRound(evidence) };
+  return factAbout('rounds', text.incomplete[rounds === 0 ? 'nothingMeasured' : 'roundsRan'](values));
 }
 
-/** Why the next round did not begin. A round that has begun has its own reason. */
-function failureWords({ result: { failure }, rounds, target }: TargetEvidence): readonly string[] {
-  if (failure === null) return [];
-  if (failure.target !== target.name) return [`${failure.target}: ${failure.words}`];
-  const hadBegun = rounds.some(({ round }) => round === failure.round);
-  return hadBegun ? [] : [failure.words];
+/** A round that has begun has its own reason. */
+function whyNoNextRound({ result: { failure }, rounds, target }: TargetEvidence): string | null {
+  if (failure === null) return null;
+  if (failure.target !== target.name) return `${failure.target}: ${failure.words}`;
+  return rounds.some(({ round }) => round === failure.round) ? null : failure.words;
 }

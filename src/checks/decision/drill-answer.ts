@@ -1,14 +1,12 @@
-/**
- * What a drill has shown, in words: the answer to its own question, what each event cost, and whether the data are whole.
- */
-import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatList, formatNumber } from '../../base/figures.ts';
+/** The result of a drill: the answer to its own question, the impact of each event, and whether the data is intact. */
+import { sum } from '../../base/sum.ts';
 import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { failedByEvent, hungByEvent } from '../../bench/result/failed-by-event.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
 import { drillsOf, equalWords, total } from '../run/drill-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
+import { text } from '../../troubles/text/drill.gen.ts';
 
 type Drilled = Pick<RunEvidence, 'rounds' | 'summary' | 'workload'>;
 
@@ -18,11 +16,7 @@ const stopMsMin = 500;
 const slowerMin = 2;
 const slowerMsMin = 2;
 
-/**
- * `writes stopped for up to 2.65 s, and requests hung for up to 5.22 s`, `killing the leader stopped writes for 1.42 s, and 61
- * requests failed`, `compacting the keys did no harm`, `no acknowledged write is lost`, `all members caught up within 31 ms`;
- * empty without a drill.
- */
+/** Empty without a drill. */
 export function drillWords(evidence: Drilled): readonly string[] {
   const drills = drillsOf(evidence.rounds);
   if (drills.length === 0) return [];
@@ -30,71 +24,49 @@ export function drillWords(evidence: Drilled): readonly string[] {
   const equal = equalWords(drills);
   const effects = effectsOf(evidence);
   return [
-    ...answerWords(evidence, [...effects.values()]),
-    ...costWords(effects),
-    ...(lost === 0 && checked === acknowledged ? ['no acknowledged write is lost'] : []),
-    ...(equal === null ? [] : [`all members caught up within ${equal}`]),
+    ...overallImpact(evidence, [...effects.values()]),
+    ...impactOfEvents(effects),
+    ...(lost === 0 && checked === acknowledged ? [text.noWriteLost] : []),
+    ...(equal === null ? [] : [text.caughtUp({ time: equal })]),
   ];
 }
 
-/** The answer to the question of the drill, and what all events cost. None if that is in the words of the only event. */
-function answerWords(evidence: Drilled, effects: readonly Effect[]): readonly string[] {
-  const notice = noticeWords(evidence, effects);
-  if (notice !== null) return [notice];
-  const sides = sidesWords(evidence);
-  const stops = effects.filter(({ stoppedMs }) => stoppedMs >= stopMsMin);
-  return [...(sides === null ? [] : [sides]), ...(sides !== null || stops.length > 1 ? worstWords(effects) : [])];
+/** Null below `minMs`, so that a template leaves the value out. */
+function atLeast(minMs: number, ms: number): number | null {
+  return ms < minMs ? null : ms;
 }
 
-/** `writes stopped for up to 2.65 s, and requests hung for up to 5.22 s`; empty if neither did. */
-function worstWords(effects: readonly Effect[]): readonly string[] {
-  const stoppedMs = Math.max(0, ...effects.map((effect) => effect.stoppedMs));
-  const hungMs = Math.max(0, ...effects.map((effect) => effect.hungMs));
-  const words = [
-    ...(stoppedMs < stopMsMin ? [] : [`writes stopped for up to ${formatDurationMs(stoppedMs)}`]),
-    ...(hungMs < stopMsMin ? [] : [`requests hung for up to ${formatDurationMs(hungMs)}`]),
-  ];
-  return words.length === 0 ? [] : [words.join(', and ')];
+/** The answer to the question of the drill, and the worst impact of all events. Empty if one event's sentence has it all. */
+function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly string[] {
+  const { summary, workload } = evidence;
+  const worst = (of: 'stoppedMs' | 'hungMs') => atLeast(stopMsMin, Math.max(0, ...effects.map((effect) => effect[of])));
+  const [stoppedMs, hungMs, maxMs] = [worst('stoppedMs'), worst('hungMs'), summary.latency.summary.max];
+  if (workload.events.some(({ member }) => member === 'each') && maxMs !== null) {
+    const impact = summary.errors > 0 ? 'errors' : maxMs < stopMsMin ? 'unnoticed' : 'delays';
+    return [text.rollingRestart[impact]({ maxMs, stoppedMs })];
+  }
+  const sides = describePartition(evidence);
+  if (sides.length === 0 && effects.filter((effect) => effect.stoppedMs >= stopMsMin).length < 2) return [];
+  if (stoppedMs !== null) return [...sides, text.writesStopped({ stoppedMs, hungMs })];
+  return hungMs === null ? sides : [...sides, text.requestsHung({ hungMs })];
 }
 
-/** Whether a client notices that one member after another is away, as in an upgrade. */
-function noticeWords({ summary, workload }: Drilled, effects: readonly Effect[]): string | null {
-  const { max } = summary.latency.summary;
-  if (!workload.events.some(({ member }) => member === 'each') || max === null) return null;
-  const longest = formatDurationMs(max);
-  const stoppedMs = Math.max(0, ...effects.map((effect) => effect.stoppedMs));
-  const stop = stoppedMs < stopMsMin ? '' : `, writes stop for up to ${formatDurationMs(stoppedMs)}`;
-  if (summary.errors > 0) return `clients notice it: requests fail${stop}, and the slowest takes ${longest}`;
-  return max < stopMsMin
-    ? `clients do not notice it: no request fails, and the slowest takes ${longest}`
-    : `clients see no error${stop}, but wait for up to ${longest}`;
-}
-
-/** After a cut, answers that were under way still arrive for this time. */
-const underWayMs = 1_000;
+/** After a partition begins, responses in flight still arrive for this long. */
+const inFlightMs = 1_000;
 const secondMs = 1_000;
 
-/** Whether both sides took writes while a member was cut off. Null for a single link, because all may go on then. */
-function sidesWords({ rounds, workload }: Drilled): string | null {
-  if (workload.events.some(({ action, to }) => action === 'cut' && to !== undefined)) return null;
+/** Which sides of a partition accepted writes. Empty if a single link was cut, because all members may continue then. */
+function describePartition({ rounds, workload }: Drilled): readonly string[] {
+  if (workload.events.some(({ action, to }) => action === 'cut' && to !== undefined)) return [];
   const cuts = rounds.flatMap((round) =>
-    (round.drill?.events ?? []).flatMap((event) => {
-      return event.action === 'cut' && event.endpoint !== null && event.error === null
-        ? measuredPhases(round).map((phase) => ({ role: event.role, ...writesDuring(phase, event) }))
-        : [];
-    }),
+    (round.drill?.events ?? [])
+      .filter(({ action, endpoint, error }) => action === 'cut' && endpoint !== null && error === null)
+      .flatMap((event) => measuredPhases(round).map((phase) => ({ role: event.role, ...writesDuring(phase, event) }))),
   );
-  if (cuts.length === 0 || rounds.some((round) => !measuredPhases(round).every(onlyWrites))) return null;
-  const inside = cuts.reduce((sum, cut) => sum + cut.inside, 0);
-  const outside = cuts.reduce((sum, cut) => sum + cut.outside, 0);
-  const member = cuts[0]!.role ?? 'member';
-  if (inside > 0 && outside > 0) {
-    return `both sides took writes: ${formatNumber(inside)} the ${member} that was cut off, ${formatNumber(outside)} the others`;
-  }
-  if (inside === 0 && outside === 0) return `neither side took writes while the ${member} was cut off`;
-  const [taker, other] =
-    inside > 0 ? [`the ${member} that was cut off`, 'the others'] : ['the others', `the ${member}`];
-  return `only one side took writes: ${taker} ${formatNumber(inside + outside)}, ${other} none`;
+  if (cuts.length === 0 || rounds.some((round) => !measuredPhases(round).every(onlyWrites))) return [];
+  const [inside, outside] = [sum(cuts, (cut) => cut.inside), sum(cuts, (cut) => cut.outside)];
+  const writers = inside > 0 ? (outside > 0 ? 'both' : 'onlyInside') : outside > 0 ? 'onlyOutside' : 'neither';
+  return [text.partition[writers]({ inside, outside, role: cuts[0]!.role ?? 'member' })];
 }
 
 function onlyWrites({ operations }: PhaseResult): boolean {
@@ -110,7 +82,7 @@ function writesDuring(
   for (const member of members) {
     for (const [second, count] of member.completed.entries()) {
       const atMs = offsetMs + second * secondMs;
-      if (atMs < fromMs + underWayMs || atMs + secondMs > (toMs ?? Infinity)) continue;
+      if (atMs < fromMs + inFlightMs || atMs + secondMs > (toMs ?? Infinity)) continue;
       sums[member.endpoint === endpoint ? 'inside' : 'outside'] += count;
     }
   }
@@ -130,31 +102,25 @@ interface Effect {
 /** While there was no stop, a shorter wait may have had another reason. */
 const hungMsMin = 1_000;
 
-function costWords(effects: ReadonlyMap<string, Effect>): readonly string[] {
+function impactOfEvents(effects: ReadonlyMap<string, Effect>): readonly string[] {
   const harmless: string[] = [];
-  const words = [...effects].flatMap(([doing, effect]) => {
-    const { stoppedMs, hungMs, failed, p50Ms, quietMs } = effect;
-    const failures = `${failed === 0 ? 'no request' : formatCount(failed, 'request')} failed`;
-    const hung = `requests hung for up to ${formatDurationMs(hungMs)}`;
-    if (stoppedMs >= stopMsMin) {
-      const stopped = `${doing} stopped writes for ${formatDurationMs(stoppedMs)}`;
-      return `${stopped}${hungMs < stopMsMin ? '' : `, ${hung}`}, and ${failures}`;
-    }
+  const words = [...effects].flatMap(([doing, { stoppedMs, hungMs, failed, p50Ms, quietMs }]) => {
+    const failures = failed === 0 ? text.event.noFailures : text.event.failures({ failed });
+    if (stoppedMs >= stopMsMin)
+      return text.event.stoppedWrites({ doing, stoppedMs, hungMs: atLeast(stopMsMin, hungMs), failures });
     const known = p50Ms !== null && quietMs !== null;
-    const costs = [...(hungMs < hungMsMin ? [] : [hung]), ...(failed === 0 ? [] : [failures])];
-    if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin)) {
-      const raised = `${doing} raised the median latency from ${formatDurationMs(quietMs)} to ${formatDurationMs(p50Ms)}`;
-      return [raised, ...costs].join(', and ');
-    }
-    if (costs.length > 0) return `${costs.join(', and ')} after ${doing}`;
-    if (!known) return `${doing} did not stop writes`;
+    const impact = [...(hungMs < hungMsMin ? [] : [text.requestsHung({ hungMs })]), ...(failed ? [failures] : [])];
+    if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin))
+      return text.event.raisedLatency({ doing, quietMs, p50Ms, impact });
+    if (impact.length > 0) return text.event.impact({ doing, impact });
+    if (!known) return text.event.writesContinued({ doing });
     harmless.push(doing);
     return [];
   });
-  return harmless.length === 0 ? words : [...words, `${formatList(harmless)} did no harm`];
+  return harmless.length === 0 ? words : [...words, text.event.harmless({ events: harmless })];
 }
 
-/** The worst effect of each kind of event, by its words. Failed requests are added up. What went wrong has shown nothing. */
+/** The worst effect of each kind of event, by its label. Failed requests are summed. Events with an error are ignored. */
 function effectsOf({ rounds, workload }: Drilled): ReadonlyMap<string, Effect> {
   const effects = new Map<string, Effect>();
   for (const round of rounds) {

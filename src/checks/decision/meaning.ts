@@ -11,29 +11,31 @@ import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
 import { closeThresholds, requiredRate } from '../run/thresholds.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
 
-/** `etcd 3.4.23 on this machine`. Only a server that bench has started is known to be an etcd. */
-export function testedWords({ target, summary }: TargetEvidence): string {
-  const { version } = summary.server;
-  switch (target.kind) {
-    case 'embedded':
-      return "quorumbench's own node on this machine";
-    case 'etcd':
-      return `etcd ${version === null ? '' : `${version} `}on this machine`;
-    case 'endpoints':
-      // The report shows all endpoints elsewhere.
-      return target.endpoints.length > 1
-        ? `the cluster (${target.endpoints.length} endpoints)`
-        : `the server at ${target.name}`;
-  }
+/** `etcd 3.4.23 on this host`. */
+export function testedWords(evidence: TargetEvidence): string {
+  return text.server.tested(serverOf(evidence));
 }
 
-/** The disk of the data, the machines of the load, and whether the server was on one of them. */
+/** Only a server that bench has started is known to be an etcd. The report lists all endpoints elsewhere. */
+function serverOf({ target, summary }: TargetEvidence): { readonly server: string; readonly isLocal: boolean } {
+  const { kind, name, endpoints } = target;
+  if (kind === 'embedded') return { server: text.server.builtIn, isLocal: true };
+  if (kind === 'etcd') return { server: text.server.etcd({ version: summary.server.version }), isLocal: true };
+  const count = endpoints.length;
+  return {
+    server: count > 1 ? text.server.cluster({ endpoints: count }) : text.server.endpoint({ name }),
+    isLocal: false,
+  };
+}
+
+/** The disk of the data, the hosts that sent the load, and whether the server was on one of them. */
 export function whereOf({ target, rounds }: TargetEvidence): readonly string[] {
   const storage = storageWords(target);
   return [
-    ...(storage === null ? [] : [`data on ${storage}`]),
-    ...(volatileStorage(target) === null ? [] : ['which says nothing about a disk']),
+    ...(storage === null ? [] : [text.server.storage({ storage })]),
+    ...(volatileStorage(target) === null ? [] : [text.server.volatileStorage]),
     ...machineWords(rounds, target.sharesHost),
   ];
 }
@@ -42,70 +44,38 @@ export function whereOf({ target, rounds }: TargetEvidence): readonly string[] {
 export function meaningOf(verdict: VerdictWord, evidence: TargetEvidence): string {
   const ofUpgrade = upgradeMeaning(verdict, evidence);
   if (ofUpgrade !== null) return ofUpgrade;
-  const tested = testedWords(evidence);
-  const isDrill = evidence.workload.events.length > 0;
-  const isClose = closeThresholds(evidence.thresholds, evidence.summary).length > 0;
-  switch (verdict) {
-    case 'PASS':
-      if (isDrill) return `${tested} survives this drill${isClose ? ', but only just' : ''}`;
-      if (evidence.summary.errors > 0) return `${tested} keeps within the thresholds, but some requests failed`;
-      return `${tested} carries this load${isClose ? ', but only just' : ''}`;
-    case 'MEASURED':
-      return `${tested}; this workload sets no thresholds to pass or fail`;
-    case 'FAIL':
-      return `${tested} does not ${isDrill ? 'survive this drill' : 'carry this load'}`;
-    case 'INVALID':
-      return `the generator or its machine disturbed this run: it says nothing about ${tested}`;
-    case 'INCONCLUSIVE':
-      return `this run does not show whether ${tested} ${isDrill ? 'survives the drill' : 'carries the load'}`;
-    case 'INTERRUPTED':
-      return 'this run was stopped before its end';
-    case 'CLEANUP FAILED':
-      return `keys of this run may be left in ${tested}`;
-  }
+  const { workload, thresholds, summary } = evidence;
+  const isClose = closeThresholds(thresholds, summary).length > 0;
+  const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
+  if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
+    return text.drill[verdict](values);
+  if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
+  return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict](values);
 }
 
 /** The sentence for several targets. The worst verdict decides. */
 export function meaningOfAll(verdict: VerdictWord, targets: readonly { readonly verdict: VerdictWord }[]): string {
-  return verdict === 'FAIL' && targets.every((target) => target.verdict === 'FAIL')
-    ? 'no target carries this load'
-    : ofSeveral[verdict];
+  const allFailed = verdict === 'FAIL' && targets.every((target) => target.verdict === 'FAIL');
+  return allFailed ? text.allFailed : text.several[verdict];
 }
-
-const ofSeveral: Readonly<Record<VerdictWord, string>> = {
-  PASS: 'every target carries this load',
-  MEASURED: 'this workload sets no thresholds to pass or fail',
-  FAIL: 'not every target carries this load',
-  INVALID: 'the generator or its machine disturbed this run',
-  INCONCLUSIVE: 'this run does not show whether every target carries the load',
-  INTERRUPTED: 'this run was stopped before its end',
-  'CLEANUP FAILED': 'keys of this run may be left',
-};
 
 /** None for verdicts that say nothing about the target. */
 export function notesOf(verdict: VerdictWord, evidence: TargetEvidence): readonly string[] {
   if (evidence.rounds.some(({ upgrade }) => upgrade !== undefined)) return upgradeNotes(evidence);
+  const { target, result, checked } = evidence;
   const notes: string[] = [];
-  // A search says itself how sure it is.
-  const isPlain = evidence.target.variant === undefined && evidence.result.search === undefined;
-  if (verdict === 'PASS' && isPlain && evidence.checked.some(isSlowdown)) {
-    notes.push('you can rely on this PASS: what the warnings name makes a server slower, never faster');
-  }
-  const etcdBeside = evidence.result.targets.some(({ kind }) => kind === 'etcd');
-  if (evidence.target.kind === 'embedded' && !etcdBeside) notes.push(...aboutEtcd(verdict));
+  // A search reports its own confidence.
+  const isPlain = target.variant === undefined && result.search === undefined;
+  if (verdict === 'PASS' && isPlain && checked.some(isSlowdown)) notes.push(text.notes.reliablePass);
+  if (target.kind !== 'embedded' || result.targets.some(({ kind }) => kind === 'etcd')) return notes;
+  if (verdict === 'PASS') notes.push(text.notes.etcdMayFail, text.notes.testEtcd);
+  if (verdict === 'FAIL' || verdict === 'MEASURED') notes.push(text.notes.notEtcd, text.notes.testEtcd);
   return notes;
 }
 
 /** Whether the problem can only have made the figures worse. True for all warnings except failed and missing requests. */
 export function isSlowdown({ id, status }: Finding): boolean {
   return status === 'warn' && id !== 'errors' && id !== 'parts';
-}
-
-/** What a result of `bench node` says about etcd. */
-function aboutEtcd(verdict: VerdictWord): readonly string[] {
-  const remedy = 'add --target etcd to test it';
-  if (verdict === 'PASS') return ['this does not mean that etcd passes: etcd needs more CPU', remedy];
-  return verdict === 'FAIL' || verdict === 'MEASURED' ? ['this was not etcd: etcd needs more CPU', remedy] : [];
 }
 
 const slowestSecondsMax = 0.5;

@@ -3,7 +3,7 @@ import { shellLine, withFlag, withoutFlag } from '../../base/shell-line.ts';
 import { etcdctlCommand, removalCommand } from '../../bench/guards/cleanup.ts';
 import type { Phase, Workload } from '../../bench/workload/workload.ts';
 import type { RunCause, VerdictWord } from '../verdict.ts';
-import { brokenOffBy, isUnclean, tokenEnded, type TargetEvidence } from './decision.ts';
+import { brokenOffBy, isUnclean, tokenExpired, type TargetEvidence } from './decision.ts';
 import { isLoadOfCheckPerf } from './meaning.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { failsRate } from '../run/thresholds.ts';
@@ -27,11 +27,8 @@ export function nextCommand(
   const unclean = verdict === 'INTERRUPTED' || verdict === 'CLEANUP FAILED';
   if (evidence.result.failure !== null && !unclean) return null; // another load would fail for the same reason
   if (evidence.result.workloadFile === '-') return removeKeys(evidence); // the workload came from standard input, and is gone
-  if (
-    evidence.rounds.some(({ upgrade }) => upgrade !== undefined) &&
-    verdict !== 'INTERRUPTED' &&
-    verdict !== 'INVALID'
-  )
+  const isRehearsal = evidence.rounds.some(({ upgrade }) => upgrade !== undefined);
+  if (isRehearsal && verdict !== 'INTERRUPTED' && verdict !== 'INVALID')
     return afterRehearsal(evidence, causes[0]?.id ?? '');
   switch (verdict) {
     case 'PASS':
@@ -51,10 +48,10 @@ export function nextCommand(
   }
 }
 
-/** The troubles of entries in the log, which a raft snapshot leaves behind. */
+/** Problems caused by old Raft log entries, which a Raft snapshot makes obsolete. */
 const ofOldEntries: readonly string[] = ['reverted-learners', 'old-api-entry', 'old-entry'];
 
-/** The rehearsal of the way out, if bench can do that. */
+/** Rehearses the workaround, if bench can. */
 function afterRehearsal({ result: { command }, rounds }: TargetEvidence, cause: string): string | null {
   const canHelp = ofOldEntries.includes(cause) && rounds[0]?.upgrade?.data !== 'one-copy';
   return canHelp && !command.includes('--raft-snapshot') ? shellLine([...command, '--raft-snapshot']) : null;
@@ -66,7 +63,7 @@ function moreRounds({ result: { command, targets } }: TargetEvidence, rounds: nu
   return isOurs ? shellLine(withFlag(command, '--rounds', String(rounds))) : null;
 }
 
-/** How much more it carries, of the first parameter. Not for a user's own cluster, where bench does not suggest more load. */
+/** Searches for the limit of the first parameter. Not for a user's own cluster, where bench does not suggest more load. */
 function searchCommand({ result, target, workload, rounds }: TargetEvidence): string | null {
   const [parameter] = Object.keys(workload.parameters ?? {});
   const isPlain = result.targets.length === 1 && workload.events.length === 0 && target.variant === undefined;
@@ -125,7 +122,7 @@ function afterInvalid(evidence: TargetEvidence): string | null {
 /** A longer run, with enough samples for all percentiles. Null if the run ended early, because it would again. */
 function longer(evidence: TargetEvidence): string | null {
   const { thresholds, summary, result, rounds, workload } = evidence;
-  if (tokenEnded(evidence) || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
+  if (tokenExpired(evidence) || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
   const missing = Math.max(0, ...thresholds.map((threshold) => threshold.samplesMissing));
   if (result.search?.endedBy !== undefined || missing === 0 || summary.completed === 0)
     return shellLine(result.command);

@@ -4,8 +4,10 @@ import { formatNumber } from '../../base/figures.ts';
 import type { Table } from '../answer.ts';
 import { stageWords, upgradeOf } from '../run/upgrade-checks.ts';
 import type { TargetEvidence } from './decision.ts';
+import { text } from '../../troubles/text/drill.gen.ts';
 
 const unknown = '–';
+const words = text.upgrade.stages;
 
 /** Undefined without a rehearsal. */
 export function stageTable(evidence: TargetEvidence): Table | undefined {
@@ -16,12 +18,12 @@ export function stageTable(evidence: TargetEvidence): Table | undefined {
     const times = [toMs === null ? null : toMs - fromMs, writesStoppedMs, hungMs];
     return [
       stageWords(stage),
-      toMs !== null ? 'works' : fault === undefined || fault.kind === 'stuck' ? 'not finished' : 'fails',
+      toMs !== null ? words.works : fault === undefined || fault.kind === 'stuck' ? words.unfinished : words.fails,
       ...times.map((ms) => (ms === null ? unknown : formatDurationMs(ms))),
       stage.restarts === 0 ? unknown : formatNumber(stage.failedRequests),
     ];
   });
   const first = evidence.result.targets.length === 1 ? 'stage' : evidence.target.name;
-  const columns = [first, 'result', 'took', 'writes stopped', 'slowest', 'errors'];
-  return { kind: 'table', title: 'Stages', of: 'results', columns, rows, minor: ['took', 'slowest'] };
+  const columns = [first, 'result', 'took', words.writesStopped, 'slowest', 'errors'];
+  return { kind: 'table', title: words.title, of: 'results', columns, rows, minor: ['took', 'slowest'] };
 }

@@ -1,0 +1,69 @@
+# The result of --search. A full run lasts as long as the workload; a trial is shorter. src/troubles/template.ts describes the syntax.
+table:
+  rates: Rates tested
+  values: Values tested
+  lead: 'Short trials narrow the range, and full runs decide. The metrics below are from {hasPassed|the highest full run that passed|the last run}.'
+  unthrottled: unthrottled
+  fullRun: '{name}, full run'
+  repeated: '{name}, repeated'
+  meetsGoal: meets the goal
+  met: met
+rate:
+  sustains: '{tested} sustains {isLeast|at least |}{rate} with a p99 of up to {goalMs}[ (p99 {p99} in the full run)]'
+  noneFound: 'No rate was found at which {tested} keeps its p99 below {goalMs} for a full run; the last rate tested was {rate}[ (p99 {p99})]'
+  unknown: an unknown rate
+  maximum: 'unthrottled throughput is {achievedPerSec}'
+littleHeadroom: 'little headroom ({thresholds}): plan for half of this rate'
+parameter:
+  sustains: '{tested} sustains {isLeast|at least |}{value}[, with a p99 of {p99Ms}]'
+  noneFound: '{tested} does not sustain {value}, the lowest value tested[ (p99 {p99Ms})]'
+  thisLoad: this load
+  multiple: '{value} times this load'
+  unit: '{value}: {parts}[; another {fixedRate} requests per second do not depend on {name}]'
+  requests: '{rate} requests per second'
+  keys: '{keys} keys totalling up to {sizeBytes}'
+headline:
+  rateFound: '{rate}: yes, sustained for {length}'
+  noRate: No rate was sustained
+  noResult: 'No result: {reason}'
+  withHeadroom: '{asked}: yes, and {times} times that load was sustained for {length}'
+  noHeadroom: '{asked}: yes, sustained for {length}, but no headroom was shown'
+  lessThanAsked: '{asked}: {isNo|no|not sure}; {reason}'
+  lower: '{value} was sustained for {length}'
+  noFullRun: no full run passed
+  failedOtherwise: a full run met its thresholds, but failed for another reason
+  inconclusive: the search was inconclusive
+  minutes: '{minutes} {minutes|minute|minutes}'
+range:
+  passed: 'a full run passed at {value}'
+  onlyTrials: 'short trials passed up to {value}, which is not conclusive'
+  failed: '{isFull|a full run|a short trial} failed at {value}'
+  disturbed: '{isFull|a full run|a short trial} failed at {value}[ while {contention}], so that load may pass on an idle host'
+  notTried: 'higher loads were not tested: {reason}'
+  none: no run finished
+fullRun:
+  metrics: '{latency}[, {errorShare} failed], {achievedPerSec} served'
+  noResponse: no response
+  disturbed: '{metrics}[, while {contention}]'
+limit: '{value} fails[ ({broken})]; the bottleneck is {bottleneck}'
+repeatWhenIdle: for a more reliable result, repeat the search on an otherwise idle host
+usage:
+  cpu: 'CPU {cpuShare} busy'
+  fsync: 'WAL fsync p99 {fsyncMs}'
+  commit: 'backend commit p99 {commitMs}'
+  roundTrip: 'round trip {roundTripMs}'
+bottleneck:
+  generator: 'bench itself, which sent requests late: the server may sustain more'
+  cpu: 'the CPU: {cpuShare} busy'
+  disk: 'the disk[: {metrics}]'
+  network: 'the peer network: round trip {roundTripMs}'
+  singleCore: the single core that the built-in server uses
+  unknown: 'inside the cluster: no resource was saturated[ ({metrics})]'
+help:
+  generator: send the load from a separate host, with --endpoints
+  generatorCpu: 'the saturated CPU is on the host that runs bench: send the load from a larger host'
+  cpu: 'add cores, or give each member its own host: in this run, the members and bench share one'
+  disk: give each member a dedicated disk with lower fsync latency
+  network: reduce the network latency between the members
+  singleCore: use a faster core, or --target etcd, which uses several cores
+  unknown: 'these metrics do not show which hardware would help: run that load without --search to see when requests wait'

@@ -1,0 +1,91 @@
+# The verdict of a run, and the facts that decide it. src/troubles/template.ts describes the syntax.
+server:
+  builtIn: the built-in server
+  etcd: 'etcd[ {version}]'
+  cluster: 'the cluster ({endpoints} endpoints)'
+  endpoint: 'the server at {name}'
+  tested: '{server}{isLocal| on this host|}'
+  storage: 'data on {storage}'
+  volatileStorage: so no disk was tested
+  label: '{label} is --target {target}'
+# The headline for one target, by verdict.
+load:
+  PASS: '{server} sustains workload {workload}{isLocal| on this host|}{isClose|, with little headroom|}'
+  MEASURED: '{tested} was measured; workload {workload} has no thresholds to pass or fail'
+  FAIL: '{server} does not sustain workload {workload}{isLocal| on this host|}'
+  INVALID: 'the load generator or its host distorted this run, so the result says nothing about {tested}'
+  INCONCLUSIVE: 'this run does not show whether {server} sustains workload {workload}{isLocal| on this host|}'
+  INTERRUPTED: this run was interrupted
+  CLEANUP FAILED: 'keys written by this run may remain in {tested}'
+drill:
+  PASS: '{tested} survives this drill{isClose|, with little headroom|}'
+  FAIL: '{tested} does not survive this drill'
+  INCONCLUSIVE: 'this run does not show whether {tested} survives the drill'
+passedWithErrors: '{tested} meets the thresholds, but some requests failed'
+# The headline for several targets, by the worst verdict.
+several:
+  PASS: every target sustains this workload
+  MEASURED: this workload has no thresholds to pass or fail
+  FAIL: at least one target does not sustain this workload
+  INVALID: the load generator or its host distorted this run
+  INCONCLUSIVE: this run does not show whether every target sustains the workload
+  INTERRUPTED: this run was interrupted
+  CLEANUP FAILED: keys written by this run may remain
+allFailed: no target sustains this workload
+noTarget: no target was measured
+notes:
+  reliablePass: 'this PASS is valid despite the warnings: the conditions they report can only slow a server down'
+  etcdMayFail: 'etcd itself may still fail: it needs more CPU than the built-in server'
+  notEtcd: this run did not test etcd, which needs more CPU than the built-in server
+  testEtcd: add --target etcd to test etcd
+because: 'because {cause}'
+during: 'while {condition}'
+interrupted:
+  by: 'interrupted by {signal}'
+  lastRound: the last round of this target did not finish
+cleanup:
+  done: all keys written by the run were deleted
+  keysLeft: '{keysLeft} {keysLeft|key remains|keys remain} under {prefix}[ ({error})]'
+  unknown: 'keys may remain under {prefix}[ ({error})]'
+  loadVerdict: 'result of the load: {verdict}, {fact}'
+incomplete:
+  serverExited: '{reason} during the load'
+  nothingMeasured: 'nothing was measured[: {reason}]'
+  loadEnded: 'the load stopped early: {reason}'
+  roundsEnded: '{count} of {rounds} rounds stopped early: {reason}'
+  roundsRan: '{rounds} of {roundsAsked} rounds ran[: {reason}]'
+  drillError: 'the drill hit an error while {doing}: {error}'
+  tokenExpired: the auth token of --user expired during the load, or a server restart invalidated it
+search:
+  aborted: the search was aborted
+  abortedRemedy: Stop the other processes on this host, then repeat the search.
+  endedEarly: 'the search stopped early: {reason}'
+  onlyTrialsPassed: short trials passed, but no full run did
+thresholds:
+  oneMet: 'the threshold is met: {metrics}'
+  allMet: 'all {count} thresholds are met: {metrics}'
+  rate: '{achievedPerSec}[ of {offeredPerSec} offered]'
+  latency: 'p99 {p99Ms}, slowest {maxMs}'
+  eventLatency: 'event p99 {p99Ms}'
+  littleHeadroom: 'little headroom: {threshold}'
+  onlyRateMet: 'throughput met its threshold ({achievedPerSec}), but {fact}'
+  excused: '{threshold}, but the load generator or its host may be the cause'
+  withoutDelay: "{evidence}[; {withoutDelay} without the generator's delay]"
+blame:
+  sentLate: 'requests were sent {lateness}, so the target may not be at fault'
+  onlySentLate: 'the only cause is that requests were sent late: without that delay, {failed|the threshold is|these thresholds are} met'
+  eventsReadLate: bench lacked the CPU time to read watch events promptly, so the target may not be at fault
+  eventsUnread: '{missing}, but bench lacked the CPU time to read them'
+  mayBeMet: '{failed|the threshold|these thresholds} may be met in an undisturbed run'
+  meanwhile: 'at the same time, {cause}'
+# Why a failed load is repeated, and how the repeat went.
+repeat:
+  briefProblem: 'all slow or failed requests fell within {badSeconds} of {allSeconds} seconds'
+  fewSeconds: all slow or failed requests fell within a few seconds
+  slowWhile: 'requests were too slow while {contention}'
+  generatorLate: the load generator was late
+  first: 'in the first attempt, {reason}'
+  passed: the load was repeated, and met all thresholds
+  undisturbed: the load was repeated without disturbance
+  notPassed: the load was repeated, and did not pass either
+  transientCause: No action is needed for this cause, because it did not recur in the repeat.
