@@ -28,7 +28,7 @@ import {
   wasRepeated,
   dropAdviceForTransientCauses,
 } from './decision/bad-moment.ts';
-import { stageTable } from './decision/upgrade-stages.ts';
+import { stageTable } from './decision/upgrade-answer.ts';
 import { decide, type TargetEvidence } from './decision/decision.ts';
 import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from './run/index.ts';
 import { loadOfParts } from './run/parts-check.ts';

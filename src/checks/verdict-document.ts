@@ -38,10 +38,11 @@ interface CauseDocument extends Omit<RunCause, 'members' | 'shares' | 'explains'
 
 export function verdictDocument(run: RunVerdict): VerdictDocument {
   const { verdict, meaning, exitCode, recommendation, remedy, next } = run;
+  const comparison = recommendation?.advice ?? sentence(run.comparison, '; ');
   return {
     ...{ formatVersion: 1, verdict, meaning, exitCode },
-    cause: causeOfRun(run),
-    comparison: comparisonOf(run),
+    cause: causeOfRun(run, comparison),
+    comparison,
     ...(recommendation !== null && { recommendation }),
     ...(remedy !== undefined && { remedy }),
     targets: run.targets.map(documentOfTarget),
@@ -73,12 +74,8 @@ function withDelay({ withoutDelay, evidence, ...finding }: ThresholdFinding): Fi
   return { ...finding, evidence: text.thresholds.withoutDelay({ evidence, withoutDelay }) };
 }
 
-function comparisonOf({ recommendation, comparison }: RunVerdict): string | null {
-  return recommendation?.advice ?? sentence(comparison, '; ');
-}
-
 /** With one target its cause. With several their comparison, and the causes of those that decided. */
-function causeOfRun(run: RunVerdict): string {
+function causeOfRun(run: RunVerdict, comparison: string | null): string {
   const [only, ...others] = run.targets;
   if (only === undefined) return text.noTarget;
   if (others.length === 0) return causeOf(only);
@@ -86,7 +83,7 @@ function causeOfRun(run: RunVerdict): string {
   const causes = (decisive.length === 0 ? run.targets : decisive).map(
     (target) => `${target.target}: ${causeOf(target)}`,
   );
-  return [comparisonOf(run), ...causes].filter((part) => part !== null).join('. ');
+  return [comparison, ...causes].filter((part) => part !== null).join('. ');
 }
 
 function sentence(facts: readonly string[], separator: string): string | null {

@@ -79,7 +79,7 @@ gate:
   moreErrors: '{name} is worse: {afterShare} of its requests failed instead of {beforeShare}'
   baselineFails: 'the baseline fails, so {name} cannot be compared with it'
   result: '{metric} {after} instead of {before}, {ratio}'
-  stoppedEarly: '{target} stopped early: {reason}'
+  endedEarly: '{target} ended early: {reason}'
   noPair: no pair was measured
   significant: 'the result is significant: this test is wrong in at most {percent} of 100 comparisons'
   generatorSaturated: 'bench was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate'

@@ -26,10 +26,10 @@ headline:
   rateFound: '{rate}: yes, sustained for {length}'
   noRate: No rate was sustained
   noResult: 'No result: {reason}'
-  withHeadroom: '{asked}: yes, and {times} times that load was sustained for {length}'
+  withHeadroom: '{asked}: yes, with headroom: {times} times as much was sustained for {length}'
   noHeadroom: '{asked}: yes, sustained for {length}, but no headroom was shown'
   lessThanAsked: '{asked}: {isNo|no|not sure}; {reason}'
-  lower: '{value} was sustained for {length}'
+  lower: 'the highest load sustained for {length} was {value}'
   noFullRun: no full run passed
   failedOtherwise: a full run met its thresholds, but failed for another reason
   inconclusive: the search was inconclusive
@@ -45,7 +45,7 @@ fullRun:
   metrics: '{latency}[, {errorShare} failed], {achievedPerSec} served'
   noResponse: no response
   disturbed: '{metrics}[, while {contention}]'
-limit: '{value} fails[ ({broken})]; the bottleneck is {bottleneck}'
+limit: 'the load fails at {value}[ ({broken})]; the bottleneck is {bottleneck}'
 repeatWhenIdle: for a more reliable result, repeat the search on an otherwise idle host
 usage:
   cpu: 'CPU {cpuShare} busy'

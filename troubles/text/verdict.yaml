@@ -51,15 +51,15 @@ cleanup:
 incomplete:
   serverExited: '{reason} during the load'
   nothingMeasured: 'nothing was measured[: {reason}]'
-  loadEnded: 'the load stopped early: {reason}'
-  roundsEnded: '{count} of {rounds} rounds stopped early: {reason}'
+  loadEnded: 'the load ended early: {reason}'
+  roundsEnded: '{count} of {rounds} rounds ended early: {reason}'
   roundsRan: '{rounds} of {roundsAsked} rounds ran[: {reason}]'
   drillError: 'the drill hit an error while {doing}: {error}'
   tokenExpired: the auth token of --user expired during the load, or a server restart invalidated it
 search:
   aborted: the search was aborted
   abortedRemedy: Stop the other processes on this host, then repeat the search.
-  endedEarly: 'the search stopped early: {reason}'
+  endedEarly: 'the search ended early: {reason}'
   onlyTrialsPassed: short trials passed, but no full run did
 thresholds:
   oneMet: 'the threshold is met: {metrics}'

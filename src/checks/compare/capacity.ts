@@ -4,7 +4,7 @@ import type { RateSearch } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Recommendation } from '../verdict.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
-import { formatP99, leadOf, probeRows, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { formatP99, probeTable, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
 import { text } from '../../troubles/text/search.gen.ts';
 
 export function capacityAdvice(search: RateSearch, summary: TargetSummary, target: SearchedTarget): Recommendation {
@@ -15,14 +15,11 @@ export function capacityAdvice(search: RateSearch, summary: TargetSummary, targe
     advice: adviceOf(search, summary, target) ?? sizing.headline,
     details: [...sizingDetails(sizing), ...maximum],
     title: text.table.rates,
-    lead: leadOf(search),
-    columns: ['served', 'p99', 'failed', text.table.meetsGoal],
-    rows: probeRows(search, ({ ratePerSec, p99Ms, holds }) => [
+    ...probeTable(search, text.table.meetsGoal, ({ ratePerSec, p99Ms, holds }) => [
       ratePerSec === null ? text.table.unthrottled : formatPerSecond(ratePerSec),
       p99Ms === null ? '–' : formatP99(p99Ms, search),
       holds ? 'yes' : 'no',
     ]),
-    tradeOff: null,
     sizing,
   };
 }

@@ -104,7 +104,7 @@ function bySpeed(paired: Paired & RunResult, ratio: RatioSoFar | null, before: S
     return { outcome: 'unclear', words: text.gate.outcome.unclear({ ...gate, result }), facts };
   };
   const ends = paired.rounds.flatMap(({ target, earlyEnd: end }) =>
-    end === null || end.reason === 'interrupted' ? [] : [text.gate.stoppedEarly({ target, reason: end.words })],
+    end === null || end.reason === 'interrupted' ? [] : [text.gate.endedEarly({ target, reason: end.words })],
   );
   if (ratio === null) return unclear(text.gate.noPair, ends);
   const { name: metric, format } = figureOf(paired.workload);

@@ -8,7 +8,7 @@ import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import { prefixesOf, type Workload } from '../../bench/workload/workload.ts';
 import type { Recommendation } from '../verdict.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
-import { leadOf, probeRows, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
+import { probeTable, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
 import { text } from '../../troubles/text/search.gen.ts';
 
 export type Parameter = NonNullable<RateSearch['parameter']>;
@@ -37,14 +37,11 @@ export function parameterAdvice(
     details: [...(hasResult && held !== null ? [sizing.headline] : []), ...sizingDetails(sizing)],
     title: text.table.values,
     of: parameter.name,
-    lead: leadOf(search),
-    columns: ['served', 'p99', 'failed', 'thresholds'],
-    rows: probeRows(search, ({ value = 0, p99Ms, broken = text.table.met }) => [
+    ...probeTable(search, 'thresholds', ({ value = 0, p99Ms, broken = text.table.met }) => [
       formatNumber(value),
       p99Ms === null ? '–' : formatDurationMs(p99Ms),
       broken,
     ]),
-    tradeOff: null,
     sizing,
   };
 }

@@ -53,8 +53,9 @@ function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
 function recommendFastest(figures: readonly VariantFigures[]): Recommendation {
   const [base] = figures as readonly [VariantFigures, ...VariantFigures[]];
   const closed = base.summary.model === 'closed';
-  const order = [...figures].sort((a, b) => (closed ? rateOf(b) - rateOf(a) : p99Of(a) - p99Of(b)));
-  const [best, second] = order as [VariantFigures, VariantFigures];
+  const rank = ({ summary }: VariantFigures): number =>
+    closed ? -(summary.achievedPerSec ?? 0) : (summary.latency.summary.p99 ?? Infinity);
+  const [best, second] = figures.toSorted((a, b) => rank(a) - rank(b)) as [VariantFigures, VariantFigures];
   const ratio = closed ? ratioOf(best.rates, second.rates) : ratioOf(best.p99s, second.p99s);
   const sure = ratio !== null && differs(ratio);
   const values = ratio && { ...ratioValues(ratio), other: second.variant, isPerRound: best.p99s.size > 1 };
@@ -69,14 +70,6 @@ function recommendFastest(figures: readonly VariantFigures[]): Recommendation {
     details: [...doubtSeparation(separated, best.rates.size), ...(values === null ? [] : [latency])],
     ...tableOf(figures, base, sure ? best : null),
   };
-}
-
-function rateOf({ summary }: VariantFigures): number {
-  return summary.achievedPerSec ?? 0;
-}
-
-function p99Of({ summary }: VariantFigures): number {
-  return summary.latency.summary.p99 ?? Infinity;
 }
 
 /** Recommends the smallest cluster that tolerates a member failure, or else the largest one, and reports the cost of more members. */

@@ -38,17 +38,14 @@ export function sizingDetails({ limit, range, help }: Sizing): readonly string[]
   return [limit, range, help].filter((words) => words !== null);
 }
 
-export function leadOf(search: RateSearch): string {
-  return text.table.lead({ hasPassed: carriedOf(search).held !== null });
-}
-
-/** A row for each probe. `describe` gives its name, its p99 and its result. */
-export function probeRows(
+/** The table of a search, with a row for each probe. `describe` gives its name, its p99 and the cell of `resultColumn`. */
+export function probeTable(
   search: RateSearch,
+  resultColumn: string,
   describe: (probe: Probe) => readonly [name: string, p99: string, result: string],
-): Recommendation['rows'] {
+): Pick<Recommendation, 'lead' | 'columns' | 'rows' | 'tradeOff'> {
   const { held } = carriedOf(search);
-  return search.probes.map((probe) => {
+  const rows = search.probes.map((probe) => {
     const [name, p99, result] = describe(probe);
     return {
       name: probe.confirms ? text.table.fullRun({ name }) : probe.again ? text.table.repeated({ name }) : name,
@@ -56,6 +53,8 @@ export function probeRows(
       cells: [formatPerSecond(probe.achievedPerSec), p99, formatShare(probe.errorFraction), result],
     };
   });
+  const lead = text.table.lead({ hasPassed: held !== null });
+  return { lead, columns: ['served', 'p99', 'failed', resultColumn], rows, tradeOff: null };
 }
 
 /** `99.97 ms` for a goal of 100 ms, so that the two never look equal. */

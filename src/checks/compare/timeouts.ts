@@ -19,7 +19,8 @@ const { timeouts: text, column } = variantText;
 export function recommendTimeouts(figures: readonly TimeoutFigures[]): Recommendation {
   const byLength = [...figures].sort((a, b) => a.timeoutMs - b.timeoutMs);
   const chosen = byLength.find((each) => whyNot(each) === null) ?? null;
-  const nearest = chosen ?? nearestOf(figures);
+  // Fewest spurious elections first, then the shortest heartbeat gap relative to the timeout.
+  const nearest = chosen ?? figures.toSorted((a, b) => a.needless - b.needless || silentShare(a) - silentShare(b))[0]!;
   const stability = describeStability(nearest);
   return {
     advice: chosen ? adviceFor(chosen) : text.none({ timeoutMs: nearest.timeoutMs, stability }),
@@ -33,7 +34,7 @@ export function recommendTimeouts(figures: readonly TimeoutFigures[]): Recommend
       chosen: each === chosen,
       cells: [
         formatDurationMs(each.heartbeatMs),
-        lossOf(each) === null ? '–' : formatDurationMs(lossOf(each)!),
+        each.lossesMs.length === 0 ? '–' : formatDurationMs(median(each.lossesMs)!),
         rangeOf(each) ?? '–',
         String(each.needless),
         formatGap(each),
@@ -51,17 +52,12 @@ function whyNot({ needless, silenceMs, confirmed, timeoutMs, roundTripMs }: Time
   return roundTripsMin * (roundTripMs ?? 0) > timeoutMs ? text.result.roundTrips : null;
 }
 
-/** The pair with the fewest spurious elections, then with the shortest silence in relation to the timeout. */
-function nearestOf(figures: readonly TimeoutFigures[]): TimeoutFigures {
-  return [...figures].sort((a, b) => a.needless - b.needless || silentShare(a) - silentShare(b))[0]!;
-}
-
 function adviceFor(chosen: TimeoutFigures): string {
   const { heartbeatMs, timeoutMs, lossesMs, isLocal } = chosen;
   const range = rangeOf(chosen);
   const trials = range === null ? text.oneTrial : text.trials({ range, trials: lossesMs.length });
   const flags = `--heartbeat-interval=${heartbeatMs} --election-timeout=${timeoutMs}`;
-  return text.use({ flags, isLocal, failoverMs: lossOf(chosen), trials });
+  return text.use({ flags, isLocal, failoverMs: median(lossesMs), trials });
 }
 
 function describeStability(figures: TimeoutFigures): readonly string[] {
@@ -87,10 +83,6 @@ function limitsOf(nearest: TimeoutFigures, all: readonly TimeoutFigures[]): read
   ];
 }
 
-function lossOf({ lossesMs }: TimeoutFigures): number | null {
-  return median(lossesMs);
-}
-
 function rangeOf({ lossesMs }: TimeoutFigures): string | null {
   return lossesMs.length < 2 ? null : text.range({ minMs: Math.min(...lossesMs), maxMs: Math.max(...lossesMs) });
 }
@@ -109,7 +101,7 @@ function tradeOffOf(figures: readonly TimeoutFigures[], chosen: TimeoutFigures |
   const quiet = figures.every(({ needless }) => needless === 0);
   const risk = (each: TimeoutFigures): number => (quiet ? 100 * silentShare(each) : each.needless);
   const points = figures.flatMap((each) => {
-    const x = lossOf(each);
+    const x = median(each.lossesMs);
     if (x === null) return [];
     const [low, high] = [Math.min(...each.lossesMs), Math.max(...each.lossesMs)];
     return [{ name: each.of.variant.name, chosen: each === chosen, x, low, high, y: risk(each) }];

@@ -260,7 +260,7 @@ function missingEvents(evidence: TargetEvidence): Decision | null {
   return decision('INCONCLUSIVE', [missing], { why: [text.during({ condition })] });
 }
 
-/** A round stopped early or never ran, parts of the load are missing, or a threshold has too few samples. */
+/** A round ended early or never ran, parts of the load are missing, or a threshold has too few samples. */
 function incomplete(evidence: TargetEvidence): Decision | null {
   if (brokenOffBy(evidence.rounds) !== null) return decision('INCONCLUSIVE', earlyEnds(evidence));
   const lost = lostRounds(evidence);

@@ -23,7 +23,9 @@ export function nextCommand(
   causes: readonly RunCause[],
   rounds: number | null,
 ): string | null {
-  const evidence = { ...named, result: { ...named.result, command: withoutFlag(named.result.command, '--name') } };
+  const command = withoutFlag(named.result.command, '--name');
+  const evidence = { ...named, result: { ...named.result, command } };
+  const isOurs = named.result.targets.every(({ kind }) => kind !== 'endpoints'); // never more load for a user's cluster
   const unclean = verdict === 'INTERRUPTED' || verdict === 'CLEANUP FAILED';
   if (evidence.result.failure !== null && !unclean) return null; // another load would fail for the same reason
   if (evidence.result.workloadFile === '-') return removeKeys(evidence); // the workload came from standard input, and is gone
@@ -33,7 +35,7 @@ export function nextCommand(
   switch (verdict) {
     case 'PASS':
     case 'MEASURED':
-      if (rounds !== null) return moreRounds(evidence, rounds);
+      if (rounds !== null) return isOurs ? shellLine(withFlag(command, '--rounds', String(rounds))) : null;
       return searchCommand(evidence) ?? otherWorkload(evidence, heavier[shippedLoad(evidence) ?? '']);
     case 'FAIL':
       return afterFail(evidence, causes[0]?.id ?? null);
@@ -42,7 +44,7 @@ export function nextCommand(
     case 'INCONCLUSIVE':
       return longer(evidence);
     case 'INTERRUPTED':
-      return removeKeys(evidence) ?? shellLine(evidence.result.command);
+      return removeKeys(evidence) ?? shellLine(command);
     case 'CLEANUP FAILED':
       return removeKeys(evidence);
   }
@@ -55,12 +57,6 @@ const ofOldEntries: readonly string[] = ['reverted-learners', 'old-api-entry', '
 function afterRehearsal({ result: { command }, rounds }: TargetEvidence, cause: string): string | null {
   const canHelp = ofOldEntries.includes(cause) && rounds[0]?.upgrade?.data !== 'one-copy';
   return canHelp && !command.includes('--raft-snapshot') ? shellLine([...command, '--raft-snapshot']) : null;
-}
-
-/** Not for a user's own cluster, where bench does not suggest more load. */
-function moreRounds({ result: { command, targets } }: TargetEvidence, rounds: number): string | null {
-  const isOurs = targets.every(({ kind }) => kind !== 'endpoints');
-  return isOurs ? shellLine(withFlag(command, '--rounds', String(rounds))) : null;
 }
 
 /** Searches for the limit of the first parameter. Not for a user's own cluster, where bench does not suggest more load. */

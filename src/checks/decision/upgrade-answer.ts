@@ -1,6 +1,10 @@
 /** The result of an upgrade rehearsal. */
+import { formatDurationMs } from '../../base/duration.ts';
+import { formatNumber } from '../../base/figures.ts';
+import type { RunResult } from '../../bench/result/result.ts';
 import type { UpgradeSummary } from '../../bench/result/upgrade-summary.ts';
 import { troubles } from '../../troubles/table.gen.ts';
+import type { Table } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import {
@@ -126,4 +130,27 @@ export function upgradeNotes(evidence: Rehearsed): readonly string[] {
     upgrade.data === 'empty' ? text.notes.emptyCluster : text.notes.defaultFlags,
     ...(lengthMs === 0 ? [] : [text.notes.shortSample({ seconds: Math.round(lengthMs / 1e3) })]),
   ];
+}
+
+/** The stages as a table, for the terminal and the page. Undefined without a rehearsal. */
+export function stageTable(evidence: RunEvidence & { readonly result: RunResult }): Table | undefined {
+  const stages = upgradeOf(evidence)?.stages.filter(({ kind }) => kind !== 'before') ?? [];
+  if (stages.length === 0) return undefined;
+  const rows = stages.map((stage) => {
+    const { fromMs, toMs, writesStoppedMs, hungMs, fault } = stage;
+    const times = [toMs === null ? null : toMs - fromMs, writesStoppedMs, hungMs];
+    return [
+      stageWords(stage),
+      toMs !== null
+        ? text.stages.works
+        : fault === undefined || fault.kind === 'stuck'
+          ? text.stages.unfinished
+          : text.stages.fails,
+      ...times.map((ms) => (ms === null ? '–' : formatDurationMs(ms))),
+      stage.restarts === 0 ? '–' : formatNumber(stage.failedRequests),
+    ];
+  });
+  const first = evidence.result.targets.length === 1 ? 'stage' : evidence.target.name;
+  const columns = [first, 'result', 'took', text.stages.writesStopped, 'slowest', 'errors'];
+  return { kind: 'table', title: text.stages.title, of: 'results', columns, rows, minor: ['took', 'slowest'] };
 }
