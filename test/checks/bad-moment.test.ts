@@ -38,7 +38,7 @@ it('is seen when all that was too slow lies in a few seconds', () => {
 it('does not decide when the same load passes the second time, and leads to no purchase', () => {
   const verdict = documentOf(twice(once, well));
   expect(verdict).toMatchObject({ verdict: 'PASS', exitCode: 0, targets: [{ verdict: 'FAIL' }, { verdict: 'PASS' }] });
-  expect(verdict.cause).toMatch(/lies in 2 of 60 seconds; .* all thresholds held\. /);
+  expect(verdict.cause).toMatch(/within 2 of 60 seconds; .* met all thresholds\. /);
   expect(JSON.stringify(verdict.targets[0])).not.toContain('SSD');
 });
 

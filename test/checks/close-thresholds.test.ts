@@ -71,15 +71,15 @@ describe('a PASS with little room', () => {
   ])('is one with $thresholds: $words', ({ thresholds, words }) => {
     const input = reportOf(withLimits(thresholds));
     const { verdict, meaning, cause } = documentOf(input.result);
-    expect({ verdict, isClose: meaning.endsWith('carries this load, but only just') }).toEqual({
+    expect({ verdict, isClose: meaning.endsWith(', with little headroom') }).toEqual({
       verdict: 'PASS',
       isClose: words !== null,
     });
     const { cause: inJson } = jsonSummary(input.result, input.summaries, documentOf(input.result), '');
     const places = [cause, inJson, renderText(input, { width: 1000 }), renderHtml(input).replaceAll('\u00a0', ' ')];
     for (const place of places) {
-      if (words === null) expect(place).not.toMatch(/little room/i);
-      else expect(place).toMatch(new RegExp(`little room is left: ${words}`, 'i'));
+      if (words === null) expect(place).not.toMatch(/little headroom/i);
+      else expect(place).toMatch(new RegExp(`little headroom: ${words}`, 'i'));
     }
   });
 
@@ -91,8 +91,6 @@ describe('a PASS with little room', () => {
   it('is said of the highest rate that keeps a goal', () => {
     const search = { goal: { p99Ms: 8, errorFraction: 0, probeMs: 1 }, probes: [] };
     const { recommendation } = reportOf({ ...withLimits({ maxP99Ms: 8 }), search }).verdict;
-    expect(recommendation!.details[0]).toBe(
-      'little room is left (p99 7.63 ms, limit 8 ms): plan with half of this rate',
-    );
+    expect(recommendation!.details[0]).toBe('little headroom (p99 7.63 ms, limit 8 ms): plan for half of this rate');
   });
 });

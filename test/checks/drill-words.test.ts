@@ -1,4 +1,4 @@
-/** What a verdict says of a drill: each event by what it did, and no word of safety when a write is lost. */
+/** What a verdict says of a drill: each event by what it did, and no word of safety when a write was lost. */
 import { describe, expect, it } from 'vitest';
 import type { DrillResult, EventResult, PhaseResult } from '../../src/bench/result/result.ts';
 import type { PlannedEvent } from '../../src/bench/workload/workload.ts';
@@ -32,7 +32,7 @@ it('says what each event did', () => {
   expect(cause).toContain(
     'killing the leader stopped writes for 1.4 s, and no request failed; ' +
       'slowing the leader raised the median latency from 4 ms to 104 ms; ' +
-      'compacting the keys did no harm; no acknowledged write is lost',
+      'compacting the keys had no measurable impact; no acknowledged write was lost',
   );
 });
 
@@ -63,7 +63,7 @@ it.each([
   );
   const hit = second === 12 ? 'compacting the keys' : 'stopping the leader';
   expect(cause).toContain(`13 requests failed after ${hit}; `);
-  expect(cause).not.toMatch(new RegExp(`${hit}[^;]* did no harm`));
+  expect(cause).not.toMatch(new RegExp(`${hit}[^;]* had no measurable impact`));
 });
 
 it('says for how long writes stopped and requests hung, first for all events and then for each', () => {
@@ -81,10 +81,10 @@ it('says for how long writes stopped and requests hung, first for all events and
   );
 });
 
-it('does not say that an event did no harm when the latency is unknown', () => {
+it('does not say that an event had no measurable impact when the latency is unknown', () => {
   const { cause } = verdictOn({ ...drill, events: [{ ...harmless, p50Ms: null }] });
   expect(cause).toContain('compacting the keys did not stop writes');
-  expect(cause).not.toContain('no harm');
+  expect(cause).not.toContain('no measurable impact');
 });
 
 describe('answers first', () => {
@@ -107,14 +107,15 @@ describe('answers first', () => {
       inside: 0,
       outside: 200,
       words:
-        'only one side took writes: the others 1,800, the leader none; writes stopped for up to 1.4 s; cutting off',
+        'only one side of the partition accepted writes: none on the isolated leader, 1,800 on the other members; writes stopped for up to 1.4 s; cutting off',
     },
     {
       inside: 3,
       outside: 200,
-      words: 'both sides took writes: 27 the leader that was cut off, 1,800 the others; writes stopped',
+      words:
+        'both sides of the partition accepted writes: 27 on the isolated leader, 1,800 on the other members; writes stopped',
     },
-    { inside: 0, outside: 0, words: 'neither side took writes while the leader was cut off; writes stopped' },
+    { inside: 0, outside: 0, words: 'neither side accepted writes while the leader was partitioned; writes stopped' },
   ])('whether both sides took writes: $inside and $outside', ({ inside, outside, words }) => {
     const phase = { members: members(inside, outside) };
     expect(verdictOn({ ...drill, events: [cut] }, phase, [planned]).cause).toMatch(new RegExp(`^${words}`));
@@ -123,12 +124,12 @@ describe('answers first', () => {
   });
 
   it.each([
-    { maxMs: 40, errors: {}, words: 'clients do not notice it: no request fails, and the slowest takes 40 ms; ' },
-    { maxMs: 1_200, errors: {}, words: 'clients see no error, but wait for up to 1.2 s; ' },
+    { maxMs: 40, errors: {}, words: 'clients are not affected: no request fails, and the slowest takes 40 ms; ' },
+    { maxMs: 1_200, errors: {}, words: 'clients see no errors, but wait for up to 1.2 s; ' },
     {
       maxMs: 5_000,
       errors: { Unavailable: 2 },
-      words: 'clients notice it: requests fail, and the slowest takes 5 s; ',
+      words: 'clients are affected: requests fail, and the slowest request takes 5 s; ',
     },
   ])('whether clients notice a restart of each member: $maxMs ms, $errors', ({ maxMs, errors, words }) => {
     const phase = { errors, latency: histogram(6_000, 2, maxMs) };
@@ -137,7 +138,7 @@ describe('answers first', () => {
   });
 });
 
-it('fails when an acknowledged write is lost, and names it', () => {
+it('fails when an acknowledged write was lost, and names it', () => {
   const lost = { ...drill, lost: 1, lostKeys: [{ key: '/run/7', acknowledgedMs: 2_500 }] };
   const { verdict, cause } = verdictOn(lost);
   expect(verdict).toBe('FAIL');
@@ -147,9 +148,9 @@ it('fails when an acknowledged write is lost, and names it', () => {
 
 it('decides nothing when an event did not happen', () => {
   const { verdict, cause } = verdictOn({ ...drill, events: [{ ...harmless, error: 'no member was the leader' }] });
-  expect(cause).not.toContain('no harm');
+  expect(cause).not.toContain('no measurable impact');
   expect(verdict).toBe('INCONCLUSIVE');
-  expect(cause).toContain('the drill went wrong while compacting the keys: no member was the leader');
+  expect(cause).toContain('the drill hit an error while compacting the keys: no member was the leader');
 });
 
 it('fails when a read finds an old value after a new one was acknowledged', () => {

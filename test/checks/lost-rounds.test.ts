@@ -51,7 +51,7 @@ describe('one target', () => {
   it('that has keys left behind says so first', () => {
     const verdict = documentOf(withRound({ cleanup: { keysRemoved: 0, keysLeft: 1, tookMs: 1, error: null } }));
     expect(verdict).toMatchObject({ verdict: 'CLEANUP FAILED', exitCode: 5 });
-    expect(verdict.cause).toContain(`the load itself: INCONCLUSIVE, 1 of 3 rounds ran: ${words}`);
+    expect(verdict.cause).toContain(`result of the load: INCONCLUSIVE, 1 of 3 rounds ran: ${words}`);
   });
 
   it('whose load was broken off says once what did it', () => {

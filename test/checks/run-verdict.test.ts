@@ -52,7 +52,7 @@ describe('the verdict', () => {
     {
       shares: false,
       storage: { directory: '/d', fileSystem: 'tmpfs', device: 'tmpfs' },
-      where: 'data on tmpfs, which says nothing about a disk',
+      where: 'data on tmpfs, so no disk was tested',
     },
     { shares: false, storage: null, where: null },
   ])('says where the data was: $where', ({ shares, storage, where }) => {

@@ -95,7 +95,7 @@ describe('a limit for the latency of events', () => {
   ])('does not blame the server when $what', ({ prompt }) => {
     const { verdict, cause } = judge({ delayedFraction: 0.4 }, { latency: slow, prompt }, limit);
     expect(verdict).toBe('INVALID');
-    expect(cause).toMatch(/^bench had no CPU time to read events at once, so the target may not be to blame/);
+    expect(cause).toMatch(/^bench lacked the CPU time to read watch events/);
   });
 
   it('names the watchers that the server left behind', () => {

@@ -169,7 +169,7 @@ describe('a round that ended early', () => {
 });
 
 describe('a load with errors that are allowed', () => {
-  it('is said to hold, not to be carried', () => {
+  it('is said to meet the thresholds, not to be sustained', () => {
     const result = sampleResult('pass');
     const errors = { Unavailable: 1 };
     const thresholds = { ...result.workload.thresholds, maxErrorFraction: 0.01 };
@@ -179,7 +179,7 @@ describe('a load with errors that are allowed', () => {
     }));
     const told = renderHtml(reportOf({ ...result, rounds, workload: { ...result.workload, thresholds } }));
     expect(told).toMatch(/1 of [\d,]+\srequests failed \(Unavailable 1\)/);
-    expect(told).not.toContain('carries this load');
+    expect(told).not.toContain('sustains');
   });
 });
 

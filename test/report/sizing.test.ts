@@ -10,8 +10,13 @@ function whole(value: number, holds: boolean): Probe {
 }
 
 it.each([
-  { probes: [whole(2300, true), whole(2500, false)], tone: 'pass', says: 'yes, with 2.3 times as much room', red: 1 },
-  { probes: [whole(800, true), whole(860, false)], tone: 'fail', says: 'no; 800 nodes held for', red: 1 },
+  { probes: [whole(2300, true), whole(2500, false)], tone: 'pass', says: 'yes, with headroom: 2.3 times', red: 1 },
+  {
+    probes: [whole(800, true), whole(860, false)],
+    tone: 'fail',
+    says: 'no; the highest load sustained for 1 minute was 800 nodes',
+    red: 1,
+  },
   {
     probes: [{ ...whole(4000, true), confirms: undefined }, whole(4000, false), whole(3600, false)],
     tone: 'unsure',

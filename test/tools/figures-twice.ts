@@ -132,7 +132,7 @@ const thresholdNames: Readonly<Record<string, string>> = {
 function ofVerdict({ verdict }: ReportInput): readonly Seen[] {
   const { title = '', unit, rows = [] } = verdict.dots ?? {};
   const format = unit === 'ms' ? formatDurationMs : formatPerSecond;
-  const figure = { Rate: 'rate', Latency: 'p99' }[title] ?? '';
+  const figure = { Throughput: 'rate', Latency: 'p99' }[title] ?? '';
   const bars = rows.flatMap(({ name, ofAll }) => (ofAll === null ? [] : seen(name, figure, format(ofAll), 'picture')));
   const said = verdict.targets.flatMap(({ label, found, why, thresholds, findings }) => [
     ...thresholds.flatMap(({ id, evidence }) => seen(label, thresholdNames[id] ?? '', evidence, 'thresholds')),
@@ -168,7 +168,10 @@ function ofSearch(
   if (search === undefined || recommendation?.sizing === undefined) return [];
   const { label } = targets[0]!;
   const row = recommendation.rows.find(({ chosen }) => chosen) ?? recommendation.rows.at(-1)!;
-  const said = [...text.matchAll(/(?:with a p99 of|is too much \(p99) ([\d.]+ m?s)/g)].slice(0, row.chosen ? 1 : 2);
+  const said = [...text.matchAll(/(?:with a p99 of|(?:fails at [^(]*|lowest value tested )\(p99) ([\d.]+ m?s)/g)].slice(
+    0,
+    row.chosen ? 1 : 2,
+  );
   return [
     ...[0, 1].flatMap((i) => seen(label, recommendation.columns[i]!, row.cells[i]!, 'tries')),
     ...said.flatMap(([, value]) => seen(label, 'p99', value!, 'answer of the search')),

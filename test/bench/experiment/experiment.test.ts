@@ -28,7 +28,7 @@ describe('the ratio of targets', () => {
     expect(pairs).toHaveLength(3);
     expect(value).toBeCloseTo(Math.cbrt(pairs.reduce((product, [a, b]) => (product * a) / b, 1)), 10);
     const rates = pairs.map((pair) => pair.map((each) => formatPerSecond(each)).join(' and '));
-    expect(documentOf({ ...result, ratios: [rate!] }).comparison).toContain(`rates by round: ${rates.join(', ')}`);
+    expect(documentOf({ ...result, ratios: [rate!] }).comparison).toContain(`throughput by round: ${rates.join(', ')}`);
   });
 
   it('pairs rounds by their number, and leaves out one without a partner', () => {
@@ -48,7 +48,7 @@ describe('the ratio of targets', () => {
     expect(rounds.filter((round) => round.phases[1]!.completed === 0)).toHaveLength(2);
     const ratios = ratiosOf(names, rounds);
     expect(ratios).toEqual([]);
-    const words = 'etcd 3.4.23 and etcd 3.5.30 cannot be compared: etcd 3.5.30 served nothing in 2 of 3 rounds';
+    const words = 'etcd 3.4.23 and etcd 3.5.30 cannot be compared: etcd 3.5.30 served no requests in 2 of 3 rounds';
     expect(documentOf({ ...result, rounds, ratios }).comparison).toBe(words);
   });
 

@@ -187,7 +187,7 @@ describe.each([
     const { exitCode, sizing } = await answerOf(search, machine);
     expect([exitCode, sizing.carried, sizing.answer]).toEqual([4, null, 'unsure']);
     expect(sizing.range).toMatch(
-      /^short tries held up to 2,\d00.*; the whole load failed at [\d,]+.* while other programs used/,
+      /^short trials passed up to 2,\d00.*; a full run failed at [\d,]+.* while other programs used/,
     );
   });
 

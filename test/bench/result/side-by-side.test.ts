@@ -8,7 +8,7 @@ import { searchedNodes } from '../../tools/sample-comparisons.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 import { documentOf } from '../../tools/sample-report.ts';
 
-it('shows the targets of all runs, and says that they did not take turns', () => {
+it('shows the targets of all runs, and says that they did not alternate', () => {
   const result = sampleResult('pass');
   const both = sideBySide([
     { name: 'old', result },
@@ -18,7 +18,7 @@ it('shows the targets of all runs, and says that they did not take turns', () =>
   const expected = ['old', 'new'].flatMap((run) => names.map((name) => (names.length === 1 ? run : `${run} ${name}`)));
   expect(both.targets.map(({ name }) => name)).toEqual(expected);
   expect(both.rounds.every(({ target }) => expected.includes(target))).toBe(true);
-  expect(documentOf(both).recommendation!.notes![0]).toContain('did not take turns');
+  expect(documentOf(both).recommendation!.notes![0]).toContain('did not alternate');
 });
 
 it('compares each target with that of the same name in the other run', () => {
@@ -61,7 +61,7 @@ it('takes searches that found different values, if they searched the same', () =
     ]);
   const found = searchedNodes(1_000);
   expect(documentOf(both(found, searchedNodes(2_000))).comparison).toMatch(
-    /^new: carries 2,000 nodes instead of 1,000 nodes/,
+    /^new: sustains 2,000 nodes instead of 1,000 nodes/,
   );
   const search = found.search!;
   expect(() => both(found, { ...found, search: { ...search, goal: { ...search.goal, p99Ms: 5 } } })).toThrow('goal');

@@ -26,23 +26,23 @@ function searched(search: Partial<RunResult['search']> & { readonly probes: read
 it.each([
   { busy: { cpuFraction: 0.97 }, limit: 'the CPU: 97 % busy' },
   { busy: { walFsyncP99Ms: 38 }, limit: 'the disk: WAL fsync p99 38 ms, backend commit p99 3 ms' },
-  { busy: { peerRoundTripMs: 30 }, limit: 'the network between the members: round trip 30 ms' },
+  { busy: { peerRoundTripMs: 30 }, limit: 'the peer network: round trip 30 ms' },
   {
     busy: {},
-    limit: "the cluster's own waiting: nothing else was full (CPU 40 % busy, WAL fsync p99 2 ms, round trip 1 ms)",
+    limit: 'inside the cluster: no resource was saturated (CPU 40 % busy, WAL fsync p99 2 ms, round trip 1 ms)',
   },
-])('the next higher rate is too much for $limit', ({ busy, limit }) => {
+])('the next higher rate is limited by $limit', ({ busy, limit }) => {
   const probes = [probe(4_000, false, { cpuFraction: 1 }), probe(1_000, true), probe(2_000, false, busy)];
   const { recommendation } = documentOf(searched({ probes }));
-  expect(recommendation?.details[0]).toBe(`2,000/s is too much for ${limit}`);
+  expect(recommendation?.details[0]).toBe(`the load fails at 2,000/s; the bottleneck is ${limit}`);
 });
 
 it('gives no rate when other programs decided it, and says who', () => {
   const endedBy = 'other programs used 1.5 of 2 cores (cc1plus 1.4)';
   const { verdict, recommendation, targets, next } = documentOf(searched({ probes: [probe(900, false)], endedBy }));
   expect(verdict).toBe('INCONCLUSIVE');
-  expect(recommendation?.advice).toMatch(/^No answer: no whole load has held/);
-  expect(targets[0]!.parts).toMatchObject({ what: 'the search was ended', why: `because ${endedBy}` });
+  expect(recommendation?.advice).toMatch(/^No result: no full run passed/);
+  expect(targets[0]!.parts).toMatchObject({ what: 'the search was aborted', why: `because ${endedBy}` });
   expect(next).not.toContain('--duration');
 });
 
@@ -50,9 +50,9 @@ it('calls a rate that held beside other programs a lower limit, and says who the
   const atLeastBecause = 'other programs used 1.5 of 2 cores (cc1plus 1.4)';
   const probes = [probe(900, false), { ...probe(400, true), confirms: true as const }];
   const { recommendation } = documentOf(searched({ probes, atLeastBecause }));
-  expect(recommendation?.advice).toContain(' carries at least ');
-  expect(recommendation?.details.join()).toContain(`a short try failed at 900/s while ${atLeastBecause}`);
-  expect(recommendation?.details.join()).not.toContain('is too much for');
+  expect(recommendation?.advice).toContain(' sustains at least ');
+  expect(recommendation?.details.join()).toContain(`a short trial failed at 900/s while ${atLeastBecause}`);
+  expect(recommendation?.details.join()).not.toContain('the bottleneck is');
 });
 
 it('has no answer for a saved search in which only a try held', () => {
@@ -62,7 +62,7 @@ it('has no answer for a saved search in which only a try held', () => {
   expect(verdict).toBe('INCONCLUSIVE');
   expect(recommendation?.sizing).toMatchObject({ answer: 'unsure', carried: null, tooMuch: null });
   expect(recommendation?.details[0]).toContain(
-    `up to 100/s, which proves nothing; the whole load failed at 70/s while ${atLeastBecause}`,
+    `up to 100/s, which is not conclusive; a full run failed at 70/s while ${atLeastBecause}`,
   );
   expect(recommendation?.rows.map(({ chosen }) => chosen)).toEqual([false, false]);
 });
@@ -91,8 +91,8 @@ it('warns of other programs although the machine was not full', () => {
 it('does not call a rate too much that held when it was tried once more', () => {
   const tries = [probe(1_000, false), { ...probe(1_000, true), again: true as const }, probe(2_000, false)];
   const { recommendation } = documentOf(searched({ probes: tries }));
-  expect(recommendation?.details[0]).toMatch(/^2,000\/s is too much for/);
-  expect(recommendation?.rows.map(({ name }) => name)).toEqual(['1,000/s', '1,000/s, once more', '2,000/s']);
+  expect(recommendation?.details[0]).toMatch(/^the load fails at 2,000\/s; the bottleneck/);
+  expect(recommendation?.rows.map(({ name }) => name)).toEqual(['1,000/s', '1,000/s, repeated', '2,000/s']);
 });
 
 it('does not write a latency above the goal like the goal', () => {

@@ -54,11 +54,11 @@ describe('beside virtual machines that take a third of the CPU', () => {
 
 describe('is not sure', () => {
   it('and says how much longer it would take', () => {
-    expect(answerOf(gateOf(0.8, 0.3, 20)).text).toMatch(/takes about \d+ minutes longer; give --within \d+m/);
+    expect(answerOf(gateOf(0.8, 0.3, 20)).text).toMatch(/needs about \d+ more minutes; use --within \d+m/);
   });
 
   it('and names no --within that would be refused', () => {
-    expect(answerOf(gateOf(0.89, 0.1, 20)).text).toMatch(/minutes longer; that is more than a gate can run/);
+    expect(answerOf(gateOf(0.89, 0.1, 20)).text).toMatch(/more minutes; that exceeds the maximum of --within/);
   });
 
   it('of two servers that are both faster than bench', () => {

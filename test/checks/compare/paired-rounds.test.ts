@@ -46,9 +46,9 @@ it('people read versions, scripts select by what was typed, and no warning about
   const result = inTurns(withServer(usual, { fsyncMs: 30 }), withServer(slow, { fsyncMs: 30, cpuUs: 120 }));
   const input = reportOf(result);
   const text = renderText(input, { width: 1_000 });
-  expect(text).toMatch(/^MEASURED {2}etcd 3\.6\.4 serves [\d.]+ times the rate of etcd 3\.7\.1/);
+  expect(text).toMatch(/^MEASURED {2}etcd 3\.6\.4 has [\d.]+ times the throughput of etcd 3\.7\.1/);
   expect(text.match(/\/opt\/new/g)).toHaveLength(1); // which says what the label stands for
-  const advice = 'etcd 3.7.1 needs more CPU for each request';
+  const advice = 'etcd 3.7.1 uses more CPU per request';
   expect(text.trimEnd().split('\n').at(-1)).toContain(advice);
   const [firstScreen = ''] = renderHtml(input).split('<h2>Key figures');
   expect(firstScreen.match(/\/opt\/new/g)).toHaveLength(1);
@@ -61,17 +61,17 @@ it('people read versions, scripts select by what was typed, and no warning about
 });
 
 it.each([
-  { what: 'slower syncs', after: withServer(slow, { fsyncMs: 30 }), remedy: /^etcd 3.7.1 waits longer for its disk/ },
+  { what: 'slower syncs', after: withServer(slow, { fsyncMs: 30 }), remedy: /^etcd 3.7.1 waits longer for WAL fsync/ },
   { what: 'no reason', after: slow, remedy: /^to find out why etcd 3.7.1 is worse/ },
-  { what: 'a gain', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better with this load/ },
-  { what: 'no difference', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer one/ },
+  { what: 'a gain', after: roundsAt([2, 2, 2.01]), remedy: /^etcd 3.7.1 is better on this workload/ },
+  { what: 'no difference', after: roundsAt([1.01, 1, 1]), remedy: /no reason to prefer either/ },
 ])('the advice for $what', ({ after, remedy }) => {
   expect(judgeRun(inTurns(usual, after)).remedy).toMatch(remedy);
 });
 
 it('says why rounds that lie apart do not settle it, and how to go on', () => {
   const { meaning, facts, next } = judgeRun(inTurns(usual, roundsAt([0.9, 0.3, 0.6])));
-  expect(meaning).toMatch(/times the rate of etcd 3.7.1, which is not sure/);
+  expect(meaning).toMatch(/times the throughput of etcd 3.7.1, which is not significant/);
   expect(facts[0]).toBe(
     'every round of etcd 3.7.1 is worse than every round of etcd 3.6.4, but with 3 rounds each that may be chance',
   );

@@ -25,9 +25,9 @@ it.each([
     probes: [tried(1000, tooMuch), tried(1000, { again: true }), tried(2000), tried(4000, tooMuch)],
     found: 2000,
     says: [
-      'carries 2,000 nodes, with a p99 of',
-      '1,000 nodes: yes, with 2 times as much room, held for ',
-      '4,000 nodes is too much (p99 300 ms',
+      'sustains 2,000 nodes, with a p99 of',
+      '1,000 nodes: yes, with headroom: 2 times as much was sustained for ',
+      'fails at 4,000 nodes (p99 300 ms',
     ],
   },
   {
@@ -35,8 +35,8 @@ it.each([
     probes: [tried(1), tried(2), tried(4, tooMuch), tried(2.4)],
     found: 2.4,
     says: [
-      'carries 2.4 times this load',
-      '4 times this load is too much (p99 300 ms, limit 100 ms) for the CPU: 97 % busy',
+      'sustains 2.4 times this load',
+      'fails at 4 times this load (p99 300 ms, limit 100 ms); the bottleneck is the CPU: 97 % busy',
     ],
   },
 ])('says how much $parameter.name is carried, and what limits more', ({ parameter, probes, found, says }) => {
@@ -56,31 +56,31 @@ it.each([
     probes: [tried(800, whole), tried(1000, { ...whole, ...tooMuch })],
     verdict: 'PASS',
     answer: 'no',
-    says: 'no; 800 nodes held for',
+    says: 'no; the highest load sustained for 1 minute was 800 nodes',
   },
   {
     probes: [tried(800, whole), tried(1000, { ...whole, ...tooMuch, othersTook })],
     verdict: 'PASS',
     answer: 'unsure',
-    says: 'not sure; 800 nodes held for',
+    says: 'not sure; the highest load sustained for 1 minute was 800 nodes',
   },
   {
     probes: [tried(900, whole), tried(1000, { ...whole, ...tooMuch, wasOnlyLate: true })],
     verdict: 'PASS',
     answer: 'unsure',
-    says: 'not sure; 900 nodes held for',
+    says: 'not sure; the highest load sustained for 1 minute was 900 nodes',
   },
   {
     probes: [tried(1000, whole), tried(1100, { ...whole, ...tooMuch })],
     verdict: 'PASS',
     answer: 'yes',
-    says: 'yes, but no room',
+    says: 'yes, sustained for 1 minute, but no headroom',
   },
   {
     probes: [tried(4000), tried(3600, { ...whole, ...tooMuch })],
     verdict: 'INCONCLUSIVE',
     answer: 'unsure',
-    says: 'not sure; no whole load has held',
+    says: 'not sure; no full run passed',
   },
 ])('answers whether 1,000 nodes are carried: $says', ({ probes, verdict, answer, says }) => {
   const goal = { p99Ms: 100, errorFraction: 0.01, probeMs: 20_000 };

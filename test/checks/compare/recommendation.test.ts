@@ -39,8 +39,10 @@ function recommended(result: RunResult): Recommendation {
 describe('the recommendation', () => {
   it('of numbers of members is the smallest that outlives one of them', () => {
     const { advice, details, rows } = recommended(compared({ members: 1 }, { members: 3 }));
-    expect(advice).toBe('Run 3 members: one may fail');
-    expect(details[0]).toMatch(/^3 members take [\d.]+ times the puts of 1 member \([\d.]+ to [\d.]+\)$/);
+    expect(advice).toBe('Run 3 members: the cluster tolerates 1 member failure');
+    expect(details[0]).toMatch(
+      /^a cluster of 3 members has [\d.]+ times the throughput of 1 member \([\d.]+ to [\d.]+\)$/,
+    );
     expect(rows.map(({ chosen, cells }) => [chosen, cells.at(-1)])).toEqual([
       [false, '0'],
       [true, '1'],
@@ -57,7 +59,7 @@ describe('the recommendation', () => {
     const cell = (row: number, title: string) =>
       Number.parseFloat(rows[row]!.cells[columns.indexOf(title)]!.replaceAll(',', ''));
     const [rate] = columns;
-    expect(cell(1, 'of 1 member') / (cell(1, rate!) / cell(0, rate!))).toBeCloseTo(1, 1);
+    expect(cell(1, 'vs. 1 member') / (cell(1, rate!) / cell(0, rate!))).toBeCloseTo(1, 1);
   });
 
   it('of anything else is the better one, or none when chance explains the difference', () => {
@@ -69,25 +71,25 @@ describe('the recommendation', () => {
       .filter(({ target }) => target === a)
       .flatMap((round) => [round, { ...round, target: b! }]);
     const { advice, rows } = recommended({ ...same, rounds });
-    expect(advice).toMatch(/^No difference shown between /);
+    expect(advice).toMatch(/^No significant difference between /);
     expect(rows.some(({ chosen }) => chosen)).toBe(false);
   });
 
   it('of disks says whether a WAL apart is worth it, and names the disks', () => {
     const apart = { data: disk('a'), wal: disk('b') };
     const better = recommended(compared({ data: disk('a') }, apart));
-    expect(better.advice).toMatch(/^A WAL on b is worth it: [\d.]+ times the puts \([\d.]+ to [\d.]+\), p99 /);
+    expect(better.advice).toMatch(/^Move the WAL to disk b: [\d.]+ times the throughput \([\d.]+ to [\d.]+\), p99 /);
     expect(better.details).toContain('disk b: /b, xfs on /dev/b (rw)');
     expect(better.details.join()).toContain('bench explain slow-disk');
     expect(recommended(compared(apart, { data: disk('a') })).details.join()).not.toContain('bench explain');
-    expect(recommended(compared(apart, { data: disk('a') })).advice).toMatch(/^Leave the WAL where the data is: /);
+    expect(recommended(compared(apart, { data: disk('a') })).advice).toMatch(/^Keep the WAL with the data: /);
     const few = compared({ data: disk('a') }, apart);
     const rounds = few.rounds.filter(({ round }) => round === few.rounds[0]!.round);
     expect(recommended({ ...few, rounds }).advice).toMatch(
-      /^Not clear what a WAL on b changes: .* Too few rounds to tell/,
+      /^The effect of a WAL on disk b is unclear: .* Use more --rounds/,
     );
     const beside = { data: disk('a'), neighbour: { bytesPerSec: 1, sync: true } };
-    expect(recommended(compared(beside, { data: disk('a') })).advice).toMatch(/^Give etcd a disk of its own: /);
+    expect(recommended(compared(beside, { data: disk('a') })).advice).toMatch(/^Give etcd a dedicated disk: /);
   });
 
   it('for one member on another disk says what it costs, and how far it was behind', () => {
@@ -103,14 +105,16 @@ describe('the recommendation', () => {
       return { ...round, server: { ...round.server, series: [member(0), member(70)] } };
     });
     const { advice, details, rows } = recommended({ ...result, rounds });
-    expect(advice).toMatch(/^One member on disk slow: 0\.\d+ times the puts .*\. Give it a disk as the others have$/);
+    expect(advice).toMatch(
+      /^One member on disk slow: 0\.\d+ times the throughput .*\. Give this member the same kind of disk as the others$/,
+    );
     expect(details[0]).toMatch(
-      /^as a follower it was 70 \(at most 70\) log entries behind the others, .*; it needed no snapshot$/,
+      /^as a follower, the member lagged by 70 \(at most 70\) Raft log entries, .*; it needed 0 snapshots$/,
     );
     expect(rows.map(({ chosen }) => chosen)).toEqual([false, true]);
     const leads = { ...two, leader: 2 };
     expect(recommended(compared(leads, { data: fast! })).advice).toMatch(
-      /^One member on disk slow: when it leads, 0\./,
+      /^One member on disk slow: as the leader, 0\./,
     );
   });
 
@@ -140,6 +144,8 @@ it('names other programs first, but not the neighbour that a variant is about', 
     );
     return recommended({ ...result, rounds });
   };
-  expect(busyDuring(alone!).details[0]).toMatch(/other programs used 3.5 of .*: repeat this when nobody else/);
-  expect(busyDuring(beside!).details.join()).not.toContain('nobody else');
+  expect(busyDuring(alone!).details[0]).toMatch(
+    /other programs used 3.5 of .*: repeat this run on an otherwise idle host/,
+  );
+  expect(busyDuring(beside!).details.join()).not.toContain('idle host');
 });

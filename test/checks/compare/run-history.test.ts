@@ -25,10 +25,10 @@ it('names the run since which it is worse, and what came with it', () => {
   const answer = historyAnswer(series);
   expect(answer).toMatchObject({
     word: 'WORSE',
-    meaning: expect.stringMatching(/is worse since run-2026-03-08: [\d,]+\/s instead of/) as unknown,
+    meaning: expect.stringMatching(/has been worse since run-2026-03-08: [\d,]+\/s instead of/) as unknown,
     facts: [
-      'with it came server version 3.6.4 instead of 3.5.21',
-      expect.stringMatching(/^that is sure: \w+ of 2,000 random orders/),
+      'changed at the same time: server version 3.6.4 instead of 3.5.21',
+      expect.stringMatching(/^the change is significant: \d+ of 2,000 random orderings/),
     ],
   });
   expect(renderHistoryPage(answer, series, 'bench').match(/<svg class="wide"/g)).toHaveLength(1);
@@ -41,12 +41,12 @@ it('keeps the targets of one run apart', () => {
 it.each([
   { what: 'one run', factors: [1], tone: 'unsure', says: 'too few runs' },
   { what: 'two runs', factors: [1, 0.5], tone: 'unsure', says: 'too few runs' },
-  { what: 'ten steady runs', factors: Array<number>(10).fill(1), tone: 'pass', says: 'nothing surely changed' },
+  { what: 'ten steady runs', factors: Array<number>(10).fill(1), tone: 'pass', says: 'no significant change' },
   {
     what: 'a drop in the last of ten',
     factors: [...Array<number>(9).fill(1), 0.5],
     tone: 'unsure',
-    says: 'may have become worse',
+    says: 'may have regressed',
   },
 ])('the page of $what is $tone', ({ factors, tone, says }) => {
   const series = seriesOf(factors.flatMap((factor, i) => runOn(i + 1, factor)));

@@ -50,7 +50,7 @@ describe('saved runs', () => {
     const after = { ...open, rounds: open.rounds.map((round) => ({ ...round, phases })) };
     const { recommendation } = judgeRun(compared(open, after));
     expect(recommendation!.advice).toMatch(
-      /^after: p99 [\d.]+ m?s instead of [\d.]+ ms, [\d.]+ times as much, which is not sure$/,
+      /^after: p99 [\d.]+ m?s instead of [\d.]+ ms, [\d.]+ times as much, which is not conclusive$/,
     );
     expect(recommendation).toMatchObject({
       outcome: 'unclear',
@@ -62,14 +62,12 @@ describe('saved runs', () => {
     const wild = judgeRun(compared(faster([1, 3, 0.4]), faster([2, 0.5, 6]))).recommendation;
     expect(wild).toMatchObject({
       outcome: 'unclear',
-      advice: expect.stringMatching(/no difference shown$/) as unknown,
+      advice: expect.stringMatching(/no significant difference$/) as unknown,
     });
     const stolen = disturbed(faster([1, 1.01, 0.99]));
     const { details, outcome } = judgeRun(compared(stolen, faster([2, 2.02, 1.98]))).recommendation!;
     expect(outcome).toBe('unclear');
-    expect(details[0]).toMatch(
-      /^every round of after is better .*, but that does not settle it: during before, .*30 %/,
-    );
+    expect(details[0]).toMatch(/^every round of after is better .*, but that is not conclusive: during before, .*30 %/);
   });
 });
 
@@ -85,7 +83,7 @@ describe('--fail-if-worse 10%', () => {
       what: 'rounds that differ',
       runs: [usual, faster([1.2, 0.7, 0.9])],
       exitCode: 4,
-      words: /is not sure: .* to .* times$/,
+      words: /^it is unclear whether .*: .* to .* times$/,
     },
     { what: 'more, beside others', runs: [usual, disturbed(faster([2, 2, 2.01]))], exitCode: 0, words: /not worse/ },
     { what: 'less, beside others', runs: [usual, disturbed(slow)], exitCode: 4, words: /during after, .*30 %/ },
@@ -96,7 +94,7 @@ describe('--fail-if-worse 10%', () => {
     const result = compared(before!, after!, 0.1);
     const verdict = judgeRun(result);
     expect(verdict).toMatchObject({ exitCode, meaning: expect.stringMatching(words) as unknown });
-    if (exitCode === 1) expect(renderText(reportOf(result))).not.toContain('which is not sure');
+    if (exitCode === 1) expect(renderText(reportOf(result))).not.toContain('which is not conclusive');
     const word = { 0: 'PASS', 1: 'FAIL', 4: 'INCONCLUSIVE' }[exitCode]!;
     expect(renderText(reportOf(result)).split('  ')[0]).toBe(word);
   });
@@ -148,7 +146,7 @@ it('a run whose requests fail is not better', () => {
     errors: { Unavailable: phase.completed },
   }));
   const { word, remedy } = judgeRun(compared(faster([1, 1, 1]), failing));
-  expect([word, remedy]).toEqual(['NOT SURE', expect.stringMatching(/^find out first why requests failed on after/)]);
+  expect([word, remedy]).toEqual(['NOT SURE', expect.stringMatching(/^first find out why requests failed on after/)]);
 });
 
 describe('saved searches', () => {
@@ -159,7 +157,7 @@ describe('saved searches', () => {
   ])('are compared by their parameter: $nodes nodes after 2,000 are $word', ({ nodes, word, exitCode }) => {
     const runs = [searchedNodes(2_000), searchedNodes(nodes)] as const;
     const text = renderText(reportOf(compared(...runs)));
-    expect(text).toMatch(new RegExp(`^${word} {2}after: carries [\\d,]+ nodes instead of 2,000 nodes`));
+    expect(text).toMatch(new RegExp(`^${word} {2}after: sustains [\\d,]+ nodes instead of 2,000 nodes`));
     expect(text).not.toMatch(/\d\/s|nodes=/);
     const regression = { figure: 'nodes', before: 2_000, after: nodes };
     expect(judgeRun(compared(...runs, 0.1))).toMatchObject({ exitCode, recommendation: { regression } });
@@ -172,8 +170,8 @@ describe('saved searches', () => {
     expect(judgeRun(compared(...runs, 0.1)).exitCode).toBe(4);
     const { meaning, facts } = judgeRun(compared(...runs));
     expect([meaning, facts[0]]).toEqual([
-      expect.stringMatching(/half, which is not sure$/),
-      expect.stringMatching(/^after may carry more/),
+      expect.stringMatching(/half, which is not conclusive$/),
+      expect.stringMatching(/^after may sustain more/),
     ]);
   });
 });

@@ -18,10 +18,12 @@ describe('timeouts', () => {
     const { advice, details, notes } = recommended(quiet, quiet);
     expect(details[0]).toContain('--set network.rtt=');
     expect(advice).toMatch(
-      /^Use --heartbeat-interval=50 --election-timeout=500 for members on one machine: a lost leader costs 700 ms /,
+      /^Use --heartbeat-interval=50 --election-timeout=500 for members on one host: failover takes 700 ms /,
     );
     expect(notes!.join('\n')).toContain('ETCD_HEARTBEAT_INTERVAL=50 ETCD_ELECTION_TIMEOUT=500');
-    expect(notes!.join('\n')).toContain('1m 0s without an election only say: fewer than one in 20 s');
+    expect(notes!.join('\n')).toContain(
+      '1m 0s without an election only shows that there is less than one election per 20 s',
+    );
   });
 
   it('scripts find it in the summary', () => {
@@ -31,12 +33,12 @@ describe('timeouts', () => {
   });
 
   it.each([
-    { short: election, why: 'needless elections' },
-    { short: silent(170), why: 'leader too silent' },
+    { short: election, why: 'spurious elections' },
+    { short: silent(170), why: 'heartbeat gap too long' },
   ])('a pair with $why is out', ({ short, why }) => {
     const { advice, rows } = recommended(short, quiet);
     expect(advice).toMatch(/^Use --heartbeat-interval=100 --election-timeout=1000/);
-    expect(rows.map(({ cells }) => cells.at(-1))).toEqual([why, 'use it']);
+    expect(rows.map(({ cells }) => cells.at(-1))).toEqual([why, 'recommended']);
   });
 
   it('an election that the drill has caused is none of the needless', () => {
@@ -47,7 +49,9 @@ describe('timeouts', () => {
   it('none is recommended when none holds', () => {
     const { verdict, exitCode, recommendation } = documentOf(comparedTimeouts(election, silent(400)));
     expect([verdict, exitCode]).toEqual(['FAIL', 1]);
-    expect(recommendation!.advice).toMatch(/^None of these pairs holds. Nearest is a timeout of 1 s: no needless /);
+    expect(recommendation!.advice).toMatch(
+      /^None of these settings is stable. The closest is an election timeout of 1 s: 0 spurious /,
+    );
   });
 
   it('none is ruled out when none holds beside other programs', () => {
@@ -61,7 +65,7 @@ describe('timeouts', () => {
     const { verdict, recommendation } = documentOf({ ...run, rounds });
     expect(verdict).toBe('INCONCLUSIVE');
     expect(recommendation!.details[0]).toMatch(
-      /^one may hold when nothing else runs here: other programs used 1\.5 of /,
+      /^a variant may pass on an otherwise idle host: other programs used 1\.5 of /,
     );
   });
 
@@ -85,7 +89,7 @@ describe('timeouts', () => {
     const rounds = run.rounds.filter(({ target }) => target === long!.name);
     const { verdict, recommendation } = documentOf({ ...run, targets, rounds });
     expect(recommendation!.advice).toMatch(/--election-timeout=1000/);
-    expect(recommendation!.details).toContain(`${short!.name} did not serve: no leader`);
+    expect(recommendation!.details).toContain(`${short!.name} did not serve requests: no leader`);
     expect(verdict).toBe(documentOf(run).targets[1]!.verdict);
   });
 });

@@ -27,8 +27,8 @@ describe.skipIf(disks.refusal !== '')(title, () => {
   const two = 'variants=[{members: 1, data: 1}, {members: 1, data: 1, wal: 2}]';
 
   it.each([
-    { order: ['slow', 'fast'], said: /A WAL on fast is worth it: [\d.]+ times the puts / },
-    { order: ['fast', 'slow'], said: /Leave the WAL where the data is: a WAL on slow takes 0\./ },
+    { order: ['slow', 'fast'], said: /Move the WAL to disk fast: [\d.]+ times the throughput / },
+    { order: ['fast', 'slow'], said: /Keep the WAL with the data: a WAL on disk slow gives 0\./ },
   ])('the faster wins, whichever comes first: $order', { timeout: 300_000 }, async ({ order, said }) => {
     const named = order.flatMap((name) => ['--disk', `${name}=${name === 'slow' ? slow : fast}`]);
     expect(await saidOf('disk-placement', ...load, '--set', two, ...named)).toMatch(said);
@@ -39,7 +39,7 @@ describe.skipIf(disks.refusal !== '')(title, () => {
     const named = ['--disk', `fast=${fast}`, '--disk', `slow=${slow}`, '--target', 'etcd'];
     const said = await saidOf('one-slow-disk', ...load, '--set', variants, ...named);
     expect(said).toMatch(
-      /^MEASURED One member on disk slow: when it leads, 0\.\d+ times the puts .* Give it a disk as /,
+      /^MEASURED One member on disk slow: as the leader, 0\.\d+ times the throughput .* Give this member the same kind of disk /,
     );
   });
 });

@@ -30,7 +30,7 @@ it('a leader that is cut off, and a follower that loses its disk, cost no acknow
   const wipe = '{after: stable, do: wipe, member: follower, for: 500ms}';
   const { code, stdout, stderr } = await drill('etcd:3', 15, cut, wipe).ended;
   expect([...judged.values()], stderr).toContain(code);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/no acknowledged write is lost/i);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/no acknowledged write was lost/i);
   const { rounds } = JSON.parse(await readFile(join(await onlyRun(results.path), 'result.json'), 'utf8')) as RunResult;
   const { events, lost, equalAfterMs, history } = rounds[0]!.drill!;
   expect(events).toMatchObject([
@@ -65,7 +65,7 @@ it.each(['etcd:3', 'embedded:3'])(
 it('an event that waits in vain for a stable cluster is named', async () => {
   const { stdout } = await drill('embedded:3', 1, '{after: stable, do: kill, member: leader, for: 1s}').ended;
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /the drill went wrong while killing the leader: the cluster was not stable before the load ended/i,
+    /the drill hit an error while killing the leader: the cluster was not stable before the load ended/i,
   );
 });
 

@@ -129,7 +129,7 @@ variants:
     const { recommendation } = JSON.parse(await readFile(join(run, 'verdict.json'), 'utf8')) as VerdictDocument;
     const [short] = recommendation!.rows;
     expect(short).toMatchObject({ name: 'short', chosen: false });
-    expect(short!.cells).toContain('needless elections');
+    expect(short!.cells).toContain('spurious elections');
   } finally {
     await out.remove();
   }

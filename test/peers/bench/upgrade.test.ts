@@ -33,11 +33,11 @@ it('any workload gets an upgrade, watchers and leases, and lasts as long as that
   expect([...judged.values()], stderr).toContain(code);
   const told = inOneLine(stdout);
   expect(told).toContain(
-    'No acknowledged write is lost. Reads and writes are linearizable. No watcher missed an event.',
+    'No acknowledged write was lost. Reads and writes are linearizable. No watcher missed an event.',
   );
-  expect(told).toContain('No lease ended early. All members have the same data. Writes stopped for up to');
-  expect(told).toContain('The way back to bench node (old) works, while one member is old and after all are new.');
-  expect(told).not.toContain('ended before the rehearsal');
+  expect(told).toContain('No lease expired early. All members have the same data. Writes stopped for up to');
+  expect(told).toContain('Rollback to bench node (old) works, both while one member still runs it and after all');
+  expect(told).not.toContain('finished before the rehearsal');
   expect(stderr.match(/(follower|leader) gets bench node \(new\)/g)).toHaveLength(4);
   const run = await onlyRun(out);
   expect(await readFile(join(run, 'report.html'), 'utf8')).toContain('No lease expires early');
@@ -125,7 +125,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     await symlink(join(plan.data['infra1']!, 'member'), join(linked, 'member'));
     const { code, stdout } = await startRehearsal({ ...plan, data: { ...plan.data, infra1: linked } }).ended;
     expect(inOneLine(stdout)).toMatch(
-      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Because it takes members for learners .* It starts again with the release that it had\. .*3\.5\.26/,
+      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Because it takes members for learners .* The member starts again with its previous version\. .*3\.5\.26/,
     );
     expect({ code, calls, contents: await contents() }).toEqual({ code: 1, calls: 0, contents: before });
   });

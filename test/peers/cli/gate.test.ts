@@ -25,7 +25,7 @@ describe('two clusters', () => {
   it('get the same requests in turns, and keep none of them', async () => {
     const load = ['--rate', '101', '--set', 'watchers={count: 2}', '--set', 'phases[0].duration=1s'];
     const { code, stdout } = await bench(...gate('s', ...both(), ...load, '--within', '15s'));
-    expect([code, stdout]).toEqual([4, expect.stringMatching(/^NOT SURE {2}whether /)]);
+    expect([code, stdout]).toEqual([4, expect.stringMatching(/^NOT SURE {2}it is unclear whether /)]);
     const { rounds, pairs } = await saved();
     expect(pairs).toHaveLength(1);
     for (const { phases, watch } of rounds) {
