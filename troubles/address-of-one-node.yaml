@@ -1,5 +1,5 @@
-told: kubeadm gives the address of one node to the etcd of each
-why: etcd does not start on the second one, which has another address.
-remedy: 'Leave these settings out: kubeadm sets the address of each node itself.'
+told: the kubeadm configuration gives every etcd member the address of a single node
+why: etcd fails to start on the second control plane node, which has a different address.
+remedy: 'Remove these settings: kubeadm fills in the address of each node.'
 effect: does-not-start
 examples: []

@@ -1,6 +1,6 @@
-told: the alarm NOSPACE is still raised, though there is room again
-why: etcd never disarms an alarm by itself, and refuses every put until somebody does.
-check: '"etcdctl alarm list" has NOSPACE, and "etcdctl endpoint status --cluster -w table" has sizes well below the quota.'
+told: the NOSPACE alarm is still raised, although the database is below its quota again
+why: etcd never disarms an alarm by itself, and rejects every put while the alarm is raised.
+check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --cluster -w table" shows sizes well below the quota.'
 remedy: Run "etcdctl alarm disarm".
 effect: no-writes
 examples: []

@@ -1,6 +1,6 @@
-told: it does not take its --auth-token
-why: For "jwt" it needs sign-method, and a key that fits.
-remedy: Write it as "jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m", with files that its user may read, or leave the flag out, which is "simple". All members need the same.
+told: the value of --auth-token is invalid
+why: JWT tokens require a sign-method and a matching key.
+remedy: Use the form "jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m", with files that the etcd user can read, or omit the flag to use "simple" tokens. Use the same setting on all members.
 effect: does-not-start
 log:
   follows:

@@ -1,6 +1,6 @@
-told: it could not make its own certificates, as --auto-tls and --peer-auto-tls ask
-why: It writes them to the folder fixtures in its data directory.
-remedy: The error says what failed. Its user must be able to write to the data directory, and --self-signed-cert-validity must be above 0.
+told: etcd could not generate the self-signed certificates for --auto-tls or --peer-auto-tls
+why: etcd writes these certificates to the fixtures directory inside its data directory.
+remedy: Check the logged error. The etcd user must be able to write to the data directory, and --self-signed-cert-validity must be greater than 0.
 effect: does-not-start
 log:
   follows:

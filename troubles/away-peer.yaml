@@ -1,6 +1,6 @@
-told: another member did not answer, or a connection to it broke
-why: It was stopped or restarted, or the network between them failed.
-remedy: Look with "etcdctl endpoint health --cluster" whether all members run. If they do, look at the network.
+told: a peer did not respond, or the connection to it was lost
+why: The peer was stopped or restarted, or the network between the members failed.
+remedy: 'Check that all members are running: "etcdctl endpoint health --cluster". If they are, check the network.'
 effect: away
 log:
   tells:

@@ -1,9 +1,9 @@
-told: it cannot read its own data
-says: '{who} could not read its own data'
-why: A power cut, a full disk or a failing one damages the files that were written last.
+told: etcd cannot read its data
+says: '{who} could not read its data'
+why: A power loss, a full disk or a failing disk can corrupt the most recently written files.
 remedy: '{replace-or-restore}'
 effect: wrong-data
 run:
-  says: '{who} cannot read its own data'
-  remedy: Look with `dmesg` for errors of the disk.
+  says: '{who} cannot read its data'
+  remedy: Check `dmesg` for disk errors.
 examples: []

@@ -1,9 +1,9 @@
-told: a certificate is of a CA that the other side does not know
-says: '{whose} was refused, because it is of a CA that the other side does not know[: {error}]'
+told: a certificate is signed by an untrusted CA
+says: '{whose} was rejected because it is signed by an untrusted CA[: {error}]'
 cause: certificate
-why: Each side takes only certificates that its --trusted-ca-file or --cacert has signed.
-check: '"openssl verify -CAfile CA-FILE FILE" says whether this CA has signed it.'
-remedy: 'Give all members and clients the same --trusted-ca-file, and certificates of that CA. {look-at-certificates}'
+why: Each side accepts only certificates signed by a CA in its --trusted-ca-file or --cacert.
+check: '"openssl verify -CAfile CA-FILE FILE" shows whether this CA signed the certificate.'
+remedy: Give all members and clients the same --trusted-ca-file, and certificates signed by that CA. {look-at-certificates}
 effect: away
 error:
   - unknown authority

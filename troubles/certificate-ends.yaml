@@ -1,6 +1,6 @@
-told: a certificate ends soon
-why: From its last day on, members and clients refuse each other.
-check: '"openssl x509 -noout -dates -in FILE" has the date.'
-remedy: Renew it ("kubeadm certs renew all" with kubeadm), and restart one member after the other.
+told: a certificate expires soon
+why: Once the certificate expires, members and clients reject each other's connections.
+check: '"openssl x509 -noout -dates -in FILE" shows the expiry date.'
+remedy: Renew the certificate ("kubeadm certs renew all" with kubeadm), and restart the members one at a time.
 effect: later
 examples: []

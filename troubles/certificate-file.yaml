@@ -1,6 +1,6 @@
-told: it cannot use a file of its certificate or key {what}
-why: With TLS it reads the certificate, its key and the CA before it starts.
-remedy: Check that the file is there, that its user may read it, and that the key belongs to the certificate.
+told: etcd cannot load the certificate or key file {what}
+why: With TLS enabled, etcd reads the certificate, the key and the CA file at startup.
+remedy: Check that the file exists, that the etcd user can read it, and that the key matches the certificate.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,9 +1,9 @@
-told: a certificate does not name the address by which its owner is called
-says: '{whose} was refused, because it does not name the address by which it is called[: {error}]'
+told: a certificate is not valid for the hostname or IP address in use
+says: '{whose} was rejected because it is not valid for the hostname or IP address in use[: {error}]'
 cause: certificate
-why: A certificate counts for the names and IP addresses that stand in it (subjectAltName), and for no others.
-check: '"openssl x509 -noout -ext subjectAltName -in FILE" lists the names and addresses in it.'
-remedy: 'Make a new one that names all addresses and host names of this member (subjectAltName), for clients and for peers. {look-at-certificates}'
+why: A certificate is valid only for the hostnames and IP addresses in its subjectAltName (SAN) list.
+check: '"openssl x509 -noout -ext subjectAltName -in FILE" lists the hostnames and addresses.'
+remedy: Reissue the certificate with all client and peer addresses and hostnames of this member in subjectAltName. {look-at-certificates}
 effect: away
 error:
   - doesn't contain any IP SANs

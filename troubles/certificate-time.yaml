@@ -1,9 +1,9 @@
-told: a certificate has expired, or is not valid yet
-says: '{whose} was refused, because it has expired, or is not valid yet[: {error}]'
+told: a certificate has expired or is not yet valid
+says: '{whose} was rejected because it has expired or is not yet valid[: {error}]'
 cause: certificate
-why: Certificates end after a time, those of kubeadm after a year. A clock that is wrong has the same effect.
-check: '"openssl x509 -noout -dates -in FILE" has both dates, and "date" the clock.'
-remedy: 'Renew it ("kubeadm certs renew all" with kubeadm), and restart what uses it. Compare the clock of the machine, too. {look-at-certificates}'
+why: Certificates expire; those issued by kubeadm do so after one year. A wrong system clock has the same effect.
+check: '"openssl x509 -noout -dates -in FILE" shows the validity period, and "date" shows the system clock.'
+remedy: Renew the certificate ("kubeadm certs renew all" with kubeadm), and restart whatever uses it. Also check the clock of the host. {look-at-certificates}
 effect: away
 error:
   - certificate has expired

@@ -1,9 +1,9 @@
-told: a certificate is not made for this use
-says: '{whose} was refused, because it is not made for this use[: {error}]'
+told: a certificate has the wrong extended key usage
+says: '{whose} was rejected because it has the wrong extended key usage[: {error}]'
 cause: certificate
-why: A certificate says whether it is for a server, for a client, or for both.
-check: '"openssl x509 -noout -ext extendedKeyUsage -in FILE" lists what it is for.'
-remedy: 'A member calls the others too: its peer certificate needs both serverAuth and clientAuth. {look-at-certificates}'
+why: The extended key usage limits a certificate to server authentication, client authentication, or both.
+check: '"openssl x509 -noout -ext extendedKeyUsage -in FILE" lists the allowed usages.'
+remedy: Issue peer certificates with both serverAuth and clientAuth, because each member also connects to its peers. {look-at-certificates}
 effect: away
 error:
   - incompatible key usage

@@ -1,8 +1,8 @@
-told: a certificate was refused
-says: '{whose} was refused[: {error}]'
-why: With TLS both sides check the certificate of the other one.
-check: 'Look at the log of the other side for the same time: it says what it does not like.'
-remedy: 'Replace it by one that the others accept. {look-at-certificates}'
+told: a certificate was rejected
+says: '{whose} was rejected[: {error}]'
+why: With mutual TLS, each side verifies the certificate of the other.
+check: The log of the other side shows, for the same time period, why it rejected the certificate.
+remedy: Replace the certificate with one that the other members accept. {look-at-certificates}
 effect: away
 error:
   - bad certificate

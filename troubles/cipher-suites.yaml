@@ -1,7 +1,7 @@
-told: its listener was closed at once, most often because --cipher-suites has none that HTTP/2 requires
-why: HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it etcd starts, cannot serve, and ends, and its last words do not say why.
-check: '"bench check --config FILE" looks at the cipher suites, or look for --cipher-suites in its settings.'
-remedy: Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites, for an ECDSA key TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or leave the flag out.
+told: the listener closed immediately, usually because --cipher-suites lacks a cipher suite that HTTP/2 requires
+why: HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.
+check: Run "bench check --config FILE", or look for --cipher-suites in the etcd configuration.
+remedy: Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites (TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 for an ECDSA key), or omit the flag.
 effect: ends
 log:
   only-at-end: true

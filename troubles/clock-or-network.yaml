@@ -1,8 +1,8 @@
-told: its clock is a little ahead of that of another member, or the network between them is very slow
-says: 'the clock of {who} was {time} ahead of that of {peer}, or answers from there took twice as long'
+told: etcd measured a small clock difference to a peer
+says: '{who} measured a clock difference of {time} to {peer}; a round trip of twice that time gives the same reading'
 cause: clocks
-why: etcd compares clocks by a question over the network, and takes both ways for equally long.
-check: 'Compare "chronyc tracking" or "timedatectl" on both machines, and run "ping" between them.'
-remedy: 'Let all members take their time from the same servers (chrony, systemd-timesyncd). If they do, look at the network with "ping".'
+why: etcd estimates clock drift with a network probe and assumes equal latency in both directions, so clock skew and a very slow network look the same.
+check: Compare "chronyc tracking" or "timedatectl" on both hosts, and run "ping" between them.
+remedy: Compare the clocks of both hosts ("chronyc tracking" or "timedatectl"). If they agree, measure the round trip with "ping".
 effect: later
 examples: []

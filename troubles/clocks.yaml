@@ -1,8 +1,8 @@
-told: its clock is ahead of that of another member
-says: 'the clock of {who} was {time} ahead of that of {peer}'
-why: etcd works all the same, but leases, certificates and the times in logs differ.
-check: 'Compare "chronyc tracking" or "timedatectl" on both machines.'
-remedy: 'Let all members take their time from the same servers (chrony, systemd-timesyncd).'
+told: the member's clock is ahead of a peer's clock
+says: the clock of {who} was {time} ahead of {peer}
+why: etcd keeps working, but clock skew affects leases, certificate validity and log timestamps.
+check: Compare "chronyc tracking" or "timedatectl" on both hosts.
+remedy: Synchronize all members with the same NTP servers (chrony, systemd-timesyncd).
 effect: later
 log:
   tells:

@@ -1,5 +1,5 @@
-told: several replicas are started without --initial-cluster, each as a cluster of its own
-why: What a client writes to one of them, the others do not have.
-remedy: Give all the same --initial-cluster, with each of them in it.
+told: several replicas start without --initial-cluster, so each forms its own single-member cluster
+why: A write to one replica is not replicated to the others.
+remedy: Give all replicas the same --initial-cluster, listing every one of them.
 effect: wrong-data
 examples: []

@@ -1,6 +1,6 @@
-told: a client asked for a revision that etcd has no more
-why: Compactions remove old revisions. A client that was away for longer than the time between two of them cannot go on where it was.
-remedy: 'The client has to read its keys anew, and watch from that revision on. kube-apiserver and its clients do so by themselves. If it happens all the time, compact less often (--auto-compaction-retention).'
+told: a client requested a revision that has been compacted
+why: Compaction removes old revisions. A client that was disconnected for longer than the compaction interval cannot resume where it left off.
+remedy: Have the client list its keys again and watch from the new revision. kube-apiserver and its clients do this automatically. If the error is frequent, keep more history (--auto-compaction-retention).
 effect: none
 error:
   - required revision has been compacted

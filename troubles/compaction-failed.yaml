@@ -1,6 +1,6 @@
-told: its automatic compaction failed, so its database grows
-why: A compaction is a write, and needs a leader.
-remedy: 'It tries again by itself. If that fails too, look whether there is a leader ("etcdctl endpoint status --cluster"), and compact by hand: "etcdctl compact REVISION".'
+told: automatic compaction failed, so the database keeps growing
+why: A compaction is a write, so it requires a leader.
+remedy: 'etcd retries automatically. If the retry also fails, check that the cluster has a leader ("etcdctl endpoint status --cluster"), and compact manually: "etcdctl compact REVISION".'
 effect: later
 log:
   tells:

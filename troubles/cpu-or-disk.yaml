@@ -1,8 +1,8 @@
-told: it is short of CPU, or its disk is slow
-says: '{who} was short of CPU, or had a slow disk: its heartbeats were [up to {time} ]late, and {syncs} sync took a second'
+told: the leader sends its heartbeats late
+says: '{who} sent heartbeats [up to {time} ]late, and {syncs} WAL fsync took more than 1 s'
 cause: cpu
-why: A leader sends its heartbeats late if it gets no CPU, and if it waits for its disk. etcd tells only of syncs that take a second.
-check: '"bench check --endpoints ..." has the time of its syncs, and the CPU that it uses.'
-remedy: '"bench check --endpoints ..." tells them apart. Then give etcd more CPU, or a disk of its own, or move other programs away.'
+why: Both CPU starvation and a slow disk delay heartbeats. The log cannot distinguish them, because etcd logs only fsyncs that take more than 1 s.
+check: '"bench check --endpoints ..." reports the member''s fsync latency and CPU usage.'
+remedy: Run "bench check --endpoints ..." to find out whether the CPU or the disk is the bottleneck.
 effect: slow
 examples: []

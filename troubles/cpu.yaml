@@ -1,6 +1,7 @@
-told: it is short of CPU
-says: '{who} was short of CPU: its heartbeats were [up to {time} ]late, and {syncs} sync took a second'
-why: A leader that gets no CPU in time sends its heartbeats late.
-remedy: 'Give etcd more CPU, or move other programs away. A disk that needs some tenths of a second for a sync looks the same: "bench check" on that machine tells them apart.'
+told: etcd is starved of CPU
+says: '{who} was starved of CPU: heartbeats were [up to {time} ]late, and {syncs} WAL fsync took more than 1 s'
+why: A leader that has to wait for a CPU sends its heartbeats late.
+check: '"top" on that host shows no idle CPU or high steal time, and which processes use the CPU.'
+remedy: 'Give etcd more CPU, or move other workloads off the host. Fsyncs of a few hundred milliseconds cause the same symptoms: run "bench check" on that host to rule out the disk.'
 effect: slow
 examples: []

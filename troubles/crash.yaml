@@ -1,9 +1,9 @@
-told: it crashed
+told: etcd crashed
 says: '{who} crashed'
-why: Go ends a program at once when it meets a state that it cannot go on from.
-remedy: Look at the lines before the crash, and at the issues of this release of etcd.
+why: etcd panics when it reaches a state that it cannot recover from.
+remedy: Read the log lines before the crash, and search the etcd issue tracker for this version.
 effect: ends
 run:
   says: '{who} crashed'
-  remedy: Look at the lines before the crash in the log, and at the issues of this release.
+  remedy: Read the log lines before the crash, and search the issue tracker for this version.
 examples: []

@@ -1,6 +1,7 @@
-told: it ran, and was cut off from the others
-says: '{who} ran, and was cut off from the others[ for about {time}]: the network was down, or slower than the election timeout'
-why: A member that hears nothing of the leader for as long as the election timeout counts it as lost.
-remedy: Look at the network and the firewalls between the members at that time; "bench run timeouts" finds timeouts for a slow one.
+told: the member was running, but partitioned from its peers
+says: '{who} was running, but partitioned from its peers[ for about {time}]: the network was down, or its latency exceeded the election timeout'
+why: A member that receives nothing from the leader for one election timeout considers the leader lost.
+check: While the partition lasts, "nc -zv PEER 2380" from that host to the other members fails or is slow.
+remedy: Check the network and the firewalls between the members at that time. For a slow network, "bench run timeouts" finds suitable timeouts.
 effect: away
 examples: []

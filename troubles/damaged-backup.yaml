@@ -1,6 +1,6 @@
-told: its newest backup is not whole
-why: etcd refuses a snapshot whose sha256 does not fit. It takes one with damaged pages, and then keys are missing.
-check: '"bench check --backup FILE" reads all of it.'
-remedy: Save another one, keep the one before it, and look at what saved and copied this file.
+told: the latest backup is corrupt or incomplete
+why: etcd refuses to restore a snapshot whose SHA-256 checksum does not match. It does restore one with corrupt pages, and keys are then missing.
+check: '"bench check --backup FILE" verifies the entire file.'
+remedy: Take a new backup, and keep the previous one. Check the job that saved and copied this file.
 effect: later
 examples: []

@@ -1,7 +1,7 @@
-told: its database file member/snap/db is damaged, as a power cut or a failing disk leaves it
-says: '{who} could not read its own data: {told}'
+told: the database file member/snap/db is corrupt, typically after a power loss or a disk failure
+says: '{who} could not read its data: {told}'
 cause: broken-data
-why: etcd checks the pages of its database when it reads them, and ends when one cannot be right.
+why: etcd validates database pages as it reads them, and exits when it finds an invalid one.
 remedy: '{replace-or-restore-backup}'
 effect: wrong-data
 log:

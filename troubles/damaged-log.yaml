@@ -1,7 +1,7 @@
-told: its write-ahead log in member/wal is damaged, as a power cut or a failing disk leaves it
-says: '{who} could not read its own data: {told}'
+told: the WAL in member/wal is corrupt, typically after a power loss or a disk failure
+says: '{who} could not read its data: {told}'
 cause: broken-data
-why: Each entry of the log has a checksum. etcd mends an end that is cut off by itself, but no damage before the end.
+why: Every WAL record has a checksum. etcd repairs a truncated final record automatically, but cannot repair corruption before it.
 remedy: '{replace-or-restore}'
 effect: wrong-data
 log:

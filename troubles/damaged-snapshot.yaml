@@ -1,5 +1,5 @@
-told: it cannot read a snapshot in member/snap that it needs
-why: A power cut, a full disk or a failing one damages files that were written last.
+told: etcd cannot read a required snapshot in member/snap
+why: A power loss, a full disk or a failing disk can corrupt the most recently written files.
 remedy: '{replace-or-restore}'
 effect: does-not-start
 log:

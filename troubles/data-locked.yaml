@@ -1,7 +1,7 @@
-told: another process uses its data directory
-why: etcd locks its database file, because two processes that write to it would destroy it.
-check: '"fuser -v DATA-DIR/member/snap/db" names the process that has it.'
-remedy: Look for another etcd with the same --data-dir, and stop one of them. Remove no lock file.
+told: the data directory is locked by another process
+why: etcd locks its database file, because two processes writing to it would corrupt it.
+check: '"fuser -v DATA-DIR/member/snap/db" shows the process that holds the lock.'
+remedy: Look for another etcd with the same --data-dir, and stop one of the two. Do not delete any lock file.
 effect: does-not-start
 log:
   tells:

@@ -1,11 +1,11 @@
-told: it may not use its data directory, which must belong to its user and, since 3.4.10, be open to nobody else
-why: The data have all keys of the cluster, with the secrets in them.
+told: 'the data directory has the wrong permissions: it must be owned by the etcd user and, since 3.4.10, be inaccessible to others'
+why: The data directory contains every key in the cluster, including secrets.
 check: '"ls -ld DATA-DIR" must show drwx------ and the user that etcd runs as.'
-remedy: As root, give it to the user that etcd runs as ("chown -R"), and set "chmod 700" on the data directory alone.
+remedy: As root, make the etcd user the owner of the data directory ("chown -R"), and run "chmod 700" on that directory only.
 effect: does-not-start
 run:
-  says: '{who} may not use its files or ports'
-  remedy: Let the user who runs bench write to the folder of the data, or name another folder with --out.
+  says: '{who} lacks permission to use its files or ports'
+  remedy: Give the user who runs bench write access to the data directory, or choose another directory with --out.
 log:
   only-at-end: true
   last-words:

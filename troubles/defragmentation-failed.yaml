@@ -1,6 +1,6 @@
-told: its defragmentation failed, and its database is as large as before
-why: A defragmentation writes a new file, which needs room for a second database.
-remedy: 'Do not retry until you have fixed the logged error. Check the free disk space with "df -h": defragmentation needs room for a copy of the data in use. Then run "bench fix defrag".'
+told: defragmentation failed, so the database file did not shrink
+why: Defragmentation writes a new file, which needs disk space for a second copy of the database.
+remedy: 'Do not retry until you have fixed the logged error. Check the free disk space with "df -h": defragmentation needs space for a copy of the data in use. Then run "bench fix defrag".'
 effect: later
 log:
   tells:

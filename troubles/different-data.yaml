@@ -1,6 +1,6 @@
-told: it has other data than the other members, and does not start with them
-why: It compares them before it serves, because of --experimental-initial-corrupt-check or the feature gate InitialCorruptCheck.
-remedy: 'Compare "etcdctl endpoint hashkv --cluster" on the others. If they agree, "bench fix replace" gives this one their data. Logs do not say who has the newest writes: copy {its-data} before, and empty nothing.'
+told: the initial corruption check found that the member's data differs from its peers
+why: With --experimental-initial-corrupt-check or the InitialCorruptCheck feature gate, etcd compares its data with its peers before serving, and refuses to start on a mismatch.
+remedy: Run "etcdctl endpoint hashkv --cluster" on the other members. If their hashes agree, "bench fix replace" gives this member their data. The logs do not show which member has the latest writes, so first copy {its-data}, and delete nothing.
 effect: does-not-start
 log:
   follows:

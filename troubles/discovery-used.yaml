@@ -1,6 +1,6 @@
-told: its discovery token was used before, and its data directory has no member
-why: A token is for the first start of one cluster. The service knows this member already.
-remedy: If it has run before, look for its old data directory, and start it with that. For a new cluster take a new token.
+told: the discovery token has already been used, and the data directory contains no member
+why: A discovery token bootstraps one cluster, once. The discovery service has already registered this member.
+remedy: If the member has run before, find its old data directory and start it with that. For a new cluster, use a new token.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
-told: the discovery service did not give it a cluster
-why: Members of a new cluster can find each other by a service at an address that all know (--discovery).
-remedy: Take a new discovery token for each cluster, or list the members in --initial-cluster instead.
+told: bootstrapping through the discovery service failed
+why: With --discovery, the members of a new cluster find each other through a shared discovery service.
+remedy: Use a new discovery token for each cluster, or list the members in --initial-cluster instead.
 effect: does-not-start
 log:
   last-words:

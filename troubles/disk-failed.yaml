@@ -1,10 +1,10 @@
-told: its disk failed
-says: '{who} ended because its disk failed'
-why: etcd ends when it cannot save a write.
-check: '"dmesg" has errors of that disk.'
-remedy: Look with "dmesg" for the errors of that disk. If it is broken, "bench fix replace" brings the member back on another one.
+told: the disk failed
+says: '{who} exited because its disk failed'
+why: etcd exits when it cannot persist a write.
+check: '"dmesg" shows I/O errors for that disk.'
+remedy: Check "dmesg" for I/O errors on that disk. If the disk is faulty, use "bench fix replace" to rebuild the member on another one.
 effect: ends
 run:
-  says: the disk of {who} fails
-  remedy: Look with `dmesg` for errors of the disk, and replace it.
+  says: the disk of {who} is failing
+  remedy: Check `dmesg` for disk errors, and replace the disk.
 examples: []

@@ -1,10 +1,10 @@
-told: it could not write to its disk
-why: 'etcd ends when it cannot save a write: it would lose it otherwise.'
-remedy: 'The error behind the message says why: look at the room ("df -h" and "df -i"), at the rights of its user, and at "dmesg" for errors of that disk. Then start it again: its data are as they were after the last write that it confirmed.'
+told: etcd could not write to its disk
+why: etcd exits when it cannot persist a write, because the write would otherwise be lost.
+remedy: 'Read the error in the log message. Check the free space ("df -h" and "df -i"), the permissions of the etcd user, and "dmesg" for disk errors. Then start etcd again: its data is intact up to the last acknowledged write.'
 effect: ends
 run:
-  says: the file system of {who} takes no writes
-  remedy: 'Look with `dmesg` why the kernel made the file system read-only: a broken disk, most of the time.'
+  says: the file system of {who} is read-only
+  remedy: Check `dmesg` for why the kernel remounted the file system read-only. The usual cause is a failing disk.
 log:
   follows:
     - 'Creating bucket "…" failed: …'

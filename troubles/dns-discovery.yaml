@@ -1,6 +1,6 @@
-told: DNS does not name the members of its cluster, or not this one
-why: With --discovery-srv it asks DNS for the service records _etcd-server-ssl._tcp and _etcd-server._tcp of that domain.
-remedy: 'Look with "dig SRV _etcd-server-ssl._tcp.DOMAIN" on that machine: each member needs a record, and its host name must be the one in --initial-advertise-peer-urls.'
+told: the DNS SRV records for the cluster are missing, or do not include this member
+why: With --discovery-srv, etcd looks up the SRV records _etcd-server-ssl._tcp and _etcd-server._tcp in that domain.
+remedy: Run "dig SRV _etcd-server-ssl._tcp.DOMAIN" on that host. Each member needs a record whose hostname matches its --initial-advertise-peer-urls.
 effect: does-not-start
 log:
   follows:

@@ -1,5 +1,5 @@
-told: a downgrade is switched on and not finished
-why: The cluster keeps to the older release in what it offers and in how it stores data.
-remedy: 'Finish it, one member after the other. If nobody is at it, switch it off before you restart anything: "bench check --endpoints ..." prints the command.'
+told: a downgrade is enabled but not finished
+why: The cluster is limited to the features and the storage format of the older version.
+remedy: 'Finish the downgrade, one member at a time. If no downgrade is intended, cancel it before you restart any member: "bench check --endpoints ..." prints the command.'
 effect: later
 examples: []

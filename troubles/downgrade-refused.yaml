@@ -1,6 +1,6 @@
-told: a downgrade was refused
-why: It goes to the minor release before, and only when all members have the same release.
-remedy: Look with "etcdctl endpoint status --cluster -w table" at all releases, and with "etcdctl downgrade validate VERSION" at what etcd says. "etcdctl downgrade cancel" ends one that was begun.
+told: a downgrade request was rejected
+why: etcd downgrades only to the previous minor version, and only when all members run the same version.
+remedy: Compare the versions with "etcdctl endpoint status --cluster -w table", and run "etcdctl downgrade validate VERSION" to see the reason. "etcdctl downgrade cancel" cancels a downgrade in progress.
 effect: later
 log:
   tells:

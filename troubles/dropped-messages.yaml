@@ -1,6 +1,6 @@
-told: it had more to send to another member, or to take from it, than the network or that member could do
-why: etcd drops what does not fit into its buffers, and sends it again later.
-remedy: Look whether that member runs, and at the bandwidth and the losses between the two ("ping", "iperf3").
+told: Raft messages to or from a peer were dropped because a buffer was full
+why: When the network or the peer cannot keep up, etcd drops the messages that do not fit in its buffers and resends them later.
+remedy: Check that the peer is running, and measure packet loss and bandwidth between the two members ("ping", "iperf3").
 effect: slow
 log:
   tells:

@@ -1,6 +1,6 @@
-told: its --election-timeout does not fit its --heartbeat-interval
-why: Followers that miss a few heartbeats must not elect another leader. etcd wants room for five.
-remedy: Make it ten times the heartbeat interval, and at most 50 s.
+told: --election-timeout is out of range for the configured --heartbeat-interval
+why: etcd requires an election timeout of at least five heartbeat intervals, so that a few missed heartbeats do not trigger an election.
+remedy: Set --election-timeout to ten times the heartbeat interval, and to at most 50 s.
 effect: does-not-start
 log:
   only-at-end: true

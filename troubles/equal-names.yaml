@@ -1,6 +1,6 @@
 told: two members have the same name
-why: etcd asks for a member by its name while it starts, and each must have its own.
-remedy: 'Give each member another --name, and write these names in --initial-cluster: its place in the cluster and its data stay the same.'
+why: etcd looks up a member by name at startup, so names must be unique.
+remedy: Give each member a unique --name, and use these names in --initial-cluster. Renaming does not affect a member's membership or data.
 effect: does-not-start
 log:
   last-words:

@@ -1,6 +1,6 @@
-told: it came into a state that must not be, by a fault of etcd or a damaged file
-why: etcd checks itself, and ends before a wrong state can reach the data.
-remedy: 'Keep this log, and start it again: most often it goes on. If it ends so again, copy {its-data}, and start it with the newest patch release of the same minor release. Empty nothing. The issues of etcd may have the same words.'
+told: an internal consistency check failed, because of an etcd bug or a corrupt file
+why: etcd exits on an inconsistent internal state before that state can reach the data.
+remedy: Save this log and restart etcd, which usually recovers. If it exits with the same error again, copy {its-data}, and start the latest patch version of the same minor version. Delete nothing. Search the etcd issue tracker for the message.
 effect: ends
 log:
   tells:

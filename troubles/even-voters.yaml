@@ -1,5 +1,5 @@
-told: it has an even number of voters
-why: They survive no more losses than one voter less does.
-remedy: Run an odd number of voters.
+told: the cluster has an even number of voting members
+why: An even number of voting members tolerates no more failures than a cluster with one member fewer.
+remedy: Run an odd number of voting members.
 effect: later
 examples: []

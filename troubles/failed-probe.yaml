@@ -1,7 +1,7 @@
-told: it was restarted because it did not answer a liveness probe in time
-says: '{who} was restarted because it did not answer a liveness probe in time'
-why: The kubelet restarts a container whose probe fails several times. A restart helps no etcd that has a full quota or a slow disk.
-remedy: Let the probe ask /livez, or /health?exclude=NOSPACE&serializable=true, and give it more time.
+told: etcd was restarted because its liveness probe failed
+says: '{who} was restarted because its liveness probe failed'
+why: The kubelet restarts a container whose probe fails several times in a row. A restart does not fix an exceeded quota or a slow disk.
+remedy: Point the probe at /livez or /health?exclude=NOSPACE&serializable=true, and increase its timeout.
 effect: ends
 log:
   outside:

@@ -1,5 +1,5 @@
-told: a member answers its status, and no read
-why: Clients that are connected to this member wait, or get errors, while its status looks healthy.
-remedy: Look into the log of that member for the error that its clients get.
+told: a member responds to status requests, but its reads fail
+why: Clients connected to this member hang or get errors, although its status looks healthy.
+remedy: Check the log of that member for the error that its clients receive.
 effect: away
 examples: []

@@ -1,5 +1,5 @@
-told: a new member waits for its first snapshot
-why: It answers no client, and acknowledges no write, but the majority that a write needs is counted with it.
-remedy: Wait, and restart no other member meanwhile. The log of the new one says "saved database snapshot" when it has all.
+told: a new member is waiting for its initial snapshot
+why: Until the snapshot arrives, the member serves no clients and acknowledges no writes, but it already counts toward the quorum size.
+remedy: Wait, and do not restart any other member in the meantime. The new member logs "saved database snapshot" when the transfer is complete.
 effect: away
 examples: []

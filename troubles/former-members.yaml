@@ -1,7 +1,7 @@
 # https://etcd.io/blog/2025/zombie_members_upgrade
-told: its database has another list of members than the cluster, and 3.6 takes that one
-why: A restore with etcdctl 3.4, a forced start, or a promotion by 3.5.1 to 3.5.19 changed only the list that 3.5 reads.
-check: '"bench check --endpoints ... --upgrade-to 3.6" compares the stored list with the running one.'
-remedy: '{bridge} If the cluster runs 3.6 already, take out each member that does not exist with "etcdctl member remove ID".'
+told: the member list stored in the database differs from the live one, and etcd 3.6 uses the stored list
+why: A restore with etcdctl 3.4, a start with --force-new-cluster, or a learner promotion on 3.5.1 to 3.5.19 updated only the list that 3.5 reads.
+check: '"bench check --endpoints ... --upgrade-to 3.6" compares the stored list with the live one.'
+remedy: '{bridge} If the cluster already runs 3.6, remove each member that no longer exists with "etcdctl member remove ID".'
 effect: later
 examples: []

@@ -1,6 +1,6 @@
-told: a client asked for a revision that does not exist yet
-why: The cluster was restored from an older backup, or the client has talked to another cluster before.
-remedy: 'Restart the client, so that it reads its keys anew. After a restore restart all of Kubernetes. "etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted" keeps revisions from going back.'
+told: a client requested a revision that does not exist yet
+why: The cluster was restored from an older backup, or the client was previously connected to another cluster.
+remedy: Restart the client so that it lists its keys again. After a restore, restart all Kubernetes components. "etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted" prevents the revision from going backward.
 effect: none
 error:
   - required revision is a future revision

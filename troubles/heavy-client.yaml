@@ -1,6 +1,6 @@
-told: one client reads very much, or has very many connections
-why: It takes CPU, memory or connections of etcd that all other clients need.
-check: '"bench check --endpoints local --traffic" on the machine of a member names the client.'
-remedy: Let it read once and then watch, and use one connection for all its requests.
+told: one client reads a large amount of data or holds many connections
+why: The client uses CPU, memory or connections that all other clients need.
+check: '"bench check --endpoints local --traffic" on a member''s host identifies the client.'
+remedy: Change the client to list once and then watch, and to reuse one connection for all requests.
 effect: slow
 examples: []

@@ -1,6 +1,6 @@
-told: most writes are of one key or prefix, and fill the quota or slow the disks
-why: Less of these writes helps at once, and a faster disk or a larger quota only for a while.
-check: '"bench check --endpoints ... --traffic" names the key or the prefix.'
-remedy: Find out who writes there, and let it write less often, or only what has changed.
+told: most writes go to one key or prefix, and they fill the quota or load the disks
+why: Reducing these writes helps immediately. A faster disk or a larger quota helps only temporarily.
+check: '"bench check --endpoints ... --traffic" identifies the key or prefix.'
+remedy: Find the client that writes these keys, and make it write less often or only on changes.
 effect: slow
 examples: []

@@ -1,5 +1,5 @@
-told: the etcd of a Kubernetes does not listen at 127.0.0.1
-why: The API server on the same machine connects there, and does not start without it.
-remedy: Add https://127.0.0.1:2379 to --listen-client-urls, with a comma.
+told: the Kubernetes etcd does not listen on 127.0.0.1
+why: The API server on the same host connects to that address, and cannot start without it.
+remedy: Add https://127.0.0.1:2379 to the comma-separated list in --listen-client-urls.
 effect: away
 examples: []

@@ -1,6 +1,6 @@
-told: it refused HTTP requests because of the host name in them
-why: Without TLS it answers only for the names in --host-whitelist, so that no web page can reach it through a name of its own.
-remedy: Add the name that the caller uses to --host-whitelist, or use https.
+told: etcd rejected HTTP requests because of their Host header
+why: Without TLS, etcd accepts only the hostnames in --host-whitelist, to prevent DNS rebinding attacks.
+remedy: Add the hostname that the client uses to --host-whitelist, or use HTTPS.
 effect: later
 log:
   tells:

@@ -1,5 +1,5 @@
-told: it has a low priority for the disk
-why: Its log is written after everything else, and heartbeats wait for it.
-remedy: 'Raise it for every thread, as root: "ionice -p PID" alone reaches one. In the systemd unit it is IOSchedulingClass=best-effort and IOSchedulingPriority=0.'
+told: etcd runs with a low I/O priority
+why: WAL writes queue behind all other disk I/O, which delays heartbeats.
+remedy: 'As root, raise the I/O priority of every thread: "ionice -p PID" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.'
 effect: slow
 examples: []

@@ -1,6 +1,6 @@
-told: k0s could not join the etcd of the controllers that run already
-why: A new controller asks one that runs to add it as a member. That one refused, or could not do it at that time.
-remedy: 'Look at the log of k0s on the controller that the join token names, at the same time. Add controllers one after the other: etcd must be healthy before the next one comes.'
+told: k0s could not join the etcd cluster of the existing controllers
+why: A new controller asks an existing one to add it as a member. That controller rejected the request, or could not complete it at the time.
+remedy: Check the k0s log, for the same time period, on the controller that the join token points to. Add controllers one at a time, and wait until etcd is healthy before you add the next.
 effect: does-not-start
 log:
   outside:

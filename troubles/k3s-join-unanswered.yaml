@@ -1,7 +1,7 @@
-told: 'k3s could not join the other servers: no answer came from their etcd at port 2379, as behind a firewall'
-why: A new server asks them for the list of members, and becomes one itself. It needs their ports 2379 and 2380. An etcd without a leader does not answer either.
-check: '"nc -zv ADDRESS 2379" from this machine to the first server, and 2380 both ways.'
-remedy: Open both ports between all servers, both ways. If they are open, look at the log of k3s on the first server for the same time.
+told: 'k3s could not join the existing servers: their etcd did not respond on port 2379, which suggests a firewall'
+why: A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. An etcd cluster without a leader does not respond either.
+check: Run "nc -zv ADDRESS 2379" from this host to the first server, and test port 2380 in both directions.
+remedy: Open ports 2379 and 2380 between all servers, in both directions. If they are open, check the k3s log on the first server for the same time period.
 effect: does-not-start
 log:
   outside:

@@ -1,6 +1,6 @@
-told: k3s could not join the etcd of the servers that run already
-why: A new server asks them for the list of members, and becomes one itself. Its last words say why that failed.
-remedy: 'Correct what its last words name, and look at the log of k3s on the first server for the same time. It needs the ports 2379 and 2380 of all servers.'
+told: k3s could not join the etcd cluster of the existing servers
+why: A new server fetches the member list from the existing servers and then joins. The fatal error shows why that failed.
+remedy: Fix the problem in the fatal error, and check the k3s log on the first server for the same time period. Ports 2379 and 2380 must be reachable on all servers.
 effect: does-not-start
 log:
   outside:

@@ -1,7 +1,7 @@
-told: k3s or RKE2 does not reach the etcd of its own machine
-why: Each of their servers with etcd asks its own member first. It is still starting, has no leader, or has ended.
-check: '"nc -zv 127.0.0.1 2379" on that machine is refused if etcd does not run.'
-remedy: 'Look at the log of etcd on that machine: k3s has it in its own journal, and RKE2 in /var/log/pods/kube-system_etcd-*.'
+told: k3s or RKE2 cannot reach the etcd member on its own host
+why: Each server that runs etcd queries its local member first. That member is still starting, has no leader, or has exited.
+check: '"nc -zv 127.0.0.1 2379" on that host is refused if etcd is not running.'
+remedy: Check the etcd log on that host. k3s writes it to its own journal, and RKE2 to /var/log/pods/kube-system_etcd-*.
 effect: does-not-start
 error:
   - Failed to check local etcd status for learner management

@@ -1,6 +1,6 @@
-told: another server of k3s joins at the same time, and etcd takes one after the other
-why: A new member is a learner until it has all data, and a cluster takes only one learner.
-remedy: 'Wait: systemd restarts k3s, and it joins once the other server has finished. Only if that server is gone for good, and "etcdctl member list" shows it as a learner, remove it with "etcdctl member remove ID".'
+told: another k3s server is joining at the same time, and etcd adds only one at a time
+why: A new member is a learner until it has caught up, and the cluster allows only one learner.
+remedy: 'Wait: systemd restarts k3s, which joins once the other server has finished. Only if that server is permanently gone, and "etcdctl member list" shows it as a learner, remove it with "etcdctl member remove ID".'
 effect: does-not-start
 log:
   outside:

@@ -1,7 +1,7 @@
-told: a connection broke, as when a member is killed or crashes
-says: '{who} was killed, or crashed'
+told: a peer connection closed abruptly, as it does when a member is killed or crashes
+says: '{who} was killed or crashed'
 cause: killed
-why: A member that is stopped closes its connections in order. One that is killed does not.
-remedy: Look at the log of that member for the same time.
+why: A member that shuts down gracefully closes its connections cleanly. A killed member does not.
+remedy: Check the log of that member for the same time period.
 effect: away
 examples: []

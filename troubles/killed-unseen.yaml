@@ -1,7 +1,7 @@
-told: it was killed, or its machine stopped
-says: '{who} was killed, or its machine stopped'
+told: etcd was killed, or its host went down
+says: '{who} was killed, or its host went down'
 cause: killed
-why: A new process began, and the one before it has no last words.
-remedy: 'The journal of the machine says which: its log has no last words.'
+why: A new process started, and the previous one logged neither a shutdown nor a fatal error.
+remedy: 'Check the system journal of the host: the etcd log does not show why the process stopped.'
 effect: ends
 examples: []

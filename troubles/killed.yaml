@@ -1,11 +1,11 @@
-told: something killed it
+told: etcd was killed
 says: '{who} was killed'
-why: A signal ended it at once, without a last word.
-remedy: 'Find out who or what killed it: the journal of the machine says more.'
+why: A signal terminated the process before it could log anything.
+remedy: Check the system journal of the host to find out what killed etcd.
 effect: ends
 run:
-  says: '{who} was killed from outside'
-  remedy: Find out who or what killed the server. `dmesg` says if the kernel did, because memory had run out.
+  says: '{who} was killed by an external signal'
+  remedy: Find out what killed the server. `dmesg` shows whether it was the OOM killer.
 log:
   outside:
     - 'etcd…: Main process exited, code=killed, status={what}'

@@ -1,6 +1,6 @@
-told: its quota is larger than etcd recommends
-why: A large database takes long to start with, to defragment, and to send to a member that was away. etcd recommends 8 GiB at most.
-remedy: Watch the size of the database, and how long a restart takes. "bench check --endpoints ..." says what is in it.
+told: the quota exceeds the recommended maximum
+why: A large database slows down startup, defragmentation, and snapshot transfers to lagging members. etcd recommends at most 8 GiB.
+remedy: Monitor the database size and the restart time. "bench check --endpoints ..." shows what the database contains.
 effect: later
 log:
   tells:

@@ -1,6 +1,7 @@
-told: clients read very much at once
-says: 'clients read up to {size} at once[ below "{key}"], in up to {time}'
-why: etcd puts a whole answer together in memory, and others wait meanwhile.
-remedy: Find the client that lists so much, and let it ask for pages (--limit) or watch instead.
+told: clients send large range requests
+says: clients read up to {size} in one request[ under "{key}"], taking up to {time}
+why: etcd builds each response entirely in memory, which delays other requests.
+check: '"bench check --log FILE" on the member''s log shows the key prefix and the response size of slow range requests.'
+remedy: Find the client that sends these requests, and make it paginate (--limit) or watch instead.
 effect: slow
 examples: []

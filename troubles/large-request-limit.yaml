@@ -1,6 +1,6 @@
-told: it takes requests of more than 10 MB
-why: Each large write delays all others, and the heartbeats of the leader.
-remedy: Set --max-request-bytes as low as the largest value needs (1.5 MB without the flag).
+told: the request size limit is above the recommended 10 MB
+why: Each large write delays all other writes and the leader's heartbeats.
+remedy: Set --max-request-bytes no higher than your largest value requires (the default is 1.5 MB).
 effect: later
 log:
   tells:

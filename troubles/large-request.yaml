@@ -1,9 +1,9 @@
-told: a request or its answer is larger than allowed
-why: etcd takes 1.5 MiB for a write without --max-request-bytes, and clients take answers up to a limit of their own.
-remedy: 'Split what is written: in Kubernetes it is most often a large ConfigMap, Secret or custom resource. Let clients read in pages (--limit). A higher --max-request-bytes makes all others slower.'
+told: a request or response exceeds the size limit
+why: By default, etcd accepts writes of up to 1.5 MiB (--max-request-bytes). Clients have their own limit for responses.
+remedy: 'Split the value: in Kubernetes, it is usually a large ConfigMap, Secret or custom resource. Paginate large reads (--limit). Raising --max-request-bytes slows down all other requests.'
 effect: none
 run:
-  says: the server refuses requests with values of {size} as too large
+  says: the server rejects requests with {size} values as too large
   remedy: Send smaller values, or start the server with a larger --max-request-bytes (1.5 MiB by default).
 error:
   - 'etcdserver: request is too large'

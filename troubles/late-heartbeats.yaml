@@ -1,6 +1,6 @@
-told: it was late with its heartbeats, or stood still for a moment
-why: A slow disk, a busy CPU or a paused machine keeps it from its work. The others elect another leader if it lasts for longer than their election timeout.
-remedy: 'Look at what else ran at that time, and at the disk: "bench check" measures both.'
+told: etcd sent heartbeats late, or stalled briefly
+why: A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.
+remedy: 'Check what else was running at that time, and check the disk: "bench check" measures both.'
 effect: slow
 log:
   tells:

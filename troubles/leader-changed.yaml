@@ -1,6 +1,6 @@
-told: another member became the leader while the request waited
-why: It is normal when the leader is restarted. Otherwise the old leader was too slow, or was lost.
-remedy: 'The client can send it again. If it happens often, look at the logs of all members: "bench check --log" names the reason.'
+told: the leader changed while the request was pending
+why: This is expected when the leader restarts. Otherwise, the previous leader was too slow or became unreachable.
+remedy: Retry the request. If the error is frequent, run "bench check --log" on the logs of all members to find the cause.
 effect: none
 error:
   - 'etcdserver: leader changed'

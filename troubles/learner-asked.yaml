@@ -1,6 +1,6 @@
-told: a client asked a learner, which answers only a few requests
-why: A learner takes all data, and has no vote yet. It refuses writes and most reads.
-remedy: Take it out of the endpoints of the client, or promote it with "etcdctl member promote" when it has all data.
+told: a client sent a request that a learner does not serve
+why: A learner replicates all data but does not vote. It rejects writes and most reads.
+remedy: Remove the learner from the client's endpoints, or promote it with "etcdctl member promote" once it has caught up.
 effect: none
 error:
   - rpc not supported for learner

@@ -1,6 +1,6 @@
-told: 'a learner could not be promoted yet: it does not have all data'
-why: A new member takes the whole database first.
-remedy: Wait, and promote it again. kubeadm does so by itself. If it takes long, look at the log of the learner.
+told: a learner cannot be promoted until it has caught up with the leader
+why: A new member must first receive the entire database.
+remedy: Wait, and retry the promotion. kubeadm retries automatically. If it takes long, check the log of the learner.
 effect: none
 log:
   follows:

@@ -1,5 +1,5 @@
 told: a member is still a learner
-why: It does not vote, and refuses most requests.
-remedy: Promote it once it has caught up. Until then give clients the endpoint of a voter.
+why: A learner does not vote, and rejects most requests.
+remedy: Promote the learner once it has caught up. Until then, point clients at voting members.
 effect: later
 examples: []

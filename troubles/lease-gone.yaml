@@ -1,6 +1,6 @@
-told: the lease has ended, and its keys are deleted
-why: A client must renew its lease before the time is over. It was away or too slow, or somebody has revoked the lease.
-remedy: Let the client ask for a new lease, and write its keys again. If it happens often, give it a longer time.
+told: the lease has expired or was revoked, and its keys have been deleted
+why: A client must renew its lease before the TTL expires. The client was disconnected or too slow, or the lease was revoked.
+remedy: Have the client grant a new lease and write its keys again. If the error is frequent, use a longer TTL.
 effect: none
 error:
   - requested lease not found

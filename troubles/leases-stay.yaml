@@ -1,6 +1,6 @@
-told: leases do not end, because it cannot sign a token for itself
-why: Users are switched on, and it revokes leases as the user root. With --auth-token=jwt that needs the private key.
-remedy: Give each member the private key too (priv-key= in --auth-token), and restart one after the other.
+told: leases do not expire, because etcd cannot sign its own auth token
+why: With authentication enabled, etcd revokes expired leases as the root user. With --auth-token=jwt, that requires the private key.
+remedy: Give every member the private key (priv-key= in --auth-token), and restart the members one at a time.
 effect: later
 log:
   tells:

@@ -1,7 +1,7 @@
-told: it was asked to stop, and nobody started it again
-says: '{who} was asked to stop, and was not started again'
+told: the member was shut down and not restarted
+says: '{who} was shut down and not restarted'
 cause: stopped
-why: A member that is stopped still counts, so the cluster survives one loss less.
-remedy: 'Start it, if it is meant to run. If it is gone for good, it has to be removed from the list: "bench check --endpoints ..." says how.'
+why: A stopped member still counts toward the quorum size, so the cluster tolerates one failure fewer.
+remedy: 'Start the member if it should be running. If it is permanently gone, remove it from the cluster: "bench check --endpoints ..." prints the procedure.'
 effect: away
 examples: []

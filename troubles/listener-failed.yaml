@@ -1,6 +1,6 @@
-told: it could not go on listening at one of its addresses
-why: Each of its addresses has a listener, and etcd ends if one of them fails.
-remedy: The error says why. Look for another program at that port ("ss -ltnp"), and start it again.
+told: one of the listeners failed
+why: etcd runs one listener per address, and exits if any of them fails.
+remedy: Read the logged error, check for another process on that port ("ss -ltnp"), and start etcd again.
 effect: ends
 log:
   follows:

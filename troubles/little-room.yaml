@@ -1,5 +1,5 @@
-told: its disk has little room left
-why: etcd ends when its disk is full, and a defragmentation needs the room of a second database.
-remedy: Make room.
+told: the disk is almost full
+why: etcd exits when its disk is full, and defragmentation needs space for a second copy of the database.
+remedy: Free disk space, or enlarge the volume.
 effect: later
 examples: []

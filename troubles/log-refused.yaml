@@ -1,8 +1,8 @@
-told: a fault of its release refuses sound write-ahead logs
-says: '{who} did not start: release {release} has a fault, and refuses each sound write-ahead log whose first files were purged; {next} reads it'
+told: a bug in this etcd version rejects an intact WAL
+says: '{who} did not start: etcd {release} has a bug that rejects an intact WAL whose first files were purged; {next} fixes it'
 cause: broken-data
-why: 3.3.21 and 3.4.8 check the log from its first file on, and take it for damaged when that file was purged. Most likely nothing is damaged.
-check: 'The first lines of its log have the release, and all members with it end so when they are started again.'
-remedy: 'Start it with 3.3.22 or 3.4.9, or a later patch release of the same minor release, and with the same data. Empty nothing, and do not restart the other members with this release. Only if the new release refuses the log too, it is damaged.'
+why: etcd 3.3.21 and 3.4.8 verify the WAL from its first file, and report corruption if that file was purged. The data is most likely intact.
+check: The first lines of the server log show the version. Every member on this version fails the same way when it restarts.
+remedy: Start the member with the same data on 3.3.22 or 3.4.9, or a later patch version of the same minor version. Delete nothing, and do not restart the other members on the affected version. The WAL is corrupt only if the fixed version also rejects it.
 effect: wrong-data
 examples: []

@@ -1,6 +1,6 @@
-told: somebody logged in with a name or a password that it does not know
-why: Users are switched on, and each client needs one.
-remedy: Compare the user of the client with "etcdctl user list". In a cluster that has both 3.4 and 3.5, set the password again when all members are 3.5.
+told: a client tried to authenticate with an invalid user name or password
+why: Authentication is enabled, so every client needs valid credentials.
+remedy: Compare the client's user name with "etcdctl user list". If the cluster mixes 3.4 and 3.5, set the password again once all members run 3.5.
 effect: later
 log:
   tells:

@@ -1,12 +1,12 @@
-told: it has lost writes that it had confirmed
-says: '{who} had lost writes that it had confirmed, and ended: its data were emptied, or are an older copy'
-why: Its data were emptied, or replaced by an older copy, while the others still count on what it had. It ends, because it could vote for a leader that lacks writes.
-check: 'Compare the size and the age of its data directory with those of the others.'
+told: the member has lost writes that it had acknowledged
+says: '{who} exited because it had lost acknowledged writes: its data was wiped or replaced with an older copy'
+why: The member's data was wiped or replaced with an older copy, while its peers still rely on what it had acknowledged. It exits because it could otherwise vote for a leader that lacks those writes.
+check: Compare the size and age of its data directory with those of the other members.
 remedy: '{replace}'
 effect: wrong-data
 run:
-  says: '{who} has lost data that the cluster knows'
-  remedy: Find out who or what removes the server's files.
+  says: '{who} has lost data that it had acknowledged'
+  remedy: Find out what deletes the server's files.
 log:
   only-at-end: true
   last-words:

@@ -1,7 +1,7 @@
-told: heartbeats of a leader that ran did not reach the others in time
-says: 'the others heard no more of {who}, the leader, though it ran and was not late: most likely the network was slow, or lost packets'
+told: the leader was running, but its heartbeats did not reach the followers in time
+says: 'the followers lost contact with {who}, the leader, although it was running and sent heartbeats on time: the likely cause is network latency or packet loss'
 cause: lost-leader
-why: A member that hears nothing for as long as the election timeout asks for votes. Without --pre-vote that ends the term of the leader.
-remedy: 'Look at the network between the members with "ping", and for a member that is short of CPU. "bench run timeouts" finds timeouts for a slow network.'
+why: A follower that receives no heartbeat for one election timeout starts an election. Without --pre-vote, that ends the leader's term.
+remedy: Check the network between the members with "ping", and check whether a member is starved of CPU. For a slow network, "bench run timeouts" finds suitable timeouts.
 effect: no-writes
 examples: []

@@ -1,6 +1,6 @@
-told: the others heard no more of the leader
-says: 'the others heard no more of {who}, the leader, and these logs do not say why'
-why: It stood still, ended, or was cut off. Only its own log tells which.
-remedy: Look at the logs of that member, and at the network between the members.
+told: the followers lost contact with the leader
+says: the followers lost contact with {who}, the leader; these logs do not show why
+why: The leader may have stalled, exited or been partitioned. Only its own log shows which.
+remedy: Check the log of the former leader, and the network between the members.
 effect: no-writes
 examples: []

@@ -1,6 +1,6 @@
-told: keys have lost their lease, and stay until somebody deletes them
-why: Their lease was gone when the member read its data.
-remedy: Programs that renew their keys write them with a new lease. Look for the others by their names, before anybody relies on them.
+told: some keys have lost their lease and will never expire
+why: Their lease no longer existed when the member loaded its data.
+remedy: Clients that refresh their keys will attach a new lease. Find the remaining keys by name before anything relies on them.
 effect: later
 log:
   tells:

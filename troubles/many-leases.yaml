@@ -1,5 +1,5 @@
-told: clients leave leases behind
-why: Each new leader starts all leases again, and etcd ends 1,000 a second at most. Until then their keys stay.
-remedy: Find who grants a new lease where it should renew its own (etcdctl lease list; lease timetolive ID --keys names the keys of one). A client needs one lease, and revokes it when it ends. Keys that end together can share one.
+told: clients are leaking leases
+why: Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. Their keys remain until then.
+remedy: Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.
 effect: later
 examples: []

@@ -1,5 +1,5 @@
-told: clients log in again and again
-why: etcd needs 50 to 100 ms of CPU for each login, and other requests wait meanwhile.
-remedy: 'Let each client log in once and keep its connection and its token. Scripts that start etcdctl for each request: use client certificates (--client-cert-auth) in place of passwords, which need no login.'
+told: clients authenticate too often
+why: Each password authentication costs etcd 50 to 100 ms of CPU time, which delays other requests.
+remedy: Make each client authenticate once and reuse its connection and token. For scripts that run etcdctl for each request, use client certificates (--client-cert-auth) instead of passwords.
 effect: slow
 examples: []

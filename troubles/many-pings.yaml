@@ -1,6 +1,6 @@
-told: a client asked so often whether the connection still stands that etcd closed it
-why: A server takes such pings every 5 s at most (--grpc-keepalive-min-time).
-remedy: Give the client a longer keepalive time, or this etcd a shorter --grpc-keepalive-min-time.
+told: etcd closed a connection because the client sent too many keepalive pings
+why: By default, etcd accepts at most one keepalive ping every 5 s (--grpc-keepalive-min-time).
+remedy: Increase the client's keepalive interval, or lower --grpc-keepalive-min-time.
 effect: later
 log:
   tells:

@@ -1,5 +1,5 @@
-told: clients leave watches open that they do not need
-why: Each watch takes memory, and each change of a key is sent to all its watches. etcd ends when its memory is full.
-remedy: 'Restart the clients one after the other: etcd_debugging_mvcc_watcher_total falls with the one that does it. It has to cancel a watch before it opens another in its place.'
+told: clients are leaking watches
+why: Each watch uses memory, and every change to a key is sent to all of its watchers. etcd eventually runs out of memory.
+remedy: 'Restart the clients one at a time: etcd_debugging_mvcc_watcher_total drops when you restart the leaking one. Fix that client to cancel a watch before it opens a replacement.'
 effect: later
 examples: []

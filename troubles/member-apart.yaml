@@ -1,5 +1,5 @@
-told: a member runs, and takes no part
-why: It does not stand still, and the leader hears nothing from it. It is cut off from the others, or waits for its disk. With users on, or after a start, such a member answers no client.
-remedy: Look at the network and the firewall between it and the others, in both directions. Its log says whom it does not reach. If it has nothing of that, look at its disk.
+told: a member is running, but not participating in the cluster
+why: 'The process is not paused, but the leader receives nothing from it: the member is partitioned or blocked on its disk. With authentication enabled, or after a restart, such a member does not respond to clients either.'
+remedy: Check the network and the firewall between this member and its peers, in both directions. Its log shows which peers it cannot reach. If the log shows no connection errors, check its disk.
 effect: away
 examples: []

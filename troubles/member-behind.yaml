@@ -1,6 +1,6 @@
-told: a member is far behind the leader
-why: A member that is behind answers old data to serializable reads, and cannot take over as leader.
-check: 'Run "etcdctl endpoint status --cluster -w table" twice: its RAFT APPLIED INDEX comes no closer to the others.'
-remedy: Look at the disk and the network of that member. It gets a snapshot when it is too far behind.
+told: a member lags far behind the leader
+why: A lagging member returns stale data for serializable reads, and cannot become the leader.
+check: 'Run "etcdctl endpoint status --cluster -w table" twice: the member''s RAFT APPLIED INDEX does not catch up with the others.'
+remedy: Check the disk, the CPU and the network of that member. If it falls too far behind, the leader sends it a snapshot.
 effect: later
 examples: []

@@ -1,5 +1,5 @@
-told: a member takes connections and answers nobody
-why: Its process is stopped, or waits for its disk.
-remedy: 'Look at its process (ps -o stat,wchan -p PID): T is stopped, until kill -CONT; D waits for the disk.'
+told: a member accepts connections but does not respond
+why: The process is paused or blocked on disk I/O.
+remedy: 'Check the process state (ps -o stat,wchan -p PID). T means paused: resume it with kill -CONT. D means blocked on disk I/O.'
 effect: away
 examples: []

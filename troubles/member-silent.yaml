@@ -1,6 +1,6 @@
-told: a member does not answer
-why: The others carry the load of a member that is away, and the cluster survives fewer losses.
-check: '"etcdctl endpoint health --cluster" names the members that do not answer.'
-remedy: Look whether etcd runs there, and at the network and the firewall before it.
+told: a member does not respond
+why: While a member is unavailable, the others take over its load, and the cluster tolerates fewer failures.
+check: '"etcdctl endpoint health --cluster" lists the members that do not respond.'
+remedy: Check whether etcd is running on that host, then check the network and the firewall in front of it.
 effect: away
 examples: []

@@ -1,6 +1,6 @@
 told: the cluster has no member with this ID
-why: It was removed, or the ID is a name or that of another cluster.
-remedy: Take the ID from the first column of "etcdctl member list".
+why: The member was removed, or the value is a member name or an ID from another cluster.
+remedy: Use the ID in the first column of "etcdctl member list".
 effect: none
 error:
   - 'etcdserver: member not found'

@@ -1,6 +1,6 @@
-told: a change of the members was refused, because too few of them were there
-why: With one member more or less, those that run would have had no majority.
-remedy: Look with "etcdctl endpoint health --cluster" and "etcdctl member list" who is away. Start that one, or remove it first if it never comes back, and repeat the change. Just after a start etcd waits for 5 s.
+told: a membership change was rejected because too few members were active
+why: After the change, the active members would not have formed a quorum.
+remedy: Find the unavailable member with "etcdctl endpoint health --cluster" and "etcdctl member list". Start it, or remove it first if it is permanently gone, and retry the change. etcd also rejects changes for 5 s after a member starts.
 effect: later
 log:
   tells:

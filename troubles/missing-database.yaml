@@ -1,5 +1,5 @@
-told: its database file member/snap/db is gone, though its write-ahead log is there
-why: Somebody or something has removed or moved a part of its data.
+told: the database file member/snap/db is missing, although the WAL exists
+why: Part of the data directory was deleted or moved.
 remedy: 'Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. {replace-or-restore-backup}'
 effect: does-not-start
 log:

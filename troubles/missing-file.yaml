@@ -1,6 +1,6 @@
-told: the file {what} is not there
-why: A setting names it.
-remedy: Put it there, or correct the setting that names it.
+told: the file {what} does not exist
+why: The etcd configuration refers to this file.
+remedy: Create the file, or correct its path in the configuration.
 effect: does-not-start
 log:
   last-words:

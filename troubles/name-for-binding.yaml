@@ -1,6 +1,6 @@
-told: it is to listen at a name, and etcd takes only IP addresses there
-why: A name can lead to several addresses, or to another machine.
-remedy: Give --listen-peer-urls and --listen-client-urls an IP address, such as 0.0.0.0. The advertised URLs may have names.
+told: a listen URL contains a hostname, but etcd requires an IP address
+why: A hostname can resolve to several addresses, or to another host.
+remedy: Use an IP address, such as 0.0.0.0, in --listen-peer-urls and --listen-client-urls. The advertised URLs may use hostnames.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
-told: its --name {what} is not in --initial-cluster
-why: A member finds its own URLs in that list by its name. Without them it does not start when it has no data yet.
-remedy: 'Write the same name in both: --initial-cluster=NAME=PEER-URL,... must have an entry for each member, also for this one. Without --name it is called "default".'
+told: the member's --name {what} is not in --initial-cluster
+why: A member looks up its own URLs in that list by name. A member without data cannot start without them.
+remedy: 'Use the same name in both flags: --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is "default".'
 effect: does-not-start
 log:
   only-at-end: true

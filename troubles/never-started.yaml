@@ -1,6 +1,6 @@
-told: a member was added and never started
-why: A voter counts for the majority from the moment in which it is added, and a learner keeps the next one out.
-check: '"etcdctl member list" has it as unstarted.'
-remedy: 'Start it, or remove it if nobody needs it: "bench check --endpoints ..." prints the commands.'
+told: a member was added but never started
+why: A voting member counts toward the quorum size as soon as it is added, and an unstarted learner blocks adding another one.
+check: '"etcdctl member list" shows the member as unstarted.'
+remedy: 'Start the member, or remove it if it is not needed: "bench check --endpoints ..." prints the commands.'
 effect: later
 examples: []

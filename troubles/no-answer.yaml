@@ -1,6 +1,6 @@
-told: no answer came in time
-why: The member is overloaded or has no leader, or a firewall drops the connection without a word.
-remedy: '"bench check --endpoints ..." tells them apart. If it does not reach the member either, try the port with "nc -zv ADDRESS 2379".'
+told: the request timed out without a response
+why: Possible causes are an overloaded member, a cluster without a leader, and a firewall that silently drops packets.
+remedy: Run "bench check --endpoints ..." to narrow down the cause. If it cannot reach the member either, test the port with "nc -zv ADDRESS 2379".
 effect: away
 error:
   - context deadline exceeded

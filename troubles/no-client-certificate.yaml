@@ -1,7 +1,7 @@
-told: a client or member showed no certificate, and etcd asks for one
-says: '{who} showed no certificate, and etcd asks for one'
-why: With --client-cert-auth, or --peer-client-cert-auth for members, each caller needs a certificate of the CA.
-remedy: '{find-caller} Give it a certificate and its key (--cert, --key). No certificate of etcd has to be replaced.'
+told: a client or peer did not present the required client certificate
+says: '{who} did not present the required client certificate'
+why: With --client-cert-auth (--peer-client-cert-auth for peers), every connection needs a certificate signed by the trusted CA.
+remedy: '{find-caller} Configure it with a certificate and key (--cert, --key). The etcd certificates do not need to be replaced.'
 effect: later
 error:
   - client didn't provide a certificate

@@ -1,5 +1,5 @@
-told: a member works with the others, and answers no client
-why: The system takes connections for it that it cannot take itself when its file descriptors are used up. A network that passes very little looks the same.
-remedy: Count the files in /proc/PID/fd, and compare them with "open files" in /proc/PID/limits. etcd keeps 150 of these from clients. If the rest is used, raise LimitNOFILE and restart it. If not, look at the network and the firewall.
+told: a member replicates normally, but does not respond to clients
+why: When etcd runs out of file descriptors, the kernel still completes connections that etcd cannot accept. A network with very low throughput causes the same symptom.
+remedy: Compare the number of entries in /proc/PID/fd with "open files" in /proc/PID/limits; etcd reserves 150 descriptors for internal use. If the rest are in use, the limit (LimitNOFILE) is the cause. Otherwise, check the network and the firewall.
 effect: away
 examples: []

@@ -1,5 +1,5 @@
-told: nobody removes its old revisions
-why: etcd keeps every value that a key ever had until somebody compacts. The database grows to its quota.
-remedy: Compact now, and let etcd do it each hour (--auto-compaction-retention=1h). Kubernetes compacts by itself, every 5 minutes.
+told: old revisions are never compacted
+why: etcd keeps every revision of every key until it is compacted, so the database grows until it reaches the quota.
+remedy: Compact now, and enable automatic compaction (--auto-compaction-retention=1h). Kubernetes compacts every 5 minutes by itself.
 effect: later
 examples: []

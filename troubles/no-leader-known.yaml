@@ -1,7 +1,7 @@
-told: the members looked for a leader
-says: the members looked for a leader, and these logs do not say why
+told: the members were trying to elect a leader
+says: the members were trying to elect a leader; these logs do not show why
 cause: lost-leader
-why: They do so at each start, and whenever the old leader is gone.
-remedy: Look at the logs of the other members, and at the network between the members.
+why: An election takes place at cluster startup, and whenever the leader is lost.
+remedy: Check the logs of the other members, and the network between the members.
 effect: no-writes
 examples: []

@@ -1,6 +1,6 @@
 told: there was no leader, so probes and linearizable reads failed
-why: A member that has just started, or cannot reach the others, has none.
-remedy: Look with "etcdctl endpoint status --cluster" who leads, and at the log for what happened before.
+why: A member has no leader just after it starts, or while it cannot reach a quorum.
+remedy: Check the current leader with "etcdctl endpoint status --cluster", and check the log for what happened before.
 effect: no-writes
 log:
   follows:

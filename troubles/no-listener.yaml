@@ -1,7 +1,7 @@
-told: nothing listens at this address
-why: etcd does not run there, listens at another address or port, or has not come so far yet.
-check: '"nc -zv ADDRESS PORT" is refused, too.'
-remedy: Look on that machine whether etcd runs, and with "ss -ltnp" where it listens. "bench check --log" says why one has ended.
+told: nothing is listening on this address
+why: etcd is not running, is still starting, or listens on another address or port.
+check: '"nc -zv ADDRESS PORT" is also refused.'
+remedy: On that host, check that etcd is running, and where it listens ("ss -ltnp"). If etcd has exited, "bench check --log" shows why.
 effect: away
 error:
   - connection refused

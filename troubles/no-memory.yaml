@@ -1,10 +1,10 @@
-told: there was no memory left for it
-why: etcd maps its whole database into memory, and keeps an index of all keys there.
-remedy: Give it more memory, or find out who else uses it.
+told: etcd could not allocate memory
+why: etcd memory-maps its entire database, and keeps an index of all keys in memory.
+remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: ends
 run:
-  says: '{who} got no more memory'
-  remedy: Stop other programs, or use a machine with more memory.
+  says: '{who} ran out of memory'
+  remedy: Stop other processes, or use a host with more memory.
 log:
   last-words:
     - cannot allocate memory

@@ -1,6 +1,6 @@
-told: it was to join a cluster, and none of the others answered
-why: A member that joins asks the others for their list first.
-remedy: Check that the other members run, that their peer URLs in --initial-cluster are right, and that no firewall or certificate keeps it away. For the first start of a new cluster it is --initial-cluster-state=new.
+told: the member tried to join an existing cluster, but no peer responded
+why: A joining member first fetches the member list from its peers.
+remedy: Check that the other members are running, that their peer URLs in --initial-cluster are correct, and that no firewall or certificate problem blocks the connection. To bootstrap a new cluster, use --initial-cluster-state=new.
 effect: does-not-start
 log:
   only-at-end: true

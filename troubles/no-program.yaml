@@ -1,7 +1,7 @@
-told: systemd could not run its program {what}
-why: The file that ExecStart= names is not there, its user may not run it, or it is for another kind of processor.
-check: Type that path with --version on this machine.
-remedy: Correct the path in the unit ("systemctl cat etcd"), or install etcd there and make it executable. Then type "systemctl daemon-reload", and start it.
+told: systemd could not execute the etcd binary {what}
+why: The file in ExecStart= is missing, is not executable by the service user, or was built for another CPU architecture.
+check: Run that binary with --version on this host.
+remedy: Correct the path in the unit ("systemctl cat etcd"), or install etcd there and make it executable. Then run "systemctl daemon-reload", and start etcd.
 effect: does-not-start
 log:
   outside:

@@ -1,6 +1,6 @@
-told: its quota is switched off, so the database may fill the disk
-why: --quota-backend-bytes is below 0. A full disk ends etcd, while a full quota only refuses writes.
-remedy: Set --quota-backend-bytes to less than the room on its disk, the same for all members, and restart one after the other.
+told: the quota is disabled, so the database can fill the disk
+why: --quota-backend-bytes is negative. A full disk makes etcd exit, whereas an exceeded quota only makes it reject writes.
+remedy: Set --quota-backend-bytes to less than the available disk space, with the same value on all members, and restart them one at a time.
 effect: later
 log:
   tells:

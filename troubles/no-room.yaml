@@ -1,6 +1,6 @@
-told: it had no room left on its disk for a snapshot from another member
-says: '{who} had no room left on its disk, and could not save a snapshot from another member'
-why: A member that was away for long takes the whole database from the leader.
-remedy: 'Make room on that disk: etcd ends as soon as it cannot write its log.'
+told: there was not enough disk space to save a snapshot from a peer
+says: '{who} ran out of disk space and could not save a snapshot from a peer'
+why: A member that has been down for a long time receives the entire database from the leader.
+remedy: 'Free space on that disk: etcd exits as soon as it cannot write its WAL.'
 effect: later
 examples: []

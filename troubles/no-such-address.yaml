@@ -1,7 +1,7 @@
-told: this machine does not have the address {what} at which it is to listen
-why: It can only listen at addresses of its own network interfaces. One behind a load balancer or NAT is none of these.
-check: '"ip addr" lists the addresses of this machine.'
-remedy: Give --listen-peer-urls and --listen-client-urls an address of this machine, or 0.0.0.0. Others reach it by the advertised URLs.
+told: the listen address {what} does not belong to this host
+why: etcd can bind only to the addresses of local network interfaces, which excludes load balancer and NAT addresses.
+check: '"ip addr" lists the addresses of this host.'
+remedy: Use a local address, or 0.0.0.0, in --listen-peer-urls and --listen-client-urls. Peers and clients connect to the advertised URLs.
 effect: does-not-start
 log:
   only-at-end: true

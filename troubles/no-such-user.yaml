@@ -1,7 +1,7 @@
-told: systemd could not run it as the user that its unit names
-why: The user or group in User= or Group= does not exist on this machine.
-check: '"id NAME" finds no such user.'
-remedy: Make the user ("useradd --system NAME") and give it the data directory, or correct the unit. Then type "systemctl daemon-reload", and start it.
+told: systemd could not start etcd as the user in its unit file
+why: The user in User= or the group in Group= does not exist on this host.
+check: '"id NAME" reports that there is no such user.'
+remedy: Create the user ("useradd --system NAME") and make it the owner of the data directory, or correct the unit. Then run "systemctl daemon-reload", and start etcd.
 effect: does-not-start
 log:
   outside:

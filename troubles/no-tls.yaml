@@ -1,7 +1,7 @@
-told: a client or member speaks plain HTTP to a port with TLS
-says: '{who} speaks plain HTTP to a port with TLS'
-why: The port takes https only, and the caller has a URL with http.
-remedy: '{find-caller} Give it https:// and the CA (--cacert). No certificate of etcd has to be replaced.'
+told: a client or peer sent plain HTTP to a TLS port
+says: '{who} sent plain HTTP to a TLS port'
+why: The port accepts only HTTPS, but the caller uses an http:// URL.
+remedy: '{find-caller} Configure it with an https:// URL and the CA (--cacert). The etcd certificates do not need to be replaced.'
 effect: later
 error:
   - first record does not look like a TLS handshake

@@ -1,6 +1,6 @@
-told: the client named no user, though users are switched on
-why: Since "etcdctl auth enable" each request needs a user, by a name and a password or by a client certificate.
-remedy: 'Give the client a user: etcdctl and bench take --user NAME, and ask for the password.'
+told: authentication is enabled, but the client sent no credentials
+why: After "etcdctl auth enable", every request must authenticate with a user name and password, or with a client certificate.
+remedy: 'Give the client credentials: etcdctl and bench accept --user NAME, and prompt for the password.'
 effect: none
 error:
   - 'etcdserver: user name is empty'

@@ -1,6 +1,6 @@
-told: a client logged in, and users are not switched on
-why: It has a name and a password, and this cluster asks for none.
-remedy: Leave out --user, or switch users on with "etcdctl auth enable".
+told: a client tried to authenticate, but authentication is not enabled
+why: The client is configured with a user name and password that this cluster does not require.
+remedy: Omit --user, or enable authentication with "etcdctl auth enable".
 effect: none
 error:
   - authentication is not enabled

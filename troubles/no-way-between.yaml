@@ -1,8 +1,8 @@
-told: members run, and find no majority because they do not reach each other
-says: '{who} found no majority for a leader: {apart} run, and do not reach each other[; {away}]'
+told: the members are running, but have no quorum because they cannot reach each other
+says: '{who} could not elect a leader without a quorum: {apart} are running, but cannot reach each other[; {away}]'
 cause: no-majority
-why: More than half of all members must run and reach each other. Without that nothing is written.
-check: 'On each of them, "nc -vz HOST 2380" to the others fails.'
-remedy: Look at the network and the firewalls between them, and whether each listens at its peer URL. Their data are sound, so restore nothing.
+why: A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.
+check: On each of these members, "nc -vz HOST 2380" to the others fails.
+remedy: Check the network and the firewalls between the members, and that each one listens on its peer URL. Their data is intact, so do not restore from a backup.
 effect: no-writes
 examples: []

@@ -1,7 +1,7 @@
-told: the cluster does not have this member in its list, or not with these URLs, so it may not join
-why: The others are asked for their list of members, and it must be the same as --initial-cluster.
-check: '"etcdctl member list" on another member has no entry with its peer URL.'
-remedy: Add it first with "etcdctl member add", and start it with the --initial-cluster that this prints and --initial-cluster-state=existing. Compare the peer URLs with "etcdctl member list".
+told: the member cannot join, because it is missing from the cluster's member list or listed with other URLs
+why: A joining member fetches the member list from its peers, and that list must match --initial-cluster.
+check: '"etcdctl member list" on another member shows no entry with its peer URL.'
+remedy: Add the member first with "etcdctl member add". Start it with the --initial-cluster that this command prints, and with --initial-cluster-state=existing. Compare the peer URLs with "etcdctl member list".
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
-told: only the leader can do that, and another member was asked
-why: A hand-over of the leadership goes to the leader itself.
-remedy: Find it with "etcdctl endpoint status --cluster -w table", and give its URL in --endpoints.
+told: a request that only the leader can serve was sent to a follower
+why: A leadership transfer must be requested from the current leader.
+remedy: Find the leader with "etcdctl endpoint status --cluster -w table", and pass its URL in --endpoints.
 effect: none
 error:
   - 'etcdserver: not leader'

@@ -1,8 +1,8 @@
 # https://github.com/etcd-io/etcd/issues/20809
-told: 'its log has a request of the API v2, which this release has dropped: one GET of /health from etcd 3.4 is enough'
+told: the WAL contains a v2 API request, which this version no longer supports; a single GET /health on etcd 3.4 writes one
 cause: old-api
-why: etcd 3.4, and 3.5 with --enable-v2, answer /health with a read of the API v2 that goes through the log. etcd 3.6 replays the log from the last raft snapshot on, and ends at any such request.
-remedy: 'Start the release again that it had before, without --enable-v2: its data are intact. {raft-snapshot}'
+why: etcd 3.4, and 3.5 with --enable-v2, serve /health with a v2 read that goes through the Raft log. etcd 3.6 replays the WAL from the last Raft snapshot, and exits on any v2 request.
+remedy: 'Start the previous version again, without --enable-v2: the data is intact. {raft-snapshot}'
 effect: does-not-start
 log:
   only-at-end: true

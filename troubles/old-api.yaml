@@ -1,5 +1,5 @@
-told: it has keys of the API v2, which this release has dropped
-why: etcd 3.6 ends when it finds such keys in the last snapshot of its log.
+told: the member has v2 API keys, which this version no longer supports
+why: etcd 3.6 exits if the latest Raft snapshot contains v2 keys.
 remedy: 'Start the previous version again: the data is intact. "etcdutl check v2store" (3.5) reports whether v2 keys remain. Export the ones that you need, because snapshots do not include them, and then delete them. {raft-snapshot}'
 effect: does-not-start
 log:

@@ -1,5 +1,5 @@
-told: it has no new backup
-why: When a majority of the members is lost for good, all that was written since the last backup is gone.
-remedy: Save one now, and let a timer do it every few hours, on another machine.
+told: there is no recent backup
+why: If a majority of the members is permanently lost, so is everything written since the last backup.
+remedy: Take a backup now, and schedule one every few hours, stored on another host.
 effect: later
 examples: []

@@ -1,5 +1,5 @@
-told: its log has an entry of an earlier release, which this one cannot read
-why: A release replays the log from the last raft snapshot on. etcd 3.7 ends at the entry that each start of 3.5 writes. The release before still starts, so the log is not damaged.
-remedy: 'Start the release again that it had before: its data are intact. {raft-snapshot}'
+told: the WAL contains an entry from an earlier version that this version cannot read
+why: etcd replays the WAL from the last Raft snapshot. etcd 3.7 exits on an entry that 3.5 writes at every startup. The previous version still starts, so the WAL is not corrupt.
+remedy: 'Start the previous version again: the data is intact. {raft-snapshot}'
 effect: does-not-start
 examples: []

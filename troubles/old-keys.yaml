@@ -1,6 +1,6 @@
-told: it has keys of the API v2, which 3.6 does not take
-why: 3.5 is the last release that has this API. 3.6 ends when it finds such keys in the last snapshot of the log.
-remedy: Before an upgrade to 3.6 look at them with "ETCDCTL_API=2 etcdctl ls -r" (the member needs --enable-v2), and ask who wrote them. "etcdutl check v2store" (3.5) says whether some are left.
+told: the member has v2 API keys, which etcd 3.6 does not support
+why: 3.5 is the last version with the v2 API. etcd 3.6 exits if the latest Raft snapshot contains v2 keys.
+remedy: Before upgrading to 3.6, list the keys with "ETCDCTL_API=2 etcdctl ls -r" (requires --enable-v2), and find out which application wrote them. "etcdutl check v2store" (3.5) reports whether any remain.
 effect: later
 log:
   tells:

@@ -1,5 +1,5 @@
-told: this release does not have what the client asked for
-why: The client is newer than the server, or the members are in the middle of an upgrade.
+told: this etcd version does not support the requested feature
+why: The client is newer than the server, or an upgrade is in progress.
 remedy: Compare "etcdctl version" with "etcdctl endpoint status --cluster -w table", and finish the upgrade.
 effect: none
 error:

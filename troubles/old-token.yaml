@@ -1,10 +1,10 @@
-told: a client came with a token that was no longer valid
-why: Tokens end after 5 minutes without use, when the member restarts, and when users or roles change.
-remedy: 'Nothing: clients of etcd log in again by themselves. A program that uses the HTTP gateway must ask for a new token.'
+told: a client sent an auth token that is no longer valid
+why: Tokens become invalid after 5 minutes without use, when the member restarts, and when users or roles change.
+remedy: No action is needed for etcd client libraries, which authenticate again automatically. A client of the HTTP gateway must request a new token.
 effect: none
 run:
-  says: the server refused the token of the user, and gave no other
-  remedy: Let tokens live longer than the load (--auth-token=jwt,…,ttl=1h), and change no users meanwhile.
+  says: the server rejected the auth token and did not issue a new one
+  remedy: Use tokens that outlive the run (--auth-token=jwt,…,ttl=1h), and do not change users during the run.
 log:
   follows:
     - failed to obtain claims from a JWT token

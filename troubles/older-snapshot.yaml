@@ -1,6 +1,6 @@
-told: a snapshot of its log was damaged, and it took an older one
-why: A power cut or a full disk leaves such a file in member/snap. etcd renames it to *.broken, and reads more of its write-ahead log instead.
-remedy: Look with "dmesg" for errors of that disk. If the member has started and "etcdctl endpoint status --cluster" shows it with the others, nothing else is to do.
+told: a Raft snapshot was corrupt, so etcd fell back to an older one
+why: A power loss or a full disk can leave a corrupt file in member/snap. etcd renames it to *.broken, and replays more of its WAL instead.
+remedy: Check "dmesg" for disk errors. If the member has started and appears in "etcdctl endpoint status --cluster", no further action is needed.
 effect: none
 log:
   tells:

@@ -1,10 +1,10 @@
-told: it may not open more files
-why: Each connection needs one, too.
-remedy: Raise its limit (LimitNOFILE= in systemd), and look for clients that leave connections open.
+told: etcd reached its open file limit
+why: Each connection also uses a file descriptor.
+remedy: Raise the limit (LimitNOFILE= in systemd), and look for clients that leak connections.
 effect: ends
 run:
-  says: '{who} may not open more files or connections'
-  remedy: Raise the server's limit of open files (`ulimit -n`, LimitNOFILE= of systemd), or lower the connections.
+  says: '{who} reached its limit of open files and connections'
+  remedy: Raise the server's open file limit (`ulimit -n`, or LimitNOFILE= in systemd), or use fewer connections.
 log:
   last-words:
     - too many open files

@@ -1,5 +1,5 @@
-told: its backup is of another cluster
-why: A backup of another cluster brings back other data.
-remedy: Save one of this cluster. If all members were replaced since then, it is only old.
+told: the backup is from a different cluster
+why: Restoring this backup would load the data of another cluster.
+remedy: Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.
 effect: later
 examples: []

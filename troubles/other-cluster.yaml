@@ -1,7 +1,7 @@
-told: a member is in another cluster than the others
-says: '{who} was in another cluster than the others: it was started as a new one'
-why: Each cluster has an ID, and members talk only to those with the same. A member that starts with --initial-cluster-state=new and empty data makes a cluster of its own.
-check: '"etcdctl endpoint status -w json", with all members in --endpoints, has the cluster_id of each.'
+told: a member belongs to a different cluster than its peers
+says: '{who} had a different cluster ID than its peers: it was bootstrapped as a new cluster'
+why: Members communicate only with peers that have the same cluster ID. A member that starts with --initial-cluster-state=new and an empty data directory creates its own cluster.
+check: '"etcdctl endpoint status -w json", with all members in --endpoints, shows the cluster_id of each.'
 remedy: '{find-stranger}'
 effect: away
 examples: []

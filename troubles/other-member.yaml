@@ -1,7 +1,7 @@
-told: another member calls it by the ID of a third one
-says: '{peer} called {who} by the ID of another one: their lists of members differ, or that address leads to the wrong one'
-why: Their lists of members differ, or a peer URL leads to the wrong member.
-remedy: 'Ask each member alone for its list ("etcdctl member list"), and compare the IDs and peer URLs. A peer URL must lead to one member, not to a load balancer. "bench fix replace" replaces a member whose list differs from that of the majority.'
+told: a peer addresses this member by the wrong member ID
+says: '{peer} addressed {who} by the wrong member ID: their member lists differ, or a peer URL points to the wrong member'
+why: The member lists differ, or a peer URL points to the wrong member.
+remedy: Run "etcdctl member list" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. "bench fix replace" replaces a member whose list differs from the majority.
 effect: away
 log:
   tells:

@@ -1,6 +1,6 @@
-told: 'its data, or the cluster, are of another release: the upgrade left out a minor release, or went back'
-why: Each minor release reads the data of the one before it, and none reads those of a later one.
-remedy: 'Start the release again that it had before: its data are intact. Upgrade all members by one minor release at a time (3.4, 3.5, 3.6). To go back, use "etcdctl downgrade" (3.6 and later), or a backup.'
+told: 'this etcd version is incompatible with the data or the cluster: a minor version was skipped, or etcd was downgraded'
+why: Each minor version reads the data of the previous one, but never that of a later one.
+remedy: 'Start the previous version again: the data is intact. Upgrade all members by one minor version at a time (3.4, 3.5, 3.6). To roll back, use "etcdctl downgrade" (3.6 and later), or restore a backup.'
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,5 +1,5 @@
-told: other programs write much to its disk
-why: A sync waits for what others have written, so their peaks are etcd's pauses.
-remedy: Give etcd a disk of its own, or move them to another one.
+told: other processes write heavily to the etcd disk
+why: An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.
+remedy: Give etcd a dedicated disk, or move the other writers to another disk.
 effect: slow
 examples: []

@@ -1,8 +1,8 @@
-told: the kernel killed it, because the machine or its container had no memory left
-says: '{who} was killed because the machine or its container had no memory left'
-why: The kernel ends the program that frees the most.
-check: '"journalctl -k" of that time says "Killed process" with etcd.'
-remedy: Give etcd more memory, or find out who else uses it.
+told: etcd was OOM-killed because its host or container ran out of memory
+says: '{who} was OOM-killed because its host or container ran out of memory'
+why: The OOM killer picks the process that uses the most memory.
+check: '"journalctl -k" shows "Killed process" for etcd at that time.'
+remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: ends
 log:
   outside:

@@ -1,7 +1,7 @@
-told: Patroni reaches no member of etcd
-why: It has tried all members that it knows, and none answered. Without etcd its PostgreSQL becomes read-only, unless failsafe_mode is on.
-check: '"bench check --endpoints ..." with the hosts of its settings, from the machine of Patroni.'
-remedy: 'Look whether etcd runs and has a leader: "bench check --endpoints ..." says it. If it does, compare the hosts, the protocol and the certificates in the etcd section of patroni.yml.'
+told: Patroni cannot reach any etcd member
+why: Patroni tried every member that it knows, and none responded. Without etcd, PostgreSQL becomes read-only unless failsafe_mode is enabled.
+check: On the Patroni host, run "bench check --endpoints ..." with the etcd hosts from the Patroni configuration.
+remedy: 'Check that etcd is running and has a leader: "bench check --endpoints ...". If so, verify the hosts, the protocol and the certificates in the etcd section of patroni.yml.'
 effect: away
 error:
   - No more machines in the cluster

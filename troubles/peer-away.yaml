@@ -1,7 +1,7 @@
-told: another member cannot be reached
-says: '{who} [did not reach {peer}, which ]cannot be reached'
+told: a peer is unreachable
+says: '{who} [could not reach {peer}, which ]is not responding'
 cause: unreached
-why: The error says more.
-remedy: Look at the log of that member for the same time.
+why: The connection error in the log has the details.
+remedy: Check the log of that member for the same time period.
 effect: away
 examples: []

@@ -1,7 +1,7 @@
-told: nothing answers at the address of another member
-says: '{who} [did not reach {peer}, which ]is cut off: nothing answers at its address, as behind a firewall that drops connections'
+told: connections to a peer time out
+says: '{who} [could not reach {peer}, which ]does not respond at its address: its host is down, or a firewall drops the packets'
 cause: unreached
-why: A machine that runs would at least refuse the connection.
-remedy: Try its peer port from the other machine ("nc -zv ADDRESS 2380"), and open it in the firewall or security group both ways. If the machine is off, start it.
+why: A host that is up and reachable would at least refuse the connection.
+remedy: Test the peer port from the other host ("nc -zv ADDRESS 2380"), and open it in the firewall or security group in both directions. If the host is down, start it.
 effect: away
 examples: []

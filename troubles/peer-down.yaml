@@ -1,7 +1,7 @@
-told: another member does not run, or listens elsewhere
-says: '{who} [did not reach {peer}, which ]does not run, or listens elsewhere'
+told: a peer is not running, or listens on another address
+says: '{who} [could not reach {peer}, which ]is not running, or listens on another address'
 cause: unreached
-why: Its machine answers, and refuses the connection.
-remedy: Look at its own log, start it, and compare its --listen-peer-urls with its peer URL in "etcdctl member list".
+why: The peer's host is reachable, but refuses the connection.
+remedy: Check the log of that member, and start it. Compare its --listen-peer-urls with its peer URL in "etcdctl member list".
 effect: away
 examples: []

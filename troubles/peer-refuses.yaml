@@ -1,7 +1,7 @@
-told: another member refuses its certificate
-says: '{who} [did not reach {peer}, which ]refuses its certificate'
+told: a peer rejects this member's certificate
+says: '{who} [could not reach {peer}, which ]rejects the peer certificate'
 cause: unreached
-why: With TLS both sides check the certificate of the other one.
-remedy: Compare the certificates and CA files of both; {look-at-certificates}
+why: With mutual TLS, each side verifies the certificate of the other.
+remedy: Compare the certificates and CA files of both members. {look-at-certificates}
 effect: away
 examples: []

@@ -1,7 +1,7 @@
-told: another member has a name that DNS does not know
-says: '{who} [did not reach {peer}, which ]has a name that DNS does not know'
+told: the hostname of a peer does not resolve
+says: '{who} [could not reach {peer}, which ]has a hostname that does not resolve in DNS'
 cause: unreached
-why: Members call each other by the names in their peer URLs.
-remedy: Look the name up on that machine with "getent hosts".
+why: Members connect to each other by the hostnames in their peer URLs.
+remedy: Resolve the hostname on that host with "getent hosts".
 effect: away
 examples: []

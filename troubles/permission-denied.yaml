@@ -1,11 +1,11 @@
-told: the user of this client has no right to do that
-why: Users are switched on. Each role names the keys that it may read and write; all else is for users with the role root.
-check: '"etcdctl user get NAME --detail" lists what the user may do.'
-remedy: Look at the rights with "etcdctl user get NAME --detail", and give the missing one with "etcdctl role grant-permission".
+told: the client's user lacks permission for this request
+why: With authentication enabled, each role grants read or write access to specific keys. Everything else requires the root role.
+check: '"etcdctl user get NAME --detail" lists the user''s permissions.'
+remedy: List the user's permissions with "etcdctl user get NAME --detail", and add the missing one with "etcdctl role grant-permission".
 effect: none
 run:
-  says: the user may not write these keys
-  remedy: Grant the role of the user readwrite on the prefix of the run (--prefix).
+  says: the user lacks permission to write these keys
+  remedy: Grant the user's role readwrite permission on the key prefix of the run (--prefix).
 error:
   - 'etcdserver: permission denied'
   - 'auth: permission denied'

@@ -1,6 +1,6 @@
-told: etcd is not tested on this kind of processor, and wants to hear that you know
-why: It is tested on amd64, arm64, ppc64le and s390x. Older releases know fewer of them.
-remedy: Set the variable ETCD_UNSUPPORTED_ARCH, for example to arm64, or take a release for this processor.
+told: etcd does not support this CPU architecture, and requires an explicit opt-in
+why: etcd is tested on amd64, arm64, ppc64le and s390x. Older versions support fewer of them.
+remedy: Set the environment variable ETCD_UNSUPPORTED_ARCH, for example to arm64, or use a version that supports this architecture.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
-told: it may not listen at that port
-why: Ports below 1024 are for root.
-remedy: Take a port above 1023, or run it as another user.
+told: etcd lacks permission to bind to its port
+why: Ports below 1024 require root privileges.
+remedy: Use a port above 1023, or run etcd as a user that may bind to this port.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,11 +1,11 @@
-told: another program has the port {what}, most often another etcd that runs there already
-why: Two programs cannot listen at the same address and port.
-check: '"ss -ltnp" names the program that listens there.'
-remedy: Find it with "ss -ltnp", and stop one of them, or give this one other ports.
+told: the port {what} is already in use, usually by another etcd
+why: Two processes cannot listen on the same address and port.
+check: '"ss -ltnp" shows the process that listens on the port.'
+remedy: Find the process with "ss -ltnp", and stop one of the two, or configure different ports for this member.
 effect: does-not-start
 run:
-  says: another program has a port of {who}
-  remedy: 'Repeat the run: it takes other ports.'
+  says: a port of {who} is already in use
+  remedy: 'Repeat the run: it picks different ports.'
 log:
   only-at-end: true
   last-words:

@@ -1,6 +1,6 @@
-told: its data directory has data of a proxy, which this release does not have, or both a proxy's and a member's
-why: The proxy for the API v2 kept a folder proxy beside the folder member. 3.6 has dropped it.
-remedy: If this is to be a member, move the folder proxy out of the data directory, and keep the folder member. For a proxy use "etcd grpc-proxy start" or "bench grpc-proxy".
+told: the data directory contains v2 proxy data, which this version does not support, or both proxy and member data
+why: The v2 proxy kept a proxy directory next to the member directory. etcd 3.6 removed the v2 proxy.
+remedy: To run a member, move the proxy directory out of the data directory, and keep the member directory. To run a proxy, use "etcd grpc-proxy start" or "bench grpc-proxy".
 effect: does-not-start
 log:
   last-words:

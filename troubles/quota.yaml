@@ -1,11 +1,11 @@
-told: its database is as large as its quota allows, and it refuses writes
-says: 'the database was [{count} times ]as large as its quota allows, and all writes were refused[, for {time} in all]'
-why: Old revisions and free pages count, too.
-check: '"etcdctl alarm list" has NOSPACE, and "etcdctl endpoint status --cluster -w table" the size of each database.'
+told: the database has reached its quota, so etcd rejects writes
+says: the database reached its quota[ {count} times], and all writes were rejected[ for {time} in total]
+why: Old revisions and free pages also count toward the quota.
+check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --cluster -w table" shows the size of each database.'
 remedy: 'Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. {defrag-preconditions} If live keys fill the quota, delete some or raise --quota-backend-bytes.'
 effect: no-writes
 run:
-  says: the database has reached its space quota (alarm NOSPACE), and takes no more writes
+  says: the database has reached its quota (NOSPACE alarm), so the server rejects writes
   remedy: 'Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`.'
 log:
   follows:

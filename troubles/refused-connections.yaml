@@ -1,6 +1,6 @@
-told: it refused connections of others, or they refused its certificate
-why: With TLS both sides check the certificate of the other one.
-remedy: 'The error says what does not fit: a certificate that has expired, is of another CA, or does not name the address; or a caller that speaks plain HTTP.'
+told: etcd rejected incoming connections, or the other side rejected its certificate
+why: With mutual TLS, each side verifies the certificate of the other.
+remedy: Read the logged error. Typical causes are an expired certificate, an untrusted CA, an address missing from the certificate, and a caller that uses plain HTTP.
 effect: away
 log:
   tells:

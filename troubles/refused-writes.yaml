@@ -1,5 +1,5 @@
-told: it refuses many writes of clients
-why: What is refused is not written, and trying it again does not help.
-remedy: The error in the log of the client says why, and "bench explain" says what it means.
+told: etcd rejects many client writes
+why: A rejected write is not stored, and retrying it does not help.
+remedy: Find the error in the client's log, and pass it to "bench explain".
 effect: none
 examples: []

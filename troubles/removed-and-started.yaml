@@ -1,7 +1,7 @@
-told: it was started again though it had been removed from the cluster
-says: '{who} was started though it had been removed: with its old data, or with --initial-cluster-state=new'
+told: the member was restarted after it had been removed from the cluster
+says: '{who} was restarted after it had been removed, with its old data or with --initial-cluster-state=new'
 cause: removed
-why: Members never come back under the same ID. The others refuse it.
+why: A removed member ID can never rejoin the cluster, so the peers reject the member.
 remedy: '{join}'
 effect: does-not-start
 examples: []

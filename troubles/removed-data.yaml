@@ -1,6 +1,6 @@
-told: its data directory was emptied or moved while it ran
-says: '{who} ended: {told}'
-why: etcd looks into it every 30 s for files that it does not need any more, and ends when it is gone.
+told: the data directory was wiped or moved while etcd was running
+says: '{who} exited: {told}'
+why: etcd scans its data directory every 30 s to purge old files, and exits if the directory is gone.
 remedy: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup ("bench fix restore FILE"). In a larger cluster: {replace}'
 effect: ends
 log:

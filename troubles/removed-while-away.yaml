@@ -1,7 +1,7 @@
-told: it was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory
-says: '{who} was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory; the others refuse it'
+told: the member was removed from the cluster, possibly while it was down, or was started with an old WAL directory
+says: '{who} is rejected by its peers: it was removed from the cluster, possibly while it was down, or was started with an old WAL directory'
 cause: removed
-why: Members never come back under the same ID. The others refuse it, and it ends.
+why: A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.
 remedy: '{join}'
 effect: does-not-start
 examples: []

@@ -1,11 +1,11 @@
-told: it was removed from the cluster
-why: Members never come back under the same ID. The others refuse it, and it ends.
-check: '"etcdctl member list" on another member does not have its ID.'
+told: the member was removed from the cluster
+why: A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.
+check: '"etcdctl member list" on another member does not show its ID.'
 remedy: '{join}'
 effect: does-not-start
 run:
   says: '{who} was removed from the cluster'
-  remedy: Find out who else changes this cluster.
+  remedy: Find out who else is changing the membership of this cluster.
 log:
   last-words:
     - permanently removed from the cluster

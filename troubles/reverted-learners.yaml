@@ -1,7 +1,7 @@
 # https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue
-told: 'it takes members for learners that were promoted: etcd 3.5.1 to 3.5.19 did not note that where 3.6 looks for it'
-why: 3.6 reads the members from its database, and 3.5 from another place. There the members are still learners, and more than 3.6 allows.
-remedy: 'Start the release again that it had before: its data are intact. {bridge}'
+told: 'promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it'
+why: etcd 3.6 reads the member list from the database, whereas 3.5 reads it from the v2 store. The database still lists these members as learners, and more of them than 3.6 allows.
+remedy: 'Start the previous version again: the data is intact. {bridge}'
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,8 +1,9 @@
-told: its machine had no memory left
-says: '{who} had no memory left, and the kernel looked for a program to kill'
+told: the host ran out of memory
+says: '{who} ran out of memory, which invoked the OOM killer'
 cause: no-memory
-why: The kernel ends the program that frees the most, and that may be etcd.
-remedy: Give etcd more memory, or find out who else uses it.
+why: The OOM killer picks the process that uses the most memory, which may be etcd.
+check: '"journalctl -k" on that host shows "invoked oom-killer" at that time.'
+remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: later
 log:
   outside:

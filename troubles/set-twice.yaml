@@ -1,7 +1,7 @@
-told: a setting is given twice, as a flag and as the variable {what}
-why: etcd takes no setting from both, even if they are equal.
-check: '"systemctl cat etcd" shows the flags, and Environment= or the file behind EnvironmentFile= the variables.'
-remedy: Take out one of the two, and start it again. "bench check --config FILE" finds all that are set twice.
+told: an option is set both as a flag and as the environment variable {what}
+why: etcd rejects an option that is set both ways, even if the values are equal.
+check: '"systemctl cat etcd" shows the flags. The variables are in Environment=, or in the file that EnvironmentFile= points to.'
+remedy: Remove either the flag or the variable, and start etcd again. "bench check --config FILE" lists all options that are set twice.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
-told: it does not take its settings
-why: It checks all flags, variables and its configuration file before it starts.
-remedy: Correct what it names. "bench check --config FILE" explains it.
+told: the configuration is invalid
+why: etcd validates its flags, environment variables and configuration file at startup.
+remedy: Correct the option in the error message. "bench check --config FILE" explains the problem.
 effect: does-not-start
 log:
   last-words:

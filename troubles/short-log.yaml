@@ -1,7 +1,7 @@
-told: its write-ahead log in member/wal ends before the last write that it had confirmed, as a power cut or a full disk leaves it
-says: '{who} could not read its own data: {told}'
+told: the WAL in member/wal is truncated before the last acknowledged write, typically after a power loss or a full disk
+says: '{who} could not read its data: {told}'
 cause: broken-data
-why: It notes which writes are confirmed, and finds that some of them are not in its log.
+why: etcd records its commit index, and found that some committed entries are missing from the WAL.
 remedy: '{replace-or-restore}'
 effect: wrong-data
 log:

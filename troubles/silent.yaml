@@ -1,7 +1,7 @@
-told: it fell silent
-says: '{who} fell silent (killed, halted or cut off)'
+told: the member stopped logging and responding
+says: '{who} stopped logging and responding'
 cause: killed
-why: The others lost it, and its own log has ended.
-remedy: See whether its process runs. If not, the journal of the machine says who killed it; if it does, look at the network and the disk.
+why: The peers lost contact with the member, and its own log ends. It may have been killed, paused or partitioned.
+remedy: Check whether the process is running. If not, check the system journal for what killed it. If it is, check the network and the disk.
 effect: ends
 examples: []

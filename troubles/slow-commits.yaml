@@ -1,6 +1,6 @@
-told: its disk is slow to commit its database
-why: Reads and writes of that member wait while it commits.
-check: '"bench check" on that machine measures its disk.'
-remedy: Put the data on a faster disk that nothing else writes to.
+told: backend commits to disk are slow
+why: Reads and writes on that member wait during a backend commit.
+check: '"bench check" on that host measures the disk.'
+remedy: Move the data directory to a faster, dedicated disk.
 effect: slow
 examples: []

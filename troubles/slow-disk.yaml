@@ -1,7 +1,7 @@
-told: its disk is slow to sync what etcd writes
-says: 'the disk of {who} needed up to {time} for a sync'
-why: Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.
-check: '"bench check" on that machine measures its disk.'
+told: WAL fsyncs to disk are slow
+says: the disk of {who} took up to {time} for a WAL fsync
+why: Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.
+check: '"bench check" on that host measures the disk.'
 remedy: 'Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. {move-wal}'
 # test/peers/checks/move-wal.test.ts runs these commands.
 procedure:

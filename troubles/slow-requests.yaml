@@ -1,6 +1,6 @@
-told: requests took long
-says: 'requests at {who} took up to {time}, and these logs do not say why'
-why: The disk, the network, a busy machine or a large answer delays them.
+told: requests were slow
+says: requests on {who} took up to {time}; these logs do not show why
+why: Possible causes are a slow disk, a slow network, CPU starvation and large responses.
 remedy: '{find-slowness}'
 effect: slow
 log:

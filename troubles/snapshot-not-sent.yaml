@@ -1,6 +1,6 @@
-told: a member that was far behind did not get the database from it
-why: The connection broke, or the other member had no room for it. The leader tries again.
-remedy: 'Look at the log of that member, at the room on its disk (it needs twice the size of the database), and at the network between the two. A large database needs minutes: watches and backups can wait until then.'
+told: a snapshot transfer to a lagging member failed
+why: The connection was lost, or the receiving member ran out of disk space. The leader retries.
+remedy: 'Check the log of the receiving member, its free disk space (it needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.'
 effect: away
 log:
   tells:

@@ -1,7 +1,7 @@
-told: a snapshot in member/snap has no database file beside it, as a power cut or a crash leaves it
-says: '{who} could not read its own data: {told}'
+told: a Raft snapshot in member/snap has no matching database file, typically after a power loss or a crash
+says: '{who} could not read its data: {told}'
 cause: broken-data
-why: A snapshot of the log and the database belong together. etcd was ended between the two.
+why: A Raft snapshot needs its matching database. etcd was interrupted after it had saved only one of the two.
 remedy: '{replace-or-restore}'
 effect: wrong-data
 log:

@@ -1,7 +1,7 @@
-told: it stood still in a sync, because its disk did not answer, or it was paused
-says: '{who} stood still for {time} in a sync: its disk did not answer, or it was paused'
+told: a single WAL fsync stalled
+says: '{who} stalled for {time} in a single WAL fsync'
 cause: standstill
-why: A disk that is slow is so more than once. A single long sync may as well be a process that did not run.
-remedy: '{look-for-pause} "bench check" on that machine tries its disk.'
+why: Either the disk stalled, or the process or its VM was paused. A slow disk would normally cause more than one slow fsync.
+remedy: '{look-for-pause} Run "bench check" on that host to test the disk.'
 effect: no-writes
 examples: []

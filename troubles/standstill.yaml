@@ -1,6 +1,7 @@
-told: it stood still, because it was paused, or got no CPU
-says: '{who} stood still for {time}: it was paused, or got no CPU'
-why: A virtual machine stands still while it is copied or moved.
+told: etcd stalled, because it was paused or starved of CPU
+says: '{who} stalled for {time}: it was paused or starved of CPU'
+why: A VM is paused during a snapshot or a live migration.
+check: '"journalctl --since TIME" on that host shows whether other services have the same gap in their logs, which means that the whole host was paused.'
 remedy: '{look-for-pause}'
 effect: no-writes
 examples: []

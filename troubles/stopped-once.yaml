@@ -1,7 +1,7 @@
-told: something outside stopped it
-says: 'something outside stopped {who} {time} after its start: that is no fault of etcd, and if it happens after each start, most likely a probe fails'
+told: etcd was stopped by an external signal
+says: '{who} was stopped by an external signal {time} after startup; etcd itself did not fail, and if this happens after every start, the likely cause is a failing probe'
 cause: stopped
-why: Somebody asked it to stop, a probe of Kubernetes failed, or systemd gave up its start.
+why: An operator stopped etcd, a Kubernetes probe failed, or the systemd start timeout expired.
 remedy: '{outside}'
 effect: later
 examples: []

@@ -1,6 +1,6 @@
-told: the member that was asked is being stopped
-why: It closes its connections in order. A client with all members in its endpoints goes on at another one.
-remedy: Give the client all members in --endpoints. If nobody stopped it, "bench check --log" says why it ended.
+told: the member that received the request is shutting down
+why: The member closes its connections gracefully. A client with all members in its endpoints fails over to another one.
+remedy: List all members in the client's --endpoints. If the shutdown was not intended, "bench check --log" shows why the member stopped.
 effect: none
 error:
   - 'etcdserver: server stopped'

@@ -1,6 +1,6 @@
-told: something outside stops it again and again
-says: 'something outside stopped {who} {time} after each of {count} starts, most likely a probe that failed: etcd did what it was asked, and had no fault of its own'
-why: A probe of Kubernetes, or systemd, ends what is not ready in time.
+told: etcd is repeatedly stopped by an external signal
+says: '{who} was stopped by an external signal {time} after each of {count} starts, most likely because of a failing probe; etcd itself did not fail'
+why: Kubernetes probes and systemd stop a process that does not become ready in time.
 remedy: '{outside}'
 effect: ends
 examples: []

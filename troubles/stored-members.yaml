@@ -1,6 +1,6 @@
-told: its database has other members than its log, which an upgrade to 3.6 would take over
-why: Releases before 3.5.26 did not always write changes of the members to both.
-remedy: Run the newest 3.5 before any upgrade to 3.6, and wait for its next snapshot of the log. "bench check --endpoints ..." compares the two lists.
+told: the member list in the database differs from the one in the Raft log, and an upgrade to 3.6 would use the one in the database
+why: Versions before 3.5.26 did not always write membership changes to both places.
+remedy: Before upgrading to 3.6, run the latest 3.5 and wait for its next Raft snapshot. "bench check --endpoints ..." compares the two lists.
 effect: later
 log:
   tells:

@@ -1,7 +1,7 @@
-told: reads waited for an answer of the leader
-says: requests at {who} waited for an answer of the leader, and these logs do not say why
+told: linearizable reads were stuck waiting for the leader
+says: reads on {who} were stuck waiting for the leader; these logs do not show why
 cause: slow-requests
-why: A linearizable read asks the leader whether what it has is the newest.
+why: A linearizable read must first confirm with the leader that the member's data is current (ReadIndex).
 remedy: '{find-slowness}'
 effect: slow
 examples: []

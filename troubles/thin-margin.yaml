@@ -1,5 +1,5 @@
-told: writes stop when one more member fails
-why: Every write needs a majority of the voters. Those that are down or never started count too.
-remedy: Bring back the members that are away. Run three or five members.
+told: the cluster loses quorum if one more member fails
+why: Every write needs a majority of the voting members, including those that are down or were never started.
+remedy: Bring back the members that are down. Run three or five members.
 effect: later
 examples: []

@@ -1,7 +1,7 @@
-told: requests found no majority in time
-says: requests at {who} found no majority in time, and these logs do not say why
+told: requests timed out before a quorum committed them
+says: requests on {who} timed out before a quorum committed them; these logs do not show why
 cause: slow-requests
-why: A write counts when more than half of the members have it on their disks. The leader was lost meanwhile, or they were too slow.
+why: A write commits once a majority of the members has it on disk. It times out if the leader is lost in the meantime, or if the members are too slow.
 remedy: '{find-slowness}'
 effect: slow
 error:

@@ -1,6 +1,6 @@
-told: it speaks plain HTTP at one of its addresses, though it has a certificate
-why: etcd uses certificates only for addresses that begin with https://.
-remedy: If nobody may read along, write https:// in --listen-client-urls or --listen-peer-urls, and in the URLs that it advertises. For peers change one member after the other, with "etcdctl member update".
+told: etcd serves plain HTTP on one of its URLs, although a certificate is configured
+why: etcd uses TLS only for URLs that begin with https://.
+remedy: To encrypt the traffic, use https:// in --listen-client-urls or --listen-peer-urls, and in the advertised URLs. Change peer URLs one member at a time, with "etcdctl member update".
 effect: later
 log:
   tells:

@@ -1,6 +1,6 @@
-told: a client speaks TLS to a port without it
-why: The client has a URL with https, and this etcd was started with http there.
-remedy: Write http:// in the client's endpoints, or better, give etcd a certificate (--cert-file, --key-file) and an https URL.
+told: a client uses TLS on a plain HTTP port
+why: The client has an https:// URL, but etcd listens there with http://.
+remedy: Use http:// in the client's endpoints or, better, give etcd a certificate (--cert-file, --key-file) and an https:// URL.
 effect: away
 error:
   - 'authentication handshake failed: tls: first record does not look like a TLS handshake'

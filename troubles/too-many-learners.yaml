@@ -1,6 +1,6 @@
-told: the cluster has a learner already, and takes no second one
-why: Each learner is sent the whole database. One is the limit without --max-learners (3.6).
-remedy: 'Wait until the one that is there has all data, and repeat it: kubeadm, k3s and Talos promote it by themselves. If it stays a learner, promote it ("etcdctl member promote"), or remove it if it is gone for good.'
+told: the cluster already has a learner, and does not accept another
+why: The leader sends the entire database to each learner. The limit is one learner, unless --max-learners (3.6) raises it.
+remedy: 'Wait until the existing learner has caught up, and retry: kubeadm, k3s and Talos promote it automatically. If it remains a learner, promote it ("etcdctl member promote"), or remove it if it is permanently gone.'
 effect: none
 error:
   - 'etcdserver: too many learner members in cluster'

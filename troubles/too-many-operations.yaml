@@ -1,6 +1,6 @@
-told: a transaction has more operations than allowed
-why: etcd takes 128 in one transaction without --max-txn-ops.
-remedy: Split it into several, or raise --max-txn-ops on all members.
+told: a transaction has too many operations
+why: By default, etcd allows 128 operations per transaction (--max-txn-ops).
+remedy: Split the transaction, or raise --max-txn-ops on all members.
 effect: none
 error:
   - too many operations in txn request

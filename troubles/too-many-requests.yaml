@@ -1,10 +1,10 @@
-told: it refused requests, because it has too many that it has not carried out yet
-why: More than 5,000 writes are confirmed and wait. Its disk or its CPU is too slow for the load.
-remedy: Look with "bench check --endpoints ..." at what limits it, and with --traffic at who writes so much.
+told: etcd rejected requests because its apply backlog is too large
+why: More than 5,000 committed entries are waiting to be applied. The disk or the CPU is too slow for the load.
+remedy: Run "bench check --endpoints ..." to find the bottleneck, and add --traffic to find the heaviest writers.
 effect: no-writes
 run:
-  says: more than 5,000 requests waited to be applied, and the server refused others
-  remedy: Lower the rate or --clients. A slow backend commit lets requests wait.
+  says: more than 5,000 requests were waiting to be applied, so the server rejected new ones
+  remedy: Lower the rate or --clients. Slow backend commits make requests queue up.
 error:
   - 'etcdserver: too many requests'
 examples:

@@ -1,5 +1,5 @@
-told: it is in another cluster than the others
-why: It was started as a new cluster once, or with the data of another one. Each cluster has an ID, and members talk only to those with the same.
+told: the member has a different cluster ID than its peers
+why: The member was once bootstrapped as a new cluster, or started with the data of another cluster. Members communicate only with peers that have the same cluster ID.
 remedy: '{find-stranger}'
 effect: does-not-start
 log:

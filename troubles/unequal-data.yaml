@@ -1,12 +1,12 @@
 told: two members have different data
-says: '{who} had different data, and these logs do not say which are right'
+says: '{who} had different data; these logs do not show which copy is correct'
 cause: broken-data
-why: etcd compares the members now and then, and raises the alarm CORRUPT. Until 3.5 it names whoever differs from the leader, which may be the only one that is right.
-check: '"etcdctl endpoint hashkv --cluster -w table" has different hashes for the same revision.'
+why: etcd periodically compares the members' hashes, and raises the CORRUPT alarm on a mismatch. Up to 3.5, the alarm names any member that differs from the leader, even if that member is the only correct one.
+check: '"etcdctl endpoint hashkv --cluster -w table" shows different hashes for the same revision.'
 remedy: 'Compare the members with "etcdctl endpoint hashkv --cluster". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; "bench check --endpoints ..." prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.'
 effect: wrong-data
 run:
-  says: the members hold different data (alarm CORRUPT), and take no more writes
+  says: the members have different data (CORRUPT alarm), so the cluster rejects writes
   remedy: Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one.
 error:
   - 'etcdserver: corrupt cluster'

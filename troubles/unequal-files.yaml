@@ -1,5 +1,5 @@
-told: its write-ahead log in member/wal and its database in member/snap are of different moments
-why: One of them was copied, restored or emptied without the other, or a crash cost one its last writes.
+told: the WAL in member/wal and the database in member/snap are from different points in time
+why: One of them was copied, restored or wiped without the other, or lost its last writes in a crash.
 remedy: 'If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. {replace-or-restore}'
 effect: does-not-start
 log:

@@ -1,6 +1,6 @@
-told: members of releases that do not work together call each other
-why: etcd works with the minor release before and after its own.
-remedy: Compare the releases with "etcdctl endpoint status --cluster -w table", and bring the odd member to the minor release of the others, one minor release at a time.
+told: members run incompatible etcd versions
+why: etcd is compatible only with the previous and the next minor version.
+remedy: Compare the versions with "etcdctl endpoint status --cluster -w table". Move the mismatched member to the minor version of the others, one minor version at a time.
 effect: away
 log:
   tells:

@@ -1,5 +1,5 @@
-told: a member refuses a user whom the others let in
-why: Its keys for --auth-token=jwt are not those of the others, or it was added with a snapshot, after which early releases of 3.5 forget tokens or users.
-remedy: With --auth-token=jwt, give all members the same key pair. Without it, restart that member, and update etcd.
+told: one member rejects a user that the other members accept
+why: The member's keys for --auth-token=jwt differ from those of its peers, or it joined through a snapshot, after which early 3.5 versions lose tokens or users.
+remedy: With --auth-token=jwt, give all members the same key pair. Otherwise, restart that member, and upgrade etcd.
 effect: away
 examples: []

@@ -1,8 +1,8 @@
-told: the file system of its data directory cannot lock a file, or map one into memory
-why: etcd does both with its database. Shared folders of virtual machines and some network file systems refuse that. The data are not damaged by it.
-remedy: Put the data directory on a local disk or a block volume. If it has data already, copy them there while etcd is stopped, and remove nothing.
+told: the file system of the data directory does not support file locks or mmap
+why: etcd locks and memory-maps its database file. VM shared folders and some network file systems do not allow that. The error does not corrupt the data.
+remedy: Put the data directory on a local disk or a block volume. If it already contains data, copy the data while etcd is stopped, and delete nothing.
 effect: does-not-start
-check: '"findmnt -T DATA-DIR" shows the kind of file system: nfs, cifs, vboxsf, 9p or fuse.'
+check: '"findmnt -T DATA-DIR" shows the file system type: nfs, cifs, vboxsf, 9p or fuse.'
 log:
   only-at-end: true
   last-words:

@@ -1,10 +1,10 @@
-told: it ended by itself
-says: '{who} ended by itself'
+told: etcd exited with a fatal error
+says: '{who} exited with a fatal error'
 cause: start
-why: Its last words name something that it cannot go on with.
-remedy: Correct what it names, and start it again.
+why: bench does not recognize this error. The error text says what etcd could not recover from.
+remedy: Fix the problem in the error message, and start etcd again.
 effect: ends
 run:
-  says: '{who} ended by itself'
-  remedy: Correct what the server names, and repeat.
+  says: '{who} exited unexpectedly'
+  remedy: Fix the problem that the server reports, and repeat the run.
 examples: []

@@ -1,6 +1,6 @@
-told: this release does not have the flag {what}
-why: Each release drops some flags of the one before.
-remedy: Take it out of the settings. "bench check --config FILE" names all that this release does not take.
+told: this etcd version does not have the flag {what}
+why: Each minor version removes some flags.
+remedy: Remove the flag from the configuration. "bench check --config FILE" lists all flags that this version rejects.
 effect: does-not-start
 log:
   only-at-end: true

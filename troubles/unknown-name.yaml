@@ -1,7 +1,7 @@
-told: DNS does not know the name {what}
-why: It looks up the names in its settings before it starts.
-check: '"getent hosts NAME" on that machine finds nothing.'
-remedy: Look it up on that machine with "getent hosts". In Kubernetes, the service of the members needs publishNotReadyAddresses.
+told: the hostname {what} does not resolve in DNS
+why: etcd resolves the hostnames in its configuration at startup.
+check: '"getent hosts NAME" on that host returns nothing.'
+remedy: Resolve the hostname on that host with "getent hosts". In Kubernetes, set publishNotReadyAddresses on the members' Service.
 effect: does-not-start
 log:
   last-words:

@@ -1,6 +1,6 @@
-told: it could not open its database file member/snap/db
-why: The error behind these words says why. By themselves they are no sign of damage.
-remedy: Look at the error, and at the owner, the rights and the file system of that file. Empty nothing. "bench check --backup DATA-DIR/member/snap/db" says whether the file is whole.
+told: etcd could not open the database file member/snap/db
+why: The accompanying error gives the reason. This message alone does not indicate corruption.
+remedy: Read the error, and check the owner, the permissions and the file system of that file. Delete nothing. "bench check --backup DATA-DIR/member/snap/db" verifies that the file is intact.
 effect: does-not-start
 log:
   only-at-end: true

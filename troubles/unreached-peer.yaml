@@ -1,7 +1,7 @@
-told: another member stood still, or the network was cut
-says: '{who} could not be reached: it stood still, or the network was cut'
+told: a peer stalled, or the network was partitioned
+says: '{who} became unreachable: it stalled, or the network was partitioned'
 cause: cut-off
-why: Nothing came from it any more, though the connection was there.
-remedy: Look at the log of that member for the same time.
+why: The connection stayed open, but the peer stopped sending.
+remedy: Check the log of that member for the same time period.
 effect: away
 examples: []

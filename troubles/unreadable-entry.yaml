@@ -1,5 +1,5 @@
-told: 'it cannot read an entry of its write-ahead log: another release wrote it, or it is damaged'
-why: An upgrade over two minor releases in a short time leaves entries that the new release does not know.
+told: 'etcd cannot decode a WAL entry: another version wrote it, or it is corrupt'
+why: Upgrading through two minor versions in quick succession leaves entries that the new version does not understand.
 remedy: 'If etcd was just upgraded, start the previous version again. {raft-snapshot} Otherwise the WAL is corrupt. {replace-or-restore}'
 effect: does-not-start
 log:

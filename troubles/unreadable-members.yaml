@@ -1,5 +1,5 @@
-told: it cannot read its stored list of members
-why: It needs the list to know whom to call.
+told: etcd cannot read its stored member list
+why: etcd needs the member list to connect to its peers.
 remedy: 'In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. {replace-or-restore}'
 effect: does-not-start
 log:

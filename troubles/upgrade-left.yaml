@@ -1,5 +1,5 @@
-told: its members run different releases
-why: An upgrade goes on, or was not finished. The cluster offers only what the oldest member has.
+told: the members run different etcd versions
+why: An upgrade is in progress or was not finished. The cluster offers only the features of its oldest member.
 remedy: Finish the upgrade.
 effect: later
 examples: []

@@ -1,6 +1,6 @@
-told: its --initial-advertise-peer-urls are not those that --initial-cluster has for it
-why: The others would call it at another address than the one that it tells them.
-remedy: Write the same URLs in both, with the same scheme and port. Names must resolve to the same addresses.
+told: --initial-advertise-peer-urls does not match this member's entry in --initial-cluster
+why: The peers would connect to a different address than the one that the member advertises.
+remedy: Use the same URLs in both flags, with the same scheme and port. Hostnames must resolve to the same addresses.
 effect: does-not-start
 log:
   only-at-end: true

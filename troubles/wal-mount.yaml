@@ -1,5 +1,5 @@
-told: its --wal-dir {what} is a mount point, which etcd cannot replace
-why: At its first start it makes the folder beside it, as NAME.tmp, and renames that.
+told: the --wal-dir {what} is a mount point, which etcd cannot replace
+why: On its first start, etcd creates the WAL in a sibling directory, NAME.tmp, and then renames that directory.
 check: '"findmnt DIRECTORY" shows that a file system is mounted there.'
 remedy: 'Set --wal-dir to a subdirectory of the mount point: /mnt/wal/etcd instead of /mnt/wal. {move-wal}'
 effect: does-not-start

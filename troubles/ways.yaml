@@ -18,14 +18,14 @@ restore-if-intact: 'Verify its database with "bench check --backup DATA-DIR/memb
 # The only member, when member/snap/db is known to be corrupt or missing.
 restore-backup: 'Stop the member, and copy {its-data}. Delete nothing. Its database is unusable, so restore your latest backup: "bench fix restore FILE".'
 
-replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is lost for good, give "bench fix restore" a copy of each data directory, or a backup.'
+replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is permanently lost, run "bench fix restore" on a copy of each data directory, or on a backup.'
 
 # For logs that do not show whether there are other members.
 replace-or-restore: '{replace-if-quorum} If it is the only member: {restore-if-intact}'
 
 replace-or-restore-backup: '{replace-if-quorum} If it is the only member, keep a copy of its data, and restore your latest backup: "bench fix restore FILE".'
 
-join: 'To bring it back, first check that the other members have a quorum and the data ("bench check --endpoints ..."). (1) Stop it, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.'
+join: To rejoin the member, first check that the other members have a quorum and the data ("bench check --endpoints ..."). (1) Stop the member, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.
 
 # Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
 defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.'
@@ -40,22 +40,22 @@ move-wal: 'Setting --wal-dir alone breaks an existing member: move its WAL files
 
 # 3.6 reads the members from another store than 3.5. Where the two differ, it does not start, or members that were removed come back;
 # 3.5.26 makes them equal. https://etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue and 2025/zombie_members_upgrade.
-bridge: Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.
+bridge: First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.
 
 # A release replays the log from the newest raft snapshot on, and ends at an entry that it does not know.
-raft-snapshot: 'Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.'
+raft-snapshot: 'Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.'
 
-outside: 'Look at what asked: "kubectl describe pod" names a probe that failed, and "journalctl -u etcd" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.'
+outside: 'Find out what stopped etcd: "kubectl describe pod" shows failed probes, and "journalctl -u etcd" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.'
 
 # For a member of another cluster, if nothing tells which one it is.
 find-stranger: 'First find out which member is in the wrong cluster: "etcdctl endpoint status -w json", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. {join}'
 
-find-caller: 'Find that caller by its address: it may be a client, a probe or a member.'
+find-caller: 'Identify the caller by its address: it may be a client, a probe or a peer.'
 
-look-at-certificates: '"bench check --endpoints ..." looks at all of them.'
+look-at-certificates: '"bench check --endpoints ..." checks the certificates of all members.'
 
-look-for-pause: Look for a snapshot or a migration of its virtual machine at that time, and for programs that used all of its CPU.
+look-for-pause: Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.
 
-fewer-connections: 'Find who keeps so many connections (ss -tnp on that machine): a client needs one, and closes it when it ends. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart one member after the other.'
+fewer-connections: 'Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.'
 
-find-slowness: 'Look at the logs of all members for the same time. Most often it is a slow disk ("bench check" on that machine tries it), too little CPU, or a network that loses packets; "bench check --endpoints ..." tells them apart.'
+find-slowness: 'Check the logs of all members for the same time period. Run "bench check --endpoints ..." to distinguish the usual causes: a slow disk, CPU starvation and packet loss. "bench check" on a member''s host tests its disk.'

@@ -4,14 +4,14 @@ import { effects, type Procedure, type Trouble } from '../../src/troubles/troubl
 import type { TroubleFile } from './read-troubles.ts';
 
 const titles: Readonly<Record<Trouble['effect'], string>> = {
-  'wrong-data': 'Data are lost or damaged',
-  'does-not-start': 'A member does not start',
-  ends: 'A member ends',
-  'no-writes': 'Nobody can write',
-  away: 'Members or clients do not reach each other',
-  slow: 'Everything is slow',
-  later: 'Warnings: trouble may follow',
-  none: 'A client gets an error, and etcd is well',
+  'wrong-data': 'Data loss and corruption',
+  'does-not-start': 'Startup failures',
+  ends: 'Crashes and unexpected exits',
+  'no-writes': 'Write outages',
+  away: 'Unreachable members and connection failures',
+  slow: 'Performance problems',
+  later: 'Warnings',
+  none: 'Client errors on a healthy cluster',
 };
 
 export function documentOf(troubles: readonly TroubleFile[]): string {
@@ -22,17 +22,17 @@ export function documentOf(troubles: readonly TroubleFile[]): string {
   return `${[start, ...sections].join('\n\n')}\n`;
 }
 
-const start = `# Troubles of etcd
+const start = `# Troubleshooting etcd
 
-What \`bench\` knows: what a message means, what is behind it, how to make sure, and what to do. Search this page for words of the
-message, or let \`bench\` do it:
+Every problem that \`bench\` recognizes, with its cause, how to confirm it, and how to fix it. Search this page for part of an error
+message, or pass the message or a problem id to \`bench explain\`:
 
 \`\`\`sh
 bench explain 'etcdserver: mvcc: database space exceeded'
 bench explain data-locked
 \`\`\`
 
-\`npm run troubles\` makes this page of the files in \`troubles\`. In messages \`…\` is anything.`;
+\`npm run troubles\` generates this page from the files in \`troubles\`. In messages, \`…\` matches any text.`;
 
 function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {}, error = [] } }: TroubleFile): string {
   const words = [...error, ...(log['last-words'] ?? []), ...(log.tells ?? []), ...(log.outside ?? [])];
@@ -40,7 +40,7 @@ function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {},
   return [
     `### ${id}`,
     `${capital(told.replace(/ ?\{what\}/g, ''))}. ${why}`,
-    ...(check === undefined ? [] : [`To make sure: ${check}`]),
+    ...(check === undefined ? [] : [`To confirm: ${check}`]),
     remedy,
     ...(procedure === undefined ? [] : procedureBlocks(procedure)),
     ...(spans.length === 0 ? [] : [`Messages: ${spans.join(', ')}`]),
