@@ -5,7 +5,7 @@ check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --clust
 remedy: 'Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. {defrag-preconditions} If live keys fill the quota, delete some or raise --quota-backend-bytes.'
 effect: no-writes
 run:
-  says: the database has reached its quota (NOSPACE alarm), so the server rejects writes
+  says: the database has reached its quota (NOSPACE alarm), and the server rejects writes
   remedy: 'Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`.'
 log:
   follows:

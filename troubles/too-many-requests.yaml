@@ -3,7 +3,7 @@ why: More than 5,000 committed entries are waiting to be applied. The disk or th
 remedy: Run "bench check --endpoints ..." to find the bottleneck, and add --traffic to find the heaviest writers.
 effect: no-writes
 run:
-  says: more than 5,000 requests were waiting to be applied, so the server rejected new ones
+  says: more than 5,000 requests were waiting to be applied, and the server rejected new ones
   remedy: Lower the rate or --clients. Slow backend commits make requests queue up.
 error:
   - 'etcdserver: too many requests'

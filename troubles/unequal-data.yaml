@@ -6,7 +6,7 @@ check: '"etcdctl endpoint hashkv --cluster -w table" shows different hashes for 
 remedy: 'Compare the members with "etcdctl endpoint hashkv --cluster". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; "bench check --endpoints ..." prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.'
 effect: wrong-data
 run:
-  says: the members have different data (CORRUPT alarm), so the cluster rejects writes
+  says: the members have different data (CORRUPT alarm), and the cluster rejects writes
   remedy: Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one.
 error:
   - 'etcdserver: corrupt cluster'
