@@ -6,6 +6,7 @@ import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
 import { isLastWord, troubleIn } from '../troubles/find-trouble.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
+import { text as logText } from '../troubles/text/log.gen.ts';
 import { readEtcdLine } from './etcd-line.ts';
 import { isTelling, type LogEvent, readMessage } from './messages.ts';
 import { readOutsideMessage } from './outside-messages.ts';
@@ -320,52 +321,24 @@ interface OtherForm {
   readonly instead: string;
 }
 
-const ownLog =
-  'Give the log of etcd itself: "journalctl -u etcd", "kubectl logs -n kube-system etcd-NODE", or the files in /var/log/pods/kube-system_etcd-*.';
+const { metrics, journalExport, kubernetes, csv, json, logfmt } = logText.otherInput;
 
-/** The first that fits a line counts. */
+/** The first match wins. */
 const forms: readonly (readonly [pattern: RegExp, form: OtherForm])[] = [
-  [
-    /^(?:# (?:HELP|TYPE) )?(?:etcd|grpc_server|go|process)_\w+(?:\{.*\})? /,
-    {
-      what: 'metrics',
-      instead: `${ownLog} "bench check --endpoints ..." judges the metrics of a running cluster.`,
-    },
-  ],
+  [/^(?:# (?:HELP|TYPE) )?(?:etcd|grpc_server|go|process)_\w+(?:\{.*\})? /, metrics],
   [
     /^(?:MESSAGE|_SYSTEMD_UNIT|_COMM|_HOSTNAME|__CURSOR|SYSLOG_IDENTIFIER)=|^ {4}(?:MESSAGE|_COMM|_HOSTNAME)=/,
-    {
-      what: 'entries of "journalctl -o export" or "-o verbose"',
-      instead: 'Save them again without that flag, or with "-o json".',
-    },
+    journalExport,
   ],
-  [
-    /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\]/,
-    { what: 'lines of a component of Kubernetes, such as kube-apiserver, which is a client of etcd', instead: ownLog },
-  ],
-  [
-    /^(?:"[^"]*"|[^,"]*)(?:,(?:"(?:[^"]|"")*"|[^,"]*)){2,}$/,
-    { what: 'rows of a table (CSV)', instead: 'Export the lines themselves, as text or as JSON.' },
-  ],
-  [
-    /^\{"/,
-    {
-      what: 'JSON objects in which no field has a line of etcd',
-      instead: 'Give the lines as etcd wrote them, with "level", "ts", "caller" and "msg".',
-    },
-  ],
-  [
-    /^(?:\S+=(?:"[^"]*"|\S*) ?){3,}$/,
-    { what: 'fields in the form of logfmt', instead: 'Give the lines as etcd wrote them.' },
-  ],
+  [/^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\]/, kubernetes],
+  [/^(?:"[^"]*"|[^,"]*)(?:,(?:"(?:[^"]|"")*"|[^,"]*)){2,}$/, csv],
+  [/^\{"/, json],
+  [/^(?:\S+=(?:"[^"]*"|\S*) ?){3,}$/, logfmt],
 ];
 
 const isAbout = /etcd|raft/i;
 
-/**
- * What people save in place of etcd's log, and what to give instead. Null for a line that has nothing to do with etcd,
- * or an unknown form.
- */
+/** Recognizes input that users pass instead of the etcd log. Null if the line is unrelated to etcd or has an unknown format. */
 function otherFormOf(line: string): OtherForm | null {
   return isAbout.test(line) ? (forms.find(([pattern]) => pattern.test(line))?.[1] ?? null) : null;
 }

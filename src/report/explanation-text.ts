@@ -1,18 +1,19 @@
 /** What `bench explain` prints. */
-import { capital, formatList } from '../base/figures.ts';
+import { capital } from '../base/figures.ts';
 import type { ExplainedCheck, Explanation } from '../checks/explain.ts';
+import { text } from '../troubles/text/explain.gen.ts';
 import { printable, wrapText } from './text.ts';
 
 /** Ends with a newline. */
 export function renderExplanation(explanation: Explanation, width: number): string {
-  const lines = paragraphsOf(explanation).flatMap((text) => wrapText('', text, width));
+  const lines = paragraphsOf(explanation).flatMap((paragraph) => wrapText('', paragraph, width));
   return printable(`${[...lines, ...procedureLines(explanation, width)].join('\n')}\n`);
 }
 
 function procedureLines({ procedure }: Explanation, width: number): readonly string[] {
   if (procedure === null) return [];
-  const steps = procedure.steps.flatMap(({ text, commands }, i) => [
-    ...wrapText(`${i + 1}. `, text, width),
+  const steps = procedure.steps.flatMap(({ text: step, commands }, i) => [
+    ...wrapText(`${i + 1}. `, step, width),
     ...(commands === undefined ? [] : ['', commands.trimEnd().replace(/^/gm, '     '), '']),
   ]);
   return ['', `${procedure.title}:`, ...steps];
@@ -28,7 +29,7 @@ function paragraphsOf(explanation: Explanation): readonly string[] {
   return blocks.flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]));
 }
 
-const subjects: Readonly<Record<string, string>> = { history: "cluster's last week", config: 'configuration' };
+const scopes: Readonly<Record<string, string>> = text.scopes;
 
 /** Without what its trouble says below. */
 function checkLines(
@@ -36,8 +37,8 @@ function checkLines(
   below: Explanation,
 ): readonly string[] {
   return [
-    `The check ${id} of a ${subjects[of] ?? of}: ${title}.`,
-    `Limit: ${threshold}.${source === 'own' ? '' : ` Source: ${source}.`}`,
+    text.check.heading({ id, scope: scopes[of] ?? of, title }),
+    text.check.threshold({ threshold, source: source === 'own' ? null : source }),
     ...(why === below.why ? [] : [why]),
     ...(remedy === null || remedy === below.remedy ? [] : [remedy]),
   ];
@@ -45,14 +46,8 @@ function checkLines(
 
 function meaningOf({ trouble, words, why, check, remedy, isHarmless, nearest }: Explanation): readonly string[] {
   if (trouble !== null) {
-    const sure = check === null ? [] : [`To make sure: ${check}`];
+    const sure = check === null ? [] : [text.confirm({ check })];
     return [`${capital(words!)} (${trouble}).`, why!, ...sure, '', remedy!];
   }
-  if (isHarmless) return ['A healthy etcd writes this, too: alone it is no trouble.'];
-  const more = 'The log around it says more: bench check --log FILE';
-  if (nearest.length === 0) return ['bench does not know this message.', more];
-  return [
-    `bench does not know this message. The nearest it knows: ${formatList(nearest)} (bench explain ${nearest[0]!}).`,
-    more,
-  ];
+  return isHarmless ? [text.harmless] : [text.unknown({ nearest, first: nearest[0] }), text.diagnoseLog];
 }

@@ -4,8 +4,8 @@ import type { Rule } from './rule.ts';
 export const backupRules = {
   "backup-age": {
     "id": "backup-age",
-    "why": "When a majority of the members is lost for good, all that was written since the last backup is gone.",
-    "remedy": "Save one now, and let a timer do it every few hours, on another machine.",
+    "why": "If a majority of the members is permanently lost, so is everything written since the last backup.",
+    "remedy": "Take a backup now, and schedule one every few hours, stored on another host.",
     "title": "There is a recent backup",
     "threshold": "{hoursWarn} hours; fails after {daysFail} days",
     "warns": "older than {hoursWarn} hours; fails after {daysFail} days, or without a backup",
@@ -18,8 +18,8 @@ export const backupRules = {
   },
   "backup-integrity": {
     "id": "backup-integrity",
-    "why": "etcd refuses a snapshot whose sha256 does not fit. It takes one with damaged pages, and then keys are missing.",
-    "remedy": "Save another one, keep the one before it, and look at what saved and copied this file.",
+    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. It does restore one with corrupt pages, and keys are then missing.",
+    "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "title": "The newest backup is intact",
     "threshold": "its sha256 matches, all pages are intact, no revision is missing, and it has keys",
     "warns": "truncated, modified, without a sha256 or keys, or with corrupt pages",
@@ -28,8 +28,8 @@ export const backupRules = {
   },
   "backup-revision": {
     "id": "backup-revision",
-    "why": "A backup of another cluster brings back other data.",
-    "remedy": "Save one of this cluster. If all members were replaced since then, it is only old.",
+    "why": "Restoring this backup would load the data of another cluster.",
+    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.",
     "title": "The backup is from this cluster",
     "threshold": "a member in common, and not ahead of the cluster",
     "warns": "from another cluster, or ahead of this one",
@@ -53,8 +53,8 @@ export const backupRules = {
 export const clusterRules = {
   "members": {
     "id": "members",
-    "why": "The others carry the load of a member that is away, and the cluster survives fewer losses.",
-    "remedy": "Look whether etcd runs there, and at the network and the firewall before it.",
+    "why": "While a member is unavailable, the others take over its load, and the cluster tolerates fewer failures.",
+    "remedy": "Check whether etcd is running on that host, then check the network and the firewall in front of it.",
     "title": "Every member is running and responds",
     "threshold": "all members, and all endpoints on the command line",
     "warns": "a member or a given endpoint does not respond",
@@ -62,8 +62,8 @@ export const clusterRules = {
   },
   "quorum-margin": {
     "id": "quorum-margin",
-    "why": "Every write needs a majority of the voters. Those that are down or never started count too.",
-    "remedy": "Bring back the members that are away. Run three or five members.",
+    "why": "Every write needs a majority of the voting members, including those that are down or were never started.",
+    "remedy": "Bring back the members that are down. Run three or five members.",
     "title": "The cluster tolerates a member failure",
     "threshold": "more healthy voting members than the quorum",
     "warns": "one more failure stops writes",
@@ -83,7 +83,7 @@ export const clusterRules = {
   "outsiders": {
     "id": "outsiders",
     "why": "Clients that reach that server read different data, and their writes never reach the cluster.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "title": "Every server that responds belongs to this cluster",
     "threshold": "one cluster, with one member list",
     "warns": "a removed member, or a server of another cluster, responds",
@@ -91,8 +91,8 @@ export const clusterRules = {
   },
   "peer-connections": {
     "id": "peer-connections",
-    "why": "Members that the others cannot connect to do not reach each other either. They need a third one between them.",
-    "remedy": "If it has a new address, write that into the list now, while there is a majority. If not, look at the firewall, and at the certificate of its peer port.",
+    "why": "Two members that both accept no peer connections cannot reach each other, and depend on a third member.",
+    "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "title": "Members can connect to each other",
     "threshold": "each at its peer URL in the member list",
     "warns": "members cannot connect to a peer URL in the member list",
@@ -101,8 +101,8 @@ export const clusterRules = {
   },
   "peer-links": {
     "id": "peer-links",
-    "why": "When the leader stops, these two cannot elect one of them, and writes stop.",
-    "remedy": "Look at the firewall and the routes between these two, for their peer ports in both directions. Do not restart the leader before.",
+    "why": "If the leader stops, these two followers cannot elect a new one, and writes stop.",
+    "remedy": "Check the firewall rules and routes between the two followers, on the peer port and in both directions. Do not restart the leader until this is fixed.",
     "title": "Followers are connected to each other",
     "threshold": "every pair, in two samples",
     "warns": "two followers are not connected to each other",
@@ -111,8 +111,8 @@ export const clusterRules = {
   },
   "first-snapshot": {
     "id": "first-snapshot",
-    "why": "It answers no client, and acknowledges no write, but the majority that a write needs is counted with it.",
-    "remedy": "Wait, and restart no other member meanwhile. The log of the new one says \"saved database snapshot\" when it has all.",
+    "why": "Until the snapshot arrives, the member serves no clients and acknowledges no writes, but it already counts toward the quorum size.",
+    "remedy": "Wait, and do not restart any other member in the meantime. The new member logs \"saved database snapshot\" when the transfer is complete.",
     "title": "New members have received their first snapshot",
     "threshold": "no member is waiting for its first snapshot",
     "warns": "a new member is waiting for its snapshot, or the transfer keeps failing",
@@ -121,8 +121,8 @@ export const clusterRules = {
   },
   "reads": {
     "id": "reads",
-    "why": "Clients that are connected to this member wait, or get errors, while its status looks healthy.",
-    "remedy": "Look into the log of that member for the error that its clients get.",
+    "why": "Clients connected to this member hang or get errors, although its status looks healthy.",
+    "remedy": "Check the log of that member for the error that its clients receive.",
     "title": "Every member serves reads",
     "threshold": "a linearizable and a serializable read on each member, within 2 s, or 8 s on retry",
     "warns": "a member responds to status requests, but not to reads",
@@ -149,7 +149,7 @@ export const clusterRules = {
   },
   "quota-used": {
     "id": "quota-used",
-    "why": "At the quota etcd raises the alarm NOSPACE and refuses every put.",
+    "why": "At the quota, etcd raises the NOSPACE alarm and rejects every put.",
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "title": "The database is well below its quota",
     "threshold": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
@@ -163,8 +163,8 @@ export const clusterRules = {
   },
   "fragmentation": {
     "id": "fragmentation",
-    "why": "Unused space counts towards the quota, and every snapshot and backup copies it.",
-    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests meanwhile. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+    "why": "Unused space counts toward the quota, and every snapshot and backup copies it.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "title": "The database file is mostly in use",
     "threshold": "less than half is free space, in files above {fragmentedBytesMin}",
     "warns": "half of a database file above {fragmentedBytesMin} is free space",
@@ -176,8 +176,8 @@ export const clusterRules = {
   },
   "history-kept": {
     "id": "history-kept",
-    "why": "etcd keeps every value that a key ever had until somebody compacts. The database grows to its quota.",
-    "remedy": "Compact now, and let etcd do it each hour (--auto-compaction-retention=1h). Kubernetes compacts by itself, every 5 minutes.",
+    "why": "etcd keeps every revision of every key until it is compacted, so the database grows until it reaches the quota.",
+    "remedy": "Compact now, and enable automatic compaction (--auto-compaction-retention=1h). Kubernetes compacts every 5 minutes by itself.",
     "title": "Old revisions are compacted",
     "threshold": "compacted at least once in {keptRevisionsMin} revisions",
     "warns": "{keptRevisionsMin} revisions without any compaction",
@@ -188,8 +188,8 @@ export const clusterRules = {
   },
   "refusals": {
     "id": "refusals",
-    "why": "What is refused is not written, and trying it again does not help.",
-    "remedy": "The error in the log of the client says why, and \"bench explain\" says what it means.",
+    "why": "A rejected write is not stored, and retrying it does not help.",
+    "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
     "title": "etcd accepts client writes",
     "threshold": "less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons",
     "warns": "{invalidShareMin} of writes are rejected as invalid, or {otherShareMin} for other reasons",
@@ -205,7 +205,7 @@ export const clusterRules = {
   "connections": {
     "id": "connections",
     "why": "Each connection uses a file descriptor. When none is left, new clients and health checks hang.",
-    "remedy": "Find who keeps so many connections (ss -tnp on that machine): a client needs one, and closes it when it ends. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart one member after the other.",
+    "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "title": "Members can accept more connections",
     "threshold": "{connectionShareWarn} of the connections that etcd can accept",
     "limits": {
@@ -216,8 +216,8 @@ export const clusterRules = {
   },
   "logins": {
     "id": "logins",
-    "why": "etcd needs 50 to 100 ms of CPU for each login, and other requests wait meanwhile.",
-    "remedy": "Let each client log in once and keep its connection and its token. Scripts that start etcdctl for each request: use client certificates (--client-cert-auth) in place of passwords, which need no login.",
+    "why": "Each password authentication costs etcd 50 to 100 ms of CPU time, which delays other requests.",
+    "remedy": "Make each client authenticate once and reuse its connection and token. For scripts that run etcdctl for each request, use client certificates (--client-cert-auth) instead of passwords.",
     "title": "Clients authenticate once, not for each request",
     "threshold": "one login per {requestsPerLoginMax} requests",
     "warns": "at least one login per {requestsPerLoginMax} requests",
@@ -230,8 +230,8 @@ export const clusterRules = {
   },
   "watchers": {
     "id": "watchers",
-    "why": "Each watch takes memory, and each change of a key is sent to all its watches. etcd ends when its memory is full.",
-    "remedy": "Restart the clients one after the other: etcd_debugging_mvcc_watcher_total falls with the one that does it. It has to cancel a watch before it opens another in its place.",
+    "why": "Each watch uses memory, and every change to a key is sent to all of its watchers. etcd eventually runs out of memory.",
+    "remedy": "Restart the clients one at a time: etcd_debugging_mvcc_watcher_total drops when you restart the leaking one. Fix that client to cancel a watch before it opens a replacement.",
     "title": "Clients cancel unused watches",
     "threshold": "{watchersMin} watches or more, and more per stream than there are keys",
     "warns": "more watches per stream than there are keys",
@@ -242,8 +242,8 @@ export const clusterRules = {
   },
   "slow-watchers": {
     "id": "slow-watchers",
-    "why": "Its cache is behind, and etcd keeps the events for it in memory. After the next compaction it has to list all keys again.",
-    "remedy": "Find the client: \"bench check --endpoints local --traffic\" on the machine of that member names it. Restart it. If it falls behind again, give it more CPU or a faster network, or let it watch less.",
+    "why": "The client's cache is stale, and etcd buffers its events in memory. After the next compaction, the client must list all keys again.",
+    "remedy": "Identify the client with \"bench check --endpoints local --traffic\" on that member's host, and restart it. If it falls behind again, give it more CPU or a faster network, or have it watch fewer keys.",
     "title": "Clients read their watches",
     "threshold": "fewer than {eventsMin} events pending for a slow watcher, in three samples",
     "warns": "{eventsMin} events stay pending for a slow watcher for several seconds",
@@ -255,8 +255,8 @@ export const clusterRules = {
   },
   "leases": {
     "id": "leases",
-    "why": "Each new leader starts all leases again, and etcd ends 1,000 a second at most. Until then their keys stay.",
-    "remedy": "Find who grants a new lease where it should renew its own (etcdctl lease list; lease timetolive ID --keys names the keys of one). A client needs one lease, and revokes it when it ends. Keys that end together can share one.",
+    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. Their keys remain until then.",
+    "remedy": "Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "title": "Clients renew or revoke their leases",
     "threshold": "{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}",
     "warns": "many more leases than clients, and more than there are keys or {leasesMany}",
@@ -295,7 +295,7 @@ export const clusterRules = {
   },
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
-    "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
     "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "A WAL fsync takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
@@ -310,8 +310,8 @@ export const clusterRules = {
   },
   "backend-commit-latency": {
     "id": "backend-commit-latency",
-    "why": "Reads and writes of that member wait while it commits.",
-    "remedy": "Put the data on a faster disk that nothing else writes to.",
+    "why": "Reads and writes on that member wait during a backend commit.",
+    "remedy": "Move the data directory to a faster, dedicated disk.",
     "title": "A backend commit takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
     "warns": "a mean above {ms} ms during the check",
@@ -325,8 +325,8 @@ export const clusterRules = {
   },
   "elections": {
     "id": "elections",
-    "why": "Nothing is written during an election, for about one election timeout.",
-    "remedy": "Find what delays heartbeats: the disk, the CPU or the network. All members need the same --heartbeat-interval and --election-timeout.",
+    "why": "Each election blocks writes for about one election timeout.",
+    "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "title": "Leader changes are rare",
     "threshold": "{perHour} changes an hour",
     "warns": "more than {perHour} leader changes an hour",
@@ -338,7 +338,7 @@ export const clusterRules = {
   },
   "member-behind": {
     "id": "member-behind",
-    "why": "A member that is behind answers old data to serializable reads, and cannot take over as leader.",
+    "why": "A lagging member returns stale data for serializable reads, and cannot become the leader.",
     "remedy": "Check the member's disk latency, CPU and network path to the leader. Run \"bench check --endpoints local\" on its host, and \"bench check --log FILE\" on its server log.",
     "title": "No member lags behind the leader",
     "threshold": "less than a minute of writes behind the leader",
@@ -347,8 +347,8 @@ export const clusterRules = {
   },
   "round-trip": {
     "id": "round-trip",
-    "why": "Every write waits for a round trip to a majority. With default timeouts, longer ones start elections.",
-    "remedy": "Put the members closer together. If they have to be far apart, raise --heartbeat-interval above the round trip time and --election-timeout to ten times that.",
+    "why": "Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
+    "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
     "title": "Peer round trips are fast and stable",
     "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip",
     "warns": "{roundTripMsMax} ms between members, or unstable",
@@ -362,8 +362,8 @@ export const clusterRules = {
   },
   "clocks": {
     "id": "clocks",
-    "why": "etcd works all the same, but leases, certificates and the times in logs differ.",
-    "remedy": "Let all members take their time from the same servers (chrony, systemd-timesyncd).",
+    "why": "etcd keeps working, but clock skew affects leases, certificate validity and log timestamps.",
+    "remedy": "Synchronize all members with the same NTP servers (chrony, systemd-timesyncd).",
     "title": "The members' clocks agree",
     "threshold": "{secondsMax} s",
     "warns": "{secondsMax} s apart",
@@ -376,7 +376,7 @@ export const clusterRules = {
   "certificates": {
     "id": "certificates",
     "why": "Without a valid certificate, TLS handshakes with peers and clients fail.",
-    "remedy": "Replace it by one that the others accept. \"bench check --endpoints ...\" looks at all of them.",
+    "remedy": "Replace the certificate with one that the other members accept. \"bench check --endpoints ...\" checks the certificates of all members.",
     "title": "Certificates are valid, with the required names and key usages",
     "threshold": "{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require",
     "warns": "expires within {daysWarn} days; {daysFail} fails; or peers, Go clients or etcd itself reject it",
@@ -388,8 +388,8 @@ export const clusterRules = {
   },
   "object-size": {
     "id": "object-size",
-    "why": "etcd refuses a put above the limit (\"etcdserver: request is too large\"), so nobody can change the object any more.",
-    "remedy": "Split it, or keep its data in another store. A higher --max-request-bytes, on every member, helps for a while: large requests delay all others.",
+    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so the object can then no longer be updated.",
+    "remedy": "Split the object, or move its data to another store. Raising --max-request-bytes on every member is only a stopgap, because large requests delay all others.",
     "title": "Every object fits into a request",
     "threshold": "{requestShareWarn} of {requestBytesMax}, the default of --max-request-bytes",
     "warns": "with `--contents`: {requestShareWarn} of the {requestBytesMax} request size limit",
@@ -402,8 +402,8 @@ export const clusterRules = {
   },
   "heavy-writer": {
     "id": "heavy-writer",
-    "why": "Less of these writes helps at once, and a faster disk or a larger quota only for a while.",
-    "remedy": "Find out who writes there, and let it write less often, or only what has changed.",
+    "why": "Reducing these writes helps immediately. A faster disk or a larger quota helps only temporarily.",
+    "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "No single writer overloads the cluster",
     "threshold": "half of all writes or bytes, while disks are slow or the quota is filling",
     "warns": "with `--traffic`: half of all writes, while disks are slow or the quota is filling",
@@ -411,8 +411,8 @@ export const clusterRules = {
   },
   "heavy-client": {
     "id": "heavy-client",
-    "why": "It takes CPU, memory or connections of etcd that all other clients need.",
-    "remedy": "Let it read once and then watch, and use one connection for all its requests.",
+    "why": "The client uses CPU, memory or connections that all other clients need.",
+    "remedy": "Change the client to list once and then watch, and to reuse one connection for all requests.",
     "title": "No single client overloads a member",
     "threshold": "half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch",
     "warns": "with `--traffic`: one client reads the most, has {connectionsMany} connections, or does not read its watch",
@@ -432,8 +432,8 @@ export const clusterRules = {
   },
   "downgrade": {
     "id": "downgrade",
-    "why": "The cluster keeps to the older release in what it offers and in how it stores data.",
-    "remedy": "Finish it, one member after the other. If nobody is at it, switch it off before you restart anything: \"bench check --endpoints ...\" prints the command.",
+    "why": "The cluster is limited to the features and the storage format of the older version.",
+    "remedy": "Finish the downgrade, one member at a time. If no downgrade is intended, cancel it before you restart any member: \"bench check --endpoints ...\" prints the command.",
     "title": "No downgrade is left unfinished",
     "threshold": "no downgrade is enabled",
     "warns": "a downgrade is enabled but not finished",
@@ -655,7 +655,7 @@ export const historyRules = {
   },
   "worst-hour-elections": {
     "id": "worst-hour-elections",
-    "why": "Nothing is written during an election, for about one election timeout.",
+    "why": "Each election blocks writes for about one election timeout.",
     "remedy": "Check disk and network latency in that hour.",
     "title": "No hour of the week had many elections",
     "threshold": "{perHour} leader changes",
@@ -679,8 +679,8 @@ export const historyRules = {
   },
   "revision-fall": {
     "id": "revision-fall",
-    "why": "Clients that watched before get no events until the old revision is reached again, and keep old data in their caches, as those of Kubernetes do.",
-    "remedy": "Restart the clients that ran before the restore: in Kubernetes the API servers, then controllers, schedulers and kubelets. Next time restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later): it tells them to read everything again.",
+    "why": "Existing watchers receive no events until the old revision is reached again, so clients such as Kubernetes keep stale data in their caches.",
+    "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "title": "The revision never went back",
     "threshold": "for most members, in the last week",
     "warns": "most members had newer data before, as when an old backup was restored",
@@ -755,7 +755,7 @@ export const machineRules = {
   },
   "sync-latency": {
     "id": "sync-latency",
-    "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
     "remedy": "Use a faster SSD.",
     "title": "An fsync takes under {ms} ms",
     "threshold": "p99 of {ms} ms",
@@ -778,8 +778,8 @@ export const machineRules = {
   },
   "other-writers": {
     "id": "other-writers",
-    "why": "A sync waits for what others have written, so their peaks are etcd's pauses.",
-    "remedy": "Give etcd a disk of its own, or move them to another one.",
+    "why": "An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.",
+    "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
     "title": "The disk is dedicated to etcd",
     "threshold": "other processes write under {otherBytesMax} per second",
     "warns": "other processes write more than {otherBytesMax} per second to the disk",
@@ -791,8 +791,8 @@ export const machineRules = {
   },
   "io-priority": {
     "id": "io-priority",
-    "why": "Its log is written after everything else, and heartbeats wait for it.",
-    "remedy": "Raise it for every thread, as root: \"ionice -p PID\" alone reaches one. In the systemd unit it is IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
+    "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
+    "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "title": "etcd has at least the default I/O priority",
     "threshold": "not the idle class, and no priority lower than the default of 4",
     "warns": "a local etcd has a low I/O priority",
@@ -801,8 +801,8 @@ export const machineRules = {
   },
   "free-space": {
     "id": "free-space",
-    "why": "etcd ends when its disk is full, and a defragmentation needs the room of a second database.",
-    "remedy": "Make room.",
+    "why": "etcd exits when its disk is full, and defragmentation needs space for a second copy of the database.",
+    "remedy": "Free disk space, or enlarge the volume.",
     "title": "The disk has enough free space",
     "threshold": "{freeBytesMin} free, and never less than {segmentBytes}",
     "warns": "less than {freeBytesMin} free; {segmentBytes} fails",
@@ -823,8 +823,8 @@ export const machineRules = {
   },
   "cpu-quota": {
     "id": "cpu-quota",
-    "why": "When its share of 100 ms is used up, etcd stands still until the next 100 ms, and heartbeats are late.",
-    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container; requests.cpu alone does no harm.",
+    "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
+    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "title": "No CPU limit throttles etcd",
     "threshold": "no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods",
     "warns": "a CPU limit is too low, or throttles etcd",
@@ -874,15 +874,15 @@ export const runRules = {
   },
   "leader-changes": {
     "id": "leader-changes",
-    "why": "Nothing is written during an election, for about one election timeout.",
-    "remedy": "Find what delays heartbeats: the disk, the CPU or the network. All members need the same --heartbeat-interval and --election-timeout.",
+    "why": "Each election blocks writes for about one election timeout.",
+    "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "title": "The leader did not change",
     "threshold": "no change during the load",
     "trouble": "elections"
   },
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
-    "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
     "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "WAL fsync p99 is under {ms} ms",
     "threshold": "p99 under {ms} ms (etcd FAQ, \"failed to send out heartbeat on time\")",
@@ -894,8 +894,8 @@ export const runRules = {
   },
   "backend-commit-latency": {
     "id": "backend-commit-latency",
-    "why": "Reads and writes of that member wait while it commits.",
-    "remedy": "Put the data on a faster disk that nothing else writes to.",
+    "why": "Reads and writes on that member wait during a backend commit.",
+    "remedy": "Move the data directory to a faster, dedicated disk.",
     "title": "Backend commit p99 is under {ms} ms",
     "threshold": "p99 under {ms} ms (etcd FAQ, \"apply entries took too long\")",
     "limits": {
@@ -1118,7 +1118,7 @@ export const upgradeRules = {
   },
   "v2-keys": {
     "id": "v2-keys",
-    "why": "3.5 is the last release that has this API. 3.6 ends when it finds such keys in the last snapshot of the log.",
+    "why": "3.5 is the last version with the v2 API. etcd 3.6 exits if the latest Raft snapshot contains v2 keys.",
     "remedy": "Find out which client wrote the keys, and migrate what is needed to the v3 API: no backup contains them. Then delete them through a 3.5 member with --enable-v2, and have each member write a Raft snapshot.",
     "title": "No v2 keys are left",
     "threshold": "none in the Raft snapshot",
@@ -1137,8 +1137,8 @@ export const upgradeRules = {
   },
   "upgrade-users": {
     "id": "upgrade-users",
-    "why": "3.5 sends the hash of a password in a field that 3.4 does not know. A member that runs 3.4 then stores another password, and keeps it after its upgrade.",
-    "remedy": "Add no user and change no password until all members run 3.5. If that has happened, set these passwords again with \"etcdctl user passwd\" when all are new. etcd supports this upgrade only while users are off.",
+    "why": "3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
+    "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "title": "No password can be lost between 3.4 and 3.5",
     "threshold": "no users",
     "warns": "the cluster has users, and a member runs 3.4",

@@ -219,22 +219,22 @@ export type TroubleId =
 
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
   "address-of-one-node": {
-    "told": "kubeadm gives the address of one node to the etcd of each",
-    "why": "etcd does not start on the second one, which has another address.",
-    "remedy": "Leave these settings out: kubeadm sets the address of each node itself.",
+    "told": "the kubeadm configuration gives every etcd member the address of a single node",
+    "why": "etcd fails to start on the second control plane node, which has a different address.",
+    "remedy": "Remove these settings: kubeadm fills in the address of each node.",
     "effect": "does-not-start"
   },
   "alarm-left": {
-    "told": "the alarm NOSPACE is still raised, though there is room again",
-    "why": "etcd never disarms an alarm by itself, and refuses every put until somebody does.",
+    "told": "the NOSPACE alarm is still raised, although the database is below its quota again",
+    "why": "etcd never disarms an alarm by itself, and rejects every put while the alarm is raised.",
     "remedy": "Run \"etcdctl alarm disarm\".",
     "effect": "no-writes",
-    "check": "\"etcdctl alarm list\" has NOSPACE, and \"etcdctl endpoint status --cluster -w table\" has sizes well below the quota."
+    "check": "\"etcdctl alarm list\" shows NOSPACE, and \"etcdctl endpoint status --cluster -w table\" shows sizes well below the quota."
   },
   "auth-token": {
-    "told": "it does not take its --auth-token",
-    "why": "For \"jwt\" it needs sign-method, and a key that fits.",
-    "remedy": "Write it as \"jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m\", with files that its user may read, or leave the flag out, which is \"simple\". All members need the same.",
+    "told": "the value of --auth-token is invalid",
+    "why": "JWT tokens require a sign-method and a matching key.",
+    "remedy": "Use the form \"jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m\", with files that the etcd user can read, or omit the flag to use \"simple\" tokens. Use the same setting on all members.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -258,9 +258,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "auto-tls": {
-    "told": "it could not make its own certificates, as --auto-tls and --peer-auto-tls ask",
-    "why": "It writes them to the folder fixtures in its data directory.",
-    "remedy": "The error says what failed. Its user must be able to write to the data directory, and --self-signed-cert-validity must be above 0.",
+    "told": "etcd could not generate the self-signed certificates for --auto-tls or --peer-auto-tls",
+    "why": "etcd writes these certificates to the fixtures directory inside its data directory.",
+    "remedy": "Check the logged error. The etcd user must be able to write to the data directory, and --self-signed-cert-validity must be greater than 0.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -283,9 +283,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "away-peer": {
-    "told": "another member did not answer, or a connection to it broke",
-    "why": "It was stopped or restarted, or the network between them failed.",
-    "remedy": "Look with \"etcdctl endpoint health --cluster\" whether all members run. If they do, look at the network.",
+    "told": "a peer did not respond, or the connection to it was lost",
+    "why": "The peer was stopped or restarted, or the network between the members failed.",
+    "remedy": "Check that all members are running: \"etcdctl endpoint health --cluster\". If they are, check the network.",
     "effect": "away",
     "log": {
       "tells": [
@@ -331,23 +331,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "broken-data": {
-    "told": "it cannot read its own data",
-    "why": "A power cut, a full disk or a failing one damages the files that were written last.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "etcd cannot read its data",
+    "why": "A power loss, a full disk or a failing disk can corrupt the most recently written files.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
-    "says": "{who} could not read its own data",
+    "says": "{who} could not read its data",
     "run": {
-      "says": "{who} cannot read its own data",
-      "remedy": "Look with `dmesg` for errors of the disk."
+      "says": "{who} cannot read its data",
+      "remedy": "Check `dmesg` for disk errors."
     }
   },
   "certificate-ca": {
-    "told": "a certificate is of a CA that the other side does not know",
-    "why": "Each side takes only certificates that its --trusted-ca-file or --cacert has signed.",
-    "remedy": "Give all members and clients the same --trusted-ca-file, and certificates of that CA. \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a certificate is signed by an untrusted CA",
+    "why": "Each side accepts only certificates signed by a CA in its --trusted-ca-file or --cacert.",
+    "remedy": "Give all members and clients the same --trusted-ca-file, and certificates signed by that CA. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "check": "\"openssl verify -CAfile CA-FILE FILE\" says whether this CA has signed it.",
-    "says": "{whose} was refused, because it is of a CA that the other side does not know[: {error}]",
+    "check": "\"openssl verify -CAfile CA-FILE FILE\" shows whether this CA signed the certificate.",
+    "says": "{whose} was rejected because it is signed by an untrusted CA[: {error}]",
     "cause": "certificate",
     "error": [
       "unknown authority",
@@ -355,16 +355,16 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "certificate-ends": {
-    "told": "a certificate ends soon",
-    "why": "From its last day on, members and clients refuse each other.",
-    "remedy": "Renew it (\"kubeadm certs renew all\" with kubeadm), and restart one member after the other.",
+    "told": "a certificate expires soon",
+    "why": "Once the certificate expires, members and clients reject each other's connections.",
+    "remedy": "Renew the certificate (\"kubeadm certs renew all\" with kubeadm), and restart the members one at a time.",
     "effect": "later",
-    "check": "\"openssl x509 -noout -dates -in FILE\" has the date."
+    "check": "\"openssl x509 -noout -dates -in FILE\" shows the expiry date."
   },
   "certificate-file": {
-    "told": "it cannot use a file of its certificate or key {what}",
-    "why": "With TLS it reads the certificate, its key and the CA before it starts.",
-    "remedy": "Check that the file is there, that its user may read it, and that the key belongs to the certificate.",
+    "told": "etcd cannot load the certificate or key file {what}",
+    "why": "With TLS enabled, etcd reads the certificate, the key and the CA file at startup.",
+    "remedy": "Check that the file exists, that the etcd user can read it, and that the key matches the certificate.",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -394,12 +394,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "certificate-name": {
-    "told": "a certificate does not name the address by which its owner is called",
-    "why": "A certificate counts for the names and IP addresses that stand in it (subjectAltName), and for no others.",
-    "remedy": "Make a new one that names all addresses and host names of this member (subjectAltName), for clients and for peers. \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a certificate is not valid for the hostname or IP address in use",
+    "why": "A certificate is valid only for the hostnames and IP addresses in its subjectAltName (SAN) list.",
+    "remedy": "Reissue the certificate with all client and peer addresses and hostnames of this member in subjectAltName. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "check": "\"openssl x509 -noout -ext subjectAltName -in FILE\" lists the names and addresses in it.",
-    "says": "{whose} was refused, because it does not name the address by which it is called[: {error}]",
+    "check": "\"openssl x509 -noout -ext subjectAltName -in FILE\" lists the hostnames and addresses.",
+    "says": "{whose} was rejected because it is not valid for the hostname or IP address in use[: {error}]",
     "cause": "certificate",
     "error": [
       "doesn't contain any IP SANs",
@@ -409,12 +409,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "certificate-time": {
-    "told": "a certificate has expired, or is not valid yet",
-    "why": "Certificates end after a time, those of kubeadm after a year. A clock that is wrong has the same effect.",
-    "remedy": "Renew it (\"kubeadm certs renew all\" with kubeadm), and restart what uses it. Compare the clock of the machine, too. \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a certificate has expired or is not yet valid",
+    "why": "Certificates expire; those issued by kubeadm do so after one year. A wrong system clock has the same effect.",
+    "remedy": "Renew the certificate (\"kubeadm certs renew all\" with kubeadm), and restart whatever uses it. Also check the clock of the host. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "check": "\"openssl x509 -noout -dates -in FILE\" has both dates, and \"date\" the clock.",
-    "says": "{whose} was refused, because it has expired, or is not valid yet[: {error}]",
+    "check": "\"openssl x509 -noout -dates -in FILE\" shows the validity period, and \"date\" shows the system clock.",
+    "says": "{whose} was rejected because it has expired or is not yet valid[: {error}]",
     "cause": "certificate",
     "error": [
       "certificate has expired",
@@ -423,34 +423,34 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "certificate-use": {
-    "told": "a certificate is not made for this use",
-    "why": "A certificate says whether it is for a server, for a client, or for both.",
-    "remedy": "A member calls the others too: its peer certificate needs both serverAuth and clientAuth. \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a certificate has the wrong extended key usage",
+    "why": "The extended key usage limits a certificate to server authentication, client authentication, or both.",
+    "remedy": "Issue peer certificates with both serverAuth and clientAuth, because each member also connects to its peers. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "check": "\"openssl x509 -noout -ext extendedKeyUsage -in FILE\" lists what it is for.",
-    "says": "{whose} was refused, because it is not made for this use[: {error}]",
+    "check": "\"openssl x509 -noout -ext extendedKeyUsage -in FILE\" lists the allowed usages.",
+    "says": "{whose} was rejected because it has the wrong extended key usage[: {error}]",
     "cause": "certificate",
     "error": [
       "incompatible key usage"
     ]
   },
   "certificate": {
-    "told": "a certificate was refused",
-    "why": "With TLS both sides check the certificate of the other one.",
-    "remedy": "Replace it by one that the others accept. \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a certificate was rejected",
+    "why": "With mutual TLS, each side verifies the certificate of the other.",
+    "remedy": "Replace the certificate with one that the other members accept. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "check": "Look at the log of the other side for the same time: it says what it does not like.",
-    "says": "{whose} was refused[: {error}]",
+    "check": "The log of the other side shows, for the same time period, why it rejected the certificate.",
+    "says": "{whose} was rejected[: {error}]",
     "error": [
       "bad certificate"
     ]
   },
   "cipher-suites": {
-    "told": "its listener was closed at once, most often because --cipher-suites has none that HTTP/2 requires",
-    "why": "HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it etcd starts, cannot serve, and ends, and its last words do not say why.",
-    "remedy": "Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites, for an ECDSA key TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or leave the flag out.",
+    "told": "the listener closed immediately, usually because --cipher-suites lacks a cipher suite that HTTP/2 requires",
+    "why": "HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.",
+    "remedy": "Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites (TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 for an ECDSA key), or omit the flag.",
     "effect": "ends",
-    "check": "\"bench check --config FILE\" looks at the cipher suites, or look for --cipher-suites in its settings.",
+    "check": "Run \"bench check --config FILE\", or look for --cipher-suites in the etcd configuration.",
     "log": {
       "last-words": [
         "http2: TLSConfig.CipherSuites is missing an HTTP/2-required",
@@ -461,21 +461,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "clock-or-network": {
-    "told": "its clock is a little ahead of that of another member, or the network between them is very slow",
-    "why": "etcd compares clocks by a question over the network, and takes both ways for equally long.",
-    "remedy": "Let all members take their time from the same servers (chrony, systemd-timesyncd). If they do, look at the network with \"ping\".",
+    "told": "etcd measured a small clock difference to a peer",
+    "why": "etcd estimates clock drift with a network probe and assumes equal latency in both directions, so clock skew and a very slow network look the same.",
+    "remedy": "Compare the clocks of both hosts (\"chronyc tracking\" or \"timedatectl\"). If they agree, measure the round trip with \"ping\".",
     "effect": "later",
-    "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both machines, and run \"ping\" between them.",
-    "says": "the clock of {who} was {time} ahead of that of {peer}, or answers from there took twice as long",
+    "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both hosts, and run \"ping\" between them.",
+    "says": "{who} measured a clock difference of {time} to {peer}; a round trip of twice that time gives the same reading",
     "cause": "clocks"
   },
   "clocks": {
-    "told": "its clock is ahead of that of another member",
-    "why": "etcd works all the same, but leases, certificates and the times in logs differ.",
-    "remedy": "Let all members take their time from the same servers (chrony, systemd-timesyncd).",
+    "told": "the member's clock is ahead of a peer's clock",
+    "why": "etcd keeps working, but clock skew affects leases, certificate validity and log timestamps.",
+    "remedy": "Synchronize all members with the same NTP servers (chrony, systemd-timesyncd).",
     "effect": "later",
-    "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both machines.",
-    "says": "the clock of {who} was {time} ahead of that of {peer}",
+    "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both hosts.",
+    "says": "the clock of {who} was {time} ahead of {peer}",
     "log": {
       "tells": [
         "prober found high clock drift",
@@ -484,15 +484,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "clusters-of-one": {
-    "told": "several replicas are started without --initial-cluster, each as a cluster of its own",
-    "why": "What a client writes to one of them, the others do not have.",
-    "remedy": "Give all the same --initial-cluster, with each of them in it.",
+    "told": "several replicas start without --initial-cluster, so each forms its own single-member cluster",
+    "why": "A write to one replica is not replicated to the others.",
+    "remedy": "Give all replicas the same --initial-cluster, listing every one of them.",
     "effect": "wrong-data"
   },
   "compacted-revision": {
-    "told": "a client asked for a revision that etcd has no more",
-    "why": "Compactions remove old revisions. A client that was away for longer than the time between two of them cannot go on where it was.",
-    "remedy": "The client has to read its keys anew, and watch from that revision on. kube-apiserver and its clients do so by themselves. If it happens all the time, compact less often (--auto-compaction-retention).",
+    "told": "a client requested a revision that has been compacted",
+    "why": "Compaction removes old revisions. A client that was disconnected for longer than the compaction interval cannot resume where it left off.",
+    "remedy": "Have the client list its keys again and watch from the new revision. kube-apiserver and its clients do this automatically. If the error is frequent, keep more history (--auto-compaction-retention).",
     "effect": "none",
     "error": [
       "required revision has been compacted",
@@ -500,9 +500,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "compaction-failed": {
-    "told": "its automatic compaction failed, so its database grows",
-    "why": "A compaction is a write, and needs a leader.",
-    "remedy": "It tries again by itself. If that fails too, look whether there is a leader (\"etcdctl endpoint status --cluster\"), and compact by hand: \"etcdctl compact REVISION\".",
+    "told": "automatic compaction failed, so the database keeps growing",
+    "why": "A compaction is a write, so it requires a leader.",
+    "remedy": "etcd retries automatically. If the retry also fails, check that the cluster has a leader (\"etcdctl endpoint status --cluster\"), and compact manually: \"etcdctl compact REVISION\".",
     "effect": "later",
     "log": {
       "tells": [
@@ -516,58 +516,61 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "cpu-or-disk": {
-    "told": "it is short of CPU, or its disk is slow",
-    "why": "A leader sends its heartbeats late if it gets no CPU, and if it waits for its disk. etcd tells only of syncs that take a second.",
-    "remedy": "\"bench check --endpoints ...\" tells them apart. Then give etcd more CPU, or a disk of its own, or move other programs away.",
+    "told": "the leader sends its heartbeats late",
+    "why": "Both CPU starvation and a slow disk delay heartbeats. The log cannot distinguish them, because etcd logs only fsyncs that take more than 1 s.",
+    "remedy": "Run \"bench check --endpoints ...\" to find out whether the CPU or the disk is the bottleneck.",
     "effect": "slow",
-    "check": "\"bench check --endpoints ...\" has the time of its syncs, and the CPU that it uses.",
-    "says": "{who} was short of CPU, or had a slow disk: its heartbeats were [up to {time} ]late, and {syncs} sync took a second",
+    "check": "\"bench check --endpoints ...\" reports the member's fsync latency and CPU usage.",
+    "says": "{who} sent heartbeats [up to {time} ]late, and {syncs} WAL fsync took more than 1 s",
     "cause": "cpu"
   },
   "cpu-quota": {
-    "told": "a quota holds its CPU back",
-    "why": "When its share of 100 ms is used up, etcd stands still until the next 100 ms, and heartbeats are late.",
-    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container; requests.cpu alone does no harm.",
-    "effect": "slow"
+    "told": "etcd is CPU-throttled",
+    "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
+    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
+    "effect": "slow",
+    "check": "\"cat /sys/fs/cgroup/CGROUP/cpu.stat\", for the cgroup of etcd, shows nr_throttled increasing."
   },
   "cpu": {
-    "told": "it is short of CPU",
-    "why": "A leader that gets no CPU in time sends its heartbeats late.",
-    "remedy": "Give etcd more CPU, or move other programs away. A disk that needs some tenths of a second for a sync looks the same: \"bench check\" on that machine tells them apart.",
+    "told": "etcd is starved of CPU",
+    "why": "A leader that has to wait for a CPU sends its heartbeats late.",
+    "remedy": "Give etcd more CPU, or move other workloads off the host. Fsyncs of a few hundred milliseconds cause the same symptoms: run \"bench check\" on that host to rule out the disk.",
     "effect": "slow",
-    "says": "{who} was short of CPU: its heartbeats were [up to {time} ]late, and {syncs} sync took a second"
+    "check": "\"top\" on that host shows no idle CPU or high steal time, and which processes use the CPU.",
+    "says": "{who} was starved of CPU: heartbeats were [up to {time} ]late, and {syncs} WAL fsync took more than 1 s"
   },
   "crash": {
-    "told": "it crashed",
-    "why": "Go ends a program at once when it meets a state that it cannot go on from.",
-    "remedy": "Look at the lines before the crash, and at the issues of this release of etcd.",
+    "told": "etcd crashed",
+    "why": "etcd panics when it reaches a state that it cannot recover from.",
+    "remedy": "Read the log lines before the crash, and search the etcd issue tracker for this version.",
     "effect": "ends",
     "says": "{who} crashed",
     "run": {
       "says": "{who} crashed",
-      "remedy": "Look at the lines before the crash in the log, and at the issues of this release."
+      "remedy": "Read the log lines before the crash, and search the issue tracker for this version."
     }
   },
   "cut-off": {
-    "told": "it ran, and was cut off from the others",
-    "why": "A member that hears nothing of the leader for as long as the election timeout counts it as lost.",
-    "remedy": "Look at the network and the firewalls between the members at that time; \"bench run timeouts\" finds timeouts for a slow one.",
+    "told": "the member was running, but partitioned from its peers",
+    "why": "A member that receives nothing from the leader for one election timeout considers the leader lost.",
+    "remedy": "Check the network and the firewalls between the members at that time. For a slow network, \"bench run timeouts\" finds suitable timeouts.",
     "effect": "away",
-    "says": "{who} ran, and was cut off from the others[ for about {time}]: the network was down, or slower than the election timeout"
+    "check": "While the partition lasts, \"nc -zv PEER 2380\" from that host to the other members fails or is slow.",
+    "says": "{who} was running, but partitioned from its peers[ for about {time}]: the network was down, or its latency exceeded the election timeout"
   },
   "damaged-backup": {
-    "told": "its newest backup is not whole",
-    "why": "etcd refuses a snapshot whose sha256 does not fit. It takes one with damaged pages, and then keys are missing.",
-    "remedy": "Save another one, keep the one before it, and look at what saved and copied this file.",
+    "told": "the latest backup is corrupt or incomplete",
+    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. It does restore one with corrupt pages, and keys are then missing.",
+    "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "effect": "later",
-    "check": "\"bench check --backup FILE\" reads all of it."
+    "check": "\"bench check --backup FILE\" verifies the entire file."
   },
   "damaged-database": {
-    "told": "its database file member/snap/db is damaged, as a power cut or a failing disk leaves it",
-    "why": "etcd checks the pages of its database when it reads them, and ends when one cannot be right.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+    "told": "the database file member/snap/db is corrupt, typically after a power loss or a disk failure",
+    "why": "etcd validates database pages as it reads them, and exits when it finds an invalid one.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "wrong-data",
-    "says": "{who} could not read its own data: {told}",
+    "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
     "log": {
       "follows": [
@@ -664,11 +667,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "damaged-log": {
-    "told": "its write-ahead log in member/wal is damaged, as a power cut or a failing disk leaves it",
-    "why": "Each entry of the log has a checksum. etcd mends an end that is cut off by itself, but no damage before the end.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "the WAL in member/wal is corrupt, typically after a power loss or a disk failure",
+    "why": "Every WAL record has a checksum. etcd repairs a truncated final record automatically, but cannot repair corruption before it.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
-    "says": "{who} could not read its own data: {told}",
+    "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
     "log": {
       "follows": [
@@ -723,9 +726,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "damaged-snapshot": {
-    "told": "it cannot read a snapshot in member/snap that it needs",
-    "why": "A power cut, a full disk or a failing one damages files that were written last.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "etcd cannot read a required snapshot in member/snap",
+    "why": "A power loss, a full disk or a failing disk can corrupt the most recently written files.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -738,11 +741,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "data-locked": {
-    "told": "another process uses its data directory",
-    "why": "etcd locks its database file, because two processes that write to it would destroy it.",
-    "remedy": "Look for another etcd with the same --data-dir, and stop one of them. Remove no lock file.",
+    "told": "the data directory is locked by another process",
+    "why": "etcd locks its database file, because two processes writing to it would corrupt it.",
+    "remedy": "Look for another etcd with the same --data-dir, and stop one of the two. Do not delete any lock file.",
     "effect": "does-not-start",
-    "check": "\"fuser -v DATA-DIR/member/snap/db\" names the process that has it.",
+    "check": "\"fuser -v DATA-DIR/member/snap/db\" shows the process that holds the lock.",
     "log": {
       "tells": [
         "another etcd process is using \"…\" and holds the file lock, or loading backend file is taking >10 seconds",
@@ -760,14 +763,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "data-permission": {
-    "told": "it may not use its data directory, which must belong to its user and, since 3.4.10, be open to nobody else",
-    "why": "The data have all keys of the cluster, with the secrets in them.",
-    "remedy": "As root, give it to the user that etcd runs as (\"chown -R\"), and set \"chmod 700\" on the data directory alone.",
+    "told": "the data directory has the wrong permissions: it must be owned by the etcd user and, since 3.4.10, be inaccessible to others",
+    "why": "The data directory contains every key in the cluster, including secrets.",
+    "remedy": "As root, make the etcd user the owner of the data directory (\"chown -R\"), and run \"chmod 700\" on that directory only.",
     "effect": "does-not-start",
     "check": "\"ls -ld DATA-DIR\" must show drwx------ and the user that etcd runs as.",
     "run": {
-      "says": "{who} may not use its files or ports",
-      "remedy": "Let the user who runs bench write to the folder of the data, or name another folder with --out."
+      "says": "{who} lacks permission to use its files or ports",
+      "remedy": "Give the user who runs bench write access to the data directory, or choose another directory with --out."
     },
     "log": {
       "last-words": [
@@ -789,9 +792,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "defragmentation-failed": {
-    "told": "its defragmentation failed, and its database is as large as before",
-    "why": "A defragmentation writes a new file, which needs room for a second database.",
-    "remedy": "Do not retry until you have fixed the logged error. Check the free disk space with \"df -h\": defragmentation needs room for a copy of the data in use. Then run \"bench fix defrag\".",
+    "told": "defragmentation failed, so the database file did not shrink",
+    "why": "Defragmentation writes a new file, which needs disk space for a second copy of the database.",
+    "remedy": "Do not retry until you have fixed the logged error. Check the free disk space with \"df -h\": defragmentation needs space for a copy of the data in use. Then run \"bench fix defrag\".",
     "effect": "later",
     "log": {
       "tells": [
@@ -805,16 +808,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "defragmentation": {
-    "told": "it was defragmented, and answered nothing meanwhile",
-    "why": "A defragmentation copies the whole database, and everything else waits for it.",
-    "remedy": "Defragmentation blocks the member, so avoid it unless it frees a lot of space. \"bench fix defrag\" checks that first, and takes one member at a time, the leader last.",
+    "told": "defragmentation blocked all requests to the member",
+    "why": "Defragmentation copies the entire database, and all requests to the member wait until it finishes.",
+    "remedy": "Defragmentation blocks the member, so avoid it unless it frees a lot of space. \"bench fix defrag\" checks that first, and defragments one member at a time, the leader last.",
     "effect": "slow",
-    "says": "{who} {was} defragmented, and answered nothing for {time}"
+    "check": "\"bench check --log FILE\" on the member's log shows when each defragmentation ran and how long it took.",
+    "says": "{who} {was} blocked by defragmentation for {time}"
   },
   "different-data": {
-    "told": "it has other data than the other members, and does not start with them",
-    "why": "It compares them before it serves, because of --experimental-initial-corrupt-check or the feature gate InitialCorruptCheck.",
-    "remedy": "Compare \"etcdctl endpoint hashkv --cluster\" on the others. If they agree, \"bench fix replace\" gives this one their data. Logs do not say who has the newest writes: copy its data directory and, if it has one, its --wal-dir before, and empty nothing.",
+    "told": "the initial corruption check found that the member's data differs from its peers",
+    "why": "With --experimental-initial-corrupt-check or the InitialCorruptCheck feature gate, etcd compares its data with its peers before serving, and refuses to start on a mismatch.",
+    "remedy": "Run \"etcdctl endpoint hashkv --cluster\" on the other members. If their hashes agree, \"bench fix replace\" gives this member their data. The logs do not show which member has the latest writes, so first copy its data directory and, if it has one, its --wal-dir, and delete nothing.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -839,9 +843,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "discovery-used": {
-    "told": "its discovery token was used before, and its data directory has no member",
-    "why": "A token is for the first start of one cluster. The service knows this member already.",
-    "remedy": "If it has run before, look for its old data directory, and start it with that. For a new cluster take a new token.",
+    "told": "the discovery token has already been used, and the data directory contains no member",
+    "why": "A discovery token bootstraps one cluster, once. The discovery service has already registered this member.",
+    "remedy": "If the member has run before, find its old data directory and start it with that. For a new cluster, use a new token.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -867,9 +871,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "discovery": {
-    "told": "the discovery service did not give it a cluster",
-    "why": "Members of a new cluster can find each other by a service at an address that all know (--discovery).",
-    "remedy": "Take a new discovery token for each cluster, or list the members in --initial-cluster instead.",
+    "told": "bootstrapping through the discovery service failed",
+    "why": "With --discovery, the members of a new cluster find each other through a shared discovery service.",
+    "remedy": "Use a new discovery token for each cluster, or list the members in --initial-cluster instead.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -895,37 +899,37 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "disk-failed": {
-    "told": "its disk failed",
-    "why": "etcd ends when it cannot save a write.",
-    "remedy": "Look with \"dmesg\" for the errors of that disk. If it is broken, \"bench fix replace\" brings the member back on another one.",
+    "told": "the disk failed",
+    "why": "etcd exits when it cannot persist a write.",
+    "remedy": "Check \"dmesg\" for I/O errors on that disk. If the disk is faulty, use \"bench fix replace\" to rebuild the member on another one.",
     "effect": "ends",
-    "check": "\"dmesg\" has errors of that disk.",
-    "says": "{who} ended because its disk failed",
+    "check": "\"dmesg\" shows I/O errors for that disk.",
+    "says": "{who} exited because its disk failed",
     "run": {
-      "says": "the disk of {who} fails",
-      "remedy": "Look with `dmesg` for errors of the disk, and replace it."
+      "says": "the disk of {who} is failing",
+      "remedy": "Check `dmesg` for disk errors, and replace the disk."
     }
   },
   "disk-full": {
-    "told": "its disk is full",
-    "why": "etcd ends when it cannot save a write.",
+    "told": "the disk is full",
+    "why": "etcd exits when it cannot persist a write.",
     "remedy": "Enlarge the volume or remove unrelated files, then start etcd. In the data directory, delete only member/snap/db.tmp.* files, which a failed defragmentation leaves behind. Never delete WAL files.",
     "effect": "ends",
-    "check": "\"df -h\" and \"df -i\" of its data directory show no room.",
-    "says": "{who} ended because its disk was full",
+    "check": "\"df -h\" or \"df -i\" on the data directory shows no free space or no free inodes.",
+    "says": "{who} exited because its disk was full",
     "run": {
       "says": "the disk of {who} is full",
-      "remedy": "Make room on the disk of the data, or name a folder on another disk with --out."
+      "remedy": "Free space on the data disk, or choose a directory on another disk with --out."
     }
   },
   "disk-write": {
-    "told": "it could not write to its disk",
-    "why": "etcd ends when it cannot save a write: it would lose it otherwise.",
-    "remedy": "The error behind the message says why: look at the room (\"df -h\" and \"df -i\"), at the rights of its user, and at \"dmesg\" for errors of that disk. Then start it again: its data are as they were after the last write that it confirmed.",
+    "told": "etcd could not write to its disk",
+    "why": "etcd exits when it cannot persist a write, because the write would otherwise be lost.",
+    "remedy": "Read the error in the log message. Check the free space (\"df -h\" and \"df -i\"), the permissions of the etcd user, and \"dmesg\" for disk errors. Then start etcd again: its data is intact up to the last acknowledged write.",
     "effect": "ends",
     "run": {
-      "says": "the file system of {who} takes no writes",
-      "remedy": "Look with `dmesg` why the kernel made the file system read-only: a broken disk, most of the time."
+      "says": "the file system of {who} is read-only",
+      "remedy": "Check `dmesg` for why the kernel remounted the file system read-only. The usual cause is a failing disk."
     },
     "log": {
       "follows": [
@@ -1024,9 +1028,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "dns-discovery": {
-    "told": "DNS does not name the members of its cluster, or not this one",
-    "why": "With --discovery-srv it asks DNS for the service records _etcd-server-ssl._tcp and _etcd-server._tcp of that domain.",
-    "remedy": "Look with \"dig SRV _etcd-server-ssl._tcp.DOMAIN\" on that machine: each member needs a record, and its host name must be the one in --initial-advertise-peer-urls.",
+    "told": "the DNS SRV records for the cluster are missing, or do not include this member",
+    "why": "With --discovery-srv, etcd looks up the SRV records _etcd-server-ssl._tcp and _etcd-server._tcp in that domain.",
+    "remedy": "Run \"dig SRV _etcd-server-ssl._tcp.DOMAIN\" on that host. Each member needs a record whose hostname matches its --initial-advertise-peer-urls.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -1040,15 +1044,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "downgrade-left": {
-    "told": "a downgrade is switched on and not finished",
-    "why": "The cluster keeps to the older release in what it offers and in how it stores data.",
-    "remedy": "Finish it, one member after the other. If nobody is at it, switch it off before you restart anything: \"bench check --endpoints ...\" prints the command.",
+    "told": "a downgrade is enabled but not finished",
+    "why": "The cluster is limited to the features and the storage format of the older version.",
+    "remedy": "Finish the downgrade, one member at a time. If no downgrade is intended, cancel it before you restart any member: \"bench check --endpoints ...\" prints the command.",
     "effect": "later"
   },
   "downgrade-refused": {
-    "told": "a downgrade was refused",
-    "why": "It goes to the minor release before, and only when all members have the same release.",
-    "remedy": "Look with \"etcdctl endpoint status --cluster -w table\" at all releases, and with \"etcdctl downgrade validate VERSION\" at what etcd says. \"etcdctl downgrade cancel\" ends one that was begun.",
+    "told": "a downgrade request was rejected",
+    "why": "etcd downgrades only to the previous minor version, and only when all members run the same version.",
+    "remedy": "Compare the versions with \"etcdctl endpoint status --cluster -w table\", and run \"etcdctl downgrade validate VERSION\" to see the reason. \"etcdctl downgrade cancel\" cancels a downgrade in progress.",
     "effect": "later",
     "error": [
       "etcdserver: invalid downgrade target version",
@@ -1063,9 +1067,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "dropped-messages": {
-    "told": "it had more to send to another member, or to take from it, than the network or that member could do",
-    "why": "etcd drops what does not fit into its buffers, and sends it again later.",
-    "remedy": "Look whether that member runs, and at the bandwidth and the losses between the two (\"ping\", \"iperf3\").",
+    "told": "Raft messages to or from a peer were dropped because a buffer was full",
+    "why": "When the network or the peer cannot keep up, etcd drops the messages that do not fit in its buffers and resends them later.",
+    "remedy": "Check that the peer is running, and measure packet loss and bandwidth between the two members (\"ping\", \"iperf3\").",
     "effect": "slow",
     "log": {
       "tells": [
@@ -1081,9 +1085,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "election-timeout": {
-    "told": "its --election-timeout does not fit its --heartbeat-interval",
-    "why": "Followers that miss a few heartbeats must not elect another leader. etcd wants room for five.",
-    "remedy": "Make it ten times the heartbeat interval, and at most 50 s.",
+    "told": "--election-timeout is out of range for the configured --heartbeat-interval",
+    "why": "etcd requires an election timeout of at least five heartbeat intervals, so that a few missed heartbeats do not trigger an election.",
+    "remedy": "Set --election-timeout to ten times the heartbeat interval, and to at most 50 s.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1095,16 +1099,16 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "elections": {
-    "told": "its leader changes again and again",
-    "why": "Nothing is written during an election, for about one election timeout.",
-    "remedy": "Find what delays heartbeats: the disk, the CPU or the network. All members need the same --heartbeat-interval and --election-timeout.",
+    "told": "the leader changes frequently",
+    "why": "Each election blocks writes for about one election timeout.",
+    "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "effect": "slow",
-    "check": "The metric etcd_server_leader_changes_seen_total grows, and \"bench check --log\" says what came before each election."
+    "check": "The metric etcd_server_leader_changes_seen_total increases, and \"bench check --log\" shows what preceded each election."
   },
   "equal-names": {
     "told": "two members have the same name",
-    "why": "etcd asks for a member by its name while it starts, and each must have its own.",
-    "remedy": "Give each member another --name, and write these names in --initial-cluster: its place in the cluster and its data stay the same.",
+    "why": "etcd looks up a member by name at startup, so names must be unique.",
+    "remedy": "Give each member a unique --name, and use these names in --initial-cluster. Renaming does not affect a member's membership or data.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1115,9 +1119,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "etcd-bug": {
-    "told": "it came into a state that must not be, by a fault of etcd or a damaged file",
-    "why": "etcd checks itself, and ends before a wrong state can reach the data.",
-    "remedy": "Keep this log, and start it again: most often it goes on. If it ends so again, copy its data directory and, if it has one, its --wal-dir, and start it with the newest patch release of the same minor release. Empty nothing. The issues of etcd may have the same words.",
+    "told": "an internal consistency check failed, because of an etcd bug or a corrupt file",
+    "why": "etcd exits on an inconsistent internal state before that state can reach the data.",
+    "remedy": "Save this log and restart etcd, which usually recovers. If it exits with the same error again, copy its data directory and, if it has one, its --wal-dir, and start the latest patch version of the same minor version. Delete nothing. Search the etcd issue tracker for the message.",
     "effect": "ends",
     "log": {
       "tells": [
@@ -1337,17 +1341,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "even-voters": {
-    "told": "it has an even number of voters",
-    "why": "They survive no more losses than one voter less does.",
-    "remedy": "Run an odd number of voters.",
+    "told": "the cluster has an even number of voting members",
+    "why": "An even number of voting members tolerates no more failures than a cluster with one member fewer.",
+    "remedy": "Run an odd number of voting members.",
     "effect": "later"
   },
   "failed-probe": {
-    "told": "it was restarted because it did not answer a liveness probe in time",
-    "why": "The kubelet restarts a container whose probe fails several times. A restart helps no etcd that has a full quota or a slow disk.",
-    "remedy": "Let the probe ask /livez, or /health?exclude=NOSPACE&serializable=true, and give it more time.",
+    "told": "etcd was restarted because its liveness probe failed",
+    "why": "The kubelet restarts a container whose probe fails several times in a row. A restart does not fix an exceeded quota or a slow disk.",
+    "remedy": "Point the probe at /livez or /health?exclude=NOSPACE&serializable=true, and increase its timeout.",
     "effect": "ends",
-    "says": "{who} was restarted because it did not answer a liveness probe in time",
+    "says": "{who} was restarted because its liveness probe failed",
     "log": {
       "outside": [
         "Container etcd failed {what} probe",
@@ -1360,97 +1364,97 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "failed-reads": {
-    "told": "a member answers its status, and no read",
-    "why": "Clients that are connected to this member wait, or get errors, while its status looks healthy.",
-    "remedy": "Look into the log of that member for the error that its clients get.",
+    "told": "a member responds to status requests, but its reads fail",
+    "why": "Clients connected to this member hang or get errors, although its status looks healthy.",
+    "remedy": "Check the log of that member for the error that its clients receive.",
     "effect": "away"
   },
   "far-apart": {
-    "told": "a round trip between its members takes long",
-    "why": "Every write waits for a round trip to a majority. With default timeouts, longer ones start elections.",
-    "remedy": "Put the members closer together. If they have to be far apart, raise --heartbeat-interval above the round trip time and --election-timeout to ten times that.",
+    "told": "round trips between members are slow",
+    "why": "Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
+    "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
     "effect": "slow",
-    "check": "Run \"ping\" between the two machines. If that is fast, one of the members is short of CPU."
+    "check": "Run \"ping\" between the two hosts. If it is fast, one of the members is starved of CPU."
   },
   "few-descriptors": {
-    "told": "it has nearly no file descriptors left",
-    "why": "Each connection needs one. Near its limit etcd takes no more of them.",
-    "remedy": "Find who keeps so many connections (ss -tnp on that machine): a client needs one, and closes it when it ends. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart one member after the other.",
+    "told": "etcd is running out of file descriptors",
+    "why": "Each connection uses a file descriptor. Near the limit, etcd stops accepting connections.",
+    "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "effect": "later",
-    "check": "\"ls /proc/PID/fd | wc -l\" is near the limit in /proc/PID/limits.",
-    "says": "{who} had nearly no file descriptors left: then new clients, and health checks, wait without an answer"
+    "check": "\"ls /proc/PID/fd | wc -l\" is close to the limit in /proc/PID/limits.",
+    "says": "{who} was running out of file descriptors, which makes new client connections and health checks hang"
   },
   "first-snapshot": {
-    "told": "a new member waits for its first snapshot",
-    "why": "It answers no client, and acknowledges no write, but the majority that a write needs is counted with it.",
-    "remedy": "Wait, and restart no other member meanwhile. The log of the new one says \"saved database snapshot\" when it has all.",
+    "told": "a new member is waiting for its initial snapshot",
+    "why": "Until the snapshot arrives, the member serves no clients and acknowledges no writes, but it already counts toward the quorum size.",
+    "remedy": "Wait, and do not restart any other member in the meantime. The new member logs \"saved database snapshot\" when the transfer is complete.",
     "effect": "away"
   },
   "followers-apart": {
-    "told": "two followers reach the leader, and not each other",
-    "why": "When the leader stops, these two cannot elect one of them, and writes stop.",
-    "remedy": "Look at the firewall and the routes between these two, for their peer ports in both directions. Do not restart the leader before.",
+    "told": "two followers can reach the leader, but not each other",
+    "why": "If the leader stops, these two followers cannot elect a new one, and writes stop.",
+    "remedy": "Check the firewall rules and routes between the two followers, on the peer port and in both directions. Do not restart the leader until this is fixed.",
     "effect": "away"
   },
   "forced": {
-    "told": "members were thrown out of the cluster, because another one was started with --force-new-cluster",
-    "why": "That flag makes a new cluster of one member and its data. The others are no members of it, and may have newer writes.",
+    "told": "members were removed from the cluster because another member was started with --force-new-cluster",
+    "why": "That flag creates a new single-member cluster from one member's data. The other members are not part of it, and may have newer writes.",
     "remedy": "Delete nothing: the removed members may have the newest writes. Stop all members, and for each one copy its data directory and, if it has one, its --wal-dir. Find out which side has the newest writes. Remove --force-new-cluster from the configuration. If the removed members have the newest writes, keep the forced member stopped, start the others with their data, and then replace the forced one.",
     "effect": "wrong-data",
-    "says": "{who} {was} thrown out of the cluster: {by} was started with --force-new-cluster"
+    "says": "{who} {was} removed from the cluster: {by} was started with --force-new-cluster"
   },
   "former-members": {
-    "told": "its database has another list of members than the cluster, and 3.6 takes that one",
-    "why": "A restore with etcdctl 3.4, a forced start, or a promotion by 3.5.1 to 3.5.19 changed only the list that 3.5 reads.",
-    "remedy": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6. If the cluster runs 3.6 already, take out each member that does not exist with \"etcdctl member remove ID\".",
+    "told": "the member list stored in the database differs from the live one, and etcd 3.6 uses the stored list",
+    "why": "A restore with etcdctl 3.4, a start with --force-new-cluster, or a learner promotion on 3.5.1 to 3.5.19 updated only the list that 3.5 reads.",
+    "remedy": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6. If the cluster already runs 3.6, remove each member that no longer exists with \"etcdctl member remove ID\".",
     "effect": "later",
-    "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the running one."
+    "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the live one."
   },
   "fragmentation": {
-    "told": "its database file is mostly unused",
-    "why": "Unused space counts towards the quota, and every snapshot and backup copies it.",
-    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests meanwhile. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+    "told": "the database file is fragmented: most of it is unused",
+    "why": "Unused space counts toward the quota, and every snapshot and backup copies it.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "effect": "later"
   },
   "future-revision": {
-    "told": "a client asked for a revision that does not exist yet",
-    "why": "The cluster was restored from an older backup, or the client has talked to another cluster before.",
-    "remedy": "Restart the client, so that it reads its keys anew. After a restore restart all of Kubernetes. \"etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted\" keeps revisions from going back.",
+    "told": "a client requested a revision that does not exist yet",
+    "why": "The cluster was restored from an older backup, or the client was previously connected to another cluster.",
+    "remedy": "Restart the client so that it lists its keys again. After a restore, restart all Kubernetes components. \"etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted\" prevents the revision from going backward.",
     "effect": "none",
     "error": [
       "required revision is a future revision"
     ]
   },
   "heavy-client": {
-    "told": "one client reads very much, or has very many connections",
-    "why": "It takes CPU, memory or connections of etcd that all other clients need.",
-    "remedy": "Let it read once and then watch, and use one connection for all its requests.",
+    "told": "one client reads a large amount of data or holds many connections",
+    "why": "The client uses CPU, memory or connections that all other clients need.",
+    "remedy": "Change the client to list once and then watch, and to reuse one connection for all requests.",
     "effect": "slow",
-    "check": "\"bench check --endpoints local --traffic\" on the machine of a member names the client."
+    "check": "\"bench check --endpoints local --traffic\" on a member's host identifies the client."
   },
   "heavy-writer": {
-    "told": "most writes are of one key or prefix, and fill the quota or slow the disks",
-    "why": "Less of these writes helps at once, and a faster disk or a larger quota only for a while.",
-    "remedy": "Find out who writes there, and let it write less often, or only what has changed.",
+    "told": "most writes go to one key or prefix, and they fill the quota or load the disks",
+    "why": "Reducing these writes helps immediately. A faster disk or a larger quota helps only temporarily.",
+    "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "effect": "slow",
-    "check": "\"bench check --endpoints ... --traffic\" names the key or the prefix."
+    "check": "\"bench check --endpoints ... --traffic\" identifies the key or prefix."
   },
   "hidden-from-api": {
-    "told": "the etcd of a Kubernetes does not listen at 127.0.0.1",
-    "why": "The API server on the same machine connects there, and does not start without it.",
-    "remedy": "Add https://127.0.0.1:2379 to --listen-client-urls, with a comma.",
+    "told": "the Kubernetes etcd does not listen on 127.0.0.1",
+    "why": "The API server on the same host connects to that address, and cannot start without it.",
+    "remedy": "Add https://127.0.0.1:2379 to the comma-separated list in --listen-client-urls.",
     "effect": "away"
   },
   "hidden-in-container": {
-    "told": "it listens at localhost only, in a container that has one of its own",
-    "why": "No client outside of the container can connect, nor can one through a port that is published.",
-    "remedy": "Set --listen-client-urls to 0.0.0.0, and --advertise-client-urls to an address that clients reach.",
+    "told": "etcd listens only on localhost, inside a container with its own network namespace",
+    "why": "Clients outside the container cannot connect, even through a published port.",
+    "remedy": "Set --listen-client-urls to 0.0.0.0, and --advertise-client-urls to an address that clients can reach.",
     "effect": "away"
   },
   "host-refused": {
-    "told": "it refused HTTP requests because of the host name in them",
-    "why": "Without TLS it answers only for the names in --host-whitelist, so that no web page can reach it through a name of its own.",
-    "remedy": "Add the name that the caller uses to --host-whitelist, or use https.",
+    "told": "etcd rejected HTTP requests because of their Host header",
+    "why": "Without TLS, etcd accepts only the hostnames in --host-whitelist, to prevent DNS rebinding attacks.",
+    "remedy": "Add the hostname that the client uses to --host-whitelist, or use HTTPS.",
     "effect": "later",
     "log": {
       "tells": [
@@ -1460,15 +1464,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "io-priority": {
-    "told": "it has a low priority for the disk",
-    "why": "Its log is written after everything else, and heartbeats wait for it.",
-    "remedy": "Raise it for every thread, as root: \"ionice -p PID\" alone reaches one. In the systemd unit it is IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
+    "told": "etcd runs with a low I/O priority",
+    "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
+    "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "effect": "slow"
   },
   "k0s-join": {
-    "told": "k0s could not join the etcd of the controllers that run already",
-    "why": "A new controller asks one that runs to add it as a member. That one refused, or could not do it at that time.",
-    "remedy": "Look at the log of k0s on the controller that the join token names, at the same time. Add controllers one after the other: etcd must be healthy before the next one comes.",
+    "told": "k0s could not join the etcd cluster of the existing controllers",
+    "why": "A new controller asks an existing one to add it as a member. That controller rejected the request, or could not complete it at the time.",
+    "remedy": "Check the k0s log, for the same time period, on the controller that the join token points to. Add controllers one at a time, and wait until etcd is healthy before you add the next.",
     "effect": "does-not-start",
     "log": {
       "outside": [
@@ -1478,11 +1482,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "k3s-join-unanswered": {
-    "told": "k3s could not join the other servers: no answer came from their etcd at port 2379, as behind a firewall",
-    "why": "A new server asks them for the list of members, and becomes one itself. It needs their ports 2379 and 2380. An etcd without a leader does not answer either.",
-    "remedy": "Open both ports between all servers, both ways. If they are open, look at the log of k3s on the first server for the same time.",
+    "told": "k3s could not join the existing servers: their etcd did not respond on port 2379, which suggests a firewall",
+    "why": "A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. An etcd cluster without a leader does not respond either.",
+    "remedy": "Open ports 2379 and 2380 between all servers, in both directions. If they are open, check the k3s log on the first server for the same time period.",
     "effect": "does-not-start",
-    "check": "\"nc -zv ADDRESS 2379\" from this machine to the first server, and 2380 both ways.",
+    "check": "Run \"nc -zv ADDRESS 2379\" from this host to the first server, and test port 2380 in both directions.",
     "log": {
       "outside": [
         "etcd cluster join failed: context deadline exceeded"
@@ -1490,9 +1494,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "k3s-join": {
-    "told": "k3s could not join the etcd of the servers that run already",
-    "why": "A new server asks them for the list of members, and becomes one itself. Its last words say why that failed.",
-    "remedy": "Correct what its last words name, and look at the log of k3s on the first server for the same time. It needs the ports 2379 and 2380 of all servers.",
+    "told": "k3s could not join the etcd cluster of the existing servers",
+    "why": "A new server fetches the member list from the existing servers and then joins. The fatal error shows why that failed.",
+    "remedy": "Fix the problem in the fatal error, and check the k3s log on the first server for the same time period. Ports 2379 and 2380 must be reachable on all servers.",
     "effect": "does-not-start",
     "log": {
       "outside": [
@@ -1501,20 +1505,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "k3s-own-etcd": {
-    "told": "k3s or RKE2 does not reach the etcd of its own machine",
-    "why": "Each of their servers with etcd asks its own member first. It is still starting, has no leader, or has ended.",
-    "remedy": "Look at the log of etcd on that machine: k3s has it in its own journal, and RKE2 in /var/log/pods/kube-system_etcd-*.",
+    "told": "k3s or RKE2 cannot reach the etcd member on its own host",
+    "why": "Each server that runs etcd queries its local member first. That member is still starting, has no leader, or has exited.",
+    "remedy": "Check the etcd log on that host. k3s writes it to its own journal, and RKE2 to /var/log/pods/kube-system_etcd-*.",
     "effect": "does-not-start",
-    "check": "\"nc -zv 127.0.0.1 2379\" on that machine is refused if etcd does not run.",
+    "check": "\"nc -zv 127.0.0.1 2379\" on that host is refused if etcd is not running.",
     "error": [
       "Failed to check local etcd status for learner management",
       "Failed to test data store connection"
     ]
   },
   "k3s-turn": {
-    "told": "another server of k3s joins at the same time, and etcd takes one after the other",
-    "why": "A new member is a learner until it has all data, and a cluster takes only one learner.",
-    "remedy": "Wait: systemd restarts k3s, and it joins once the other server has finished. Only if that server is gone for good, and \"etcdctl member list\" shows it as a learner, remove it with \"etcdctl member remove ID\".",
+    "told": "another k3s server is joining at the same time, and etcd adds only one at a time",
+    "why": "A new member is a learner until it has caught up, and the cluster allows only one learner.",
+    "remedy": "Wait: systemd restarts k3s, which joins once the other server has finished. Only if that server is permanently gone, and \"etcdctl member list\" shows it as a learner, remove it with \"etcdctl member remove ID\".",
     "effect": "does-not-start",
     "log": {
       "outside": [
@@ -1523,30 +1527,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "killed-peer": {
-    "told": "a connection broke, as when a member is killed or crashes",
-    "why": "A member that is stopped closes its connections in order. One that is killed does not.",
-    "remedy": "Look at the log of that member for the same time.",
+    "told": "a peer connection closed abruptly, as it does when a member is killed or crashes",
+    "why": "A member that shuts down gracefully closes its connections cleanly. A killed member does not.",
+    "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
-    "says": "{who} was killed, or crashed",
+    "says": "{who} was killed or crashed",
     "cause": "killed"
   },
   "killed-unseen": {
-    "told": "it was killed, or its machine stopped",
-    "why": "A new process began, and the one before it has no last words.",
-    "remedy": "The journal of the machine says which: its log has no last words.",
+    "told": "etcd was killed, or its host went down",
+    "why": "A new process started, and the previous one logged neither a shutdown nor a fatal error.",
+    "remedy": "Check the system journal of the host: the etcd log does not show why the process stopped.",
     "effect": "ends",
-    "says": "{who} was killed, or its machine stopped",
+    "says": "{who} was killed, or its host went down",
     "cause": "killed"
   },
   "killed": {
-    "told": "something killed it",
-    "why": "A signal ended it at once, without a last word.",
-    "remedy": "Find out who or what killed it: the journal of the machine says more.",
+    "told": "etcd was killed",
+    "why": "A signal terminated the process before it could log anything.",
+    "remedy": "Check the system journal of the host to find out what killed etcd.",
     "effect": "ends",
     "says": "{who} was killed",
     "run": {
-      "says": "{who} was killed from outside",
-      "remedy": "Find out who or what killed the server. `dmesg` says if the kernel did, because memory had run out."
+      "says": "{who} was killed by an external signal",
+      "remedy": "Find out what killed the server. `dmesg` shows whether it was the OOM killer."
     },
     "log": {
       "outside": [
@@ -1556,11 +1560,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "known-already": {
-    "told": "its data directory was empty, though the cluster knows the member",
-    "why": "It was to start as a new member, and the others say that it has run before. With empty data it would forget writes that it has confirmed.",
+    "told": "the data directory was empty, but the member has already been bootstrapped",
+    "why": "The member tried to start as a new one, but its peers report that it has run before. With an empty data directory, it would lose writes that it has acknowledged.",
     "remedy": "If its data or WAL directory was just changed, or a volume is not mounted, correct that: the data may still exist. If the data is lost: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
-    "check": "\"etcdctl member list\" on another member has its name, and its data directory is empty.",
+    "check": "\"etcdctl member list\" on another member shows its name, and its data directory is empty.",
     "cause": "lost-data",
     "log": {
       "last-words": [
@@ -1570,15 +1574,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "large-object": {
-    "told": "an object is nearly as large as a request may be",
-    "why": "etcd refuses a put above the limit (\"etcdserver: request is too large\"), so nobody can change the object any more.",
-    "remedy": "Split it, or keep its data in another store. A higher --max-request-bytes, on every member, helps for a while: large requests delay all others.",
+    "told": "an object is close to the request size limit",
+    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so the object can then no longer be updated.",
+    "remedy": "Split the object, or move its data to another store. Raising --max-request-bytes on every member is only a stopgap, because large requests delay all others.",
     "effect": "later"
   },
   "large-quota": {
-    "told": "its quota is larger than etcd recommends",
-    "why": "A large database takes long to start with, to defragment, and to send to a member that was away. etcd recommends 8 GiB at most.",
-    "remedy": "Watch the size of the database, and how long a restart takes. \"bench check --endpoints ...\" says what is in it.",
+    "told": "the quota exceeds the recommended maximum",
+    "why": "A large database slows down startup, defragmentation, and snapshot transfers to lagging members. etcd recommends at most 8 GiB.",
+    "remedy": "Monitor the database size and the restart time. \"bench check --endpoints ...\" shows what the database contains.",
     "effect": "later",
     "log": {
       "tells": [
@@ -1588,16 +1592,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "large-reads": {
-    "told": "clients read very much at once",
-    "why": "etcd puts a whole answer together in memory, and others wait meanwhile.",
-    "remedy": "Find the client that lists so much, and let it ask for pages (--limit) or watch instead.",
+    "told": "clients send large range requests",
+    "why": "etcd builds each response entirely in memory, which delays other requests.",
+    "remedy": "Find the client that sends these requests, and make it paginate (--limit) or watch instead.",
     "effect": "slow",
-    "says": "clients read up to {size} at once[ below \"{key}\"], in up to {time}"
+    "check": "\"bench check --log FILE\" on the member's log shows the key prefix and the response size of slow range requests.",
+    "says": "clients read up to {size} in one request[ under \"{key}\"], taking up to {time}"
   },
   "large-request-limit": {
-    "told": "it takes requests of more than 10 MB",
-    "why": "Each large write delays all others, and the heartbeats of the leader.",
-    "remedy": "Set --max-request-bytes as low as the largest value needs (1.5 MB without the flag).",
+    "told": "the request size limit is above the recommended 10 MB",
+    "why": "Each large write delays all other writes and the leader's heartbeats.",
+    "remedy": "Set --max-request-bytes no higher than your largest value requires (the default is 1.5 MB).",
     "effect": "later",
     "log": {
       "tells": [
@@ -1607,9 +1612,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "large-request": {
-    "told": "a request or its answer is larger than allowed",
-    "why": "etcd takes 1.5 MiB for a write without --max-request-bytes, and clients take answers up to a limit of their own.",
-    "remedy": "Split what is written: in Kubernetes it is most often a large ConfigMap, Secret or custom resource. Let clients read in pages (--limit). A higher --max-request-bytes makes all others slower.",
+    "told": "a request or response exceeds the size limit",
+    "why": "By default, etcd accepts writes of up to 1.5 MiB (--max-request-bytes). Clients have their own limit for responses.",
+    "remedy": "Split the value: in Kubernetes, it is usually a large ConfigMap, Secret or custom resource. Paginate large reads (--limit). Raising --max-request-bytes slows down all other requests.",
     "effect": "none",
     "error": [
       "etcdserver: request is too large",
@@ -1617,14 +1622,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "trying to send message larger than max"
     ],
     "run": {
-      "says": "the server refuses requests with values of {size} as too large",
+      "says": "the server rejects requests with {size} values as too large",
       "remedy": "Send smaller values, or start the server with a larger --max-request-bytes (1.5 MiB by default)."
     }
   },
   "late-heartbeats": {
-    "told": "it was late with its heartbeats, or stood still for a moment",
-    "why": "A slow disk, a busy CPU or a paused machine keeps it from its work. The others elect another leader if it lasts for longer than their election timeout.",
-    "remedy": "Look at what else ran at that time, and at the disk: \"bench check\" measures both.",
+    "told": "etcd sent heartbeats late, or stalled briefly",
+    "why": "A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.",
+    "remedy": "Check what else was running at that time, and check the disk: \"bench check\" measures both.",
     "effect": "slow",
     "log": {
       "tells": [
@@ -1635,27 +1640,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "leader-changed": {
-    "told": "another member became the leader while the request waited",
-    "why": "It is normal when the leader is restarted. Otherwise the old leader was too slow, or was lost.",
-    "remedy": "The client can send it again. If it happens often, look at the logs of all members: \"bench check --log\" names the reason.",
+    "told": "the leader changed while the request was pending",
+    "why": "This is expected when the leader restarts. Otherwise, the previous leader was too slow or became unreachable.",
+    "remedy": "Retry the request. If the error is frequent, run \"bench check --log\" on the logs of all members to find the cause.",
     "effect": "none",
     "error": [
       "etcdserver: leader changed"
     ]
   },
   "learner-asked": {
-    "told": "a client asked a learner, which answers only a few requests",
-    "why": "A learner takes all data, and has no vote yet. It refuses writes and most reads.",
-    "remedy": "Take it out of the endpoints of the client, or promote it with \"etcdctl member promote\" when it has all data.",
+    "told": "a client sent a request that a learner does not serve",
+    "why": "A learner replicates all data but does not vote. It rejects writes and most reads.",
+    "remedy": "Remove the learner from the client's endpoints, or promote it with \"etcdctl member promote\" once it has caught up.",
     "effect": "none",
     "error": [
       "rpc not supported for learner"
     ]
   },
   "learner-behind": {
-    "told": "a learner could not be promoted yet: it does not have all data",
-    "why": "A new member takes the whole database first.",
-    "remedy": "Wait, and promote it again. kubeadm does so by itself. If it takes long, look at the log of the learner.",
+    "told": "a learner cannot be promoted until it has caught up with the leader",
+    "why": "A new member must first receive the entire database.",
+    "remedy": "Wait, and retry the promotion. kubeadm retries automatically. If it takes long, check the log of the learner.",
     "effect": "none",
     "error": [
       "etcdserver: can only promote a learner member which is in sync with leader"
@@ -1668,23 +1673,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "learner-left": {
     "told": "a member is still a learner",
-    "why": "It does not vote, and refuses most requests.",
-    "remedy": "Promote it once it has caught up. Until then give clients the endpoint of a voter.",
+    "why": "A learner does not vote, and rejects most requests.",
+    "remedy": "Promote the learner once it has caught up. Until then, point clients at voting members.",
     "effect": "later"
   },
   "lease-gone": {
-    "told": "the lease has ended, and its keys are deleted",
-    "why": "A client must renew its lease before the time is over. It was away or too slow, or somebody has revoked the lease.",
-    "remedy": "Let the client ask for a new lease, and write its keys again. If it happens often, give it a longer time.",
+    "told": "the lease has expired or was revoked, and its keys have been deleted",
+    "why": "A client must renew its lease before the TTL expires. The client was disconnected or too slow, or the lease was revoked.",
+    "remedy": "Have the client grant a new lease and write its keys again. If the error is frequent, use a longer TTL.",
     "effect": "none",
     "error": [
       "requested lease not found"
     ]
   },
   "leases-stay": {
-    "told": "leases do not end, because it cannot sign a token for itself",
-    "why": "Users are switched on, and it revokes leases as the user root. With --auth-token=jwt that needs the private key.",
-    "remedy": "Give each member the private key too (priv-key= in --auth-token), and restart one after the other.",
+    "told": "leases do not expire, because etcd cannot sign its own auth token",
+    "why": "With authentication enabled, etcd revokes expired leases as the root user. With --auth-token=jwt, that requires the private key.",
+    "remedy": "Give every member the private key (priv-key= in --auth-token), and restart the members one at a time.",
     "effect": "later",
     "log": {
       "tells": [
@@ -1697,17 +1702,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "left-stopped": {
-    "told": "it was asked to stop, and nobody started it again",
-    "why": "A member that is stopped still counts, so the cluster survives one loss less.",
-    "remedy": "Start it, if it is meant to run. If it is gone for good, it has to be removed from the list: \"bench check --endpoints ...\" says how.",
+    "told": "the member was shut down and not restarted",
+    "why": "A stopped member still counts toward the quorum size, so the cluster tolerates one failure fewer.",
+    "remedy": "Start the member if it should be running. If it is permanently gone, remove it from the cluster: \"bench check --endpoints ...\" prints the procedure.",
     "effect": "away",
-    "says": "{who} was asked to stop, and was not started again",
+    "says": "{who} was shut down and not restarted",
     "cause": "stopped"
   },
   "listener-failed": {
-    "told": "it could not go on listening at one of its addresses",
-    "why": "Each of its addresses has a listener, and etcd ends if one of them fails.",
-    "remedy": "The error says why. Look for another program at that port (\"ss -ltnp\"), and start it again.",
+    "told": "one of the listeners failed",
+    "why": "etcd runs one listener per address, and exits if any of them fails.",
+    "remedy": "Read the logged error, check for another process on that port (\"ss -ltnp\"), and start etcd again.",
     "effect": "ends",
     "log": {
       "follows": [
@@ -1744,24 +1749,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "little-room": {
-    "told": "its disk has little room left",
-    "why": "etcd ends when its disk is full, and a defragmentation needs the room of a second database.",
-    "remedy": "Make room.",
+    "told": "the disk is almost full",
+    "why": "etcd exits when its disk is full, and defragmentation needs space for a second copy of the database.",
+    "remedy": "Free disk space, or enlarge the volume.",
     "effect": "later"
   },
   "log-refused": {
-    "told": "a fault of its release refuses sound write-ahead logs",
-    "why": "3.3.21 and 3.4.8 check the log from its first file on, and take it for damaged when that file was purged. Most likely nothing is damaged.",
-    "remedy": "Start it with 3.3.22 or 3.4.9, or a later patch release of the same minor release, and with the same data. Empty nothing, and do not restart the other members with this release. Only if the new release refuses the log too, it is damaged.",
+    "told": "a bug in this etcd version rejects an intact WAL",
+    "why": "etcd 3.3.21 and 3.4.8 verify the WAL from its first file, and report corruption if that file was purged. The data is most likely intact.",
+    "remedy": "Start the member with the same data on 3.3.22 or 3.4.9, or a later patch version of the same minor version. Delete nothing, and do not restart the other members on the affected version. The WAL is corrupt only if the fixed version also rejects it.",
     "effect": "wrong-data",
-    "check": "The first lines of its log have the release, and all members with it end so when they are started again.",
-    "says": "{who} did not start: release {release} has a fault, and refuses each sound write-ahead log whose first files were purged; {next} reads it",
+    "check": "The first lines of the server log show the version. Every member on this version fails the same way when it restarts.",
+    "says": "{who} did not start: etcd {release} has a bug that rejects an intact WAL whose first files were purged; {next} fixes it",
     "cause": "broken-data"
   },
   "login-refused": {
-    "told": "somebody logged in with a name or a password that it does not know",
-    "why": "Users are switched on, and each client needs one.",
-    "remedy": "Compare the user of the client with \"etcdctl user list\". In a cluster that has both 3.4 and 3.5, set the password again when all members are 3.5.",
+    "told": "a client tried to authenticate with an invalid user name or password",
+    "why": "Authentication is enabled, so every client needs valid credentials.",
+    "remedy": "Compare the client's user name with \"etcdctl user list\". If the cluster mixes 3.4 and 3.5, set the password again once all members run 3.5.",
     "effect": "later",
     "error": [
       "authentication failed, invalid user ID or password"
@@ -1782,15 +1787,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "lost-data": {
-    "told": "it has lost writes that it had confirmed",
-    "why": "Its data were emptied, or replaced by an older copy, while the others still count on what it had. It ends, because it could vote for a leader that lacks writes.",
+    "told": "the member has lost writes that it had acknowledged",
+    "why": "The member's data was wiped or replaced with an older copy, while its peers still rely on what it had acknowledged. It exits because it could otherwise vote for a leader that lacks those writes.",
     "remedy": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
-    "check": "Compare the size and the age of its data directory with those of the others.",
-    "says": "{who} had lost writes that it had confirmed, and ended: its data were emptied, or are an older copy",
+    "check": "Compare the size and age of its data directory with those of the other members.",
+    "says": "{who} exited because it had lost acknowledged writes: its data was wiped or replaced with an older copy",
     "run": {
-      "says": "{who} has lost data that the cluster knows",
-      "remedy": "Find out who or what removes the server's files."
+      "says": "{who} has lost data that it had acknowledged",
+      "remedy": "Find out what deletes the server's files."
     },
     "log": {
       "last-words": [
@@ -1800,24 +1805,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "lost-heartbeats": {
-    "told": "heartbeats of a leader that ran did not reach the others in time",
-    "why": "A member that hears nothing for as long as the election timeout asks for votes. Without --pre-vote that ends the term of the leader.",
-    "remedy": "Look at the network between the members with \"ping\", and for a member that is short of CPU. \"bench run timeouts\" finds timeouts for a slow network.",
+    "told": "the leader was running, but its heartbeats did not reach the followers in time",
+    "why": "A follower that receives no heartbeat for one election timeout starts an election. Without --pre-vote, that ends the leader's term.",
+    "remedy": "Check the network between the members with \"ping\", and check whether a member is starved of CPU. For a slow network, \"bench run timeouts\" finds suitable timeouts.",
     "effect": "no-writes",
-    "says": "the others heard no more of {who}, the leader, though it ran and was not late: most likely the network was slow, or lost packets",
+    "says": "the followers lost contact with {who}, the leader, although it was running and sent heartbeats on time: the likely cause is network latency or packet loss",
     "cause": "lost-leader"
   },
   "lost-leader": {
-    "told": "the others heard no more of the leader",
-    "why": "It stood still, ended, or was cut off. Only its own log tells which.",
-    "remedy": "Look at the logs of that member, and at the network between the members.",
+    "told": "the followers lost contact with the leader",
+    "why": "The leader may have stalled, exited or been partitioned. Only its own log shows which.",
+    "remedy": "Check the log of the former leader, and the network between the members.",
     "effect": "no-writes",
-    "says": "the others heard no more of {who}, the leader, and these logs do not say why"
+    "says": "the followers lost contact with {who}, the leader; these logs do not show why"
   },
   "lost-lease": {
-    "told": "keys have lost their lease, and stay until somebody deletes them",
-    "why": "Their lease was gone when the member read its data.",
-    "remedy": "Programs that renew their keys write them with a new lease. Look for the others by their names, before anybody relies on them.",
+    "told": "some keys have lost their lease and will never expire",
+    "why": "Their lease no longer existed when the member loaded its data.",
+    "remedy": "Clients that refresh their keys will attach a new lease. Find the remaining keys by name before anything relies on them.",
     "effect": "later",
     "log": {
       "tells": [
@@ -1827,27 +1832,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "lost-passwords": {
-    "told": "users are on, and 3.4 does not understand a password that is set through 3.5",
-    "why": "3.5 sends the hash of a password in a field that 3.4 does not know. A member that runs 3.4 then stores another password, and keeps it after its upgrade.",
-    "remedy": "Add no user and change no password until all members run 3.5. If that has happened, set these passwords again with \"etcdctl user passwd\" when all are new. etcd supports this upgrade only while users are off.",
+    "told": "authentication is enabled, and 3.4 members misread a password that is set through a 3.5 member",
+    "why": "3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
+    "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "effect": "later"
   },
   "many-leases": {
-    "told": "clients leave leases behind",
-    "why": "Each new leader starts all leases again, and etcd ends 1,000 a second at most. Until then their keys stay.",
-    "remedy": "Find who grants a new lease where it should renew its own (etcdctl lease list; lease timetolive ID --keys names the keys of one). A client needs one lease, and revokes it when it ends. Keys that end together can share one.",
+    "told": "clients are leaking leases",
+    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. Their keys remain until then.",
+    "remedy": "Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "effect": "later"
   },
   "many-logins": {
-    "told": "clients log in again and again",
-    "why": "etcd needs 50 to 100 ms of CPU for each login, and other requests wait meanwhile.",
-    "remedy": "Let each client log in once and keep its connection and its token. Scripts that start etcdctl for each request: use client certificates (--client-cert-auth) in place of passwords, which need no login.",
+    "told": "clients authenticate too often",
+    "why": "Each password authentication costs etcd 50 to 100 ms of CPU time, which delays other requests.",
+    "remedy": "Make each client authenticate once and reuse its connection and token. For scripts that run etcdctl for each request, use client certificates (--client-cert-auth) instead of passwords.",
     "effect": "slow"
   },
   "many-pings": {
-    "told": "a client asked so often whether the connection still stands that etcd closed it",
-    "why": "A server takes such pings every 5 s at most (--grpc-keepalive-min-time).",
-    "remedy": "Give the client a longer keepalive time, or this etcd a shorter --grpc-keepalive-min-time.",
+    "told": "etcd closed a connection because the client sent too many keepalive pings",
+    "why": "By default, etcd accepts at most one keepalive ping every 5 s (--grpc-keepalive-min-time).",
+    "remedy": "Increase the client's keepalive interval, or lower --grpc-keepalive-min-time.",
     "effect": "later",
     "log": {
       "tells": [
@@ -1857,39 +1862,40 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "many-watches": {
-    "told": "clients leave watches open that they do not need",
-    "why": "Each watch takes memory, and each change of a key is sent to all its watches. etcd ends when its memory is full.",
-    "remedy": "Restart the clients one after the other: etcd_debugging_mvcc_watcher_total falls with the one that does it. It has to cancel a watch before it opens another in its place.",
+    "told": "clients are leaking watches",
+    "why": "Each watch uses memory, and every change to a key is sent to all of its watchers. etcd eventually runs out of memory.",
+    "remedy": "Restart the clients one at a time: etcd_debugging_mvcc_watcher_total drops when you restart the leaking one. Fix that client to cancel a watch before it opens a replacement.",
     "effect": "later"
   },
   "member-apart": {
-    "told": "a member runs, and takes no part",
-    "why": "It does not stand still, and the leader hears nothing from it. It is cut off from the others, or waits for its disk. With users on, or after a start, such a member answers no client.",
-    "remedy": "Look at the network and the firewall between it and the others, in both directions. Its log says whom it does not reach. If it has nothing of that, look at its disk.",
+    "told": "a member is running, but not participating in the cluster",
+    "why": "The process is not paused, but the leader receives nothing from it: the member is partitioned or blocked on its disk. With authentication enabled, or after a restart, such a member does not respond to clients either.",
+    "remedy": "Check the network and the firewall between this member and its peers, in both directions. Its log shows which peers it cannot reach. If the log shows no connection errors, check its disk.",
     "effect": "away"
   },
   "member-behind": {
-    "told": "a member is far behind the leader",
-    "why": "A member that is behind answers old data to serializable reads, and cannot take over as leader.",
-    "remedy": "Look at the disk and the network of that member. It gets a snapshot when it is too far behind.",
+    "told": "a member lags far behind the leader",
+    "why": "A lagging member returns stale data for serializable reads, and cannot become the leader.",
+    "remedy": "Check the disk, the CPU and the network of that member. If it falls too far behind, the leader sends it a snapshot.",
     "effect": "later",
-    "check": "Run \"etcdctl endpoint status --cluster -w table\" twice: its RAFT APPLIED INDEX comes no closer to the others."
+    "check": "Run \"etcdctl endpoint status --cluster -w table\" twice: the member's RAFT APPLIED INDEX does not catch up with the others."
   },
   "member-down": {
     "told": "a member is down",
-    "why": "It does not answer, and the other members hear nothing from it.",
+    "why": "The member does not respond to clients, and its peers receive nothing from it.",
     "remedy": "Find out from its log why etcd stopped (\"bench check --log\"), and start it. Replace the member only if its data or its host is lost: \"bench check --endpoints ...\" prints the procedure.",
-    "effect": "away"
+    "effect": "away",
+    "check": "\"pgrep -a etcd\" on that host shows whether the etcd process is running."
   },
   "member-hangs": {
-    "told": "a member takes connections and answers nobody",
-    "why": "Its process is stopped, or waits for its disk.",
-    "remedy": "Look at its process (ps -o stat,wchan -p PID): T is stopped, until kill -CONT; D waits for the disk.",
+    "told": "a member accepts connections but does not respond",
+    "why": "The process is paused or blocked on disk I/O.",
+    "remedy": "Check the process state (ps -o stat,wchan -p PID). T means paused: resume it with kill -CONT. D means blocked on disk I/O.",
     "effect": "away"
   },
   "member-known": {
-    "told": "the cluster has a member with this peer URL already",
-    "why": "Somebody has added it before, or the old entry of a member that was replaced is still there.",
+    "told": "a member with this peer URL already exists",
+    "why": "The member was already added, or the entry of a replaced member was never removed.",
     "remedy": "Check \"etcdctl member list\". If that entry is the new member, just start it. If it belongs to an old member that no longer runs, remove it first (\"etcdctl member remove ID\").",
     "effect": "none",
     "error": [
@@ -1898,25 +1904,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "member-silent": {
-    "told": "a member does not answer",
-    "why": "The others carry the load of a member that is away, and the cluster survives fewer losses.",
-    "remedy": "Look whether etcd runs there, and at the network and the firewall before it.",
+    "told": "a member does not respond",
+    "why": "While a member is unavailable, the others take over its load, and the cluster tolerates fewer failures.",
+    "remedy": "Check whether etcd is running on that host, then check the network and the firewall in front of it.",
     "effect": "away",
-    "check": "\"etcdctl endpoint health --cluster\" names the members that do not answer."
+    "check": "\"etcdctl endpoint health --cluster\" lists the members that do not respond."
   },
   "member-unknown": {
     "told": "the cluster has no member with this ID",
-    "why": "It was removed, or the ID is a name or that of another cluster.",
-    "remedy": "Take the ID from the first column of \"etcdctl member list\".",
+    "why": "The member was removed, or the value is a member name or an ID from another cluster.",
+    "remedy": "Use the ID in the first column of \"etcdctl member list\".",
     "effect": "none",
     "error": [
       "etcdserver: member not found"
     ]
   },
   "members-refused": {
-    "told": "a change of the members was refused, because too few of them were there",
-    "why": "With one member more or less, those that run would have had no majority.",
-    "remedy": "Look with \"etcdctl endpoint health --cluster\" and \"etcdctl member list\" who is away. Start that one, or remove it first if it never comes back, and repeat the change. Just after a start etcd waits for 5 s.",
+    "told": "a membership change was rejected because too few members were active",
+    "why": "After the change, the active members would not have formed a quorum.",
+    "remedy": "Find the unavailable member with \"etcdctl endpoint health --cluster\" and \"etcdctl member list\". Start it, or remove it first if it is permanently gone, and retry the change. etcd also rejects changes for 5 s after a member starts.",
     "effect": "later",
     "error": [
       "etcdserver: re-configuration failed due to not enough started members",
@@ -1953,9 +1959,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "missing-database": {
-    "told": "its database file member/snap/db is gone, though its write-ahead log is there",
-    "why": "Somebody or something has removed or moved a part of its data.",
-    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+    "told": "the database file member/snap/db is missing, although the WAL exists",
+    "why": "Part of the data directory was deleted or moved.",
+    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1965,9 +1971,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "missing-file": {
-    "told": "the file {what} is not there",
-    "why": "A setting names it.",
-    "remedy": "Put it there, or correct the setting that names it.",
+    "told": "the file {what} does not exist",
+    "why": "The etcd configuration refers to this file.",
+    "remedy": "Create the file, or correct its path in the configuration.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1977,9 +1983,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "name-for-binding": {
-    "told": "it is to listen at a name, and etcd takes only IP addresses there",
-    "why": "A name can lead to several addresses, or to another machine.",
-    "remedy": "Give --listen-peer-urls and --listen-client-urls an IP address, such as 0.0.0.0. The advertised URLs may have names.",
+    "told": "a listen URL contains a hostname, but etcd requires an IP address",
+    "why": "A hostname can resolve to several addresses, or to another host.",
+    "remedy": "Use an IP address, such as 0.0.0.0, in --listen-peer-urls and --listen-client-urls. The advertised URLs may use hostnames.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1989,9 +1995,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "name-not-listed": {
-    "told": "its --name {what} is not in --initial-cluster",
-    "why": "A member finds its own URLs in that list by its name. Without them it does not start when it has no data yet.",
-    "remedy": "Write the same name in both: --initial-cluster=NAME=PEER-URL,... must have an entry for each member, also for this one. Without --name it is called \"default\".",
+    "told": "the member's --name {what} is not in --initial-cluster",
+    "why": "A member looks up its own URLs in that list by name. A member without data cannot start without them.",
+    "remedy": "Use the same name in both flags: --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is \"default\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2002,16 +2008,16 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "never-started": {
-    "told": "a member was added and never started",
-    "why": "A voter counts for the majority from the moment in which it is added, and a learner keeps the next one out.",
-    "remedy": "Start it, or remove it if nobody needs it: \"bench check --endpoints ...\" prints the commands.",
+    "told": "a member was added but never started",
+    "why": "A voting member counts toward the quorum size as soon as it is added, and an unstarted learner blocks adding another one.",
+    "remedy": "Start the member, or remove it if it is not needed: \"bench check --endpoints ...\" prints the commands.",
     "effect": "later",
-    "check": "\"etcdctl member list\" has it as unstarted."
+    "check": "\"etcdctl member list\" shows the member as unstarted."
   },
   "no-answer": {
-    "told": "no answer came in time",
-    "why": "The member is overloaded or has no leader, or a firewall drops the connection without a word.",
-    "remedy": "\"bench check --endpoints ...\" tells them apart. If it does not reach the member either, try the port with \"nc -zv ADDRESS 2379\".",
+    "told": "the request timed out without a response",
+    "why": "Possible causes are an overloaded member, a cluster without a leader, and a firewall that silently drops packets.",
+    "remedy": "Run \"bench check --endpoints ...\" to narrow down the cause. If it cannot reach the member either, test the port with \"nc -zv ADDRESS 2379\".",
     "effect": "away",
     "error": [
       "context deadline exceeded",
@@ -2022,45 +2028,45 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "no-client-address": {
     "told": "a member advertises 0.0.0.0 to clients",
-    "why": "Clients that ask for the endpoints look for it on their own machine then.",
-    "remedy": "Restart it with its own address in --advertise-client-urls.",
+    "why": "Clients that discover endpoints from the member list then connect to their own host.",
+    "remedy": "Restart the member with its own address in --advertise-client-urls.",
     "effect": "later"
   },
   "no-client-certificate": {
-    "told": "a client or member showed no certificate, and etcd asks for one",
-    "why": "With --client-cert-auth, or --peer-client-cert-auth for members, each caller needs a certificate of the CA.",
-    "remedy": "Find that caller by its address: it may be a client, a probe or a member. Give it a certificate and its key (--cert, --key). No certificate of etcd has to be replaced.",
+    "told": "a client or peer did not present the required client certificate",
+    "why": "With --client-cert-auth (--peer-client-cert-auth for peers), every connection needs a certificate signed by the trusted CA.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. Configure it with a certificate and key (--cert, --key). The etcd certificates do not need to be replaced.",
     "effect": "later",
-    "says": "{who} showed no certificate, and etcd asks for one",
+    "says": "{who} did not present the required client certificate",
     "error": [
       "client didn't provide a certificate",
       "tls: certificate required"
     ]
   },
   "no-client-served": {
-    "told": "a member works with the others, and answers no client",
-    "why": "The system takes connections for it that it cannot take itself when its file descriptors are used up. A network that passes very little looks the same.",
-    "remedy": "Count the files in /proc/PID/fd, and compare them with \"open files\" in /proc/PID/limits. etcd keeps 150 of these from clients. If the rest is used, raise LimitNOFILE and restart it. If not, look at the network and the firewall.",
+    "told": "a member replicates normally, but does not respond to clients",
+    "why": "When etcd runs out of file descriptors, the kernel still completes connections that etcd cannot accept. A network with very low throughput causes the same symptom.",
+    "remedy": "Compare the number of entries in /proc/PID/fd with \"open files\" in /proc/PID/limits; etcd reserves 150 descriptors for internal use. If the rest are in use, the limit (LimitNOFILE) is the cause. Otherwise, check the network and the firewall.",
     "effect": "away"
   },
   "no-compaction": {
-    "told": "nobody removes its old revisions",
-    "why": "etcd keeps every value that a key ever had until somebody compacts. The database grows to its quota.",
-    "remedy": "Compact now, and let etcd do it each hour (--auto-compaction-retention=1h). Kubernetes compacts by itself, every 5 minutes.",
+    "told": "old revisions are never compacted",
+    "why": "etcd keeps every revision of every key until it is compacted, so the database grows until it reaches the quota.",
+    "remedy": "Compact now, and enable automatic compaction (--auto-compaction-retention=1h). Kubernetes compacts every 5 minutes by itself.",
     "effect": "later"
   },
   "no-leader-known": {
-    "told": "the members looked for a leader",
-    "why": "They do so at each start, and whenever the old leader is gone.",
-    "remedy": "Look at the logs of the other members, and at the network between the members.",
+    "told": "the members were trying to elect a leader",
+    "why": "An election takes place at cluster startup, and whenever the leader is lost.",
+    "remedy": "Check the logs of the other members, and the network between the members.",
     "effect": "no-writes",
-    "says": "the members looked for a leader, and these logs do not say why",
+    "says": "the members were trying to elect a leader; these logs do not show why",
     "cause": "lost-leader"
   },
   "no-leader": {
     "told": "there was no leader, so probes and linearizable reads failed",
-    "why": "A member that has just started, or cannot reach the others, has none.",
-    "remedy": "Look with \"etcdctl endpoint status --cluster\" who leads, and at the log for what happened before.",
+    "why": "A member has no leader just after it starts, or while it cannot reach a quorum.",
+    "remedy": "Check the current leader with \"etcdctl endpoint status --cluster\", and check the log for what happened before.",
     "effect": "no-writes",
     "error": [
       "etcdserver: no leader"
@@ -2079,31 +2085,31 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-listener": {
-    "told": "nothing listens at this address",
-    "why": "etcd does not run there, listens at another address or port, or has not come so far yet.",
-    "remedy": "Look on that machine whether etcd runs, and with \"ss -ltnp\" where it listens. \"bench check --log\" says why one has ended.",
+    "told": "nothing is listening on this address",
+    "why": "etcd is not running, is still starting, or listens on another address or port.",
+    "remedy": "On that host, check that etcd is running, and where it listens (\"ss -ltnp\"). If etcd has exited, \"bench check --log\" shows why.",
     "effect": "away",
-    "check": "\"nc -zv ADDRESS PORT\" is refused, too.",
+    "check": "\"nc -zv ADDRESS PORT\" is also refused.",
     "error": [
       "connection refused"
     ]
   },
   "no-majority": {
-    "told": "the members found no majority for a leader",
-    "why": "More than half of all members must run and reach each other. Without that nothing is written.",
-    "remedy": "Start the members that are away. A majority must run and reach each other before anything can be written. Only if most members have lost their data, \"bench fix restore\" prints the way back from the data directories that are left, or from a snapshot.",
+    "told": "the cluster has no quorum and cannot elect a leader",
+    "why": "A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.",
+    "remedy": "Start the members that are down: writes resume once a quorum is running and connected. Only if most members have lost their data, run \"bench fix restore\", which prints the steps to recover from the remaining data directories or from a snapshot.",
     "effect": "no-writes",
     "check": "\"etcdctl endpoint status --cluster -w table\" shows fewer than half of the members, or no leader.",
-    "says": "{who} found no majority for a leader[: {away}]"
+    "says": "{who} could not elect a leader without a quorum[: {away}]"
   },
   "no-memory": {
-    "told": "there was no memory left for it",
-    "why": "etcd maps its whole database into memory, and keeps an index of all keys there.",
-    "remedy": "Give it more memory, or find out who else uses it.",
+    "told": "etcd could not allocate memory",
+    "why": "etcd memory-maps its entire database, and keeps an index of all keys in memory.",
+    "remedy": "Give etcd more memory, or find out what else uses the host's memory.",
     "effect": "ends",
     "run": {
-      "says": "{who} got no more memory",
-      "remedy": "Stop other programs, or use a machine with more memory."
+      "says": "{who} ran out of memory",
+      "remedy": "Stop other processes, or use a host with more memory."
     },
     "log": {
       "follows": [
@@ -2120,9 +2126,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-other-member": {
-    "told": "it was to join a cluster, and none of the others answered",
-    "why": "A member that joins asks the others for their list first.",
-    "remedy": "Check that the other members run, that their peer URLs in --initial-cluster are right, and that no firewall or certificate keeps it away. For the first start of a new cluster it is --initial-cluster-state=new.",
+    "told": "the member tried to join an existing cluster, but no peer responded",
+    "why": "A joining member first fetches the member list from its peers.",
+    "remedy": "Check that the other members are running, that their peer URLs in --initial-cluster are correct, and that no firewall or certificate problem blocks the connection. To bootstrap a new cluster, use --initial-cluster-state=new.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -2144,11 +2150,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-program": {
-    "told": "systemd could not run its program {what}",
-    "why": "The file that ExecStart= names is not there, its user may not run it, or it is for another kind of processor.",
-    "remedy": "Correct the path in the unit (\"systemctl cat etcd\"), or install etcd there and make it executable. Then type \"systemctl daemon-reload\", and start it.",
+    "told": "systemd could not execute the etcd binary {what}",
+    "why": "The file in ExecStart= is missing, is not executable by the service user, or was built for another CPU architecture.",
+    "remedy": "Correct the path in the unit (\"systemctl cat etcd\"), or install etcd there and make it executable. Then run \"systemctl daemon-reload\", and start etcd.",
     "effect": "does-not-start",
-    "check": "Type that path with --version on this machine.",
+    "check": "Run that binary with --version on this host.",
     "log": {
       "outside": [
         "etcd…: Main process exited, code=exited, status=203/EXEC",
@@ -2158,9 +2164,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-quota": {
-    "told": "its quota is switched off, so the database may fill the disk",
-    "why": "--quota-backend-bytes is below 0. A full disk ends etcd, while a full quota only refuses writes.",
-    "remedy": "Set --quota-backend-bytes to less than the room on its disk, the same for all members, and restart one after the other.",
+    "told": "the quota is disabled, so the database can fill the disk",
+    "why": "--quota-backend-bytes is negative. A full disk makes etcd exit, whereas an exceeded quota only makes it reject writes.",
+    "remedy": "Set --quota-backend-bytes to less than the available disk space, with the same value on all members, and restart them one at a time.",
     "effect": "later",
     "log": {
       "tells": [
@@ -2169,18 +2175,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-room": {
-    "told": "it had no room left on its disk for a snapshot from another member",
-    "why": "A member that was away for long takes the whole database from the leader.",
-    "remedy": "Make room on that disk: etcd ends as soon as it cannot write its log.",
+    "told": "there was not enough disk space to save a snapshot from a peer",
+    "why": "A member that has been down for a long time receives the entire database from the leader.",
+    "remedy": "Free space on that disk: etcd exits as soon as it cannot write its WAL.",
     "effect": "later",
-    "says": "{who} had no room left on its disk, and could not save a snapshot from another member"
+    "says": "{who} ran out of disk space and could not save a snapshot from a peer"
   },
   "no-such-address": {
-    "told": "this machine does not have the address {what} at which it is to listen",
-    "why": "It can only listen at addresses of its own network interfaces. One behind a load balancer or NAT is none of these.",
-    "remedy": "Give --listen-peer-urls and --listen-client-urls an address of this machine, or 0.0.0.0. Others reach it by the advertised URLs.",
+    "told": "the listen address {what} does not belong to this host",
+    "why": "etcd can bind only to the addresses of local network interfaces, which excludes load balancer and NAT addresses.",
+    "remedy": "Use a local address, or 0.0.0.0, in --listen-peer-urls and --listen-client-urls. Peers and clients connect to the advertised URLs.",
     "effect": "does-not-start",
-    "check": "\"ip addr\" lists the addresses of this machine.",
+    "check": "\"ip addr\" lists the addresses of this host.",
     "log": {
       "last-words": [
         "cannot assign requested address",
@@ -2190,11 +2196,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-such-user": {
-    "told": "systemd could not run it as the user that its unit names",
-    "why": "The user or group in User= or Group= does not exist on this machine.",
-    "remedy": "Make the user (\"useradd --system NAME\") and give it the data directory, or correct the unit. Then type \"systemctl daemon-reload\", and start it.",
+    "told": "systemd could not start etcd as the user in its unit file",
+    "why": "The user in User= or the group in Group= does not exist on this host.",
+    "remedy": "Create the user (\"useradd --system NAME\") and make it the owner of the data directory, or correct the unit. Then run \"systemctl daemon-reload\", and start etcd.",
     "effect": "does-not-start",
-    "check": "\"id NAME\" finds no such user.",
+    "check": "\"id NAME\" reports that there is no such user.",
     "log": {
       "outside": [
         "etcd…: Main process exited, code=exited, status=217/USER",
@@ -2204,11 +2210,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "no-tls": {
-    "told": "a client or member speaks plain HTTP to a port with TLS",
-    "why": "The port takes https only, and the caller has a URL with http.",
-    "remedy": "Find that caller by its address: it may be a client, a probe or a member. Give it https:// and the CA (--cacert). No certificate of etcd has to be replaced.",
+    "told": "a client or peer sent plain HTTP to a TLS port",
+    "why": "The port accepts only HTTPS, but the caller uses an http:// URL.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. Configure it with an https:// URL and the CA (--cacert). The etcd certificates do not need to be replaced.",
     "effect": "later",
-    "says": "{who} speaks plain HTTP to a port with TLS",
+    "says": "{who} sent plain HTTP to a TLS port",
     "error": [
       "first record does not look like a TLS handshake",
       "tls: oversized record received",
@@ -2217,9 +2223,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "no-user": {
-    "told": "the client named no user, though users are switched on",
-    "why": "Since \"etcdctl auth enable\" each request needs a user, by a name and a password or by a client certificate.",
-    "remedy": "Give the client a user: etcdctl and bench take --user NAME, and ask for the password.",
+    "told": "authentication is enabled, but the client sent no credentials",
+    "why": "After \"etcdctl auth enable\", every request must authenticate with a user name and password, or with a client certificate.",
+    "remedy": "Give the client credentials: etcdctl and bench accept --user NAME, and prompt for the password.",
     "effect": "none",
     "error": [
       "etcdserver: user name is empty",
@@ -2227,29 +2233,29 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "no-users": {
-    "told": "a client logged in, and users are not switched on",
-    "why": "It has a name and a password, and this cluster asks for none.",
-    "remedy": "Leave out --user, or switch users on with \"etcdctl auth enable\".",
+    "told": "a client tried to authenticate, but authentication is not enabled",
+    "why": "The client is configured with a user name and password that this cluster does not require.",
+    "remedy": "Omit --user, or enable authentication with \"etcdctl auth enable\".",
     "effect": "none",
     "error": [
       "authentication is not enabled"
     ]
   },
   "no-way-between": {
-    "told": "members run, and find no majority because they do not reach each other",
-    "why": "More than half of all members must run and reach each other. Without that nothing is written.",
-    "remedy": "Look at the network and the firewalls between them, and whether each listens at its peer URL. Their data are sound, so restore nothing.",
+    "told": "the members are running, but have no quorum because they cannot reach each other",
+    "why": "A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.",
+    "remedy": "Check the network and the firewalls between the members, and that each one listens on its peer URL. Their data is intact, so do not restore from a backup.",
     "effect": "no-writes",
-    "check": "On each of them, \"nc -vz HOST 2380\" to the others fails.",
-    "says": "{who} found no majority for a leader: {apart} run, and do not reach each other[; {away}]",
+    "check": "On each of these members, \"nc -vz HOST 2380\" to the others fails.",
+    "says": "{who} could not elect a leader without a quorum: {apart} are running, but cannot reach each other[; {away}]",
     "cause": "no-majority"
   },
   "not-in-list": {
-    "told": "the cluster does not have this member in its list, or not with these URLs, so it may not join",
-    "why": "The others are asked for their list of members, and it must be the same as --initial-cluster.",
-    "remedy": "Add it first with \"etcdctl member add\", and start it with the --initial-cluster that this prints and --initial-cluster-state=existing. Compare the peer URLs with \"etcdctl member list\".",
+    "told": "the member cannot join, because it is missing from the cluster's member list or listed with other URLs",
+    "why": "A joining member fetches the member list from its peers, and that list must match --initial-cluster.",
+    "remedy": "Add the member first with \"etcdctl member add\". Start it with the --initial-cluster that this command prints, and with --initial-cluster-state=existing. Compare the peer URLs with \"etcdctl member list\".",
     "effect": "does-not-start",
-    "check": "\"etcdctl member list\" on another member has no entry with its peer URL.",
+    "check": "\"etcdctl member list\" on another member shows no entry with its peer URL.",
     "log": {
       "last-words": [
         "member count is unequal",
@@ -2261,9 +2267,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "not-leader": {
-    "told": "only the leader can do that, and another member was asked",
-    "why": "A hand-over of the leadership goes to the leader itself.",
-    "remedy": "Find it with \"etcdctl endpoint status --cluster -w table\", and give its URL in --endpoints.",
+    "told": "a request that only the leader can serve was sent to a follower",
+    "why": "A leadership transfer must be requested from the current leader.",
+    "remedy": "Find the leader with \"etcdctl endpoint status --cluster -w table\", and pass its URL in --endpoints.",
     "effect": "none",
     "error": [
       "etcdserver: not leader",
@@ -2271,9 +2277,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "old-api-entry": {
-    "told": "its log has a request of the API v2, which this release has dropped: one GET of /health from etcd 3.4 is enough",
-    "why": "etcd 3.4, and 3.5 with --enable-v2, answer /health with a read of the API v2 that goes through the log. etcd 3.6 replays the log from the last raft snapshot on, and ends at any such request.",
-    "remedy": "Start the release again that it had before, without --enable-v2: its data are intact. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
+    "told": "the WAL contains a v2 API request, which this version no longer supports; a single GET /health on etcd 3.4 writes one",
+    "why": "etcd 3.4, and 3.5 with --enable-v2, serve /health with a v2 read that goes through the Raft log. etcd 3.6 replays the WAL from the last Raft snapshot, and exits on any v2 request.",
+    "remedy": "Start the previous version again, without --enable-v2: the data is intact. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
     "effect": "does-not-start",
     "cause": "old-api",
     "log": {
@@ -2284,9 +2290,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "old-api": {
-    "told": "it has keys of the API v2, which this release has dropped",
-    "why": "etcd 3.6 ends when it finds such keys in the last snapshot of its log.",
-    "remedy": "Start the previous version again: the data is intact. \"etcdutl check v2store\" (3.5) reports whether v2 keys remain. Export the ones that you need, because snapshots do not include them, and then delete them. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
+    "told": "the member has v2 API keys, which this version no longer supports",
+    "why": "etcd 3.6 exits if the latest Raft snapshot contains v2 keys.",
+    "remedy": "Start the previous version again: the data is intact. \"etcdutl check v2store\" (3.5) reports whether v2 keys remain. Export the ones that you need, because snapshots do not include them, and then delete them. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2297,21 +2303,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "old-backup": {
-    "told": "it has no new backup",
-    "why": "When a majority of the members is lost for good, all that was written since the last backup is gone.",
-    "remedy": "Save one now, and let a timer do it every few hours, on another machine.",
+    "told": "there is no recent backup",
+    "why": "If a majority of the members is permanently lost, so is everything written since the last backup.",
+    "remedy": "Take a backup now, and schedule one every few hours, stored on another host.",
     "effect": "later"
   },
   "old-entry": {
-    "told": "its log has an entry of an earlier release, which this one cannot read",
-    "why": "A release replays the log from the last raft snapshot on. etcd 3.7 ends at the entry that each start of 3.5 writes. The release before still starts, so the log is not damaged.",
-    "remedy": "Start the release again that it had before: its data are intact. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
+    "told": "the WAL contains an entry from an earlier version that this version cannot read",
+    "why": "etcd replays the WAL from the last Raft snapshot. etcd 3.7 exits on an entry that 3.5 writes at every startup. The previous version still starts, so the WAL is not corrupt.",
+    "remedy": "Start the previous version again: the data is intact. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
     "effect": "does-not-start"
   },
   "old-keys": {
-    "told": "it has keys of the API v2, which 3.6 does not take",
-    "why": "3.5 is the last release that has this API. 3.6 ends when it finds such keys in the last snapshot of the log.",
-    "remedy": "Before an upgrade to 3.6 look at them with \"ETCDCTL_API=2 etcdctl ls -r\" (the member needs --enable-v2), and ask who wrote them. \"etcdutl check v2store\" (3.5) says whether some are left.",
+    "told": "the member has v2 API keys, which etcd 3.6 does not support",
+    "why": "3.5 is the last version with the v2 API. etcd 3.6 exits if the latest Raft snapshot contains v2 keys.",
+    "remedy": "Before upgrading to 3.6, list the keys with \"ETCDCTL_API=2 etcdctl ls -r\" (requires --enable-v2), and find out which application wrote them. \"etcdutl check v2store\" (3.5) reports whether any remain.",
     "effect": "later",
     "log": {
       "tells": [
@@ -2320,15 +2326,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "old-peer-urls": {
-    "told": "its database has peer URLs from before a \"member update\": etcd 3.5.1 to 3.5.19 did not note the change where 3.6 looks for it",
-    "why": "3.6 reads the members from its database. After its next raft snapshot and restart it calls the old URLs, and the cluster has no leader.",
-    "remedy": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6. If the cluster runs 3.6 already, let each member listen at its old URL too, and repeat \"etcdctl member update\" for each.",
+    "told": "the database has stale peer URLs from before a \"member update\": etcd 3.5.1 to 3.5.19 did not record the change where 3.6 reads it",
+    "why": "etcd 3.6 reads the member list from its database. After the next Raft snapshot and restart, it dials the old URLs, and the cluster has no leader.",
+    "remedy": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6. If the cluster already runs 3.6, make each member also listen on its old URL, and repeat \"etcdctl member update\" for each.",
     "effect": "no-writes",
-    "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the running one."
+    "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the live one."
   },
   "old-release": {
-    "told": "this release does not have what the client asked for",
-    "why": "The client is newer than the server, or the members are in the middle of an upgrade.",
+    "told": "this etcd version does not support the requested feature",
+    "why": "The client is newer than the server, or an upgrade is in progress.",
     "remedy": "Compare \"etcdctl version\" with \"etcdctl endpoint status --cluster -w table\", and finish the upgrade.",
     "effect": "none",
     "error": [
@@ -2337,17 +2343,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     ]
   },
   "old-token": {
-    "told": "a client came with a token that was no longer valid",
-    "why": "Tokens end after 5 minutes without use, when the member restarts, and when users or roles change.",
-    "remedy": "Nothing: clients of etcd log in again by themselves. A program that uses the HTTP gateway must ask for a new token.",
+    "told": "a client sent an auth token that is no longer valid",
+    "why": "Tokens become invalid after 5 minutes without use, when the member restarts, and when users or roles change.",
+    "remedy": "No action is needed for etcd client libraries, which authenticate again automatically. A client of the HTTP gateway must request a new token.",
     "effect": "none",
     "error": [
       "etcdserver: invalid auth token",
       "etcdserver: revision of auth store is old"
     ],
     "run": {
-      "says": "the server refused the token of the user, and gave no other",
-      "remedy": "Let tokens live longer than the load (--auth-token=jwt,…,ttl=1h), and change no users meanwhile."
+      "says": "the server rejected the auth token and did not issue a new one",
+      "remedy": "Use tokens that outlive the run (--auth-token=jwt,…,ttl=1h), and do not change users during the run."
     },
     "log": {
       "follows": [
@@ -2366,9 +2372,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "older-snapshot": {
-    "told": "a snapshot of its log was damaged, and it took an older one",
-    "why": "A power cut or a full disk leaves such a file in member/snap. etcd renames it to *.broken, and reads more of its write-ahead log instead.",
-    "remedy": "Look with \"dmesg\" for errors of that disk. If the member has started and \"etcdctl endpoint status --cluster\" shows it with the others, nothing else is to do.",
+    "told": "a Raft snapshot was corrupt, so etcd fell back to an older one",
+    "why": "A power loss or a full disk can leave a corrupt file in member/snap. etcd renames it to *.broken, and replays more of its WAL instead.",
+    "remedy": "Check \"dmesg\" for disk errors. If the member has started and appears in \"etcdctl endpoint status --cluster\", no further action is needed.",
     "effect": "none",
     "log": {
       "tells": [
@@ -2391,13 +2397,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "open-files": {
-    "told": "it may not open more files",
-    "why": "Each connection needs one, too.",
-    "remedy": "Raise its limit (LimitNOFILE= in systemd), and look for clients that leave connections open.",
+    "told": "etcd reached its open file limit",
+    "why": "Each connection also uses a file descriptor.",
+    "remedy": "Raise the limit (LimitNOFILE= in systemd), and look for clients that leak connections.",
     "effect": "ends",
     "run": {
-      "says": "{who} may not open more files or connections",
-      "remedy": "Raise the server's limit of open files (`ulimit -n`, LimitNOFILE= of systemd), or lower the connections."
+      "says": "{who} reached its limit of open files and connections",
+      "remedy": "Raise the server's open file limit (`ulimit -n`, or LimitNOFILE= in systemd), or use fewer connections."
     },
     "log": {
       "follows": [
@@ -2413,25 +2419,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "other-backup": {
-    "told": "its backup is of another cluster",
-    "why": "A backup of another cluster brings back other data.",
-    "remedy": "Save one of this cluster. If all members were replaced since then, it is only old.",
+    "told": "the backup is from a different cluster",
+    "why": "Restoring this backup would load the data of another cluster.",
+    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.",
     "effect": "later"
   },
   "other-cluster": {
-    "told": "a member is in another cluster than the others",
-    "why": "Each cluster has an ID, and members talk only to those with the same. A member that starts with --initial-cluster-state=new and empty data makes a cluster of its own.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "told": "a member belongs to a different cluster than its peers",
+    "why": "Members communicate only with peers that have the same cluster ID. A member that starts with --initial-cluster-state=new and an empty data directory creates its own cluster.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "away",
-    "check": "\"etcdctl endpoint status -w json\", with all members in --endpoints, has the cluster_id of each.",
-    "says": "{who} was in another cluster than the others: it was started as a new one"
+    "check": "\"etcdctl endpoint status -w json\", with all members in --endpoints, shows the cluster_id of each.",
+    "says": "{who} had a different cluster ID than its peers: it was bootstrapped as a new cluster"
   },
   "other-member": {
-    "told": "another member calls it by the ID of a third one",
-    "why": "Their lists of members differ, or a peer URL leads to the wrong member.",
-    "remedy": "Ask each member alone for its list (\"etcdctl member list\"), and compare the IDs and peer URLs. A peer URL must lead to one member, not to a load balancer. \"bench fix replace\" replaces a member whose list differs from that of the majority.",
+    "told": "a peer addresses this member by the wrong member ID",
+    "why": "The member lists differ, or a peer URL points to the wrong member.",
+    "remedy": "Run \"etcdctl member list\" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. \"bench fix replace\" replaces a member whose list differs from the majority.",
     "effect": "away",
-    "says": "{peer} called {who} by the ID of another one: their lists of members differ, or that address leads to the wrong one",
+    "says": "{peer} addressed {who} by the wrong member ID: their member lists differ, or a peer URL points to the wrong member",
     "log": {
       "tells": [
         "ignored streaming request; ID mismatch",
@@ -2444,9 +2450,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "other-release": {
-    "told": "its data, or the cluster, are of another release: the upgrade left out a minor release, or went back",
-    "why": "Each minor release reads the data of the one before it, and none reads those of a later one.",
-    "remedy": "Start the release again that it had before: its data are intact. Upgrade all members by one minor release at a time (3.4, 3.5, 3.6). To go back, use \"etcdctl downgrade\" (3.6 and later), or a backup.",
+    "told": "this etcd version is incompatible with the data or the cluster: a minor version was skipped, or etcd was downgraded",
+    "why": "Each minor version reads the data of the previous one, but never that of a later one.",
+    "remedy": "Start the previous version again: the data is intact. Upgrade all members by one minor version at a time (3.4, 3.5, 3.6). To roll back, use \"etcdctl downgrade\" (3.6 and later), or restore a backup.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -2475,18 +2481,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "other-writers": {
-    "told": "other programs write much to its disk",
-    "why": "A sync waits for what others have written, so their peaks are etcd's pauses.",
-    "remedy": "Give etcd a disk of its own, or move them to another one.",
+    "told": "other processes write heavily to the etcd disk",
+    "why": "An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.",
+    "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
     "effect": "slow"
   },
   "out-of-memory": {
-    "told": "the kernel killed it, because the machine or its container had no memory left",
-    "why": "The kernel ends the program that frees the most.",
-    "remedy": "Give etcd more memory, or find out who else uses it.",
+    "told": "etcd was OOM-killed because its host or container ran out of memory",
+    "why": "The OOM killer picks the process that uses the most memory.",
+    "remedy": "Give etcd more memory, or find out what else uses the host's memory.",
     "effect": "ends",
-    "check": "\"journalctl -k\" of that time says \"Killed process\" with etcd.",
-    "says": "{who} was killed because the machine or its container had no memory left",
+    "check": "\"journalctl -k\" shows \"Killed process\" for etcd at that time.",
+    "says": "{who} was OOM-killed because its host or container ran out of memory",
     "log": {
       "outside": [
         "Killed process … (etcd",
@@ -2498,82 +2504,82 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "patroni-alone": {
-    "told": "Patroni reaches no member of etcd",
-    "why": "It has tried all members that it knows, and none answered. Without etcd its PostgreSQL becomes read-only, unless failsafe_mode is on.",
-    "remedy": "Look whether etcd runs and has a leader: \"bench check --endpoints ...\" says it. If it does, compare the hosts, the protocol and the certificates in the etcd section of patroni.yml.",
+    "told": "Patroni cannot reach any etcd member",
+    "why": "Patroni tried every member that it knows, and none responded. Without etcd, PostgreSQL becomes read-only unless failsafe_mode is enabled.",
+    "remedy": "Check that etcd is running and has a leader: \"bench check --endpoints ...\". If so, verify the hosts, the protocol and the certificates in the etcd section of patroni.yml.",
     "effect": "away",
-    "check": "\"bench check --endpoints ...\" with the hosts of its settings, from the machine of Patroni.",
+    "check": "On the Patroni host, run \"bench check --endpoints ...\" with the etcd hosts from the Patroni configuration.",
     "error": [
       "No more machines in the cluster",
       "etcd.EtcdConnectionFailed"
     ]
   },
   "peer-away": {
-    "told": "another member cannot be reached",
-    "why": "The error says more.",
-    "remedy": "Look at the log of that member for the same time.",
+    "told": "a peer is unreachable",
+    "why": "The connection error in the log has the details.",
+    "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
-    "says": "{who} [did not reach {peer}, which ]cannot be reached",
+    "says": "{who} [could not reach {peer}, which ]is not responding",
     "cause": "unreached"
   },
   "peer-cut-off": {
-    "told": "nothing answers at the address of another member",
-    "why": "A machine that runs would at least refuse the connection.",
-    "remedy": "Try its peer port from the other machine (\"nc -zv ADDRESS 2380\"), and open it in the firewall or security group both ways. If the machine is off, start it.",
+    "told": "connections to a peer time out",
+    "why": "A host that is up and reachable would at least refuse the connection.",
+    "remedy": "Test the peer port from the other host (\"nc -zv ADDRESS 2380\"), and open it in the firewall or security group in both directions. If the host is down, start it.",
     "effect": "away",
-    "says": "{who} [did not reach {peer}, which ]is cut off: nothing answers at its address, as behind a firewall that drops connections",
+    "says": "{who} [could not reach {peer}, which ]does not respond at its address: its host is down, or a firewall drops the packets",
     "cause": "unreached"
   },
   "peer-down": {
-    "told": "another member does not run, or listens elsewhere",
-    "why": "Its machine answers, and refuses the connection.",
-    "remedy": "Look at its own log, start it, and compare its --listen-peer-urls with its peer URL in \"etcdctl member list\".",
+    "told": "a peer is not running, or listens on another address",
+    "why": "The peer's host is reachable, but refuses the connection.",
+    "remedy": "Check the log of that member, and start it. Compare its --listen-peer-urls with its peer URL in \"etcdctl member list\".",
     "effect": "away",
-    "says": "{who} [did not reach {peer}, which ]does not run, or listens elsewhere",
+    "says": "{who} [could not reach {peer}, which ]is not running, or listens on another address",
     "cause": "unreached"
   },
   "peer-refuses": {
-    "told": "another member refuses its certificate",
-    "why": "With TLS both sides check the certificate of the other one.",
-    "remedy": "Compare the certificates and CA files of both; \"bench check --endpoints ...\" looks at all of them.",
+    "told": "a peer rejects this member's certificate",
+    "why": "With mutual TLS, each side verifies the certificate of the other.",
+    "remedy": "Compare the certificates and CA files of both members. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
-    "says": "{who} [did not reach {peer}, which ]refuses its certificate",
+    "says": "{who} [could not reach {peer}, which ]rejects the peer certificate",
     "cause": "unreached"
   },
   "peer-url": {
-    "told": "the others cannot connect to a member at the peer URL that the list has for it",
-    "why": "Members that the others cannot connect to do not reach each other either. They need a third one between them.",
-    "remedy": "If it has a new address, write that into the list now, while there is a majority. If not, look at the firewall, and at the certificate of its peer port.",
+    "told": "a member is unreachable at the peer URL in the member list",
+    "why": "Two members that both accept no peer connections cannot reach each other, and depend on a third member.",
+    "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "effect": "away",
     "check": "Compare \"etcdctl member list\" with the --listen-peer-urls of that member."
   },
   "peer-without-name": {
-    "told": "another member has a name that DNS does not know",
-    "why": "Members call each other by the names in their peer URLs.",
-    "remedy": "Look the name up on that machine with \"getent hosts\".",
+    "told": "the hostname of a peer does not resolve",
+    "why": "Members connect to each other by the hostnames in their peer URLs.",
+    "remedy": "Resolve the hostname on that host with \"getent hosts\".",
     "effect": "away",
-    "says": "{who} [did not reach {peer}, which ]has a name that DNS does not know",
+    "says": "{who} [could not reach {peer}, which ]has a hostname that does not resolve in DNS",
     "cause": "unreached"
   },
   "permission-denied": {
-    "told": "the user of this client has no right to do that",
-    "why": "Users are switched on. Each role names the keys that it may read and write; all else is for users with the role root.",
-    "remedy": "Look at the rights with \"etcdctl user get NAME --detail\", and give the missing one with \"etcdctl role grant-permission\".",
+    "told": "the client's user lacks permission for this request",
+    "why": "With authentication enabled, each role grants read or write access to specific keys. Everything else requires the root role.",
+    "remedy": "List the user's permissions with \"etcdctl user get NAME --detail\", and add the missing one with \"etcdctl role grant-permission\".",
     "effect": "none",
-    "check": "\"etcdctl user get NAME --detail\" lists what the user may do.",
+    "check": "\"etcdctl user get NAME --detail\" lists the user's permissions.",
     "error": [
       "etcdserver: permission denied",
       "auth: permission denied"
     ],
     "run": {
-      "says": "the user may not write these keys",
-      "remedy": "Grant the role of the user readwrite on the prefix of the run (--prefix)."
+      "says": "the user lacks permission to write these keys",
+      "remedy": "Grant the user's role readwrite permission on the key prefix of the run (--prefix)."
     }
   },
   "platform": {
-    "told": "etcd is not tested on this kind of processor, and wants to hear that you know",
-    "why": "It is tested on amd64, arm64, ppc64le and s390x. Older releases know fewer of them.",
-    "remedy": "Set the variable ETCD_UNSUPPORTED_ARCH, for example to arm64, or take a release for this processor.",
+    "told": "etcd does not support this CPU architecture, and requires an explicit opt-in",
+    "why": "etcd is tested on amd64, arm64, ppc64le and s390x. Older versions support fewer of them.",
+    "remedy": "Set the environment variable ETCD_UNSUPPORTED_ARCH, for example to arm64, or use a version that supports this architecture.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -2587,9 +2593,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "port-permission": {
-    "told": "it may not listen at that port",
-    "why": "Ports below 1024 are for root.",
-    "remedy": "Take a port above 1023, or run it as another user.",
+    "told": "etcd lacks permission to bind to its port",
+    "why": "Ports below 1024 require root privileges.",
+    "remedy": "Use a port above 1023, or run etcd as a user that may bind to this port.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2599,14 +2605,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "port-taken": {
-    "told": "another program has the port {what}, most often another etcd that runs there already",
-    "why": "Two programs cannot listen at the same address and port.",
-    "remedy": "Find it with \"ss -ltnp\", and stop one of them, or give this one other ports.",
+    "told": "the port {what} is already in use, usually by another etcd",
+    "why": "Two processes cannot listen on the same address and port.",
+    "remedy": "Find the process with \"ss -ltnp\", and stop one of the two, or configure different ports for this member.",
     "effect": "does-not-start",
-    "check": "\"ss -ltnp\" names the program that listens there.",
+    "check": "\"ss -ltnp\" shows the process that listens on the port.",
     "run": {
-      "says": "another program has a port of {who}",
-      "remedy": "Repeat the run: it takes other ports."
+      "says": "a port of {who} is already in use",
+      "remedy": "Repeat the run: it picks different ports."
     },
     "log": {
       "last-words": [
@@ -2618,9 +2624,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "proxy-data": {
-    "told": "its data directory has data of a proxy, which this release does not have, or both a proxy's and a member's",
-    "why": "The proxy for the API v2 kept a folder proxy beside the folder member. 3.6 has dropped it.",
-    "remedy": "If this is to be a member, move the folder proxy out of the data directory, and keep the folder member. For a proxy use \"etcd grpc-proxy start\" or \"bench grpc-proxy\".",
+    "told": "the data directory contains v2 proxy data, which this version does not support, or both proxy and member data",
+    "why": "The v2 proxy kept a proxy directory next to the member directory. etcd 3.6 removed the v2 proxy.",
+    "remedy": "To run a member, move the proxy directory out of the data directory, and keep the member directory. To run a proxy, use \"etcd grpc-proxy start\" or \"bench grpc-proxy\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2632,24 +2638,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "quota-near": {
-    "told": "its database is nearly as large as its quota allows",
-    "why": "At the quota etcd raises the alarm NOSPACE and refuses every put.",
+    "told": "the database is close to its quota",
+    "why": "At the quota, etcd raises the NOSPACE alarm and rejects every put.",
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "effect": "later",
     "check": "Compare DB SIZE in \"etcdctl endpoint status --cluster -w table\" with --quota-backend-bytes."
   },
   "quota": {
-    "told": "its database is as large as its quota allows, and it refuses writes",
-    "why": "Old revisions and free pages count, too.",
+    "told": "the database has reached its quota, so etcd rejects writes",
+    "why": "Old revisions and free pages also count toward the quota.",
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "effect": "no-writes",
-    "check": "\"etcdctl alarm list\" has NOSPACE, and \"etcdctl endpoint status --cluster -w table\" the size of each database.",
-    "says": "the database was [{count} times ]as large as its quota allows, and all writes were refused[, for {time} in all]",
+    "check": "\"etcdctl alarm list\" shows NOSPACE, and \"etcdctl endpoint status --cluster -w table\" shows the size of each database.",
+    "says": "the database reached its quota[ {count} times], and all writes were rejected[ for {time} in total]",
     "error": [
       "database space exceeded"
     ],
     "run": {
-      "says": "the database has reached its space quota (alarm NOSPACE), and takes no more writes",
+      "says": "the database has reached its quota (NOSPACE alarm), and the server rejects writes",
       "remedy": "Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`."
     },
     "log": {
@@ -2666,9 +2672,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "refused-connections": {
-    "told": "it refused connections of others, or they refused its certificate",
-    "why": "With TLS both sides check the certificate of the other one.",
-    "remedy": "The error says what does not fit: a certificate that has expired, is of another CA, or does not name the address; or a caller that speaks plain HTTP.",
+    "told": "etcd rejected incoming connections, or the other side rejected its certificate",
+    "why": "With mutual TLS, each side verifies the certificate of the other.",
+    "remedy": "Read the logged error. Typical causes are an expired certificate, an untrusted CA, an address missing from the certificate, and a caller that uses plain HTTP.",
     "effect": "away",
     "log": {
       "tells": [
@@ -2679,25 +2685,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "refused-writes": {
-    "told": "it refuses many writes of clients",
-    "why": "What is refused is not written, and trying it again does not help.",
-    "remedy": "The error in the log of the client says why, and \"bench explain\" says what it means.",
+    "told": "etcd rejects many client writes",
+    "why": "A rejected write is not stored, and retrying it does not help.",
+    "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
     "effect": "none"
   },
   "removed-and-started": {
-    "told": "it was started again though it had been removed from the cluster",
-    "why": "Members never come back under the same ID. The others refuse it.",
-    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "told": "the member was restarted after it had been removed from the cluster",
+    "why": "A removed member ID can never rejoin the cluster, so the peers reject the member.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
-    "says": "{who} was started though it had been removed: with its old data, or with --initial-cluster-state=new",
+    "says": "{who} was restarted after it had been removed, with its old data or with --initial-cluster-state=new",
     "cause": "removed"
   },
   "removed-data": {
-    "told": "its data directory was emptied or moved while it ran",
-    "why": "etcd looks into it every 30 s for files that it does not need any more, and ends when it is gone.",
+    "told": "the data directory was wiped or moved while etcd was running",
+    "why": "etcd scans its data directory every 30 s to purge old files, and exits if the directory is gone.",
     "remedy": "Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup (\"bench fix restore FILE\"). In a larger cluster: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
     "effect": "ends",
-    "says": "{who} ended: {told}",
+    "says": "{who} exited: {told}",
     "log": {
       "last-words": [
         "member/wal: no such file or directory",
@@ -2707,22 +2713,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "removed-while-away": {
-    "told": "it was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory",
-    "why": "Members never come back under the same ID. The others refuse it, and it ends.",
-    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "told": "the member was removed from the cluster, possibly while it was down, or was started with an old WAL directory",
+    "why": "A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
-    "says": "{who} was removed from the cluster, perhaps while it was away, or it was started with an old WAL directory; the others refuse it",
+    "says": "{who} is rejected by its peers: it was removed from the cluster, possibly while it was down, or was started with an old WAL directory",
     "cause": "removed"
   },
   "removed": {
-    "told": "it was removed from the cluster",
-    "why": "Members never come back under the same ID. The others refuse it, and it ends.",
-    "remedy": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "told": "the member was removed from the cluster",
+    "why": "A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
-    "check": "\"etcdctl member list\" on another member does not have its ID.",
+    "check": "\"etcdctl member list\" on another member does not show its ID.",
     "run": {
       "says": "{who} was removed from the cluster",
-      "remedy": "Find out who else changes this cluster."
+      "remedy": "Find out who else is changing the membership of this cluster."
     },
     "log": {
       "follows": [
@@ -2736,9 +2742,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "reverted-learners": {
-    "told": "it takes members for learners that were promoted: etcd 3.5.1 to 3.5.19 did not note that where 3.6 looks for it",
-    "why": "3.6 reads the members from its database, and 3.5 from another place. There the members are still learners, and more than 3.6 allows.",
-    "remedy": "Start the release again that it had before: its data are intact. Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.",
+    "told": "promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it",
+    "why": "etcd 3.6 reads the member list from the database, whereas 3.5 reads it from the v2 store. The database still lists these members as learners, and more of them than 3.6 allows.",
+    "remedy": "Start the previous version again: the data is intact. First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2748,17 +2754,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "revision-fall": {
-    "told": "its revision went back, as when it is restored from an older backup",
-    "why": "Clients that watched before get no events until the old revision is reached again, and keep old data in their caches, as those of Kubernetes do.",
-    "remedy": "Restart the clients that ran before the restore: in Kubernetes the API servers, then controllers, schedulers and kubelets. Next time restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later): it tells them to read everything again.",
+    "told": "the revision went backward, as it does after a restore from an older backup",
+    "why": "Existing watchers receive no events until the old revision is reached again, so clients such as Kubernetes keep stale data in their caches.",
+    "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "effect": "wrong-data"
   },
   "scarce-memory": {
-    "told": "its machine had no memory left",
-    "why": "The kernel ends the program that frees the most, and that may be etcd.",
-    "remedy": "Give etcd more memory, or find out who else uses it.",
+    "told": "the host ran out of memory",
+    "why": "The OOM killer picks the process that uses the most memory, which may be etcd.",
+    "remedy": "Give etcd more memory, or find out what else uses the host's memory.",
     "effect": "later",
-    "says": "{who} had no memory left, and the kernel looked for a program to kill",
+    "check": "\"journalctl -k\" on that host shows \"invoked oom-killer\" at that time.",
+    "says": "{who} ran out of memory, which invoked the OOM killer",
     "cause": "no-memory",
     "log": {
       "outside": [
@@ -2767,11 +2774,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "set-twice": {
-    "told": "a setting is given twice, as a flag and as the variable {what}",
-    "why": "etcd takes no setting from both, even if they are equal.",
-    "remedy": "Take out one of the two, and start it again. \"bench check --config FILE\" finds all that are set twice.",
+    "told": "an option is set both as a flag and as the environment variable {what}",
+    "why": "etcd rejects an option that is set both ways, even if the values are equal.",
+    "remedy": "Remove either the flag or the variable, and start etcd again. \"bench check --config FILE\" lists all options that are set twice.",
     "effect": "does-not-start",
-    "check": "\"systemctl cat etcd\" shows the flags, and Environment= or the file behind EnvironmentFile= the variables.",
+    "check": "\"systemctl cat etcd\" shows the flags. The variables are in Environment=, or in the file that EnvironmentFile= points to.",
     "log": {
       "last-words": [
         "conflicting environment variable \"{what}\" is shadowed by corresponding command-line flag (either unset environment variable or disable flag)",
@@ -2781,9 +2788,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "settings": {
-    "told": "it does not take its settings",
-    "why": "It checks all flags, variables and its configuration file before it starts.",
-    "remedy": "Correct what it names. \"bench check --config FILE\" explains it.",
+    "told": "the configuration is invalid",
+    "why": "etcd validates its flags, environment variables and configuration file at startup.",
+    "remedy": "Correct the option in the error message. \"bench check --config FILE\" explains the problem.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -2832,11 +2839,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "short-log": {
-    "told": "its write-ahead log in member/wal ends before the last write that it had confirmed, as a power cut or a full disk leaves it",
-    "why": "It notes which writes are confirmed, and finds that some of them are not in its log.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "the WAL in member/wal is truncated before the last acknowledged write, typically after a power loss or a full disk",
+    "why": "etcd records its commit index, and found that some committed entries are missing from the WAL.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
-    "says": "{who} could not read its own data: {told}",
+    "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
     "log": {
       "last-words": [
@@ -2846,27 +2853,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "silent": {
-    "told": "it fell silent",
-    "why": "The others lost it, and its own log has ended.",
-    "remedy": "See whether its process runs. If not, the journal of the machine says who killed it; if it does, look at the network and the disk.",
+    "told": "the member stopped logging and responding",
+    "why": "The peers lost contact with the member, and its own log ends. It may have been killed, paused or partitioned.",
+    "remedy": "Check whether the process is running. If not, check the system journal for what killed it. If it is, check the network and the disk.",
     "effect": "ends",
-    "says": "{who} fell silent (killed, halted or cut off)",
+    "says": "{who} stopped logging and responding",
     "cause": "killed"
   },
   "slow-commits": {
-    "told": "its disk is slow to commit its database",
-    "why": "Reads and writes of that member wait while it commits.",
-    "remedy": "Put the data on a faster disk that nothing else writes to.",
+    "told": "backend commits to disk are slow",
+    "why": "Reads and writes on that member wait during a backend commit.",
+    "remedy": "Move the data directory to a faster, dedicated disk.",
     "effect": "slow",
-    "check": "\"bench check\" on that machine measures its disk."
+    "check": "\"bench check\" on that host measures the disk."
   },
   "slow-disk": {
-    "told": "its disk is slow to sync what etcd writes",
-    "why": "Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.",
+    "told": "WAL fsyncs to disk are slow",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
     "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "effect": "slow",
-    "check": "\"bench check\" on that machine measures its disk.",
-    "says": "the disk of {who} needed up to {time} for a sync",
+    "check": "\"bench check\" on that host measures the disk.",
+    "says": "the disk of {who} took up to {time} for a WAL fsync",
     "procedure": {
       "title": "Move the WAL of an existing member to a dedicated disk",
       "steps": [
@@ -2899,11 +2906,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "slow-requests": {
-    "told": "requests took long",
-    "why": "The disk, the network, a busy machine or a large answer delays them.",
-    "remedy": "Look at the logs of all members for the same time. Most often it is a slow disk (\"bench check\" on that machine tries it), too little CPU, or a network that loses packets; \"bench check --endpoints ...\" tells them apart.",
+    "told": "requests were slow",
+    "why": "Possible causes are a slow disk, a slow network, CPU starvation and large responses.",
+    "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "requests at {who} took up to {time}, and these logs do not say why",
+    "says": "requests on {who} took up to {time}; these logs do not show why",
     "log": {
       "tells": [
         "timed out waiting for read index response (local node might have slow network)",
@@ -2928,23 +2935,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "slow-watcher": {
-    "told": "a client does not read its watches, or not fast enough",
-    "why": "Its cache is behind, and etcd keeps the events for it in memory. After the next compaction it has to list all keys again.",
-    "remedy": "Find the client: \"bench check --endpoints local --traffic\" on the machine of that member names it. Restart it. If it falls behind again, give it more CPU or a faster network, or let it watch less.",
+    "told": "a client consumes its watch events too slowly, or not at all",
+    "why": "The client's cache is stale, and etcd buffers its events in memory. After the next compaction, the client must list all keys again.",
+    "remedy": "Identify the client with \"bench check --endpoints local --traffic\" on that member's host, and restart it. If it falls behind again, give it more CPU or a faster network, or have it watch fewer keys.",
     "effect": "slow",
-    "check": "The metrics etcd_debugging_mvcc_slow_watcher_total and etcd_debugging_mvcc_pending_events_total of one member stay above 0."
+    "check": "The metrics etcd_debugging_mvcc_slow_watcher_total and etcd_debugging_mvcc_pending_events_total stay above 0 on one member."
   },
   "small-quota": {
-    "told": "a member has a smaller quota than the others, and is full before them",
-    "why": "etcd refuses every put in the cluster as soon as one member has reached its own quota.",
-    "remedy": "Restart that member with the --quota-backend-bytes of the others. Then disarm the alarm, if it is raised.",
+    "told": "one member has a smaller quota than the others, and reaches it first",
+    "why": "As soon as one member reaches its own quota, the whole cluster rejects every put.",
+    "remedy": "Restart that member with the same --quota-backend-bytes as the others. Then disarm the alarm, if it is raised.",
     "effect": "no-writes",
-    "check": "Compare the metric etcd_server_quota_backend_bytes of the members."
+    "check": "Compare the metric etcd_server_quota_backend_bytes across the members."
   },
   "snapshot-not-sent": {
-    "told": "a member that was far behind did not get the database from it",
-    "why": "The connection broke, or the other member had no room for it. The leader tries again.",
-    "remedy": "Look at the log of that member, at the room on its disk (it needs twice the size of the database), and at the network between the two. A large database needs minutes: watches and backups can wait until then.",
+    "told": "a snapshot transfer to a lagging member failed",
+    "why": "The connection was lost, or the receiving member ran out of disk space. The leader retries.",
+    "remedy": "Check the log of the receiving member, its free disk space (it needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.",
     "effect": "away",
     "log": {
       "tells": [
@@ -2959,11 +2966,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "snapshot-without-database": {
-    "told": "a snapshot in member/snap has no database file beside it, as a power cut or a crash leaves it",
-    "why": "A snapshot of the log and the database belong together. etcd was ended between the two.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "a Raft snapshot in member/snap has no matching database file, typically after a power loss or a crash",
+    "why": "A Raft snapshot needs its matching database. etcd was interrupted after it had saved only one of the two.",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
-    "says": "{who} could not read its own data: {told}",
+    "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
     "log": {
       "follows": [
@@ -2978,48 +2985,49 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "standstill-in-sync": {
-    "told": "it stood still in a sync, because its disk did not answer, or it was paused",
-    "why": "A disk that is slow is so more than once. A single long sync may as well be a process that did not run.",
-    "remedy": "Look for a snapshot or a migration of its virtual machine at that time, and for programs that used all of its CPU. \"bench check\" on that machine tries its disk.",
+    "told": "a single WAL fsync stalled",
+    "why": "Either the disk stalled, or the process or its VM was paused. A slow disk would normally cause more than one slow fsync.",
+    "remedy": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU. Run \"bench check\" on that host to test the disk.",
     "effect": "no-writes",
-    "says": "{who} stood still for {time} in a sync: its disk did not answer, or it was paused",
+    "says": "{who} stalled for {time} in a single WAL fsync",
     "cause": "standstill"
   },
   "standstill": {
-    "told": "it stood still, because it was paused, or got no CPU",
-    "why": "A virtual machine stands still while it is copied or moved.",
-    "remedy": "Look for a snapshot or a migration of its virtual machine at that time, and for programs that used all of its CPU.",
+    "told": "etcd stalled, because it was paused or starved of CPU",
+    "why": "A VM is paused during a snapshot or a live migration.",
+    "remedy": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.",
     "effect": "no-writes",
-    "says": "{who} stood still for {time}: it was paused, or got no CPU"
+    "check": "\"journalctl --since TIME\" on that host shows whether other services have the same gap in their logs, which means that the whole host was paused.",
+    "says": "{who} stalled for {time}: it was paused or starved of CPU"
   },
   "stopped-once": {
-    "told": "something outside stopped it",
-    "why": "Somebody asked it to stop, a probe of Kubernetes failed, or systemd gave up its start.",
-    "remedy": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",
+    "told": "etcd was stopped by an external signal",
+    "why": "An operator stopped etcd, a Kubernetes probe failed, or the systemd start timeout expired.",
+    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
     "effect": "later",
-    "says": "something outside stopped {who} {time} after its start: that is no fault of etcd, and if it happens after each start, most likely a probe fails",
+    "says": "{who} was stopped by an external signal {time} after startup; etcd itself did not fail, and if this happens after every start, the likely cause is a failing probe",
     "cause": "stopped"
   },
   "stopped-server": {
-    "told": "the member that was asked is being stopped",
-    "why": "It closes its connections in order. A client with all members in its endpoints goes on at another one.",
-    "remedy": "Give the client all members in --endpoints. If nobody stopped it, \"bench check --log\" says why it ended.",
+    "told": "the member that received the request is shutting down",
+    "why": "The member closes its connections gracefully. A client with all members in its endpoints fails over to another one.",
+    "remedy": "List all members in the client's --endpoints. If the shutdown was not intended, \"bench check --log\" shows why the member stopped.",
     "effect": "none",
     "error": [
       "etcdserver: server stopped"
     ]
   },
   "stopped": {
-    "told": "something outside stops it again and again",
-    "why": "A probe of Kubernetes, or systemd, ends what is not ready in time.",
-    "remedy": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",
+    "told": "etcd is repeatedly stopped by an external signal",
+    "why": "Kubernetes probes and systemd stop a process that does not become ready in time.",
+    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
     "effect": "ends",
-    "says": "something outside stopped {who} {time} after each of {count} starts, most likely a probe that failed: etcd did what it was asked, and had no fault of its own"
+    "says": "{who} was stopped by an external signal {time} after each of {count} starts, most likely because of a failing probe; etcd itself did not fail"
   },
   "stored-members": {
-    "told": "its database has other members than its log, which an upgrade to 3.6 would take over",
-    "why": "Releases before 3.5.26 did not always write changes of the members to both.",
-    "remedy": "Run the newest 3.5 before any upgrade to 3.6, and wait for its next snapshot of the log. \"bench check --endpoints ...\" compares the two lists.",
+    "told": "the member list in the database differs from the one in the Raft log, and an upgrade to 3.6 would use the one in the database",
+    "why": "Versions before 3.5.26 did not always write membership changes to both places.",
+    "remedy": "Before upgrading to 3.6, run the latest 3.5 and wait for its next Raft snapshot. \"bench check --endpoints ...\" compares the two lists.",
     "effect": "later",
     "log": {
       "tells": [
@@ -3029,44 +3037,44 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "stuck-reads": {
-    "told": "reads waited for an answer of the leader",
-    "why": "A linearizable read asks the leader whether what it has is the newest.",
-    "remedy": "Look at the logs of all members for the same time. Most often it is a slow disk (\"bench check\" on that machine tries it), too little CPU, or a network that loses packets; \"bench check --endpoints ...\" tells them apart.",
+    "told": "linearizable reads were stuck waiting for the leader",
+    "why": "A linearizable read must first confirm with the leader that the member's data is current (ReadIndex).",
+    "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "requests at {who} waited for an answer of the leader, and these logs do not say why",
+    "says": "reads on {who} were stuck waiting for the leader; these logs do not show why",
     "cause": "slow-requests"
   },
   "talos-spec": {
-    "told": "Talos has not started etcd yet: it does not know with which address",
-    "why": "Talos makes the settings of etcd of the name and the addresses of the machine. Without an address that fits cluster.etcd.advertisedSubnets it has none.",
-    "remedy": "Give the machine an address in cluster.etcd.advertisedSubnets, or correct that setting. \"talosctl get addresses\" lists what it has.",
+    "told": "Talos has not started etcd, because it has no address to advertise",
+    "why": "Talos derives the etcd configuration from the hostname and addresses of the node. It needs an address within cluster.etcd.advertisedSubnets.",
+    "remedy": "Give the node an address within cluster.etcd.advertisedSubnets, or correct that setting. \"talosctl get addresses\" lists its current addresses.",
     "effect": "does-not-start",
-    "check": "\"talosctl get addresses\" has no address in these subnets, or \"talosctl get etcdspec\" is empty.",
+    "check": "\"talosctl get addresses\" shows no address in these subnets, or \"talosctl get etcdspec\" is empty.",
     "error": [
       "service[etcd](Waiting): Waiting for etcd spec"
     ]
   },
   "thin-margin": {
-    "told": "writes stop when one more member fails",
-    "why": "Every write needs a majority of the voters. Those that are down or never started count too.",
-    "remedy": "Bring back the members that are away. Run three or five members.",
+    "told": "the cluster loses quorum if one more member fails",
+    "why": "Every write needs a majority of the voting members, including those that are down or were never started.",
+    "remedy": "Bring back the members that are down. Run three or five members.",
     "effect": "later"
   },
   "timed-out-requests": {
-    "told": "requests found no majority in time",
-    "why": "A write counts when more than half of the members have it on their disks. The leader was lost meanwhile, or they were too slow.",
-    "remedy": "Look at the logs of all members for the same time. Most often it is a slow disk (\"bench check\" on that machine tries it), too little CPU, or a network that loses packets; \"bench check --endpoints ...\" tells them apart.",
+    "told": "requests timed out before a quorum committed them",
+    "why": "A write commits once a majority of the members has it on disk. It times out if the leader is lost in the meantime, or if the members are too slow.",
+    "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "requests at {who} found no majority in time, and these logs do not say why",
+    "says": "requests on {who} timed out before a quorum committed them; these logs do not show why",
     "cause": "slow-requests",
     "error": [
       "etcdserver: request timed out"
     ]
   },
   "tls-ignored": {
-    "told": "it speaks plain HTTP at one of its addresses, though it has a certificate",
-    "why": "etcd uses certificates only for addresses that begin with https://.",
-    "remedy": "If nobody may read along, write https:// in --listen-client-urls or --listen-peer-urls, and in the URLs that it advertises. For peers change one member after the other, with \"etcdctl member update\".",
+    "told": "etcd serves plain HTTP on one of its URLs, although a certificate is configured",
+    "why": "etcd uses TLS only for URLs that begin with https://.",
+    "remedy": "To encrypt the traffic, use https:// in --listen-client-urls or --listen-peer-urls, and in the advertised URLs. Change peer URLs one member at a time, with \"etcdctl member update\".",
     "effect": "later",
     "log": {
       "tells": [
@@ -3083,49 +3091,49 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "tls-to-plain": {
-    "told": "a client speaks TLS to a port without it",
-    "why": "The client has a URL with https, and this etcd was started with http there.",
-    "remedy": "Write http:// in the client's endpoints, or better, give etcd a certificate (--cert-file, --key-file) and an https URL.",
+    "told": "a client uses TLS on a plain HTTP port",
+    "why": "The client has an https:// URL, but etcd listens there with http://.",
+    "remedy": "Use http:// in the client's endpoints or, better, give etcd a certificate (--cert-file, --key-file) and an https:// URL.",
     "effect": "away",
     "error": [
       "authentication handshake failed: tls: first record does not look like a TLS handshake"
     ]
   },
   "too-many-learners": {
-    "told": "the cluster has a learner already, and takes no second one",
-    "why": "Each learner is sent the whole database. One is the limit without --max-learners (3.6).",
-    "remedy": "Wait until the one that is there has all data, and repeat it: kubeadm, k3s and Talos promote it by themselves. If it stays a learner, promote it (\"etcdctl member promote\"), or remove it if it is gone for good.",
+    "told": "the cluster already has a learner, and does not accept another",
+    "why": "The leader sends the entire database to each learner. The limit is one learner, unless --max-learners (3.6) raises it.",
+    "remedy": "Wait until the existing learner has caught up, and retry: kubeadm, k3s and Talos promote it automatically. If it remains a learner, promote it (\"etcdctl member promote\"), or remove it if it is permanently gone.",
     "effect": "none",
     "error": [
       "etcdserver: too many learner members in cluster"
     ]
   },
   "too-many-operations": {
-    "told": "a transaction has more operations than allowed",
-    "why": "etcd takes 128 in one transaction without --max-txn-ops.",
-    "remedy": "Split it into several, or raise --max-txn-ops on all members.",
+    "told": "a transaction has too many operations",
+    "why": "By default, etcd allows 128 operations per transaction (--max-txn-ops).",
+    "remedy": "Split the transaction, or raise --max-txn-ops on all members.",
     "effect": "none",
     "error": [
       "too many operations in txn request"
     ]
   },
   "too-many-requests": {
-    "told": "it refused requests, because it has too many that it has not carried out yet",
-    "why": "More than 5,000 writes are confirmed and wait. Its disk or its CPU is too slow for the load.",
-    "remedy": "Look with \"bench check --endpoints ...\" at what limits it, and with --traffic at who writes so much.",
+    "told": "etcd rejected requests because its apply backlog is too large",
+    "why": "More than 5,000 committed entries are waiting to be applied. The disk or the CPU is too slow for the load.",
+    "remedy": "Run \"bench check --endpoints ...\" to find the bottleneck, and add --traffic to find the heaviest writers.",
     "effect": "no-writes",
     "error": [
       "etcdserver: too many requests"
     ],
     "run": {
-      "says": "more than 5,000 requests waited to be applied, and the server refused others",
-      "remedy": "Lower the rate or --clients. A slow backend commit lets requests wait."
+      "says": "more than 5,000 requests were waiting to be applied, and the server rejected new ones",
+      "remedy": "Lower the rate or --clients. Slow backend commits make requests queue up."
     }
   },
   "unequal-clusters": {
-    "told": "it is in another cluster than the others",
-    "why": "It was started as a new cluster once, or with the data of another one. Each cluster has an ID, and members talk only to those with the same.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "told": "the member has a different cluster ID than its peers",
+    "why": "The member was once bootstrapped as a new cluster, or started with the data of another cluster. Members communicate only with peers that have the same cluster ID.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -3144,24 +3152,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "unequal-data": {
     "told": "two members have different data",
-    "why": "etcd compares the members now and then, and raises the alarm CORRUPT. Until 3.5 it names whoever differs from the leader, which may be the only one that is right.",
+    "why": "etcd periodically compares the members' hashes, and raises the CORRUPT alarm on a mismatch. Up to 3.5, the alarm names any member that differs from the leader, even if that member is the only correct one.",
     "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "effect": "wrong-data",
-    "check": "\"etcdctl endpoint hashkv --cluster -w table\" has different hashes for the same revision.",
-    "says": "{who} had different data, and these logs do not say which are right",
+    "check": "\"etcdctl endpoint hashkv --cluster -w table\" shows different hashes for the same revision.",
+    "says": "{who} had different data; these logs do not show which copy is correct",
     "cause": "broken-data",
     "error": [
       "etcdserver: corrupt cluster"
     ],
     "run": {
-      "says": "the members hold different data (alarm CORRUPT), and take no more writes",
+      "says": "the members have different data (CORRUPT alarm), and the cluster rejects writes",
       "remedy": "Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one."
     }
   },
   "unequal-files": {
-    "told": "its write-ahead log in member/wal and its database in member/snap are of different moments",
-    "why": "One of them was copied, restored or emptied without the other, or a crash cost one its last writes.",
-    "remedy": "If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "the WAL in member/wal and the database in member/snap are from different points in time",
+    "why": "One of them was copied, restored or wiped without the other, or lost its last writes in a crash.",
+    "remedy": "If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -3194,9 +3202,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unequal-releases": {
-    "told": "members of releases that do not work together call each other",
-    "why": "etcd works with the minor release before and after its own.",
-    "remedy": "Compare the releases with \"etcdctl endpoint status --cluster -w table\", and bring the odd member to the minor release of the others, one minor release at a time.",
+    "told": "members run incompatible etcd versions",
+    "why": "etcd is compatible only with the previous and the next minor version.",
+    "remedy": "Compare the versions with \"etcdctl endpoint status --cluster -w table\". Move the mismatched member to the minor version of the others, one minor version at a time.",
     "effect": "away",
     "log": {
       "tells": [
@@ -3218,17 +3226,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unequal-users": {
-    "told": "a member refuses a user whom the others let in",
-    "why": "Its keys for --auth-token=jwt are not those of the others, or it was added with a snapshot, after which early releases of 3.5 forget tokens or users.",
-    "remedy": "With --auth-token=jwt, give all members the same key pair. Without it, restart that member, and update etcd.",
+    "told": "one member rejects a user that the other members accept",
+    "why": "The member's keys for --auth-token=jwt differ from those of its peers, or it joined through a snapshot, after which early 3.5 versions lose tokens or users.",
+    "remedy": "With --auth-token=jwt, give all members the same key pair. Otherwise, restart that member, and upgrade etcd.",
     "effect": "away"
   },
   "unfit-file-system": {
-    "told": "the file system of its data directory cannot lock a file, or map one into memory",
-    "why": "etcd does both with its database. Shared folders of virtual machines and some network file systems refuse that. The data are not damaged by it.",
-    "remedy": "Put the data directory on a local disk or a block volume. If it has data already, copy them there while etcd is stopped, and remove nothing.",
+    "told": "the file system of the data directory does not support file locks or mmap",
+    "why": "etcd locks and memory-maps its database file. VM shared folders and some network file systems do not allow that. The error does not corrupt the data.",
+    "remedy": "Put the data directory on a local disk or a block volume. If it already contains data, copy the data while etcd is stopped, and delete nothing.",
     "effect": "does-not-start",
-    "check": "\"findmnt -T DATA-DIR\" shows the kind of file system: nfs, cifs, vboxsf, 9p or fuse.",
+    "check": "\"findmnt -T DATA-DIR\" shows the file system type: nfs, cifs, vboxsf, 9p or fuse.",
     "log": {
       "last-words": [
         "no locks available",
@@ -3248,21 +3256,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unknown-end": {
-    "told": "it ended by itself",
-    "why": "Its last words name something that it cannot go on with.",
-    "remedy": "Correct what it names, and start it again.",
+    "told": "etcd exited with a fatal error",
+    "why": "bench does not recognize this error. The error text says what etcd could not recover from.",
+    "remedy": "Fix the problem in the error message, and start etcd again.",
     "effect": "ends",
-    "says": "{who} ended by itself",
+    "says": "{who} exited with a fatal error",
     "cause": "start",
     "run": {
-      "says": "{who} ended by itself",
-      "remedy": "Correct what the server names, and repeat."
+      "says": "{who} exited unexpectedly",
+      "remedy": "Fix the problem that the server reports, and repeat the run."
     }
   },
   "unknown-flag": {
-    "told": "this release does not have the flag {what}",
-    "why": "Each release drops some flags of the one before.",
-    "remedy": "Take it out of the settings. \"bench check --config FILE\" names all that this release does not take.",
+    "told": "this etcd version does not have the flag {what}",
+    "why": "Each minor version removes some flags.",
+    "remedy": "Remove the flag from the configuration. \"bench check --config FILE\" lists all flags that this version rejects.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -3274,11 +3282,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unknown-name": {
-    "told": "DNS does not know the name {what}",
-    "why": "It looks up the names in its settings before it starts.",
-    "remedy": "Look it up on that machine with \"getent hosts\". In Kubernetes, the service of the members needs publishNotReadyAddresses.",
+    "told": "the hostname {what} does not resolve in DNS",
+    "why": "etcd resolves the hostnames in its configuration at startup.",
+    "remedy": "Resolve the hostname on that host with \"getent hosts\". In Kubernetes, set publishNotReadyAddresses on the members' Service.",
     "effect": "does-not-start",
-    "check": "\"getent hosts NAME\" on that machine finds nothing.",
+    "check": "\"getent hosts NAME\" on that host returns nothing.",
     "log": {
       "follows": [
         "failed to parse URL Host while resolving URL",
@@ -3299,9 +3307,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unopened-database": {
-    "told": "it could not open its database file member/snap/db",
-    "why": "The error behind these words says why. By themselves they are no sign of damage.",
-    "remedy": "Look at the error, and at the owner, the rights and the file system of that file. Empty nothing. \"bench check --backup DATA-DIR/member/snap/db\" says whether the file is whole.",
+    "told": "etcd could not open the database file member/snap/db",
+    "why": "The accompanying error gives the reason. This message alone does not indicate corruption.",
+    "remedy": "Read the error, and check the owner, the permissions and the file system of that file. Delete nothing. \"bench check --backup DATA-DIR/member/snap/db\" verifies that the file is intact.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -3312,17 +3320,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unreached-peer": {
-    "told": "another member stood still, or the network was cut",
-    "why": "Nothing came from it any more, though the connection was there.",
-    "remedy": "Look at the log of that member for the same time.",
+    "told": "a peer stalled, or the network was partitioned",
+    "why": "The connection stayed open, but the peer stopped sending.",
+    "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
-    "says": "{who} could not be reached: it stood still, or the network was cut",
+    "says": "{who} became unreachable: it stalled, or the network was partitioned",
     "cause": "cut-off"
   },
   "unreadable-entry": {
-    "told": "it cannot read an entry of its write-ahead log: another release wrote it, or it is damaged",
-    "why": "An upgrade over two minor releases in a short time leaves entries that the new release does not know.",
-    "remedy": "If etcd was just upgraded, start the previous version again. Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other. Otherwise the WAL is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "etcd cannot decode a WAL entry: another version wrote it, or it is corrupt",
+    "why": "Upgrading through two minor versions in quick succession leaves entries that the new version does not understand.",
+    "remedy": "If etcd was just upgraded, start the previous version again. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag. Otherwise the WAL is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -3339,9 +3347,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "unreadable-members": {
-    "told": "it cannot read its stored list of members",
-    "why": "It needs the list to know whom to call.",
-    "remedy": "In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "told": "etcd cannot read its stored member list",
+    "why": "etcd needs the member list to connect to its peers.",
+    "remedy": "In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -3352,15 +3360,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "upgrade-left": {
-    "told": "its members run different releases",
-    "why": "An upgrade goes on, or was not finished. The cluster offers only what the oldest member has.",
+    "told": "the members run different etcd versions",
+    "why": "An upgrade is in progress or was not finished. The cluster offers only the features of its oldest member.",
     "remedy": "Finish the upgrade.",
     "effect": "later"
   },
   "url-not-listed": {
-    "told": "its --initial-advertise-peer-urls are not those that --initial-cluster has for it",
-    "why": "The others would call it at another address than the one that it tells them.",
-    "remedy": "Write the same URLs in both, with the same scheme and port. Names must resolve to the same addresses.",
+    "told": "--initial-advertise-peer-urls does not match this member's entry in --initial-cluster",
+    "why": "The peers would connect to a different address than the one that the member advertises.",
+    "remedy": "Use the same URLs in both flags, with the same scheme and port. Hostnames must resolve to the same addresses.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -3380,8 +3388,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "wal-mount": {
-    "told": "its --wal-dir {what} is a mount point, which etcd cannot replace",
-    "why": "At its first start it makes the folder beside it, as NAME.tmp, and renames that.",
+    "told": "the --wal-dir {what} is a mount point, which etcd cannot replace",
+    "why": "On its first start, etcd creates the WAL in a sibling directory, NAME.tmp, and then renames that directory.",
     "remedy": "Set --wal-dir to a subdirectory of the mount point: /mnt/wal/etcd instead of /mnt/wal. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "effect": "does-not-start",
     "check": "\"findmnt DIRECTORY\" shows that a file system is mounted there.",
@@ -3403,23 +3411,23 @@ export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'r
   "restore": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
   "restore-if-intact": "Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
   "restore-backup": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Its database is unusable, so restore your latest backup: \"bench fix restore FILE\".",
-  "replace-if-quorum": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup.",
-  "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
-  "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is lost for good, give \"bench fix restore\" a copy of each data directory, or a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
-  "join": "To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+  "replace-if-quorum": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup.",
+  "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+  "join": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
   "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
   "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop their writer. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
   "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run \"bench check --endpoints ...\" for the next step.",
   "move-wal": "Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
-  "bridge": "Upgrade each member of 3.5 to 3.5.26 or a later 3.5 first, and restart each once more. Wait until all are healthy, and then go on to 3.6.",
-  "raft-snapshot": "Let each member write a raft snapshot before the upgrade: restart it with --snapshot-count=1, and again without that, one member after the other.",
-  "outside": "Look at what asked: \"kubectl describe pod\" names a probe that failed, and \"journalctl -u etcd\" a start that systemd gave up (TimeoutStartSec=). Compare the address, port and certificates of the probe with those of etcd, and give it more time.",
-  "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To bring it back, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop it, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
-  "find-caller": "Find that caller by its address: it may be a client, a probe or a member.",
-  "look-at-certificates": "\"bench check --endpoints ...\" looks at all of them.",
-  "look-for-pause": "Look for a snapshot or a migration of its virtual machine at that time, and for programs that used all of its CPU.",
-  "fewer-connections": "Find who keeps so many connections (ss -tnp on that machine): a client needs one, and closes it when it ends. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart one member after the other.",
-  "find-slowness": "Look at the logs of all members for the same time. Most often it is a slow disk (\"bench check\" on that machine tries it), too little CPU, or a network that loses packets; \"bench check --endpoints ...\" tells them apart."
+  "bridge": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.",
+  "raft-snapshot": "Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
+  "outside": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
+  "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+  "find-caller": "Identify the caller by its address: it may be a client, a probe or a peer.",
+  "look-at-certificates": "\"bench check --endpoints ...\" checks the certificates of all members.",
+  "look-for-pause": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.",
+  "fewer-connections": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
+  "find-slowness": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk."
 };
 
 /** Warnings and errors of a healthy etcd. */

@@ -30,7 +30,7 @@ const incidents: readonly Incident[] = [
       process.kill(leader.pid, 'SIGSTOP');
       await sleep(3_000);
       process.kill(leader.pid, 'SIGCONT');
-      return new RegExp(`^At [\\d:]+ ${leader.name}, the leader, stood still for [2-5]`);
+      return new RegExp(`^At [\\d:]+ ${leader.name}, the leader, stalled for [2-5]`);
     },
   },
   {
@@ -41,7 +41,7 @@ const incidents: readonly Incident[] = [
       ended.push(follower!);
       await sleep(1_000);
       await cluster.restart(follower!);
-      return new RegExp(`^At [\\d:]+ ${follower!.name} was killed, or its machine stopped, and started again`);
+      return new RegExp(`^At [\\d:]+ ${follower!.name} was killed, or its host went down, and restarted`);
     },
   },
   {
@@ -53,9 +53,7 @@ const incidents: readonly Incident[] = [
       rmSync(follower!.dataDir, { recursive: true });
       const failed = await follower!.restart().catch((thrown: unknown) => String(thrown));
       expect(failed).toContain('already been bootstrapped');
-      return new RegExp(
-        `^At [\\d:]+ ${follower!.name} fell silent \\(killed, halted or cut off\\), and did not come back`,
-      );
+      return new RegExp(`^At [\\d:]+ ${follower!.name} stopped logging and responding, and did not come back`);
     },
   },
   {
@@ -68,10 +66,10 @@ const incidents: readonly Incident[] = [
       } catch (thrown) {
         expect(String(thrown)).toContain('database space exceeded');
       }
-      return Promise.resolve(/^At [\d:]+ the database was as large as its quota allows/);
+      return Promise.resolve(/^At [\d:]+ the database reached its quota/);
     },
   },
-  { what: 'nothing is wrong', run: () => Promise.resolve(/^Nothing was wrong/) },
+  { what: 'nothing is wrong', run: () => Promise.resolve(/^No problems found/) },
 ];
 
 it.concurrent.each(incidents)('$what', async ({ run, args = [] }) => {

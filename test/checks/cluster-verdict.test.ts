@@ -73,7 +73,7 @@ describe('on the way from 3.5 to 3.6', () => {
   it('an upgrade that was begun too early goes on over a newer 3.5', () => {
     const remedyOf = (evidence: ClusterEvidence): string =>
       judgeCluster(evidence).findings.find(({ id }) => id === 'membership')!.remedy!;
-    expect(remedyOf(of('3.5.17', '3.6.4'))).toMatch(/^Upgrade each member of 3\.5 to 3\.5\.26/);
+    expect(remedyOf(of('3.5.17', '3.6.4'))).toMatch(/^First upgrade every 3\.5 member to 3\.5\.26/);
     expect(remedyOf(of('3.5.30', '3.6.4'))).toBe('Finish the upgrade.');
   });
 });

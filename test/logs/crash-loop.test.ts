@@ -59,5 +59,5 @@ it('is judged and printed with more events than a function takes arguments', () 
     return { ...sync, fromMs: atMs, toMs: atMs };
   });
   const answer = judgeLogs({ ...story, members: [{ ...first!, entries }] });
-  expect(renderAnswer(answer, { width: 1_000, all: false })).toContain('the disk of m0 needed up to 1.2 s for a sync');
+  expect(renderAnswer(answer, { width: 1_000, all: false })).toMatch(/disk of m0 .* 1\.2 s/);
 });

@@ -218,14 +218,12 @@ it('a first line about the environment belongs to the next process', () => {
     const head = /^(.*"caller":)"etcdmain[^"]*","msg":"Running: "/.exec(line)?.[1];
     return head === undefined ? line : `${head}"flags/flag.go:113",${used}\n${line}`;
   });
-  expect(verdict.answer).toMatch(
-    /^At 15:22:02 m1 was killed, or its machine stopped, and started again 5\.\d+ s later\.$/,
-  );
+  expect(verdict.answer).toMatch(/^At 15:22:02 m1 was killed.* restarted 5\.\d+ s later\.$/);
 });
 
 it('tells a crash by its first words', () => {
   expect(judged('3.6 upgrade-refused').answer).toMatch(
-    /m2 ended: its log has a request of the API v2, .*\(detected disallowed v2 WAL for stage --v2-deprecation=write-only\), and did not come back\.$/,
+    /m2 exited: .*v2 API request.*\(detected disallowed v2 WAL for stage --v2-deprecation=write-only\), and did not come back\.$/,
   );
 });
 
@@ -241,9 +239,7 @@ describe('the log of one member alone', () => {
     const reader = new LogStoryReader();
     const take = reader.file('m1', savedMs);
     for (const line of recorded.get('3.6 kill-follower')!.get('m1')!.split('\n')) take(line);
-    expect(toldOf(reader.story).answer).toMatch(
-      /m1 was killed, or its machine stopped, and started again at most 7\.\d+ s later\.$/,
-    );
+    expect(toldOf(reader.story).answer).toMatch(/m1 was killed.* restarted within 7\.\d+ s\.$/);
   });
 
   // A leader that is to stop hands over. The others do not see why.
@@ -275,7 +271,7 @@ describe('a full quota since 3.6, which logs no alarm', () => {
       .filter((line) => line !== '');
     for (const line of [...lines, later(timeOf(lines.at(-1)!)! + 3_600_000)]) take(line);
     const { answer, exitCode } = toldOf(reader.story);
-    expect(answer).toMatch(/^At 18:48:50 .* refused; this release does not log whether they still are\.$/);
+    expect(answer).toMatch(/^At 18:48:50 .* does not log whether the alarm is still raised/);
     expect(exitCode).toBe(1);
   });
 
@@ -300,9 +296,7 @@ it('clocks and zones that differ change nothing', () => {
   };
   const verdict = judged('3.5 kill-leader', shift);
   expect(found(verdict)).toBe('killed m0');
-  expect(verdict.answer).toMatch(
-    /^At 15:21:15 m0, the leader, was killed, or its machine stopped, and started again 5\.\d+ s later; writes stopped/,
-  );
+  expect(verdict.answer).toMatch(/^At 15:21:15 m0, the leader, was killed.* restarted 5\.\d+ s later; writes stopped/);
 });
 
 it('a single member tells what it saw of the others', () => {
@@ -310,7 +304,7 @@ it('a single member tells what it saw of the others', () => {
   const take = reader.file('m1', savedMs);
   for (const line of recorded.get('3.4 kill-leader')!.get('m1')!.split('\n')) take(line);
   expect(toldOf(reader.story).answer).toMatch(
-    /^At 15:31:32 member [0-9a-f]+, the leader, was killed, or crashed, and was back/,
+    /^At 15:31:32 member [0-9a-f]+, the leader, was killed or crashed, and was back/,
   );
 });
 
@@ -359,5 +353,5 @@ it('names the keys of a slow request, if it has some', () => {
     }),
   );
   const words = toldOf(reader.story).timeline.map((row) => row.words);
-  expect(words).toEqual(['a write took 1.9 s', 'a read below "/registry/pods" took 1.9 s']);
+  expect(words).toEqual(['slow write request took 1.9 s', 'slow read request under "/registry/pods" took 1.9 s']);
 });

@@ -16,22 +16,26 @@ it.each([
       `Write error: No space left on device position 131072, size 49152${fatal('failed to commit to the backend', 'No space left on device: Attempting to write page')}`,
       ...closing,
     ],
-    says: 'ended because its disk was full',
+    problem: 'disk-full',
+    says: 'exited',
   },
   {
     what: 'a disk that fails, before an orderly end',
     lines: [fatal('failed to write to the log', 'EIO: i/o error, fdatasync'), ...closing],
-    says: 'ended because its disk failed (EIO: i/o error, fdatasync)',
+    problem: 'disk-failed',
+    says: '(EIO: i/o error, fdatasync)',
   },
   {
     what: 'a crash of Go, which has no time',
     lines: ['fatal error: concurrent map writes', '', 'goroutine 71 [running]:'],
-    says: 'crashed (concurrent map writes)',
+    problem: 'crash',
+    says: '(concurrent map writes)',
   },
   {
     what: 'a panic that etcd has explained',
     lines: [fatal('failed to commit tx', 'input/output error'), 'panic: failed to commit tx'],
-    says: 'ended because its disk failed (input/output error)',
+    problem: 'disk-failed',
+    says: '(input/output error)',
   },
   {
     what: 'a heap without room',
@@ -39,22 +43,26 @@ it.each([
       '<--- Last few GCs --->',
       'FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory',
     ],
-    says: 'crashed: there was no memory left for it (Reached heap limit Allocation failed - JavaScript heap out of memory)',
+    problem: 'no-memory',
+    says: '(Reached heap limit Allocation failed - JavaScript heap out of memory)',
   },
   {
     what: 'a database that is shorter than it was',
     lines: ['unexpected fault address 0x7f31a61db000', 'fatal error: fault', '[signal SIGBUS: bus error code=0x2]'],
-    says: 'could not read its own data',
+    problem: 'damaged-database',
+    says: '(fatal error: fault)',
   },
   {
     what: 'a broken file system',
     lines: [fatal('failed to create WAL', 'structure needs cleaning')],
-    says: 'ended because its disk failed (structure needs cleaning)',
+    problem: 'disk-failed',
+    says: '(structure needs cleaning)',
   },
   {
     what: 'a log that has lost its end',
     lines: [line('panic', 1, 'd241f35f522492d6 state.commit 1852 is out of range [1821, 1850]')],
-    says: 'its write-ahead log in member/wal ends before the last write that it had confirmed',
+    problem: 'short-log',
+    says: 'state.commit 1852',
   },
   {
     what: 'a full disk, on which a snapshot found no room, before the process that goes on',
@@ -62,14 +70,17 @@ it.each([
       line('error', 1, 'failed to save incoming database snapshot', { error: 'write /d/x: no space left on device' }),
       line('info', 2, 'receiving database snapshot'),
     ],
-    says: 'had no room left on its disk, and could not save a snapshot',
+    problem: 'no-room',
+    says: 'snapshot',
   },
-  { what: 'an orderly end', lines: closing, says: 'Nothing was wrong' },
-])('$what', ({ lines, says }) => {
+  { what: 'an orderly end', lines: closing, problem: undefined, says: 'No problems found' },
+])('$what', ({ lines, problem, says }) => {
   const reader = new LogStoryReader();
   const take = reader.file('infra1', Date.UTC(2026, 11, 20, 19));
   for (const each of [start, ...lines]) take(each);
-  expect(toldOf(reader.story).answer).toContain(says);
+  const { answer, causes } = toldOf(reader.story);
+  expect(causes[0]?.trouble).toBe(problem);
+  expect(answer).toContain(says);
 });
 
 it('a crash of a program that is not etcd is passed over', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readLogs } from '../../src/collect/read-logs.ts';
-import { ways } from '../../src/troubles/table.gen.ts';
+import { type TroubleId, ways } from '../../src/troubles/table.gen.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-pasted-'));
@@ -16,33 +16,40 @@ async function judged(lines: readonly string[] | string | Buffer): Promise<LogDo
   return toldOf(await readLogs([path], () => {}));
 }
 
+/** `problem` is the first cause, or null for none. `facts` must appear in the answer. */
+type Case = [what: string, lines: readonly string[], problem: TroubleId | null, facts?: RegExp];
+
+async function expectProblem(...[, lines, problem, facts]: Case): Promise<void> {
+  const { answer, causes } = await judged(lines);
+  expect(causes[0]?.trouble ?? null, answer).toBe(problem);
+  if (facts !== undefined) expect(answer).toMatch(facts);
+}
+
 const fatal = (error: string, msg = 'discovery failed'): string =>
   JSON.stringify({ level: 'fatal', ts: '2025-03-04T10:00:01.000Z', caller: 'etcdmain/etcd.go:204', msg, error });
 
-describe('says in plain words why etcd did not start', () => {
-  it.each([
-    ['listen tcp 10.0.0.5:2380: bind: address already in use', /another program has the port 10\.0\.0\.5:2380/],
-    ['listen tcp 10.0.0.5:2380: bind: cannot assign requested address', /does not have the address 10\.0\.0\.5:2380/],
-    [
-      'couldn\'t find local name "infra1" in the initial cluster configuration',
-      /--name infra1 is not in --initial-cluster/,
-    ],
-    ['member 5c1a0f3d2b4e6f70 has already been bootstrapped', /its data directory was empty, though the cluster knows/],
+describe('says why etcd did not start', () => {
+  it.each<[error: string, problem: TroubleId, facts?: RegExp]>([
+    ['listen tcp 10.0.0.5:2380: bind: address already in use', 'port-taken', /port 10\.0\.0\.5:2380/],
+    ['listen tcp 10.0.0.5:2380: bind: cannot assign requested address', 'no-such-address', /address 10\.0\.0\.5:2380/],
+    ['couldn\'t find local name "infra1" in the initial cluster configuration', 'name-not-listed', /--name infra1/],
+    ['member 5c1a0f3d2b4e6f70 has already been bootstrapped', 'known-already'],
     [
       'cluster cannot be downgraded (current version: 3.4.9 is lower than determined cluster version: 3.5).',
-      /of another release/,
+      'other-release',
     ],
     [
       'cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs',
-      /none of the others answered/,
+      'no-other-member',
     ],
-    ['walpb: crc mismatch', /its write-ahead log in member\/wal is damaged/],
-    ['wal: max entry size limit exceeded', /its write-ahead log in member\/wal is damaged/],
-    ["failed to find database snapshot file (snap: snapshot file doesn't exist)", /no database file beside it/],
-    ['expected IP in URL for binding (http://etcd-1:2380)', /listen at a name/],
-  ])('%s', async (error, says) => {
-    const { answer, exitCode } = await judged([fatal(error)]);
-    expect(answer).toMatch(says);
+    ['walpb: crc mismatch', 'damaged-log'],
+    ['wal: max entry size limit exceeded', 'damaged-log'],
+    ["failed to find database snapshot file (snap: snapshot file doesn't exist)", 'snapshot-without-database'],
+    ['expected IP in URL for binding (http://etcd-1:2380)', 'name-for-binding'],
+  ])('%s', async (error, problem, facts) => {
+    const { answer, causes, exitCode } = await judged([fatal(error)]);
+    expect(causes[0]?.trouble).toBe(problem);
+    if (facts !== undefined) expect(answer).toMatch(facts);
     expect(answer).toContain(error.slice(0, 60)); // as evidence
     expect(exitCode).toBe(1);
   });
@@ -59,35 +66,37 @@ const zap = (second: number, msg: string, more = {}): string =>
 const peer = '5c1a0f3d2b4e6f70';
 
 describe('names the cause', () => {
-  it.each([
+  it.each<Case>([
     [
       'quoted',
       [
         '> $ etcd',
         '> 2021-05-19 19:39:19.537896 C | etcdmain: listen tcp 127.0.0.1:2380: bind: address already in use',
       ],
-      /another program has the port/,
+      'port-taken',
     ],
     [
       'goreman',
       [
         `13:00:18 etcd2 | 2020-03-01 13:00:18.120001 W | rafthttp: health check for peer ${peer} could not connect: dial tcp 127.0.0.1:12380: i/o timeout`,
       ],
-      /etcd2 did not reach member 5c1a0f3d2b4e6f70, which is cut off/,
+      'peer-cut-off',
+      /etcd2 .* member 5c1a0f3d2b4e6f70/,
     ],
     [
       'without a host and a level',
       [
         'Sep 27 16:24:56   etcd[32979]: member "a" has previously registered with discovery service token (https://d.example.io/1).',
       ],
-      /its discovery token was used before/,
+      'discovery-used',
     ],
     [
       'without a time',
       [
         'etcd[4022]: {"level":"warn","caller":"embed/config_logging.go:169","msg":"rejected connection","remote-addr":"10.0.0.9:42176","error":"tls: first record does not look like a TLS handshake"}',
       ],
-      /^In these lines a client or member at 10\.0\.0\.9 speaks plain HTTP/,
+      'no-tls',
+      /^In these lines .* at 10\.0\.0\.9 /,
     ],
     [
       'wrapped',
@@ -95,29 +104,30 @@ describe('names the cause', () => {
         '{"level":"fatal","ts":"2025-03-04T10:00:01.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery fai',
         'led","error":"couldn\'t find local name \\"infra1\\" in the initial cluster configuration"}',
       ],
-      /its --name infra1 is not in --initial-cluster/,
+      'name-not-listed',
+      /--name infra1/,
     ],
     [
       'a panic alone',
       ['panic: tocommit(2111) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?'],
-      /had lost writes that it had confirmed/,
+      'lost-data',
     ],
     [
       'a full quota, which is no full disk',
       [
         'May 04 10:00:01 a etcd[7]: failed to apply request "put" with response "" took (4µs) to execute, err is etcdserver: no space',
       ],
-      /database was as large as its quota allows/,
+      'quota',
     ],
     [
       'a certificate that it may not read',
       ['2021-05-04 10:00:01.000001 C | etcdmain: open /etc/etcd/infra1.crt: permission denied'],
-      /cannot use a file of its certificate or key/,
+      'certificate-file',
     ],
     [
       'another name of its service',
       ['May 04 10:00:01 a snap.daemon-etcd[7]: panic: freepages: failed to get all reachable pages (page 9: x)'],
-      /its database file member\/snap\/db is damaged/,
+      'damaged-database',
     ],
     [
       'a slow disk before the timeouts that it makes',
@@ -126,19 +136,21 @@ describe('names the cause', () => {
         '2021-05-04 10:09:01.000001 W | wal: sync duration of 2.5s, expected less than 1s',
         '2021-05-04 10:30:01.000001 E | etcdserver: publish error: etcdserver: request timed out',
       ],
-      /the disk of infra1 needed up to 3.5 s/,
+      'slow-disk',
+      /infra1 .* 3\.5 s/,
     ],
     [
       'in the marks of code, with a host and no time',
       [
         '`node-7 etcd[2443]: rejected connection from "10.0.0.9:45644" (error "remote error: tls: bad certificate", ServerName "")`',
       ],
-      /^In these lines a certificate was refused/,
+      'certificate',
+      /^In these lines a certificate /,
     ],
     [
       'without anything before the message',
       ['`cannot access data directory: open /data/etcd/.touch: permission denied', 'app_etcd_1 exited with code 1'],
-      /it may not use its data directory/,
+      'data-permission',
     ],
     [
       'a follower that lost its leader for a moment',
@@ -147,7 +159,8 @@ describe('names the cause', () => {
         `May 04 10:00:01 a etcd[7]: raft.node: ${peer} lost leader 2a0965170762fd09 at term 12`,
         `May 04 10:00:01 a etcd[7]: raft.node: ${peer} elected leader ${peer} at term 12`,
       ],
-      /heard no more of member 2a0965170762fd09, the leader, .*; writes stopped for at least 1.5 s\.$/,
+      'lost-leader',
+      /member 2a0965170762fd09, the leader.* at least 1\.5 s/,
     ],
     [
       'a moment that healthy clusters see too',
@@ -156,7 +169,8 @@ describe('names the cause', () => {
         `2021-05-04 10:00:02.000001 I | rafthttp: peer ${peer} became active`,
         `2021-05-04 10:09:02.000001 W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 237ms, to ${peer})`,
       ],
-      /^Nothing was wrong .* Only member 5c1a0f3d2b4e6f70 was away for a moment, and heartbeats were up to 237 ms late/,
+      null,
+      /^No problems found .* member 5c1a0f3d2b4e6f70 .* 237 ms/,
     ],
     [
       'a clock that is ahead, behind a peer that was away for a moment',
@@ -165,19 +179,22 @@ describe('names the cause', () => {
         `2021-05-04 10:00:02.000001 I | rafthttp: peer ${peer} became active`,
         `2021-05-04 10:00:06.000001 W | rafthttp: the clock difference against peer ${peer} is too high [11.5s > 1s] (prober "ROUND_TRIPPER_SNAPSHOT")`,
       ],
-      /the clock of infra1 was 11.5 s ahead/,
+      'clocks',
+      /infra1 was 11\.5 s ahead/,
     ],
     [
       'fields that a collector has renamed',
       [
         '{"caller":"a/b.go:1","error":"etcdserver: request timed out","message":"failed to publish local member to cluster through raft","severity":"warning","timestamp":"2025-03-04T10:00:01.000+00:00"}',
       ],
-      /^At 10:00:01 requests at infra1 found no majority in time/,
+      'timed-out-requests',
+      /^At 10:00:01 .*infra1/,
     ],
     [
       'reads that wait again and again',
       [1, 2, 3].map((second) => zap(second, 'waiting for ReadIndex response took too long, retrying')),
-      /requests at infra1 waited for an answer of the leader/,
+      'stuck-reads',
+      /infra1/,
     ],
     [
       'a lost leader before the slow requests that this makes',
@@ -185,29 +202,33 @@ describe('names the cause', () => {
         zap(1, `raft.node: ${peer} lost leader 2a0965170762fd09 at term 12`),
         zap(3, 'apply request took too long', { took: '2.1s', error: 'context deadline exceeded' }),
       ],
-      /heard no more of member 2a0965170762fd09, the leader, .* there was no leader up to the end/,
+      'lost-leader',
+      /member 2a0965170762fd09, the leader.* no leader/,
     ],
     [
       'a search for a leader alone',
       [1, 3].map((second) => zap(second, `${peer} became pre-candidate at term 7`)),
-      /the members looked for a leader, and these logs do not say why; there was no leader up to the end/,
+      'no-leader-known',
+      /no leader/,
     ],
     [
       'probes that find no leader',
       [1, 11, 21].map((second) => zap(second, 'serving /health false; no leader')),
-      /infra1 found no majority for a leader/,
+      'no-majority',
+      /infra1/,
     ],
     [
       'a search for a leader in the same moment',
       [`${peer} no leader at term 2; dropping index reading msg`, `${peer} became pre-candidate at term 2`].map(
         (msg, i) => zap(1, msg).replace('.000Z', `.0${i}0Z`),
       ),
-      /the members looked for a leader/,
+      'no-leader-known',
     ],
     [
       'leases that nobody could end',
       [1, 2, 3].map((second) => zap(second, 'failed to revoke lease', { error: 'etcdserver: request timed out' })),
-      /requests at infra1 found no majority in time/,
+      'timed-out-requests',
+      /infra1/,
     ],
     [
       'a peer that was away, in the words of 3.1',
@@ -216,7 +237,8 @@ describe('names the cause', () => {
         `2016-12-13 15:10:59.593660 I | rafthttp: the connection with ${peer} became active`,
         '2016-12-13 15:21:04.108666 I | etcdserver: start to snapshot (applied: 60006, lastsnap: 50005)',
       ],
-      /member 5c1a0f3d2b4e6f70 was killed, or crashed, and was back 2\.39 s later/,
+      'killed-peer',
+      /member 5c1a0f3d2b4e6f70 .* back 2\.39 s later/,
     ],
     [
       'a single slow sync, which may be the disk or the process',
@@ -224,7 +246,8 @@ describe('names the cause', () => {
         '2021-11-16 14:15:39.543951 I | etcdhttp: /health OK (status code 200)',
         '2021-11-16 14:15:49.961626 W | wal: sync duration of 1.1s, expected less than 1s',
       ],
-      /stood still for 1\.1 s in a sync: its disk did not answer, or it was paused/,
+      'standstill-in-sync',
+      /1\.1 s/,
     ],
     [
       'a member that was removed, in text',
@@ -233,7 +256,8 @@ describe('names the cause', () => {
         '2020-12-09 08:29:20.531739 E | etcdserver: the member has been permanently removed from the cluster',
         '2020-12-09 08:29:20.531740 I | etcdserver: the data-dir used by this member must be removed.',
       ],
-      /^At 08:29:20 infra1 was removed from the cluster, perhaps while it was away/,
+      'removed-while-away',
+      /^At 08:29:20 infra1 /,
     ],
     [
       'a member that another one takes for a third',
@@ -243,7 +267,8 @@ describe('names the cause', () => {
           'remote-peer-id-from': 'a612405042',
         }),
       ],
-      /member a612405042 called infra1 by the ID of another one/,
+      'other-member',
+      /member a612405042 addressed infra1/,
     ],
     [
       'a member that is only asked for its version',
@@ -251,12 +276,13 @@ describe('names the cause', () => {
         (second) =>
           `2017-01-17 09:34:${second + 10}.359630 W | etcdserver: failed to reach the peerURL(http://10.0.0.7:2380) of member ${peer} (Get http://10.0.0.7:2380/version: dial tcp 10.0.0.7:2380: getsockopt: connection refused)`,
       ),
-      /^Nothing was wrong .* Only member 5c1a0f3d2b4e6f70 was away for a moment/,
+      null,
+      /^No problems found .* member 5c1a0f3d2b4e6f70 /,
     ],
     [
       'a member that etcd 3.6 does not start',
       [fatal('membership: too many learner members in cluster')],
-      /it takes members for learners that were promoted/,
+      'reverted-learners',
     ],
     [
       'a start that waits for its database',
@@ -264,20 +290,20 @@ describe('names the cause', () => {
         zap(1, 'starting an etcd server'),
         zap(11, 'db file is flocked by another process, or taking too long', { path: '/var/lib/etcd/member/snap/db' }),
       ],
-      /^At 10:00:11 infra1 did not start: another process uses its data directory\.$/,
+      'data-locked',
+      /^At 10:00:11 infra1 did not start: /,
     ],
-    ['the alarm CORRUPT', [zap(1, 'alarm raised', { alarm: 'CORRUPT', from: peer })], /had different data/],
+    ['the alarm CORRUPT', [zap(1, 'alarm raised', { alarm: 'CORRUPT', from: peer })], 'unequal-data'],
     [
       'stopped from outside',
       [0, 1, 2].flatMap((i) => [
         zap(i, 'starting an etcd server').replace('10:00', `10:0${i}`),
         zap(50 + i, 'received signal; shutting down', { signal: 'terminated' }).replace('10:00', `10:0${i}`),
       ]),
-      /something outside stopped infra1 50 s after each of 3 starts/,
+      'stopped',
+      /infra1 .* 50 s after each of 3 starts/,
     ],
-  ])('%s', async (_, lines, says) => {
-    expect((await judged(lines)).answer).toMatch(says);
-  });
+  ])('%s', expectProblem);
 
   it('of the kernel, whose journal has the local time', async () => {
     const inJournal = (line: string): string => `Mar 04 11:00:0${/00:0(\d)/.exec(line)![1]!} a etcd[7]: ${line}`;
@@ -286,7 +312,7 @@ describe('names the cause', () => {
       'Mar 04 11:00:42 a kernel: Out of memory: Killed process 7 (etcd) total-vm:1kB',
       inJournal(zap(9, 'starting an etcd server')).replace('11:00:09', '11:01:09').replace('10:00:09', '10:01:09'),
     ]);
-    expect(answer).toMatch(/^At 10:00:42 a was killed because .* no memory left, and started again 27 s later/);
+    expect(answer).toMatch(/^At 10:00:42 a was OOM-killed .* restarted 27 s later/);
   });
 
   it('of an election that the restart of another member makes: nothing', async () => {
@@ -336,7 +362,7 @@ it('keeps full quotas apart, with their sum', async () => {
       zap(second + 4, 'alarm disarmed', { alarm: 'NOSPACE', from: peer }),
     ]),
   );
-  expect(answer).toContain('3 times as large as its quota allows, and all writes were refused, for 12 s in all');
+  expect(answer).toMatch(/quota 3 times.* 12 s in total/);
   expect(outages.map(({ seconds }) => seconds)).toEqual([4, 4, 4]);
   expect(exitCode).toBe(0);
 });
@@ -359,7 +385,7 @@ describe('a member of another cluster', () => {
 
   it('is not named by one log that may be its own, so nobody empties the others', async () => {
     const { answer, remedy } = await judged([ignored('ar 04 10:00:00'), ignored('Mar 04 10:00:05')]);
-    expect(answer).toMatch(/^(At|From) [\d:to ]*10:00:0\d.* a member was in another cluster than the others/); // a line that lacks its beginning has no time
+    expect(answer).toMatch(/^(At|From) [\d:to ]*10:00:0\d.* a member had a different cluster ID/); // a line that lacks its beginning has no time
     expect(remedy).toBe(ways['find-stranger']);
   });
 
@@ -369,7 +395,7 @@ describe('a member of another cluster', () => {
         (second) => `2017-03-23 21:53:0${second}.780930 E | rafthttp: request cluster ID mismatch (got 50ff want eea1)`,
       ),
     );
-    expect(answer).toContain('a member was in another cluster than the others');
+    expect(answer).toContain('a member had a different cluster ID');
     expect(remedy).toBe(ways['find-stranger']);
   });
 });
@@ -401,7 +427,7 @@ describe('reads lines as they are saved', () => {
     ['in the code page of a Chinese Windows', old([0xd4, 0xc2])],
     ['in the code page of a Japanese Windows', old([0x8c, 0x8e])],
   ])('%s', async (_, saved) => {
-    expect((await judged(saved)).answer).toMatch(/^At 22:42:07 .*another program has the port 10\.0\.0\.5:2380/);
+    expect((await judged(saved)).answer).toMatch(/^At 22:42:07 .*port 10\.0\.0\.5:2380 is already in use/);
   });
 });
 
@@ -411,13 +437,13 @@ describe('reads JSON that is spread over several lines', () => {
 
   it('of a healthy member', async () => {
     const lines = ['a', 'b'].map((name) => spread({ ...token, msg: 'deleted a simple token', 'user-name': name }));
-    expect((await judged(lines)).answer).toMatch(/^Nothing was wrong .* 2 lines of 1 member/);
+    expect((await judged(lines)).answer).toMatch(/^No problems found .*2 lines of 1 member/);
   });
 
   it('as jq prints it', async () => {
     const last = { ...(JSON.parse(fatal('walpb: crc mismatch')) as object), args: ['a', 'b'], count: 2 };
-    const { answer } = await judged([JSON.stringify(token, null, 2), JSON.stringify(last, null, 2)]);
-    expect(answer).toMatch(/write-ahead log in member\/wal is damaged/);
+    const { causes } = await judged([JSON.stringify(token, null, 2), JSON.stringify(last, null, 2)]);
+    expect(causes).toMatchObject([{ trouble: 'damaged-log' }]);
   });
 });
 
@@ -433,14 +459,11 @@ describe('reads the lines of 2.x', () => {
   it.each([
     [
       '2015/03/01 10:00:00 rafthttp: streaming request ignored (cluster ID mismatch got 1a2b3c4d5e6f want 6f5e4d3c2b1a)',
-      /in another cluster/,
+      'other-cluster',
     ],
-    [
-      '2015/03/01 10:00:00 etcd: listen tcp 192.0.2.5:2380: bind: cannot assign requested address',
-      /does not have the address/,
-    ],
-  ])('%s', async (line, says) => {
-    expect((await judged([line])).answer).toMatch(says);
+    ['2015/03/01 10:00:00 etcd: listen tcp 192.0.2.5:2380: bind: cannot assign requested address', 'no-such-address'],
+  ])('%s', async (line, problem) => {
+    expect((await judged([line])).causes[0]?.trouble).toBe(problem);
   });
 });
 
@@ -452,13 +475,9 @@ describe('finds the cause in lines of clients and of what starts etcd, where non
         'kubeadm: etcd at 10.0.0.5:2379: context deadline exceeded',
         'kubeadm: etcdserver: can only promote a learner member which is in sync with leader',
       ],
-      /^A client of etcd, or what starts it, says: a learner could not be promoted yet/,
+      /a learner cannot be promoted/,
     ],
-    [
-      'Patroni',
-      ['etcd.EtcdConnectionFailed: No more machines in the cluster'],
-      /Patroni reaches no member of etcd .*There is no line of etcd in it/,
-    ],
+    ['Patroni', ['etcd.EtcdConnectionFailed: No more machines in the cluster'], /Patroni cannot reach any etcd member/],
   ])('%s', async (_, lines, says) => {
     const { answer, exitCode } = await judged(lines);
     expect(answer).toMatch(says);
@@ -472,35 +491,39 @@ describe('finds the cause in lines of clients and of what starts etcd, where non
 });
 
 describe('does not call a few lines healthy', () => {
-  it.each([
+  it.each<Case>([
     [
       'of a refused connection that is cut off',
       [
         'etcdmain: rejected connection from "10.0.0.6:40001" (error "tls: x509: certificate has expired or is not yet valid',
       ],
-      /certificate .*expired/,
+      'certificate-time',
     ],
-    ['of a vain search for a leader', [zap(1, `${peer} became pre-candidate at term 254`)], /looked for a leader/],
+    ['of a vain search for a leader', [zap(1, `${peer} became pre-candidate at term 254`)], 'no-leader-known'],
     [
       'of a slow request',
       [zap(1, 'apply request took too long', { took: '1.2s', prefix: 'read-only range ' })],
+      'slow-requests',
       /1\.2 s/,
     ],
     [
       'of a start that was given up',
       [zap(1, 'failed to get cluster response', { error: 'EOF' }), zap(2, 'closed etcd server')],
-      /did not start: it was to join a cluster, and none of the others answered/,
+      'no-other-member',
+      /did not start/,
     ],
-    ['of a database that cannot be read', ['unexpected fault address 0x7f00', 'fatal error: fault'], /could not read/],
-  ])('%s', async (_, lines, says) => {
-    expect((await judged(lines)).answer).toMatch(says);
-  });
+    [
+      'of a database that cannot be read',
+      ['unexpected fault address 0x7f00', 'fatal error: fault'],
+      'damaged-database',
+    ],
+  ])('%s', expectProblem);
 });
 
 describe('tells a damaged log from a release that refuses sound ones', () => {
   it.each([
-    ['3.3.21', /release 3\.3\.21 has a fault, .*3\.3\.22 reads it/],
-    ['3.3.20', /its write-ahead log in member\/wal is damaged/],
+    ['3.3.21', /3\.3\.21 has a bug .*3\.3\.22 fixes it/],
+    ['3.3.20', /WAL in member\/wal is corrupt/],
   ])('%s', async (version, says) => {
     const head = 'Mar 01 10:00:00 infra1 etcd[812]:';
     const { answer } = await judged([`${head} etcd Version: ${version}`, `${head} walpb: crc mismatch`]);

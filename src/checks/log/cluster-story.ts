@@ -1,12 +1,13 @@
-/** The logs of all members as one story: who led when, how each process ended, and when nobody could write. */
+/** The merged logs of all members: who led when, how each process exited, and when writes were unavailable. */
 import { maxOf, minOf } from '../../base/extremes.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { type ProcessEnd, processEndsOf } from './ends.ts';
 import { type Outage, outagesOf } from './outages.ts';
 import { between, indexFrom } from './sorted.ts';
 
-/** With the times of the first member. */
+/** All times are on the clock of the first member. */
 export interface ClusterStory {
   readonly members: readonly MemberLog[];
   /** Of all members, by time. */
@@ -16,33 +17,33 @@ export interface ClusterStory {
   readonly ends: readonly ProcessEnd[];
   readonly outages: readonly Outage[];
   readonly reigns: readonly Reign[];
-  /** The name of a member, or its id if no log has its name. Lines that are cut off may lack the id. */
+  /** The name of a member, or its id if no log has its name. Truncated lines may lack the id. */
   readonly nameOf: (id: string | undefined) => string;
   readonly leadsAt: (id: string | null, atMs: number) => boolean;
-  /** How many members the cluster has, as far as the log of this one tells; null if it does not. */
+  /** The number of voting members according to this member's log; null if the log does not show it. */
   readonly votersOf: (member: MemberLog) => number | null;
 }
 
-/** An entry and who wrote it. */
+/** A log entry and the member that wrote it. */
 export interface Told extends LogEntry {
   readonly by: MemberLog;
 }
 
-/** The time of one leader. */
+/** The tenure of one leader. */
 export interface Reign {
   readonly term: number;
   /** Its id. */
   readonly leader: string;
   readonly fromMs: number;
-  /** When it died, lost its majority, or another one led. */
+  /** When the leader exited, lost quorum, or was replaced. */
   readonly toMs: number;
 }
 
-/** A server closes its connections this soon after it has handed over. */
+/** A server closes its connections within this time after a leadership transfer. */
 const closesMs = 2_000;
 /** The loss of a leader is dated back by less than this. */
 const earlierMs = 10_000;
-/** etcd's default for an election. */
+/** etcd's default election timeout. */
 const electionMsDefault = 1_000;
 
 export function clusterStoryOf(members: readonly MemberLog[]): ClusterStory {
@@ -64,14 +65,14 @@ export function clusterStoryOf(members: readonly MemberLog[]): ClusterStory {
   return {
     ...{ members, entries, toMs, ends, outages, reigns: endedReigns(reigns, ends, outages) },
     fromMs: minOf(members.map((member) => member.fromMs)),
-    nameOf: (id) => (id === undefined ? 'another member' : (names.get(id) ?? `member ${id}`)),
+    nameOf: (id) => (id === undefined ? text.subject.anotherMember : (names.get(id) ?? text.subject.byId({ id }))),
     leadsAt: (id, atMs) => id !== null && reigns[indexFrom(reigns, atMs + 1) - 1]?.leader === id,
     votersOf: (member) => known[members.indexOf(member)]!,
   };
 }
 
 function entriesOf(members: readonly MemberLog[]): readonly Told[] {
-  // With `by` behind the others, V8 gives each entry a shape of its own, and reading them takes five times as long.
+  // With `by` as the last property, V8 gives each entry its own hidden class, and reads take five times as long.
   const all = members.flatMap((by) => by.entries.map((entry) => ({ by, ...entry })));
   return all.sort((a, b) => a.fromMs - b.fromMs);
 }
@@ -82,7 +83,7 @@ function reignsOf(entries: readonly Told[], endMs: number): readonly Reign[] {
   const beginMs = entries[0]?.fromMs ?? 0;
   for (const { kind, fromMs, facts } of entries) {
     const { term, peer: leader } = facts;
-    // Whoever is lost first has led since before these logs.
+    // The first leader that is reported lost was elected before these logs begin.
     if (kind === 'lost-leader' && reigns.size === 0 && term !== undefined && leader !== undefined)
       reigns.set(term - 1, { term: term - 1, leader, fromMs: Math.min(beginMs, fromMs - earlierMs) });
     if (kind !== 'has-leader' || term === undefined || leader === undefined || reigns.has(term)) continue;

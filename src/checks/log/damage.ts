@@ -1,12 +1,14 @@
-/** Members whose data are lost, damaged, or unlike those of the others. */
+/** Members whose data is lost, corrupt, or inconsistent with their peers. */
+import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { about, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import type { ProcessEnd } from './ends.ts';
 
-/** Whether etcd ended because of its data. */
+/** Whether etcd exited because of its data. */
 export function isDamage(last: Told): boolean {
   return damageOf(last) !== null;
 }
@@ -15,7 +17,7 @@ function damageOf({ kind, facts: { why = '' } }: Told): Pick<Seen, 'trouble' | '
   if (kind === 'lost-data') return { trouble: 'lost-data' };
   const trouble = lastWordsIn(why)?.id;
   const isKnown = trouble !== undefined && troubles[trouble].effect === 'wrong-data';
-  if (isKnown) return { trouble, facts: { error: why, how: 'did not start' } };
+  if (isKnown) return { trouble, facts: { error: why, how: text.how.didNotStart } };
   return kind === 'broken-data' ? { trouble: 'broken-data', facts: { error: why } } : null;
 }
 
@@ -26,28 +28,28 @@ export function damagedData(story: ClusterStory): readonly Seen[] {
   });
 }
 
-/** Releases that refuse sound logs, and those that read them again. */
-const mendedIn: Readonly<Record<string, string>> = { '3.3.21': '3.3.22', '3.4.8': '3.4.9' };
+/** Versions that reject an intact WAL, and the version that fixes each. */
+const fixedIn: Readonly<Record<string, string>> = { '3.3.21': '3.3.22', '3.4.8': '3.4.9' };
 
-/** The same words are of a damaged log in other releases. */
-function faultOf({ version }: MemberLog, { facts }: Told): Pick<Seen, 'trouble' | 'facts'> | null {
-  const next = mendedIn[version ?? ''];
+/** In other versions, the same error means a corrupt WAL. */
+function walBugOf({ version }: MemberLog, { facts }: Told): Pick<Seen, 'trouble' | 'facts'> | null {
+  const next = fixedIn[version ?? ''];
   if (next === undefined || facts.why !== 'walpb: crc mismatch') return null;
   return { trouble: 'log-refused', facts: { release: version!, next, error: facts.why } };
 }
 
-/** `last` says whether it came back: one that cannot start has thousands of ends. */
+/** Only the `last` exit shows whether the member recovered: a crash loop has thousands. */
 function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, last: ProcessEnd): Seen {
-  const fault = faultOf(member, told!);
-  const damage = fault ?? damageOf(told!)!;
-  const hasOwnWay = fault !== null || troubles[damage.trouble].cause === 'lost-data';
+  const bug = walBugOf(member, told!);
+  const damage = bug ?? damageOf(told!)!;
+  const hasOwnRemedy = bug !== null || troubles[damage.trouble].cause === 'lost-data';
   const back = story.entries.find(
     ({ by, kind, fromMs }) =>
       by.name === member.name && kind === 'has-leader' && fromMs > Math.max(last.atMs, last.life.toMs),
   );
   return {
     ...{ ...damage, members: [member.name], fromMs: told!.fromMs, toMs: back?.fromMs ?? story.toMs },
-    ...{ holds: back === undefined, ...(!hasOwnWay && recoveryOf(damage.trouble, story.votersOf(member))) },
+    ...{ holds: back === undefined, ...(!hasOwnRemedy && recoveryOf(damage.trouble, story.votersOf(member))) },
   };
 }
 
@@ -58,7 +60,7 @@ function recoveryOf(trouble: TroubleId, voters: number | null): Pick<Seen, 'way'
   return { way: trouble === 'damaged-database' ? 'restore-backup' : 'restore' };
 }
 
-/** Who is wrong is known only to 3.6 and later, when a majority agrees. 3.5 blames whoever differs from the leader. */
+/** Only 3.6 and later identify the corrupt member, if a majority agrees. 3.5 blames any member that differs from the leader. */
 export function differentData(story: ClusterStory): readonly Seen[] {
   const signs = story.entries.filter(
     ({ kind, facts }) =>
@@ -67,12 +69,12 @@ export function differentData(story: ClusterStory): readonly Seen[] {
   const [first] = signs;
   if (first === undefined) return [];
   const compared = signs.find(({ kind, facts }) => kind === 'different-data' && facts.peer !== undefined);
-  const pair = compared === undefined ? 'the members' : `${compared.by.name} and ${story.nameOf(compared.facts.peer)}`;
+  const who = compared ? formatList([compared.by.name, story.nameOf(compared.facts.peer)]) : text.subject.allMembers;
   const disarmed = about(first.by, ['alarm-disarmed'], story.entries).findLast(({ facts }) => facts.why !== 'NOSPACE');
   const isOver = disarmed !== undefined && disarmed.fromMs > signs.at(-1)!.fromMs;
   return [
     {
-      ...{ trouble: 'unequal-data', members: [], facts: { who: pair }, fromMs: first.fromMs },
+      ...{ trouble: 'unequal-data', members: [], facts: { who }, fromMs: first.fromMs },
       ...{ toMs: isOver ? disarmed.fromMs : story.toMs, holds: !isOver },
     },
   ];

@@ -1,25 +1,20 @@
-/** The answer if no cause was found. "Nothing was wrong" needs members that served, and no message that bench does not know. */
-import { formatDurationMs } from '../../base/duration.ts';
+/** The result if no cause was found. It is clean only if every member became ready and every message was recognized. */
 import { evidence } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { unreadyStarts } from './waiting.ts';
 
-/** `period` is that of the story, and `read` what was read of it: `83 lines of 1 member`. */
+/** `period` is the time that the logs cover, and `read` their size: `83 lines of 1 member`. */
 export function quietAnswer(story: ClusterStory, period: string, read: string): string {
-  const doubts = [...unready(story), ...unknown(story)];
-  if (doubts.length === 0) return `Nothing was wrong ${period}, as far as ${read} tell.`;
-  return `No known trouble happened ${period}, as far as ${read} tell. But ${doubts.join('. And ')}.`;
+  const unready = unreadyStarts(story).map(({ by, fromMs }) =>
+    text.quiet.notReady({ member: by, afterMs: Math.max(0, by.toMs - fromMs) }),
+  );
+  const caveats = [...unready, ...describeUnknown(story)].join(' ');
+  return caveats === '' ? text.quiet.healthy({ period, read }) : text.quiet.noKnownProblem({ period, read, caveats });
 }
 
-function unready(story: ClusterStory): readonly string[] {
-  return unreadyStarts(story).map(({ by, fromMs }) => {
-    const after = formatDurationMs(Math.max(0, by.toMs - fromMs));
-    return `${by.name} was not ready when its log ends, ${after} after its start`;
-  });
-}
-
-/** The one that weighs most: an error before a warning, and then the most frequent one. */
-function unknown({ entries }: ClusterStory): readonly string[] {
+/** Quotes the most important unrecognized message: errors before warnings, then the most frequent. */
+function describeUnknown({ entries }: ClusterStory): readonly string[] {
   const kinds = new Map<string, { readonly why: string; readonly isError: boolean; count: number }>();
   for (const { kind, facts, count } of entries) {
     if (kind !== 'unknown-error' && kind !== 'unknown-warning') continue;
@@ -31,7 +26,7 @@ function unknown({ entries }: ClusterStory): readonly string[] {
     (a, b) => Number(b.isError) - Number(a.isError) || b.count - a.count,
   );
   if (first === undefined) return [];
-  const often = first.count === 1 ? '' : `, which came ${first.count} times`;
-  const more = others.length === 0 ? '' : `, nor ${others.length} other kind${others.length === 1 ? '' : 's'}`;
-  return [`bench does not know this ${first.isError ? 'error' : 'warning'}${often}${more}${evidence(first.why)}`];
+  const { isError, count, why } = first;
+  const quoted = text.quiet.unknownMessage({ isError, count: count > 1 ? count : null, message: evidence(why) });
+  return others.length === 0 ? [quoted] : [quoted, text.quiet.moreUnknown({ count: others.length })];
 }

@@ -1,10 +1,10 @@
-/** Full quotas: each time from the alarm until it was disarmed. */
+/** NOSPACE episodes, each from the alarm until it was disarmed. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf } from '../../base/extremes.ts';
-import { formatBytes } from '../../base/figures.ts';
 import { fullDisk } from '../../logs/disk-errors.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { about, endMs, longEndMs, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
@@ -26,7 +26,7 @@ export function fullQuota(story: ClusterStory): readonly Seen[] {
   const { entries, toMs } = story;
   const all = entries.filter(isSign);
   if (all.length === 0) return [];
-  // Since 3.6 etcd logs no alarm, and so no end of it. But after a defragmentation it logs each write that it still refuses.
+  // Since 3.6, etcd logs neither raising nor disarming an alarm. After a defragmentation, it logs each write that it still rejects.
   const alarms = all.filter(({ kind, facts }) => kind === 'alarm-raised' || facts.peer !== undefined);
   const isLogged = alarms.length > 0;
   const signs = isLogged ? alarms : all;
@@ -50,7 +50,7 @@ export function fullQuota(story: ClusterStory): readonly Seen[] {
       stops: stops.map((stop) => ({ ...stop, isAtLeast: !stop.isOver })),
       facts: isRepeated ? { count: String(episodes.length), time: formatDurationMs(refusedMs) } : {},
       ...reason,
-      after: `${isUnknown ? '; this release does not log whether they still are' : ''}${reason.after ?? ''}`,
+      after: `${isUnknown ? text.after.alarmStateUnknown : ''}${reason.after ?? ''}`,
     },
   ];
 }
@@ -61,7 +61,7 @@ const fullShare = 0.9;
 interface Usage {
   readonly inUseBytes: number;
   readonly limitBytes: number;
-  readonly limit: 'quota' | 'database file';
+  readonly isQuota: boolean;
 }
 
 function isDefragmented({ kind }: Told): boolean {
@@ -82,8 +82,7 @@ function fullSamplesIn(entries: readonly Told[], alarmMs: number): ReadonlyMap<T
     if (sizeBytes === undefined || inUseBytes === undefined) continue;
     if (toMs >= alarmMs - endMs && !isDefragmented(entry)) files.set(by, Math.max(sizeBytes, files.get(by) ?? 0));
     const limitBytes = quotas.get(by) ?? files.get(by) ?? Infinity;
-    if (inUseBytes >= fullShare * limitBytes)
-      full.set(entry, { inUseBytes, limitBytes, limit: quotas.has(by) ? 'quota' : 'database file' });
+    if (inUseBytes >= fullShare * limitBytes) full.set(entry, { inUseBytes, limitBytes, isQuota: quotas.has(by) });
   }
   return full;
 }
@@ -96,16 +95,16 @@ function reasonFor(
 ): Pick<Seen, 'way' | 'after'> {
   // Deleting keys and raising the quota both need disk space, so a full disk comes first.
   const starved = members.find((member) => ranOutOfDisk(member, episode, entries));
-  if (starved !== undefined) return { way: 'free-disk', after: `; ${starved.name} also ran out of disk space` };
+  if (starved !== undefined) return { way: 'free-disk', after: text.after.diskFull({ member: starved }) };
   for (const member of members) {
     // Only the latest size counts, because a compaction lowers the size in use.
     const latest = entries.findLast(
       ({ by, facts, fromMs }) => by === member && facts.inUseBytes !== undefined && fromMs <= episode.toMs,
     );
     const usage = latest && full.get(latest);
-    if (usage === undefined || (usage.limit !== 'quota' && latest!.toMs < episode.fromMs - endMs)) continue;
-    const sizes = `${formatBytes(usage.inUseBytes)} of its ${formatBytes(usage.limitBytes)} ${usage.limit}`;
-    return { way: 'shrink-data', after: `; ${member.name} had ${sizes} in use` };
+    if (usage === undefined || (!usage.isQuota && latest!.toMs < episode.fromMs - endMs)) continue;
+    const describe = usage.isQuota ? text.after.quotaInUse : text.after.fileInUse;
+    return { way: 'shrink-data', after: describe({ member, ...usage }) };
   }
   return {};
 }
@@ -118,7 +117,7 @@ function ranOutOfDisk(member: MemberLog, episode: Life, entries: readonly Told[]
   return last !== undefined && last.kind !== 'defragmented' && last.toMs >= episode.fromMs;
 }
 
-/** Each from its first sign to the first end behind its last one. */
+/** An episode lasts from its first sign to the first end that follows it. */
 function episodesOf(signs: readonly Told[], ends: readonly Told[], toMs: number): readonly Episode[] {
   const episodes: Episode[] = [];
   for (const sign of signs) {

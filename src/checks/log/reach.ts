@@ -1,17 +1,17 @@
-/** Members that could not be reached, or found no majority, by what each of them saw of the others. */
+/** Unreachable members and lost quorums, from what each member logged about its peers. */
 import { maxOf } from '../../base/extremes.ts';
 import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { about, countOf, endMs, longEndMs, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { probeMs, spansApart } from './cut-offs.ts';
-import { returnWords } from './endings.ts';
 import { between, indexFrom } from './sorted.ts';
 
-/** Why a member cannot be reached, by the error of those that try. The first that fits counts. */
+/** Why a member is unreachable, by the dial error of its peers. The first match wins. */
 const reasons: readonly (readonly [pattern: RegExp, trouble: TroubleId])[] = [
   [/remote error: tls: .*certificate/, 'peer-refuses'],
   [/refused/, 'peer-down'],
@@ -25,15 +25,15 @@ function reasonFor(error = ''): Pick<Sighting, 'trouble' | 'facts'> {
 }
 
 const campaignsMin = 3;
-/** Two lines for each question. */
+/** Each failed version request logs two lines. */
 const silencesMin = 6;
 
-/** Members that ask for votes again and again, and have no leader up to the end. */
+/** Members that campaign repeatedly and still have no leader when the logs end. */
 export function missingMajorities(story: ClusterStory): readonly Seen[] {
   const seeking = story.members.filter((member) => {
     const ledMs = about(member, ['has-leader'], story.entries).at(-1)?.fromMs ?? -1;
-    // By their ends, because equal lines are one entry. Raft's lines of 3.4 have whole seconds: a request for votes in the same one may
-    // be that of the election that gave it a leader.
+    // Compare end times, because repeated lines are merged into one entry. Raft lines in 3.4 have one-second resolution, so a
+    // campaign in the same second may belong to the election that produced the leader.
     const later = (kind: Told['kind']): readonly Told[] =>
       about(member, [kind], story.entries).filter(({ toMs }) => toMs > ledMs || toMs === 0);
     const asked = later('campaigned');
@@ -47,7 +47,7 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
   const fromMs = signs.find(({ fromMs: atMs }) => atMs >= led)?.fromMs ?? led;
   const missed = own.filter(({ kind, toMs }) => kind === 'peer-unhealthy' && toMs >= led);
   const isSeeking = ({ facts }: Told): boolean => seeking.some(({ id }) => id === facts.peer);
-  const links = missed.filter((each) => isSeeking(each) && isOfNetwork(each) && runAtEnd(each, story));
+  const links = missed.filter((each) => isSeeking(each) && isNetworkError(each) && runAtEnd(each, story));
   const apart = seeking.filter((member) => links.some(({ by, facts }) => by === member || facts.peer === member.id));
   const away = new Map(
     missed.flatMap(({ facts: { peer, why } }) =>
@@ -63,11 +63,11 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
   return [{ trouble, members: [], facts, fromMs, toMs: story.toMs, holds: true, remedy }];
 }
 
-function isOfNetwork({ facts }: Told): boolean {
+function isNetworkError({ facts }: Told): boolean {
   return ['peer-down', 'peer-cut-off'].includes(reasonFor(facts.why).trouble);
 }
 
-/** Both sides of a failed probe still ask for votes, and it has failed up to the end. */
+/** Whether both sides of a failed probe are still running, and the probe still fails, when the logs end. */
 function runAtEnd({ by, facts, toMs }: Told, story: ClusterStory): boolean {
   const sides = story.members.filter((member) => member === by || member.id === facts.peer);
   const hasRun = ({ lives }: MemberLog): boolean =>
@@ -75,10 +75,10 @@ function runAtEnd({ by, facts, toMs }: Told, story: ClusterStory): boolean {
   return story.toMs - toMs < probeMs && sides.every(hasRun);
 }
 
-/** A name may be unknown for a moment after a start. */
+/** A hostname may fail to resolve briefly after startup. */
 const namelessMsMin = 3_000;
 
-/** Members that ran, while DNS did not know their names and the others had a leader. */
+/** Running members whose hostname did not resolve while the cluster had a leader. */
 export function namelessMembers({ members, entries, ends, reigns, toMs }: ClusterStory): readonly Seen[] {
   const lookups = between(entries, reigns[0]?.fromMs ?? Infinity, Infinity).filter(
     ({ kind, facts }) => kind.startsWith('peer-') && facts.why?.includes('no such host') === true,
@@ -92,30 +92,22 @@ export function namelessMembers({ members, entries, ends, reigns, toMs }: Cluste
     const hasEnded = ends.some((end) => end.member === member && end.atMs > fromMs && end.atMs < lastMs);
     if (hasEnded || lastMs - fromMs < namelessMsMin) return [];
     const facts = { who: first.by.name, peer: member.name };
-    return [
-      {
-        trouble: 'peer-without-name',
-        members: [member.name],
-        facts,
-        fromMs,
-        toMs: lastMs,
-        holds: toMs - lastMs < probeMs,
-      },
-    ];
+    const span = { fromMs, toMs: lastMs, holds: toMs - lastMs < probeMs };
+    return [{ trouble: 'peer-without-name', members: [member.name], facts, ...span }];
   });
 }
 
-/** Members that others did not reach up to the end, or for long, while there was a leader. */
+/** Members that stayed unreachable while the cluster had a leader. */
 export function unreachedMembers(story: ClusterStory): readonly Seen[] {
   const { entries, toMs } = story;
   const probed = entries.filter(({ kind, facts }) => kind === 'peer-unhealthy' && facts.peer !== undefined);
-  // A peer that was well is probed only twice a minute. The leader asks for its version every 4 s.
+  // A previously healthy peer is probed only twice a minute, but the leader requests its version every 4 s.
   const known = new Set([undefined, ...probed.map(({ facts }) => facts.peer)]);
   const asked = entries.filter(
     ({ kind, count, facts }) => kind === 'peer-silent' && count >= silencesMin && !known.has(facts.peer),
   );
   const all = [...probed, ...asked];
-  // A member that is cut off itself reaches nobody, which says nothing about the others.
+  // A partitioned member reaches no peer, which says nothing about those peers.
   const changes = new Map(
     story.members.map((by) => [by, about(by, ['started', 'lost-leader', 'has-leader'], entries)]),
   );
@@ -138,35 +130,30 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
     if (isReached || isBack) return [];
     const first = tried.find((entry) => entry.facts.peer === id && entry.by === by)!;
     const span = { fromMs: first.fromMs, toMs: lastMs, holds: toMs - lastMs < longEndMs };
-    // Then the other one is not to blame.
+    // The dialing member is out of file descriptors, so the peer is not at fault.
     if (lastWordsIn(facts.why ?? '')?.id === 'open-files')
       return [{ trouble: 'few-descriptors', members: [by.name], ...span }];
     const reason = reasonFor(facts.why);
     const name = story.nameOf(id);
-    // Its own log says more than an error that says nothing.
+    // The member's own log is more specific than an unclassified error.
     if (reason.trouble === 'peer-away' && apart.some(({ members }) => members.includes(name)))
       return [{ trouble: 'cut-off', members: [name], facts: { who: name }, ...span }];
-    return [
-      {
-        ...{ ...reason, members: [name], facts: { ...reason.facts, who: by.name, peer: name } },
-        ...span,
-      },
-    ];
+    return [{ ...reason, members: [name], facts: { ...reason.facts, who: by.name, peer: name }, ...span }];
   });
 }
 
-/** A log that says nothing of a leader is of a time with one. */
+/** A log without leader events is assumed to cover a period with a leader. */
 function hasLeader(changes: readonly Told[], atMs: number): boolean {
   return (changes[indexFrom(changes, atMs + 1) - 1]?.kind ?? 'has-leader') === 'has-leader';
 }
 
-/** How a connection ends shows what happened to the other side. */
+/** The error that closes a connection shows what happened to the peer. */
 const losses: readonly (readonly [pattern: RegExp, trouble: TroubleId])[] = [
   [/unexpected EOF|connection reset/, 'killed-peer'],
   [/i\/o timeout|no route|unreachable/, 'unreached-peer'],
 ];
 
-/** The same for members whose logs are not here, by what the others saw. */
+/** Failures of members whose logs are missing, inferred from the logs of their peers. */
 export function unseenMembers(story: ClusterStory): readonly Seen[] {
   const known = new Set(story.members.map(({ id }) => id));
   const lost = new Map<string, Told[]>();
@@ -176,11 +163,11 @@ export function unseenMembers(story: ClusterStory): readonly Seen[] {
     lost.set(id, [...(lost.get(id) ?? []).slice(0, 9), entry]); // the first ones are enough
   }
   return [...lost].flatMap(([id, told]) => {
-    const causes = told.flatMap((loss) => {
-      const found = losses.find(([pattern]) => pattern.test(loss.facts.why ?? ''));
-      return found === undefined ? [] : [{ loss, trouble: found[1] }];
-    });
-    return causes.slice(0, 1).map(({ loss, trouble }) => unseenCause(story, id, loss, trouble));
+    for (const loss of told) {
+      const trouble = losses.find(([pattern]) => pattern.test(loss.facts.why ?? ''))?.[1];
+      if (trouble !== undefined) return [unseenCause(story, id, loss, trouble)];
+    }
+    return [];
   });
 }
 
@@ -191,7 +178,7 @@ function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble:
   const name = story.nameOf(id);
   return {
     ...{ trouble, members: [name], fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
-    facts: { who: story.leadsAt(id, fromMs) ? `${name}, the leader,` : name },
-    after: returnWords(fromMs, back?.fromMs ?? null, 'was back'),
+    facts: { who: story.leadsAt(id, fromMs) ? text.subject.leader({ member: name }) : name },
+    after: back === undefined ? text.after.stayedDown : text.after.reconnected({ afterMs: back.fromMs - fromMs }),
   };
 }

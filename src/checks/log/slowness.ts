@@ -1,23 +1,20 @@
-/** What made a cluster slow: defragmentations, disks, pauses, a lack of CPU, large reads. */
+/** Causes of slowness: defragmentation, slow disks, pauses, CPU starvation and large reads. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf } from '../../base/extremes.ts';
 import { formatBytes, formatList } from '../../base/figures.ts';
 import { type Life, standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { about, countOf, endMs, type Finder, longEndMs, longestMs, type Seen, spanOf, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { between, indexFrom } from './sorted.ts';
 
 const slowDefragmentMs = 1_000;
 
-/** Those of one round belong together. */
+/** Defragmentations that follow each other within this time are one maintenance round. */
 const roundMs = 60_000;
 
-interface Defragmentation {
-  readonly by: MemberLog;
-  readonly fromMs: number;
-  readonly toMs: number;
-}
+type Defragmentation = Life & { readonly by: MemberLog };
 
 export function defragmentations(story: ClusterStory): readonly Seen[] {
   const long = story.members.flatMap((member) => defragmentationsOf(member, story));
@@ -30,16 +27,15 @@ export function defragmentations(story: ClusterStory): readonly Seen[] {
   return rounds.map((round) => {
     const longest = round.reduce((worst, each) => (lengthOf(each) > lengthOf(worst) ? each : worst));
     const leader = round.find(({ by, fromMs }) => story.leadsAt(by.id, fromMs));
-    const [named, names] = [leader ?? longest, new Set(round.map(({ by }) => by.name))];
-    const isOne = names.size === 1;
-    return {
-      ...{ trouble: 'defragmentation', members: [named.by.name], fromMs: round[0]!.fromMs, toMs: round.at(-1)!.toMs },
-      ...{ holds: false, ...(leader !== undefined && { effect: 'no-writes' }) },
-      facts: {
-        ...{ who: isOne ? who(story, named.by, named.fromMs) : formatList([...names]), was: isOne ? 'was' : 'were' },
-        time: `${round.length === 1 ? '' : 'up to '}${formatDurationMs(lengthOf(longest))}`,
-      },
+    const [named, members] = [leader ?? longest, [...new Set(round.map(({ by }) => by.name))]];
+    const facts = {
+      who: members.length === 1 ? who(story, named.by, named.fromMs) : formatList(members),
+      was: text.was({ members }),
+      time: round.length === 1 ? formatDurationMs(lengthOf(longest)) : text.upTo({ longestMs: lengthOf(longest) }),
     };
+    const span = { fromMs: round[0]!.fromMs, toMs: round.at(-1)!.toMs, holds: false };
+    const effect = leader && { effect: 'no-writes' as const };
+    return { trouble: 'defragmentation', members: [named.by.name], facts, ...span, ...effect };
   });
 }
 
@@ -56,7 +52,7 @@ function defragmentationsOf(member: MemberLog, { entries }: ClusterStory): reado
   });
 }
 
-/** Shorter ones are not logged. */
+/** etcd does not log faster fsyncs. */
 const loggedSyncSeconds = 1;
 
 export function slowDisks(story: ClusterStory): readonly Seen[] {
@@ -72,22 +68,18 @@ export function slowDisks(story: ClusterStory): readonly Seen[] {
   });
 }
 
-/** A disk that is slow is so more than once: a single slow sync may as well be a process that did not run. Null if there are more. */
+/** The member's slow fsync, if it has exactly one. That may be a paused process, whereas a slow disk causes several. */
 function onlySync(member: MemberLog, { entries }: ClusterStory): Told | null {
   const [first, ...others] = about(member, ['slow-sync'], entries);
   return first === undefined || others.length > 0 || first.count > 1 ? null : first;
 }
 
-/** A process that is short of CPU is late again and again. */
+/** More late heartbeats than this indicate CPU starvation rather than one pause. */
 const burstsMax = 3;
-
-function lateness(member: MemberLog, entries: readonly Told[]): readonly Told[] {
-  return about(member, ['late-heartbeat'], entries);
-}
 
 export function standstills(story: ClusterStory): readonly Seen[] {
   return story.members.flatMap((member) => {
-    const late = lateness(member, story.entries).find(
+    const late = about(member, ['late-heartbeat'], story.entries).find(
       ({ seconds, count }) => seconds! >= standstillSeconds && count <= burstsMax,
     );
     const slept = late === undefined ? sleepThroughElection(story, member) : timeTaken(late);
@@ -107,8 +99,8 @@ function timeTaken({ toMs, seconds }: Told): Life {
 }
 
 /**
- * An idle leader that stood still may tell no late heartbeat, because it first hears of the next leader. While its process and
- * its connections live on, it hears of that long after the others.
+ * A paused idle leader may log no late heartbeat, because it first learns of its successor. It then learns of the election long after
+ * its peers, although its process and connections survived.
  */
 function sleepThroughElection({ outages, reigns, entries }: ClusterStory, member: MemberLog): Life | null {
   const own = entries.filter(({ by }) => by === member);
@@ -126,35 +118,35 @@ function sleepThroughElection({ outages, reigns, entries }: ClusterStory, member
   return null;
 }
 
-/** An entry may have begun so long before. */
+/** A merged entry can start this long before the event of interest. */
 const nearMs = 60_000;
 
-/** Single delays are no trouble. */
+/** Occasional late heartbeats are normal. */
 const lateCountMin = 8;
-/** Enough if they are a third of all lines: somebody picked them out. */
+/** Fewer are enough if they make up a third of all lines, because the user then selected them. */
 const pickedCountMin = 3;
 
-function isPicked(entries: readonly Told[], { lines }: MemberLog): boolean {
+function dominatesExcerpt(entries: readonly Told[], { lines }: MemberLog): boolean {
   const count = countOf(entries);
   return count >= pickedCountMin && count * 3 >= lines;
 }
 
 export function lateLeaders(story: ClusterStory): readonly Seen[] {
   return story.members.flatMap((member) => {
-    const late = lateness(member, story.entries);
+    const late = about(member, ['late-heartbeat'], story.entries);
     const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
-    const isMost = isPicked(late, member);
+    const isMost = dominatesExcerpt(late, member);
     if (countOf(late) < (hasMissedTicks ? 1 : isMost ? pickedCountMin : lateCountMin)) return [];
     const [span, worst] = [spanOf(late, story, endMs), longestMs(late)];
     const time = worst === 0 ? undefined : formatDurationMs(worst);
-    const syncs = onlySync(member, story) === null ? 'no' : 'only one';
+    const syncs = text.syncs({ hasOne: onlySync(member, story) !== null });
     const facts = { who: who(story, member, span.fromMs), time, syncs };
-    // Raft's ticks wait for no disk. Heartbeats do, and etcd tells of no sync below a second.
+    // Raft ticks do not wait for the disk. Heartbeats do, and etcd does not log fsyncs below one second.
     return [{ trouble: hasMissedTicks ? 'cpu' : 'cpu-or-disk', members: [member.name], facts, ...span }];
   });
 }
 
-/** These take so much CPU that the leader is late. Smaller ones are slow because it is. */
+/** Reads this large use enough CPU to delay the leader. Smaller ones are slow because the leader is. */
 export const heavyReads: Finder = (story) => readsFrom(20_000_000, story);
 export const largeReads: Finder = (story) => readsFrom(1_000_000, story);
 
@@ -167,20 +159,20 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
   return [{ trouble: 'large-reads', members: [largest.by.name], facts, ...spanOf(reads, story, endMs) }];
 }
 
-/** Healthy clusters are slower than etcd's limit of 100 ms now and then. */
+/** Healthy clusters occasionally exceed etcd's warning threshold of 100 ms. */
 const slowRequestSeconds = 1;
 
-/** A write is applied in memory, unless it waits for the disk. Many in a row that take so long are no accident. */
+/** A write is applied in memory unless it waits for the disk, so several slow ones in a row are significant. */
 function areSlowWrites({ facts, seconds, count }: Told): boolean {
   return facts.why === 'write' && (seconds ?? 0) >= 0.3 && count >= 3;
 }
 
-/** A member that starts may send its first request before it has a leader, and loses it. The second one goes through at once. */
+/** A starting member may send its first request before it has a leader. That request times out, and the retry succeeds. */
 function isFirstRequest({ by, count, toMs }: Told, entries: readonly Told[]): boolean {
   return count === 1 && between(about(by, ['published'], entries), toMs, toMs + 1_000).length > 0;
 }
 
-/** A read asks again each half second. So many in a row are no election. */
+/** A read retries every 500 ms. This many retries in a row outlast an election. */
 const stuckCountMin = 3;
 
 /** Reads that waited in the last seconds of the log, without a change of the leader since they began. */
@@ -189,7 +181,7 @@ function isUpToEnd({ count, fromMs, toMs }: Told, story: ClusterStory): boolean 
   return count >= stuckCountMin && isSettled && story.toMs - toMs < longEndMs;
 }
 
-/** What users felt, where nothing says why. */
+/** Slow requests as a symptom, for logs that show no cause. */
 export function slowRequests(story: ClusterStory): readonly Seen[] {
   const { members, entries } = story;
   return members.flatMap((member) => {
@@ -199,12 +191,13 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
         ? !isFirstRequest(each, entries)
         : (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
     );
-    const isStuck = told.length === 0 && (isPicked(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
+    const isStuck =
+      told.length === 0 && (dominatesExcerpt(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));
     const slow = isStuck ? stuck : told;
     if (slow.length === 0) return [];
     const worst = longestMs(slow);
     const count = countOf(slow);
-    const isAll = count === member.lines; // somebody asks what it means
+    const isAll = count === member.lines; // the user selected these lines
     if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
     const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
     const facts = { time: formatDurationMs(worst) };

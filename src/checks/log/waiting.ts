@@ -1,10 +1,11 @@
-/** Members that were started and have not served since, and what keeps them from it. */
+/** Members that started but never became ready, and what blocks them. */
 import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import { about, pickedLinesMax, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
-/** The last start of each of them. Whoever was asked to stop did not have to serve, and an end has a cause of its own. */
+/** The last start of each such member. Shutdowns are excluded, and exits are reported by endings.ts. */
 export function unreadyStarts({ members, entries, ends }: ClusterStory): readonly Told[] {
   return members.flatMap((member) => {
     const start = about(member, ['started'], entries).at(-1);
@@ -21,13 +22,13 @@ export function waitingStarts(story: ClusterStory): readonly Seen[] {
     const { name, why: error = '' } = sign.facts;
     const found = lastWordsIn(error) ?? (name === '' ? null : { id: name as TroubleId, what: '' });
     if (found === null) return [];
-    const facts = { how: 'waits with its start', what: found.what, error };
+    const facts = { how: text.how.stuckStarting, what: found.what, error };
     const cause = { trouble: found.id, id: 'start', members: [by.name], facts };
     return [{ ...cause, fromMs: sign.fromMs, toMs: story.toMs, holds: true }];
   });
 }
 
-/** Somebody who saves a few lines of a search for a leader has none. */
+/** A short excerpt that shows only campaigns implies that there is no leader. */
 export function vainSearches({ members, entries, outages, ends, toMs }: ClusterStory): readonly Seen[] {
   const [member] = members;
   if (members.length !== 1 || member!.lines > pickedLinesMax || outages.length > 0 || ends.length > 0) return [];
@@ -37,10 +38,10 @@ export function vainSearches({ members, entries, outages, ends, toMs }: ClusterS
   return [{ trouble: 'no-leader-known', members: [], fromMs: search.fromMs, toMs, holds: true }];
 }
 
-/** How soon etcd gives up after what it could not do. */
+/** etcd shuts down within this time after a startup error. */
 const givenUpMs = 5_000;
 
-/** Some of those that contain etcd, such as k3s, write its last words elsewhere: it closes after a sign, and never served. */
+/** Programs that embed etcd, such as k3s, log the fatal error elsewhere: etcd logs a warning and closes without having served. */
 export function givenUpStarts({ members, entries }: ClusterStory): readonly Seen[] {
   return members.flatMap((member) => {
     const [sign, end] = [about(member, ['sign'], entries).at(-1), about(member, ['stopped'], entries).at(-1)];
@@ -48,7 +49,7 @@ export function givenUpStarts({ members, entries }: ClusterStory): readonly Seen
     if (sign === undefined || end === undefined || served.length > 0) return [];
     const { name, why: error = '' } = sign.facts;
     if (name === undefined || name === '' || end.fromMs < sign.toMs || end.fromMs - sign.toMs > givenUpMs) return [];
-    const facts = { how: 'did not start', error };
+    const facts = { how: text.how.didNotStart, error };
     const cause = { trouble: name as TroubleId, id: 'start', members: [member.name], facts };
     return [{ ...cause, fromMs: sign.fromMs, toMs: end.toMs, holds: true }];
   });

@@ -1,11 +1,12 @@
-/** What members warn of while they run on. The words are in the files of `troubles`. */
+/** Warnings from members that keep running. The files in `troubles` list the messages. */
 import { fullDisk } from '../../logs/disk-errors.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import type { Effect } from '../../troubles/trouble.ts';
 import { about, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory } from './cluster-story.ts';
 
-/** Advice for a quiet hour: no script has to fail because of it. */
+/** These are never reported as ongoing, so that they do not fail a script. */
 const mild: ReadonlySet<Effect> = new Set(['slow', 'later'] as const);
 
 export function warnings(story: ClusterStory): readonly Seen[] {
@@ -17,7 +18,7 @@ export function warnings(story: ClusterStory): readonly Seen[] {
       if (effect === 'none') return [];
       const own = told.filter(({ facts }) => facts.name === trouble);
       const span = spanOf(own, story);
-      const facts = { how: 'warned', error: own[0]!.facts.why };
+      const facts = { how: text.how.warned, error: own[0]!.facts.why };
       const seen: Seen = { trouble, members: [member.name], facts, ...span, holds: span.holds && !mild.has(effect) };
       const lacksDiskSpace = trouble === 'defragmentation-failed' && fullDisk.test(own.at(-1)!.facts.why ?? '');
       return [lacksDiskSpace ? { ...seen, way: 'free-disk' } : seen];

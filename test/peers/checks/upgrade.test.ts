@@ -64,10 +64,8 @@ it('names members that 3.5.1 has promoted, and loses nothing', async () => {
   const take = reader.file(name, Date.now());
   for (const line of failed.split('\n')) take(line);
   expect(toldOf(reader.story)).toMatchObject({
-    answer: expect.stringContaining('did not start: it takes members for learners that were promoted') as string,
-    remedy: expect.stringMatching(
-      /^Start the release again that it had before.*3\.5\.26 or a later 3\.5 first/,
-    ) as string,
+    causes: { 0: { id: 'start', trouble: 'reverted-learners' } },
+    remedy: expect.stringMatching(/^Start the previous version again.*3\.5\.26 or a later 3\.5/) as string,
   });
 
   members[1] = await members[1]!.restart();

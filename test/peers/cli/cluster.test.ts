@@ -33,7 +33,7 @@ it('serves while a member is killed and started again, and leaves nothing', asyn
   cluster.etcdctl(first!, 'put', 'greeting', 'hello');
   process.kill(cluster.pids[1]!, 'SIGKILL');
   await cluster.says('infra2 ended with signal SIGKILL');
-  await cluster.says(/^ {2}infra2 was killed from outside; its log is \S+infra2\.log$/m);
+  await cluster.says(/^ {2}infra2 was killed by an external signal; its log is \S+infra2\.log$/m);
   expect(cluster.etcdctl(third!, 'get', 'greeting', '--print-value-only')).toBe('hello');
   expect(serversBelow(tmp.path)).toHaveLength(2);
   process.kill(cluster.bench, 'SIGUSR2');

@@ -119,7 +119,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
       echo '    - --initial-cluster-token=hunter2' >>/etc/kubernetes/manifests/etcd.yaml
       bench check --endpoints local --bundle b.tgz; echo "ends with $?"
       bench check b.tgz --json >json; tar xzOf b.tgz | grep -c hunter2; true`);
-    expect(flat(text)).toMatch(/FAIL nobody answers at \S+ default is down: its write-ahead log .* is damaged/);
+    expect(flat(text)).toMatch(/FAIL nobody answers at \S+ default is down: the WAL .* is corrupt/);
     expect(flat(text)).toContain('managed by kubeadm');
     expect(text).toMatch(/\nends with 6\n0\n$/);
     expect(JSON.parse(await readFile(join(folder, 'json'), 'utf8'))).toMatchObject({

@@ -1,0 +1,68 @@
+# The diagnosis of server logs ("bench check --log"). The problems themselves are in troubles/*.yaml.
+
+# Values for {who}, {whose}, {peer} and {by} in the sentence of a problem.
+subject:
+  leader: '{member}, the leader,'
+  byId: member {id}
+  someMember: a member
+  anotherMember: another member
+  allMembers: the members
+  caller: a client or peer[ at {address}]
+  someCertificate: a certificate
+  certificateOf: the certificate of {member}
+# Values for {how}, as in "infra1 did not start: the data directory is locked by another process".
+how:
+  didNotStart: did not start
+  stuckStarting: is stuck in startup
+  exited: exited
+  crashed: crashed
+  warned: warned
+# Values for the placeholders of the same name.
+was: '{members|was|were}'
+syncs: '{hasOne|only one|no}'
+upTo: up to {longestMs}
+# Clauses that are appended to the sentence of a problem.
+after:
+  stayedDown: ', and did not come back'
+  restarted: ', and restarted {afterMs} later'
+  restartedWithin: ', and restarted within {afterMs}'
+  restartedImmediately: ', and restarted immediately'
+  reconnected: ', and was back {afterMs} later'
+  crashLoop: '; this happened {count} times in a crash loop'
+  crashLoopEnded: '; this happened {count} times in a crash loop, and then the member stayed up'
+  alarmStateUnknown: '; this etcd version does not log whether the alarm is still raised'
+  diskFull: '; {member} also ran out of disk space'
+  quotaInUse: '; {member} had {inUseBytes} of its {limitBytes} quota in use'
+  fileInUse: '; {member} had {inUseBytes} of its {limitBytes} database file in use'
+# Remedies that replace the manual steps when a distribution manages etcd.
+managed:
+  staticPod: 'If this is a Kubernetes static pod ({distributions}), delete nothing, and run "bench check --endpoints ..." for the procedure of that distribution. For a standalone etcd: {standalone}'
+  withCommands: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --endpoints ...", which prints the commands. See {source}
+  byVendor: This etcd is managed by {name}. Delete nothing yet. {danger} Run "bench check --endpoints ...", which prints the vendor's documented procedure and its known pitfalls. See {source}
+# The result when no cause was found.
+quiet:
+  healthy: No problems found {period} ({read}).
+  noKnownProblem: No known problems found {period} ({read}). {caveats}
+  notReady: '{member} was still not ready at the end of its log, {afterMs} after it started.'
+  unknownMessage: 'The log has an unrecognized {isError|error|warning}[ that occurred {count} times]{message}.'
+  moreUnknown: It has {count} more {count|kind|kinds} of unrecognized message.
+# Input that is not an etcd log: what it is (after "these are"), and what to provide instead.
+otherInput:
+  metrics:
+    what: metrics
+    instead: 'Provide the etcd server log: "journalctl -u etcd", "kubectl logs -n kube-system etcd-NODE", or the files in /var/log/pods/kube-system_etcd-*. To check the metrics of a running cluster, run "bench check --endpoints ...".'
+  journalExport:
+    what: entries from "journalctl -o export" or "-o verbose"
+    instead: Export them again without that flag, or with "-o json".
+  kubernetes:
+    what: log lines of a Kubernetes component, such as kube-apiserver, which is an etcd client
+    instead: 'Provide the etcd server log: "journalctl -u etcd", "kubectl logs -n kube-system etcd-NODE", or the files in /var/log/pods/kube-system_etcd-*.'
+  csv:
+    what: CSV rows
+    instead: Export the raw log lines, as text or JSON.
+  json:
+    what: JSON objects with no etcd log line in any field
+    instead: Provide the lines as etcd wrote them, with "level", "ts", "caller" and "msg".
+  logfmt:
+    what: logfmt records
+    instead: Provide the lines as etcd wrote them.
