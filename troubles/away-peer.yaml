@@ -2,6 +2,7 @@ told: a peer did not respond, or the connection to it was lost
 why: The peer was stopped or restarted, or the network between the members failed.
 remedy: 'Check that all members are running: "etcdctl endpoint health --cluster". If they are, check the network.'
 effect: away
+observed-by: [members]
 log:
   tells:
     - peer became inactive (message send to peer failed)

@@ -5,4 +5,6 @@ why: etcd estimates clock drift with a network probe and assumes equal latency i
 check: Compare "chronyc tracking" or "timedatectl" on both hosts, and run "ping" between them.
 remedy: Compare the clocks of both hosts ("chronyc tracking" or "timedatectl"). If they agree, measure the round trip with "ping".
 effect: later
+symptom: true
+observed-by: [clocks]
 examples: []

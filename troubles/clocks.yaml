@@ -4,6 +4,7 @@ why: etcd keeps working, but clock skew affects leases, certificate validity and
 check: Compare "chronyc tracking" or "timedatectl" on both hosts.
 remedy: Synchronize all members with the same NTP servers (chrony, systemd-timesyncd).
 effect: later
+observed-by: [clocks]
 log:
   tells:
     - prober found high clock drift

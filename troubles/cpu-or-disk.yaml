@@ -5,4 +5,8 @@ why: Both CPU starvation and a slow disk delay heartbeats. The log cannot distin
 check: '"bench check --endpoints ..." reports the member''s fsync latency and CPU usage.'
 remedy: Run "bench check --endpoints ..." to find out whether the CPU or the disk is the bottleneck.
 effect: slow
+symptom: true
+observed-by: [wal-fsync-latency]
+caused-by:
+  member: [any-ends, cut-off, defragmentation, slow-disk, standstill, standstill-in-sync, large-reads, cpu, cpu-quota]
 examples: []

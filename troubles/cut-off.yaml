@@ -4,4 +4,22 @@ why: A member that receives nothing from the leader for one election timeout con
 check: While the partition lasts, "nc -zv PEER 2380" from that host to the other members fails or is slow.
 remedy: Check the network and the firewalls between the members at that time. For a slow network, "bench run timeouts" finds suitable timeouts.
 effect: away
+observed-by: [leader]
+caused-by:
+  member:
+    [
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+      certificate,
+      other-cluster,
+      other-member,
+      peer-without-name,
+      peer-url,
+      member-down,
+      member-hangs,
+      left-stopped,
+    ]
+  cluster: [no-majority, no-way-between]
+  voter: [any-does-not-start, any-ends, any-wrong-data]
 examples: []

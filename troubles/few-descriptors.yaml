@@ -5,4 +5,5 @@ why: Each connection uses a file descriptor. Near the limit, etcd stops acceptin
 check: '"ls /proc/PID/fd | wc -l" is close to the limit in /proc/PID/limits.'
 remedy: '{fewer-connections}'
 effect: later
+observed-by: [connections]
 examples: []

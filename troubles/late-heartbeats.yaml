@@ -2,6 +2,7 @@ told: etcd sent heartbeats late, or stalled briefly
 why: A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.
 remedy: 'Check what else was running at that time, and check the disk: "bench check" measures both.'
 effect: slow
+symptom: true
 log:
   tells:
     - failed to send out heartbeat on time (exceeded the … timeout for …, to …)

@@ -4,4 +4,6 @@ cause: lost-leader
 why: A follower that receives no heartbeat for one election timeout starts an election. Without --pre-vote, that ends the leader's term.
 remedy: Check the network between the members with "ping", and check whether a member is starved of CPU. For a slow network, "bench run timeouts" finds suitable timeouts.
 effect: no-writes
+symptom: true
+observed-by: [leader]
 examples: []

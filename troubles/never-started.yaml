@@ -3,4 +3,16 @@ why: A voting member counts toward the quorum size as soon as it is added, and a
 check: '"etcdctl member list" shows the member as unstarted.'
 remedy: 'Start the member, or remove it if it is not needed: "bench check --endpoints ..." prints the commands.'
 effect: later
+caused-by:
+  member:
+    [
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+      stopped-once,
+      certificate,
+      other-cluster,
+      other-member,
+      peer-without-name,
+    ]
 examples: []

@@ -2,6 +2,25 @@ told: the request timed out without a response
 why: Possible causes are an overloaded member, a cluster without a leader, and a firewall that silently drops packets.
 remedy: Run "bench check --endpoints ..." to narrow down the cause. If it cannot reach the member either, test the port with "nc -zv ADDRESS 2379".
 effect: away
+symptom: true
+caused-by:
+  cluster: [member-down, cut-off]
+  voter:
+    [
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+      stopped-once,
+      certificate,
+      other-cluster,
+      other-member,
+      peer-without-name,
+      no-majority,
+      no-way-between,
+      no-leader-known,
+      lost-leader,
+      lost-heartbeats,
+    ]
 error:
   - context deadline exceeded
   - i/o timeout

@@ -2,6 +2,10 @@ told: there was no leader, so probes and linearizable reads failed
 why: A member has no leader just after it starts, or while it cannot reach a quorum.
 remedy: Check the current leader with "etcdctl endpoint status --cluster", and check the log for what happened before.
 effect: no-writes
+symptom: true
+caused-by:
+  cluster: [no-majority, cut-off]
+  voter: [any-does-not-start, any-ends, any-wrong-data, any-away, never-started]
 log:
   follows:
     - Health check error

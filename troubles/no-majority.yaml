@@ -4,4 +4,8 @@ why: A quorum is a majority of the members, running and able to reach each other
 check: '"etcdctl endpoint status --cluster -w table" shows fewer than half of the members, or no leader.'
 remedy: 'Start the members that are down: writes resume once a quorum is running and connected. Only if most members have lost their data, run "bench fix restore", which prints the steps to recover from the remaining data directories or from a snapshot.'
 effect: no-writes
+observed-by: [leader]
+caused-by:
+  cluster: [no-majority]
+  voter: [any-does-not-start, any-ends, any-wrong-data, any-away, never-started]
 examples: []

@@ -5,4 +5,7 @@ why: A quorum is a majority of the members, running and able to reach each other
 check: On each of these members, "nc -vz HOST 2380" to the others fails.
 remedy: Check the network and the firewalls between the members, and that each one listens on its peer URL. Their data is intact, so do not restore from a backup.
 effect: no-writes
+observed-by: [leader]
+caused-by:
+  voter: [any-does-not-start, any-ends, any-wrong-data, any-away, never-started]
 examples: []

@@ -4,4 +4,5 @@ why: Members communicate only with peers that have the same cluster ID. A member
 check: '"etcdctl endpoint status -w json", with all members in --endpoints, shows the cluster_id of each.'
 remedy: '{find-stranger}'
 effect: away
+observed-by: [peer-connections]
 examples: []

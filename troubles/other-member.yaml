@@ -3,6 +3,9 @@ says: '{peer} addressed {who} by the wrong member ID: their member lists differ,
 why: The member lists differ, or a peer URL points to the wrong member.
 remedy: Run "etcdctl member list" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. "bench fix replace" replaces a member whose list differs from the majority.
 effect: away
+observed-by: [peer-connections]
+caused-by:
+  member: [any-does-not-start, any-ends, any-wrong-data, certificate, other-cluster, left-stopped, killed-peer]
 log:
   tells:
     - ignored streaming request; ID mismatch

@@ -4,4 +4,21 @@ cause: unreached
 why: A host that is up and reachable would at least refuse the connection.
 remedy: Test the peer port from the other host ("nc -zv ADDRESS 2380"), and open it in the firewall or security group in both directions. If the host is down, start it.
 effect: away
+observed-by: [members]
+caused-by:
+  member:
+    [
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+      certificate,
+      other-cluster,
+      left-stopped,
+      killed-peer,
+      other-member,
+      unreached-peer,
+      peer-without-name,
+      few-descriptors,
+    ]
+  cluster: [no-majority, no-way-between, forced]
 examples: []

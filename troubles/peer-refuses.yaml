@@ -4,4 +4,21 @@ cause: unreached
 why: With mutual TLS, each side verifies the certificate of the other.
 remedy: Compare the certificates and CA files of both members. {look-at-certificates}
 effect: away
+observed-by: [peer-connections]
+caused-by:
+  member:
+    [
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+      certificate,
+      other-cluster,
+      left-stopped,
+      killed-peer,
+      other-member,
+      unreached-peer,
+      peer-without-name,
+      few-descriptors,
+    ]
+  cluster: [no-majority, no-way-between, forced]
 examples: []

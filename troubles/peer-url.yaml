@@ -3,4 +3,6 @@ why: Two members that both accept no peer connections cannot reach each other, a
 check: Compare "etcdctl member list" with the --listen-peer-urls of that member.
 remedy: If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.
 effect: away
+caused-by:
+  member: [certificate, other-cluster, other-member, peer-without-name]
 examples: []

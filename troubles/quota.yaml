@@ -4,6 +4,7 @@ why: Old revisions and free pages also count toward the quota.
 check: '"etcdctl alarm list" shows NOSPACE, and "etcdctl endpoint status --cluster -w table" shows the size of each database.'
 remedy: 'Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. {defrag-preconditions} If live keys fill the quota, delete some or raise --quota-backend-bytes.'
 effect: no-writes
+observed-by: [alarms]
 run:
   says: the database has reached its quota (NOSPACE alarm), and the server rejects writes
   remedy: 'Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`.'

@@ -2,6 +2,7 @@ told: etcd rejected incoming connections, or the other side rejected its certifi
 why: With mutual TLS, each side verifies the certificate of the other.
 remedy: Read the logged error. Typical causes are an expired certificate, an untrusted CA, an address missing from the certificate, and a caller that uses plain HTTP.
 effect: away
+observed-by: [peer-connections]
 log:
   tells:
     - rejected connection

@@ -35,6 +35,9 @@ procedure:
     - text: 'Set --wal-dir to that path, and add the disk to /etc/fstab. With systemd, also add the path to RequiresMountsFor=. With kubeadm, also add a hostPath volume and a volumeMount for the mount point to etcd.yaml. "kubeadm upgrade" rewrites that file, so keep these changes in a patch (--patches).'
     - text: 'Start the member, and wait until it is healthy before you change the next one. Then delete member/wal.before-move: it is now out of date, and etcd must never start from it.'
 effect: slow
+observed-by: [wal-fsync-latency]
+caused-by:
+  member: [cpu, defragmentation]
 log:
   tells:
     - slow fdatasync

@@ -1,8 +1,26 @@
 told: requests were slow
-says: requests on {who} took up to {time}; these logs do not show why
+says: requests on {who} took up to {time}
 why: Possible causes are a slow disk, a slow network, CPU starvation and large responses.
 remedy: '{find-slowness}'
 effect: slow
+symptom: true
+caused-by:
+  member:
+    [
+      slow-disk,
+      cpu,
+      cpu-quota,
+      large-reads,
+      defragmentation,
+      cpu-or-disk,
+      standstill,
+      standstill-in-sync,
+      any-away,
+      any-does-not-start,
+      any-ends,
+      any-wrong-data,
+    ]
+  cluster: [no-majority, no-way-between]
 log:
   tells:
     - timed out waiting for read index response (local node might have slow network)

@@ -2,6 +2,7 @@ told: members run incompatible etcd versions
 why: etcd is compatible only with the previous and the next minor version.
 remedy: Compare the versions with "etcdctl endpoint status --cluster -w table". Move the mismatched member to the minor version of the others, one minor version at a time.
 effect: away
+observed-by: [peer-connections]
 log:
   tells:
     - request version incompatibility (…)

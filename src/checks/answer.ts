@@ -5,7 +5,7 @@
 import type { TroubleId } from '../troubles/table.gen.ts';
 import type { Finding } from './check.ts';
 import type { CheckClients, CheckContents, CheckTraffic, CheckWord } from './check-verdict.ts';
-import type { Reason } from './joined/reason.ts';
+import type { Confidence } from './diagnosis/diagnose.ts';
 import type { ToldMember, ToldOutage, ToldSpan } from './log/log-verdict.ts';
 import type { TimelineRow } from './log/timeline.ts';
 import type { OutcomeWord, TargetVerdict, VerdictWord } from './verdict.ts';
@@ -54,14 +54,38 @@ export interface Cause {
   readonly tells?: readonly string[];
   /** False if `words` are the evidence of one of them, and no more. */
   readonly isNews?: boolean;
-  /** What logs, settings and files have added to it. */
+  /** Unless it is `confirmed`, this is a symptom whose cause was not found. */
+  readonly confidence: Confidence;
+  /** The possible causes of such a symptom that were measured as normal. */
+  readonly ruledOut?: readonly { readonly trouble: TroubleId; readonly evidence: string }[];
+  /** Those that could not be measured, each with the way to confirm it. */
+  readonly suspects?: readonly { readonly trouble: TroubleId; readonly check: string }[];
+  /** The root causes that logs, configuration and certificate files show. */
   readonly reasons?: readonly Reason[];
+}
+
+export interface Reason {
+  readonly member: string;
+  readonly from: 'log' | 'settings' | 'certificate';
+  /** Of a problem, or of a configuration check. */
+  readonly id: string;
+  /** Follows `c is down: `. */
+  readonly words: string;
+  /** The log line or file that shows it. Null if `words` say it all. */
+  readonly proof: string | null;
+  /** Null if the finding's own remedy is as good. */
+  readonly remedy: string | null;
+  readonly commands?: readonly string[];
+  /** The member's data is lost or corrupt. Only the cluster can show whether the member may be replaced. */
+  readonly isOfData?: boolean;
 }
 
 export interface TimedCause extends Cause, ToldSpan {
   readonly trouble: TroubleId;
   /** The logs end before it does. */
   readonly holds: boolean;
+  /** `words` as a clause, for use in other sentences. */
+  readonly event: string;
 }
 
 /** What is shown below the findings. */

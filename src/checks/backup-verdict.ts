@@ -10,7 +10,8 @@ import type { Answer } from './answer.ts';
 import { saveWords, snapshotChecks } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
 import { judgeAll } from './check.ts';
-import { checkAnswer, explain, severityOf } from './check-verdict.ts';
+import { checkAnswer, severityOf } from './check-verdict.ts';
+import { diagnoseFindings } from './diagnosis/causes.ts';
 import { judgeContents } from './cluster/contents.ts';
 
 export interface SnapshotEvidence {
@@ -36,7 +37,7 @@ export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): 
     verdict,
     meaning: value === null ? text.verdict[verdict] : meaningOf(verdict, value),
     checkedAt,
-    causes: explain(subject, findings, []),
+    causes: diagnoseFindings(findings).causes,
     findings,
     table: { kind: 'table', title: text.verdict.tableTitle, of: 'settings', columns, rows },
     contents: judgeContents(contents, value?.bytes ?? 0),

@@ -2,8 +2,7 @@
 import { ExitCode } from '../base/failure.ts';
 import type { PrefixEvidence } from '../collect/prefix-tallies.ts';
 import type { TriedRestore } from '../collect/tried-restore.ts';
-import { effects } from '../troubles/rule.ts';
-import { type Answer, blockOf, type Cause, type Table } from './answer.ts';
+import { type Answer, type Block, blockOf, type Cause, type Table } from './answer.ts';
 import type { Finding } from './check.ts';
 
 /** WARNING: everything works, but there will be a problem. */
@@ -108,7 +107,7 @@ export interface CheckTable extends Pick<Table, 'title' | 'columns' | 'rows'> {
 }
 
 /** One sentence for findings with the same cause. They have the remedies. */
-export type CheckCause = Omit<Cause, 'remedy'>;
+export type CheckCause = Omit<Cause, 'remedy' | 'tells' | 'isNews'>;
 
 export const exitCodes: Readonly<Record<CheckWord, number>> = {
   PASS: ExitCode.pass,
@@ -119,33 +118,25 @@ export const exitCodes: Readonly<Record<CheckWord, number>> = {
   INCONCLUSIVE: ExitCode.inconclusive,
 };
 
-interface Checked extends Pick<Answer, 'meaning' | 'findings'> {
+interface Checked extends Pick<Answer, 'meaning' | 'causes' | 'findings'> {
   readonly verdict: CheckWord;
   readonly checkedAt: string;
-  readonly causes: readonly CheckCause[];
   readonly table: Table;
   readonly contents?: CheckContents | null;
   readonly traffic?: CheckTraffic | null;
   readonly clients?: CheckClients | null;
+  readonly facts?: readonly string[];
   readonly notes?: readonly string[];
   /** Of members. */
   readonly names?: readonly string[];
 }
 
-export function checkAnswer(given: Checked): Answer {
-  const { causes, table, contents = null, traffic = null, clients = null, notes = [], names = [], ...checked } = given;
-  return {
-    ...{ ...checked, notes, names },
-    exitCode: exitCodes[checked.verdict],
-    causes: causes.map((cause) => ({ ...cause, remedy: null })),
-    blocks: [
-      table,
-      ...(traffic === null ? [] : [{ kind: 'traffic', traffic } as const]),
-      ...(clients === null ? [] : [{ kind: 'clients', clients } as const]),
-      ...(contents === null ? [] : [{ kind: 'contents', contents } as const]),
-    ],
-    ...{ facts: [], next: null },
-  };
+export function checkAnswer({ table, contents, traffic, clients, ...checked }: Checked): Answer {
+  const blocks: Block[] = [table];
+  if (traffic) blocks.push({ kind: 'traffic', traffic });
+  if (clients) blocks.push({ kind: 'clients', clients });
+  if (contents) blocks.push({ kind: 'contents', contents });
+  return { facts: [], notes: [], names: [], next: null, ...checked, exitCode: exitCodes[checked.verdict], blocks };
 }
 
 /** Scripts read it: a field stays, with its meaning. */
@@ -157,13 +148,7 @@ export function checkDocument(answer: Answer): CheckVerdict {
   const clients = blockOf(answer, 'clients')?.clients;
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
-    causes: causes.map(({ id, trouble = null, members, words, explains }) => ({
-      id,
-      trouble,
-      members,
-      words,
-      explains,
-    })),
+    causes: causes.map(causeDocument),
     findings,
     table: { title, kind, columns, rows },
     ...(contents === undefined ? {} : { contents }),
@@ -172,57 +157,18 @@ export function checkDocument(answer: Answer): CheckVerdict {
   };
 }
 
+function causeDocument(cause: Cause): CheckCause {
+  const { id, trouble = null, members, words, explains, confidence, ruledOut, suspects } = cause;
+  const reasons = cause.reasons?.map(({ member, from, id, words, proof, remedy }) => {
+    return { member, from, id, words, proof, remedy };
+  });
+  const optional = { ...(ruledOut && { ruledOut }), ...(suspects && { suspects }), ...(reasons && { reasons }) };
+  return { id, trouble, members, words, explains, confidence, ...optional };
+}
+
 /** For a cluster or a configuration. The worst finding decides. */
 export function severityOf(findings: readonly Finding[]): 'FAIL' | 'WARNING' | 'PASS' {
   const has = (status: Finding['status']): boolean => findings.some((finding) => finding.status === status);
   if (has('fail')) return 'FAIL';
   return has('warn') || has('error') ? 'WARNING' : 'PASS';
-}
-
-/** Whether the user should do something, also to get missing evidence. */
-function isTrouble({ status, remedy }: Finding): boolean {
-  return status !== 'pass' && (status !== 'skip' || remedy !== null);
-}
-
-/** The findings that are not explained yet, by their ids. */
-export type Troubles = ReadonlyMap<string, Finding>;
-
-/**
- * Looks for one cause of several findings. Null if it is not the cause. Its id is that of the finding with the reason, if this
- * can also be there alone. Its trouble is that of this finding, unless it names one.
- */
-export type Explanation<Evidence> = (evidence: Evidence, troubles: Troubles) => CheckCause | null;
-
-/**
- * Explains each finding once. A finding without another cause is its own cause. A cause is as grave as the gravest effect of
- * its findings, and the gravest comes first; of two that are equally grave, the one that fails.
- */
-export function explain<Evidence>(
-  evidence: Evidence,
-  findings: readonly Finding[],
-  explanations: readonly Explanation<Evidence>[],
-): CheckCause[] {
-  const left = new Map(findings.filter(isTrouble).map((finding) => [finding.id, finding]));
-  const causes: { readonly cause: CheckCause; readonly rank: number }[] = [];
-  const take = (cause: CheckCause): void => {
-    const explained = cause.explains.flatMap((id) => left.get(id) ?? []);
-    const { trouble = (left.get(cause.id) ?? explained[0])?.trouble ?? null } = cause;
-    for (const { id } of explained) left.delete(id);
-    causes.push({
-      cause: { ...cause, trouble, explains: explained.map(({ id }) => id) },
-      rank: Math.min(...explained.map(rankOf)),
-    });
-  };
-  for (const explanation of explanations) {
-    const cause = explanation(evidence, left);
-    if (cause !== null) take(cause);
-  }
-  for (const { id, members = [], evidence: words } of [...left.values()]) {
-    take({ id, members, words, explains: [id], tells: [id], isNews: false });
-  }
-  return causes.sort((a, b) => a.rank - b.rank).map(({ cause }) => cause);
-}
-
-function rankOf({ effect, status }: Finding): number {
-  return 2 * effects.indexOf(effect) + (status === 'fail' ? 0 : 1);
 }

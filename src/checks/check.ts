@@ -7,6 +7,7 @@ import type { Seen } from '../collect/seen.ts';
 import type { Effect, Rule } from '../troubles/rule.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
 import { withLimits } from '../troubles/tell.ts';
+import { text } from '../troubles/text/diagnosis.gen.ts';
 
 export interface Check<Evidence> extends Rule {
   judge(evidence: Evidence): CheckJudgement;
@@ -27,7 +28,7 @@ export function check<Evidence, Known>({ needs, judge, ...rule }: NeedingCheck<E
       if (seen.missing !== null) return { status: 'skip', evidence: seen.missing, remedy: seen.remedy };
       const judgement = judge(seen.value, evidence);
       if (judgement.status !== 'pass' || seen.except === undefined) return judgement;
-      return { ...judgement, evidence: `${judgement.evidence}; not known of ${seen.except}` };
+      return { ...judgement, evidence: text.partlyKnown({ evidence: judgement.evidence, members: seen.except }) };
     },
   };
 }
@@ -68,6 +69,8 @@ export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold
   readonly members?: readonly string[];
   /** It passes by what happens now, and is far from its limit: what was found before is over. */
   readonly isOver?: true;
+  /** See Rule. */
+  readonly isHistory?: true;
 }
 
 /** The judgement of a check that has one limit, and one remedy. */
@@ -129,6 +132,7 @@ export function findingOf(rule: Rule, { status, evidence, members, ...judgement 
     ...(trouble && { trouble }),
     ...(members && { members: members.map(({ name }) => name) }),
     ...(judgement.isOver === true && { isOver: true }),
+    ...(rule['is-history'] && { isHistory: true }),
   };
 }
 
@@ -136,6 +140,6 @@ function judged<Evidence>(check: Check<Evidence>, evidence: Evidence): CheckJudg
   try {
     return check.judge(evidence);
   } catch (thrown) {
-    return { status: 'error', evidence: `the check broke: ${messageOf(thrown)}` };
+    return { status: 'error', evidence: text.checkFailed({ error: messageOf(thrown) }) };
   }
 }

@@ -12,10 +12,11 @@ import { checkDocument, type CheckVerdict } from './check-verdict.ts';
 import { judgeCluster } from './cluster/cluster-verdict.ts';
 import { type ConfigEvidence, judgeSettings } from './config/config-verdict.ts';
 import { type DirectoriesEvidence, judgeDirectories, withLog } from './directories/directories-verdict.ts';
-import type { Beside, SilenceEvidence } from './beside.ts';
-import { joinedDocument } from './joined/joined-document.ts';
-import { joinCluster } from './joined/joined-verdict.ts';
-import { judgeSilence } from './joined/silence-verdict.ts';
+import type { Beside, LocalEvidence, SilenceEvidence } from './beside.ts';
+import { risksIn } from './signals/settings.ts';
+import { combine } from './verdicts/files-verdict.ts';
+import { judgeSilence } from './verdicts/silence-verdict.ts';
+import type { Finding } from './check.ts';
 import { type LogDocument, logDocument } from './log/log-document.ts';
 import { judgeLogs } from './log/log-verdict.ts';
 import type { MachineEvidence } from './machine/evidence.ts';
@@ -51,6 +52,8 @@ export interface FilesEvidence extends Pick<Beside, 'config' | 'story'> {
   readonly kind: 'files';
   readonly checkedAt: string;
   readonly backup?: SnapshotEvidence;
+  /** If the backup is a data directory with a WAL. */
+  readonly directory?: DirectoryEvidence;
   readonly upgrade?: UpgradeEvidence;
 }
 
@@ -62,8 +65,9 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
           cluster: of.evidence,
           upgrade: of.upgrade,
           configurations: of.config?.configurations ?? [],
+          ...(of.story && { story: of.story }),
         });
-      return joinCluster(judgeCluster(of.evidence, profile, of.host), of);
+      return judgeCluster(of.evidence, profile, of.host, of);
     case 'silence':
       return judgeSilence(of);
     case 'machine':
@@ -71,30 +75,58 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
     case 'config':
       return judgeSettings(of.evidence);
     case 'backup':
-      return of.directory === undefined ? judgeBackup(of.evidence) : withLog(judgeBackup(of.evidence), of.directory);
+      return judgeSaved(of.evidence, of.directory);
     case 'directories':
       return judgeDirectories(of.evidence);
     case 'log':
       return judgeLogs(of.story);
     case 'files':
-      if (of.upgrade !== undefined) return judgeUpgradeOfFiles({ ...of, upgrade: of.upgrade });
-      return judgeSettings(of.config!);
+      return judgeFiles(of);
     default:
       return unreachable(of);
   }
 }
 
+function judgeSaved(backup: SnapshotEvidence, directory: DirectoryEvidence | undefined): Answer {
+  return directory === undefined ? judgeBackup(backup) : withLog(judgeBackup(backup), directory);
+}
+
+function judgeFiles({ upgrade, ...files }: FilesEvidence): Answer {
+  const { config, backup, story } = files;
+  if (upgrade === undefined)
+    return combine(
+      [...(config ? [judgeSettings(config)] : []), ...(backup ? [judgeSaved(backup, files.directory)] : [])],
+      story,
+    );
+  const answer = judgeUpgradeOfFiles({ ...files, upgrade });
+  return story === undefined ? answer : combine([answer], story);
+}
+
+/** What `--json` prints for several inputs. Scripts read it: a field stays, with its meaning. */
+export interface CombinedDocument extends CheckVerdict {
+  /** As `--log` alone prints it. */
+  readonly log?: LogDocument;
+  /** The findings of the configuration that warn or fail, as `--config` alone reports them. */
+  readonly settings?: readonly Finding[];
+  readonly local?: LocalEvidence;
+}
+
 /** What `--json` prints. */
-export function documentOf(of: Evidence, answer: Answer): CheckVerdict | LogDocument {
+export function documentOf(of: Evidence, answer: Answer): CombinedDocument | LogDocument {
+  if (of.kind === 'log') return logDocument(answer);
+  const { story, config, local }: Beside =
+    of.kind === 'cluster' || of.kind === 'silence' || of.kind === 'files' ? of : {};
   const restore = backupIn(of)?.tried;
-  return { ...verdictOf(of, answer), ...(restore && { restore }) };
+  return {
+    ...checkDocument(answer),
+    ...(story && { log: logDocument(judgeLogs(story)) }),
+    ...(config && { settings: risksIn(config) }),
+    ...(local && { local }),
+    ...(restore && { restore }),
+  };
 }
 
 export function backupIn(of: Evidence): BackupEvidence | null {
+  if (of.kind === 'files') return of.backup?.backup.value ?? null;
   return of.kind === 'cluster' || of.kind === 'backup' ? (of.evidence.backup?.value ?? null) : null;
-}
-
-function verdictOf(of: Evidence, answer: Answer): CheckVerdict | LogDocument {
-  if (of.kind === 'cluster' || of.kind === 'silence') return joinedDocument(answer, of);
-  return of.kind === 'log' ? logDocument(answer) : checkDocument(answer);
 }

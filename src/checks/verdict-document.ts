@@ -57,9 +57,11 @@ function documentOfTarget(judged: TargetVerdict): TargetDocument {
     ...{ target, verdict, tested, meaning, notes, oldTool },
     cause: causeOf(judged),
     parts: { what: found.join('; '), why: sentence(why, '; '), where: sentence(where, ', ') },
-    causes: causes.map(({ id, members: [member = null], fromMs, toMs, shares: explains, words, remedy }) => {
-      return { id, member, fromMs, toMs, explains, words, remedy };
-    }),
+    causes: causes.map(
+      ({ id, members: [member = null], fromMs, toMs, shares: explains, words, remedy, confidence }) => {
+        return { id, member, fromMs, toMs, explains, words, remedy, confidence };
+      },
+    ),
     findings: [...thresholds.map(withDelay), ...findings],
   };
 }

@@ -30,7 +30,7 @@ export function lastingCause(
   { words, remedy }: Pick<RunCause, 'words' | 'remedy'>,
 ): RunCause {
   const members = member === null ? [] : [member];
-  return { id, members, words, remedy, explains: [], fromMs: null, toMs: null, shares: [] };
+  return { id, members, words, remedy, confidence: 'confirmed', explains: [], fromMs: null, toMs: null, shares: [] };
 }
 
 /** The answer for one target. Its facts are what was found and why. */

@@ -38,16 +38,16 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
   return answer.exitCode;
 }
 
-/** Beside a cluster, logs, settings and a backup are those of that cluster. */
+/** Other inputs can be combined, but a bundle is complete. */
 function demandOneSubject({ flags, positional }: Typed): void {
-  const inputs = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name));
-  const named = flags.has('endpoints') || flags.has('upgrade-to') ? inputs.slice(0, 1) : inputs;
+  const named = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name)).slice(0, 1);
   const subjects = [...positional, ...named.map((name) => `--${name}`)];
   if (subjects.length < 2) return;
   throw new Failure('USAGE', `one thing at a time: ${subjects.join(' or ')}`, { remedy: 'see bench check --help' });
 }
 
 const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic'];
+const fileFlags = ['log', 'config', 'backup'];
 
 /** Without a subject it is this machine. */
 async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evidence> {
@@ -58,6 +58,7 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   if (flags.all('backup').length > 1) return examineDirectories(flags);
   if (flags.has('upgrade-to')) return (await import('./check-upgrade.ts')).gatherForUpgrade(typed);
   if (flags.has('endpoints')) return examineCluster(typed);
+  if (fileFlags.filter((name) => flags.has(name)).length > 1) return gatherFiles(flags);
   if (flags.has('log')) return (await import('./check-log.ts')).gatherLogs(flags);
   if (config !== null) return { kind: 'config', evidence: await readConfig(config) };
   await readClusterAccess(flags); // refuses the flags of a connection
@@ -71,6 +72,23 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   if (lost !== undefined) throw new Failure('USAGE', `--${lost} needs --endpoints`, { remedy: 'name the cluster' });
   const { examineMachine } = await import('./check-machine.ts');
   return { kind: 'machine', evidence: await examineMachine(flags, interrupts) };
+}
+
+async function gatherFiles(flags: TypedFlags): Promise<Evidence> {
+  await readClusterAccess(flags); // rejects the flags of a connection
+  const [config, backup] = [flags.text('config'), flags.text('backup')];
+  const lost = clusterFlags.find((name) => flags.has(name) && (name !== 'contents' || backup === null));
+  if (lost !== undefined) throw new Failure('USAGE', `--${lost} needs --endpoints`, { remedy: 'name the cluster' });
+  return {
+    kind: 'files',
+    checkedAt: new Date().toISOString(),
+    ...(config !== null && { config: await readConfig(config) }),
+    ...(backup !== null && {
+      backup: await examineBackup(backup, flags.has('contents')),
+      ...(await logBeside(backup)),
+    }),
+    ...(flags.has('log') && { story: await (await import('./check-log.ts')).storyOf(flags) }),
+  };
 }
 
 function print(of: Evidence, answer: Answer, flags: TypedFlags): void {

@@ -21,6 +21,10 @@ export function demandBackup(flags: TypedFlags): void {
 
 export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evidence> {
   if (of.kind === 'silence') return of;
+  if (of.kind === 'files') {
+    const tried = await withTry({ ...of, kind: 'backup', evidence: of.backup! }, interrupts);
+    return tried.kind === 'backup' ? { ...of, backup: tried.evidence } : of;
+  }
   // The database of a data directory lacks the writes that only its log has.
   if (of.kind !== 'cluster' && (of.kind !== 'backup' || of.directory !== undefined))
     throw new Failure('USAGE', '--try is for a snapshot', { remedy: 'leave it out for data directories' });

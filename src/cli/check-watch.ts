@@ -119,7 +119,7 @@ async function stateOf(cluster: Watched, before: Before | null): Promise<State> 
     if (!(thrown instanceof Failure)) throw thrown;
     const { message: words, exitCode } = thrown;
     if (before === null && exitCode !== ExitCode.unreachable) throw thrown;
-    const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [] };
+    const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [], confidence: 'unknown' };
     const causes = [cause, ...(before?.causes ?? []).filter(({ id }) => id !== unreachable)];
     return { verdict: 'FAIL', exitCode, meaning: words, causes, findings: before?.findings ?? [], names: [] };
   }
@@ -129,8 +129,8 @@ function tell(state: State, change: Change, isJson: boolean): void {
   const { verdict, meaning, names } = state;
   if (isJson) {
     const [began, ended] = [change.began, change.ended].map((causes) =>
-      causes.map(({ id, members, words, sinceMs }) => ({
-        ...{ id, members, words },
+      causes.map(({ id, members, words, confidence, sinceMs }) => ({
+        ...{ id, members, words, confidence },
         ...(sinceMs === null ? {} : { since: dateOf(sinceMs).toISOString() }),
       })),
     );

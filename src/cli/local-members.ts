@@ -12,7 +12,7 @@ import type { Launch, OtherFiles, Placed } from '../config/launch.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import { launchesOf } from '../config/start/launches.ts';
 import { assignmentOf } from '../config/text/words.ts';
-import { ofProcess } from '../checks/joined/settings-reasons.ts';
+import { ofProcess } from '../checks/signals/settings.ts';
 import { filesAround, machineFiles } from './config-files.ts';
 
 export interface LocalMember {

@@ -8,6 +8,7 @@ import type { TargetVerdict } from '../checks/verdict.ts';
 import {
   capitalized,
   clocksFor,
+  doubtLines,
   newCommands,
   newsOf,
   outageTable,
@@ -120,8 +121,9 @@ function unbrokenFlags(text: string): readonly (Markup | string)[] {
   return text.split(/(--[\w=-]+)/).map((each, i) => (i % 2 === 0 ? each : html`<span class="nowrap">${each}</span>`));
 }
 
-function causeLines({ words, remedy }: Cause, told: (lines: readonly string[]) => readonly Markup[]): Markup {
-  return html`${words !== '' && told([words])}
+function causeLines(cause: Cause, told: (lines: readonly string[]) => readonly Markup[]): Markup {
+  const { words, remedy } = cause;
+  return html`${words !== '' && told([words, ...doubtLines(cause)])}
   ${remedy !== null && html`<p class="cause"><strong>${prose(remedy)}</strong></p>`}`;
 }
 

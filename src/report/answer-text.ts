@@ -8,6 +8,7 @@ import type { Answer, Block, Cause, Table, Timeline } from '../checks/answer.ts'
 import type { Finding } from '../checks/check.ts';
 import {
   clocksFor,
+  doubtLines,
   isNumeric,
   newCommands,
   newsOf,
@@ -65,11 +66,9 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
 }
 
 /** One with words and a remedy of its own stands apart from the others. */
-function wrappedCause(
-  { words, remedy }: Cause,
-  wrapped: (lines: readonly string[]) => readonly string[],
-): readonly string[] {
-  const lines = wrapped([words, remedy ?? ''].filter((line) => line !== ''));
+function wrappedCause(cause: Cause, wrapped: (lines: readonly string[]) => readonly string[]): readonly string[] {
+  const { words, remedy } = cause;
+  const lines = wrapped([words, ...doubtLines(cause), remedy ?? ''].filter((line) => line !== ''));
   return words === '' || remedy === null ? lines : ['', ...lines];
 }
 

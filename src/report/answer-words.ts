@@ -5,6 +5,7 @@ import type { Answer, Cause, Remarks, Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import type { ToldOutage } from '../checks/log/log-verdict.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
+import { text } from '../troubles/text/diagnosis.gen.ts';
 
 /**
  * The causes that say more than the findings below them. One that repeats its finding is only there if a less grave one follows,
@@ -25,9 +26,22 @@ export function troublesOf({ verdict, causes, findings }: Answer): readonly Find
     const helpful = explained.filter(({ remedy }) => remedy !== null);
     return helpful.length > 0 ? helpful : explained;
   });
+  troubles.push(...findings.filter(({ isHistory, status }) => isHistory === true && status === 'warn'));
   const isDoubt = ({ status }: Finding): boolean => status === 'skip' || status === 'error';
   if (verdict !== 'INCONCLUSIVE') return troubles;
   return [...troubles.filter(isDoubt), ...troubles.filter((finding) => !isDoubt(finding))];
+}
+
+/** `--json` has all of them. */
+const suspectsMax = 3;
+
+/** For a symptom without a cause: what was ruled out, and what to run next. */
+export function doubtLines({ ruledOut = [], suspects = [] }: Cause): readonly string[] {
+  const problems = ruledOut.map(({ trouble, evidence }) => text.ruledOutItem({ problem: trouble, evidence }));
+  return [
+    ...(problems.length === 0 ? [] : [text.ruledOut({ problems })]),
+    ...suspects.slice(0, suspectsMax).map(({ trouble, check }) => text.suspect({ problem: trouble, check })),
+  ];
 }
 
 /** Of a run: what each target has for itself. */

@@ -33,6 +33,10 @@ export interface Rule {
   readonly remedies?: Readonly<Record<string, string>>;
   /** For findings that are no pass and do not say it themselves. Default: `later`. */
   readonly effect?: Effect;
+  /** For the rule in a problem's own file: the template of what was measured on `{member}`. */
+  readonly evidence?: string;
+  /** It is about the past. It warns, but is no cause, so that it cannot keep an alert firing. */
+  readonly 'is-history'?: true;
 }
 
 /** What a finding does to those who use the system, the gravest first. Causes are shown in this order. */

@@ -439,6 +439,21 @@ export const clusterRules = {
     "warns": "a downgrade is enabled but not finished",
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
+  },
+  "slow-disk-history": {
+    "id": "slow-disk-history",
+    "why": "The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.",
+    "remedy": "Find out when the disk is slow: pass --prometheus URL for the worst hour of the last week, or watch with --every 30s. Then look for backups and other jobs that run at that time.",
+    "trouble": "slow-disk-history",
+    "title": "The WAL fsync p99 since the start is below {p99Ms} ms",
+    "threshold": "a p99 of {p99Ms} ms over at least {countMin} fsyncs since the start",
+    "limits": {
+      "p99Ms": 100,
+      "countMin": 1000
+    },
+    "source": "etcd-mixin (etcdHighFsyncDurations)",
+    "evidence": "the WAL fsync p99 of {member} is {p99Ms} over {count} fsyncs since its start",
+    "is-history": true
   }
 } as const satisfies Record<string, Rule>;
 

@@ -179,7 +179,9 @@ export type TroubleId =
   | 'short-log'
   | 'silent'
   | 'slow-commits'
+  | 'slow-disk-history'
   | 'slow-disk'
+  | 'slow-network'
   | 'slow-requests'
   | 'slow-watcher'
   | 'small-quota'
@@ -287,6 +289,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "The peer was stopped or restarted, or the network between the members failed.",
     "remedy": "Check that all members are running: \"etcdctl endpoint health --cluster\". If they are, check the network.",
     "effect": "away",
+    "observed-by": [
+      "members"
+    ],
     "log": {
       "tells": [
         "peer became inactive (message send to peer failed)",
@@ -467,7 +472,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "later",
     "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both hosts, and run \"ping\" between them.",
     "says": "{who} measured a clock difference of {time} to {peer}; a round trip of twice that time gives the same reading",
-    "cause": "clocks"
+    "cause": "clocks",
+    "symptom": true,
+    "observed-by": [
+      "clocks"
+    ]
   },
   "clocks": {
     "told": "the member's clock is ahead of a peer's clock",
@@ -476,6 +485,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "later",
     "check": "Compare \"chronyc tracking\" or \"timedatectl\" on both hosts.",
     "says": "the clock of {who} was {time} ahead of {peer}",
+    "observed-by": [
+      "clocks"
+    ],
     "log": {
       "tells": [
         "prober found high clock drift",
@@ -522,7 +534,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "slow",
     "check": "\"bench check --endpoints ...\" reports the member's fsync latency and CPU usage.",
     "says": "{who} sent heartbeats [up to {time} ]late, and {syncs} WAL fsync took more than 1 s",
-    "cause": "cpu"
+    "cause": "cpu",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "any-ends",
+        "cut-off",
+        "defragmentation",
+        "slow-disk",
+        "standstill",
+        "standstill-in-sync",
+        "large-reads",
+        "cpu",
+        "cpu-quota"
+      ]
+    },
+    "observed-by": [
+      "wal-fsync-latency"
+    ]
   },
   "cpu-quota": {
     "told": "etcd is CPU-throttled",
@@ -537,7 +566,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Give etcd more CPU, or move other workloads off the host. Fsyncs of a few hundred milliseconds cause the same symptoms: run \"bench check\" on that host to rule out the disk.",
     "effect": "slow",
     "check": "\"top\" on that host shows no idle CPU or high steal time, and which processes use the CPU.",
-    "says": "{who} was starved of CPU: heartbeats were [up to {time} ]late, and {syncs} WAL fsync took more than 1 s"
+    "says": "{who} was starved of CPU: heartbeats were [up to {time} ]late, and {syncs} WAL fsync took more than 1 s",
+    "caused-by": {
+      "member": [
+        "any-ends",
+        "cut-off",
+        "defragmentation"
+      ]
+    },
+    "observed-by": [
+      "cpu"
+    ]
   },
   "crash": {
     "told": "etcd crashed",
@@ -556,7 +595,34 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the network and the firewalls between the members at that time. For a slow network, \"bench run timeouts\" finds suitable timeouts.",
     "effect": "away",
     "check": "While the partition lasts, \"nc -zv PEER 2380\" from that host to the other members fails or is slow.",
-    "says": "{who} was running, but partitioned from its peers[ for about {time}]: the network was down, or its latency exceeded the election timeout"
+    "says": "{who} was running, but partitioned from its peers[ for about {time}]: the network was down, or its latency exceeded the election timeout",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name",
+        "peer-url",
+        "member-down",
+        "member-hangs",
+        "left-stopped"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between"
+      ],
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data"
+      ]
+    },
+    "observed-by": [
+      "leader"
+    ]
   },
   "damaged-backup": {
     "told": "the latest backup is corrupt or incomplete",
@@ -1103,7 +1169,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "Each election blocks writes for about one election timeout.",
     "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "effect": "slow",
-    "check": "The metric etcd_server_leader_changes_seen_total increases, and \"bench check --log\" shows what preceded each election."
+    "check": "The metric etcd_server_leader_changes_seen_total increases, and \"bench check --log\" shows what preceded each election.",
+    "symptom": true,
+    "caused-by": {
+      "leader": [
+        "slow-disk",
+        "standstill",
+        "defragmentation",
+        "member-hangs",
+        "member-down"
+      ],
+      "cluster": [
+        "cpu",
+        "slow-network",
+        "cpu-quota",
+        "far-apart"
+      ]
+    }
   },
   "equal-names": {
     "told": "two members have the same name",
@@ -1367,14 +1449,28 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "a member responds to status requests, but its reads fail",
     "why": "Clients connected to this member hang or get errors, although its status looks healthy.",
     "remedy": "Check the log of that member for the error that its clients receive.",
-    "effect": "away"
+    "effect": "away",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "few-descriptors"
+      ]
+    }
   },
   "far-apart": {
     "told": "round trips between members are slow",
     "why": "Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
     "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
     "effect": "slow",
-    "check": "Run \"ping\" between the two hosts. If it is fast, one of the members is starved of CPU."
+    "check": "Run \"ping\" between the two hosts. If it is fast, one of the members is starved of CPU.",
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "cpu",
+        "cpu-quota"
+      ]
+    }
   },
   "few-descriptors": {
     "told": "etcd is running out of file descriptors",
@@ -1382,7 +1478,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "effect": "later",
     "check": "\"ls /proc/PID/fd | wc -l\" is close to the limit in /proc/PID/limits.",
-    "says": "{who} was running out of file descriptors, which makes new client connections and health checks hang"
+    "says": "{who} was running out of file descriptors, which makes new client connections and health checks hang",
+    "observed-by": [
+      "connections"
+    ]
   },
   "first-snapshot": {
     "told": "a new member is waiting for its initial snapshot",
@@ -1532,7 +1631,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
     "says": "{who} was killed or crashed",
-    "cause": "killed"
+    "cause": "killed",
+    "observed-by": [
+      "members"
+    ]
   },
   "killed-unseen": {
     "told": "etcd was killed, or its host went down",
@@ -1597,7 +1699,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Find the client that sends these requests, and make it paginate (--limit) or watch instead.",
     "effect": "slow",
     "check": "\"bench check --log FILE\" on the member's log shows the key prefix and the response size of slow range requests.",
-    "says": "clients read up to {size} in one request[ under \"{key}\"], taking up to {time}"
+    "says": "clients read up to {size} in one request[ under \"{key}\"], taking up to {time}",
+    "caused-by": {
+      "member": [
+        "large-reads"
+      ]
+    },
+    "observed-by": [
+      "bulk-reads"
+    ]
   },
   "large-request-limit": {
     "told": "the request size limit is above the recommended 10 MB",
@@ -1631,6 +1741,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.",
     "remedy": "Check what else was running at that time, and check the disk: \"bench check\" measures both.",
     "effect": "slow",
+    "symptom": true,
     "log": {
       "tells": [
         "failed to send out heartbeat on time (exceeded the … timeout for …, to …)",
@@ -1707,7 +1818,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Start the member if it should be running. If it is permanently gone, remove it from the cluster: \"bench check --endpoints ...\" prints the procedure.",
     "effect": "away",
     "says": "{who} was shut down and not restarted",
-    "cause": "stopped"
+    "cause": "stopped",
+    "observed-by": [
+      "members"
+    ]
   },
   "listener-failed": {
     "told": "one of the listeners failed",
@@ -1810,14 +1924,46 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the network between the members with \"ping\", and check whether a member is starved of CPU. For a slow network, \"bench run timeouts\" finds suitable timeouts.",
     "effect": "no-writes",
     "says": "the followers lost contact with {who}, the leader, although it was running and sent heartbeats on time: the likely cause is network latency or packet loss",
-    "cause": "lost-leader"
+    "cause": "lost-leader",
+    "symptom": true,
+    "observed-by": [
+      "leader"
+    ]
   },
   "lost-leader": {
     "told": "the followers lost contact with the leader",
     "why": "The leader may have stalled, exited or been partitioned. Only its own log shows which.",
     "remedy": "Check the log of the former leader, and the network between the members.",
     "effect": "no-writes",
-    "says": "the followers lost contact with {who}, the leader; these logs do not show why"
+    "says": "the followers lost contact with {who}, the leader",
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "any-away",
+        "no-majority",
+        "no-way-between",
+        "no-leader-known",
+        "standstill",
+        "standstill-in-sync",
+        "slow-disk",
+        "cpu",
+        "cpu-or-disk",
+        "late-heartbeats",
+        "defragmentation",
+        "large-reads",
+        "dropped-messages",
+        "no-room",
+        "scarce-memory",
+        "few-descriptors",
+        "clock-or-network"
+      ]
+    },
+    "observed-by": [
+      "leader"
+    ]
   },
   "lost-lease": {
     "told": "some keys have lost their lease and will never expire",
@@ -1871,27 +2017,75 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "a member is running, but not participating in the cluster",
     "why": "The process is not paused, but the leader receives nothing from it: the member is partitioned or blocked on its disk. With authentication enabled, or after a restart, such a member does not respond to clients either.",
     "remedy": "Check the network and the firewall between this member and its peers, in both directions. Its log shows which peers it cannot reach. If the log shows no connection errors, check its disk.",
-    "effect": "away"
+    "effect": "away",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name",
+        "peer-url"
+      ]
+    }
   },
   "member-behind": {
     "told": "a member lags far behind the leader",
     "why": "A lagging member returns stale data for serializable reads, and cannot become the leader.",
     "remedy": "Check the disk, the CPU and the network of that member. If it falls too far behind, the leader sends it a snapshot.",
     "effect": "later",
-    "check": "Run \"etcdctl endpoint status --cluster -w table\" twice: the member's RAFT APPLIED INDEX does not catch up with the others."
+    "check": "Run \"etcdctl endpoint status --cluster -w table\" twice: the member's RAFT APPLIED INDEX does not catch up with the others.",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "cpu",
+        "cpu-quota"
+      ]
+    }
   },
   "member-down": {
     "told": "a member is down",
     "why": "The member does not respond to clients, and its peers receive nothing from it.",
     "remedy": "Find out from its log why etcd stopped (\"bench check --log\"), and start it. Replace the member only if its data or its host is lost: \"bench check --endpoints ...\" prints the procedure.",
     "effect": "away",
-    "check": "\"pgrep -a etcd\" on that host shows whether the etcd process is running."
+    "check": "\"pgrep -a etcd\" on that host shows whether the etcd process is running.",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
   },
   "member-hangs": {
     "told": "a member accepts connections but does not respond",
     "why": "The process is paused or blocked on disk I/O.",
     "remedy": "Check the process state (ps -o stat,wchan -p PID). T means paused: resume it with kill -CONT. D means blocked on disk I/O.",
-    "effect": "away"
+    "effect": "away",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    }
   },
   "member-known": {
     "told": "a member with this peer URL already exists",
@@ -1908,7 +2102,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "While a member is unavailable, the others take over its load, and the cluster tolerates fewer failures.",
     "remedy": "Check whether etcd is running on that host, then check the network and the firewall in front of it.",
     "effect": "away",
-    "check": "\"etcdctl endpoint health --cluster\" lists the members that do not respond."
+    "check": "\"etcdctl endpoint health --cluster\" lists the members that do not respond.",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "member-down",
+        "cut-off",
+        "few-descriptors",
+        "slow-network",
+        "cpu-quota",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    }
   },
   "member-unknown": {
     "told": "the cluster has no member with this ID",
@@ -2012,7 +2224,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A voting member counts toward the quorum size as soon as it is added, and an unstarted learner blocks adding another one.",
     "remedy": "Start the member, or remove it if it is not needed: \"bench check --endpoints ...\" prints the commands.",
     "effect": "later",
-    "check": "\"etcdctl member list\" shows the member as unstarted."
+    "check": "\"etcdctl member list\" shows the member as unstarted.",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    }
   },
   "no-answer": {
     "told": "the request timed out without a response",
@@ -2024,7 +2248,29 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "i/o timeout",
       "no route to host",
       "network is unreachable"
-    ]
+    ],
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "member-down",
+        "cut-off"
+      ],
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name",
+        "no-majority",
+        "no-way-between",
+        "no-leader-known",
+        "lost-leader",
+        "lost-heartbeats"
+      ]
+    }
   },
   "no-client-address": {
     "told": "a member advertises 0.0.0.0 to clients",
@@ -2047,7 +2293,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "a member replicates normally, but does not respond to clients",
     "why": "When etcd runs out of file descriptors, the kernel still completes connections that etcd cannot accept. A network with very low throughput causes the same symptom.",
     "remedy": "Compare the number of entries in /proc/PID/fd with \"open files\" in /proc/PID/limits; etcd reserves 150 descriptors for internal use. If the rest are in use, the limit (LimitNOFILE) is the cause. Otherwise, check the network and the firewall.",
-    "effect": "away"
+    "effect": "away",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "few-descriptors",
+        "slow-network",
+        "cpu-quota",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "stopped-once",
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    }
   },
   "no-compaction": {
     "told": "old revisions are never compacted",
@@ -2060,8 +2322,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "An election takes place at cluster startup, and whenever the leader is lost.",
     "remedy": "Check the logs of the other members, and the network between the members.",
     "effect": "no-writes",
-    "says": "the members were trying to elect a leader; these logs do not show why",
-    "cause": "lost-leader"
+    "says": "the members were trying to elect a leader",
+    "cause": "lost-leader",
+    "symptom": true,
+    "observed-by": [
+      "leader"
+    ]
   },
   "no-leader": {
     "told": "there was no leader, so probes and linearizable reads failed",
@@ -2071,6 +2337,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "etcdserver: no leader"
     ],
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "no-majority",
+        "cut-off"
+      ],
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "any-away",
+        "never-started"
+      ]
+    },
     "log": {
       "follows": [
         "Health check error",
@@ -2100,7 +2380,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Start the members that are down: writes resume once a quorum is running and connected. Only if most members have lost their data, run \"bench fix restore\", which prints the steps to recover from the remaining data directories or from a snapshot.",
     "effect": "no-writes",
     "check": "\"etcdctl endpoint status --cluster -w table\" shows fewer than half of the members, or no leader.",
-    "says": "{who} could not elect a leader without a quorum[: {away}]"
+    "says": "{who} could not elect a leader without a quorum[: {away}]",
+    "caused-by": {
+      "cluster": [
+        "no-majority"
+      ],
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "any-away",
+        "never-started"
+      ]
+    },
+    "observed-by": [
+      "leader"
+    ]
   },
   "no-memory": {
     "told": "etcd could not allocate memory",
@@ -2248,7 +2543,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "no-writes",
     "check": "On each of these members, \"nc -vz HOST 2380\" to the others fails.",
     "says": "{who} could not elect a leader without a quorum: {apart} are running, but cannot reach each other[; {away}]",
-    "cause": "no-majority"
+    "cause": "no-majority",
+    "caused-by": {
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "any-away",
+        "never-started"
+      ]
+    },
+    "observed-by": [
+      "leader"
+    ]
   },
   "not-in-list": {
     "told": "the member cannot join, because it is missing from the cluster's member list or listed with other URLs",
@@ -2430,7 +2737,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "effect": "away",
     "check": "\"etcdctl endpoint status -w json\", with all members in --endpoints, shows the cluster_id of each.",
-    "says": "{who} had a different cluster ID than its peers: it was bootstrapped as a new cluster"
+    "says": "{who} had a different cluster ID than its peers: it was bootstrapped as a new cluster",
+    "observed-by": [
+      "peer-connections"
+    ]
   },
   "other-member": {
     "told": "a peer addresses this member by the wrong member ID",
@@ -2438,6 +2748,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Run \"etcdctl member list\" against each member separately, and compare the IDs and peer URLs. A peer URL must point to one member, not to a load balancer. \"bench fix replace\" replaces a member whose list differs from the majority.",
     "effect": "away",
     "says": "{peer} addressed {who} by the wrong member ID: their member lists differ, or a peer URL points to the wrong member",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer"
+      ]
+    },
+    "observed-by": [
+      "peer-connections"
+    ],
     "log": {
       "tells": [
         "ignored streaming request; ID mismatch",
@@ -2520,7 +2844,31 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
     "says": "{who} [could not reach {peer}, which ]is not responding",
-    "cause": "unreached"
+    "cause": "unreached",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer",
+        "other-member",
+        "unreached-peer",
+        "peer-without-name",
+        "few-descriptors"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between",
+        "forced"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
   },
   "peer-cut-off": {
     "told": "connections to a peer time out",
@@ -2528,7 +2876,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Test the peer port from the other host (\"nc -zv ADDRESS 2380\"), and open it in the firewall or security group in both directions. If the host is down, start it.",
     "effect": "away",
     "says": "{who} [could not reach {peer}, which ]does not respond at its address: its host is down, or a firewall drops the packets",
-    "cause": "unreached"
+    "cause": "unreached",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer",
+        "other-member",
+        "unreached-peer",
+        "peer-without-name",
+        "few-descriptors"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between",
+        "forced"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
   },
   "peer-down": {
     "told": "a peer is not running, or listens on another address",
@@ -2536,7 +2907,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the log of that member, and start it. Compare its --listen-peer-urls with its peer URL in \"etcdctl member list\".",
     "effect": "away",
     "says": "{who} [could not reach {peer}, which ]is not running, or listens on another address",
-    "cause": "unreached"
+    "cause": "unreached",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer",
+        "other-member",
+        "unreached-peer",
+        "peer-without-name",
+        "few-descriptors"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between",
+        "forced"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
   },
   "peer-refuses": {
     "told": "a peer rejects this member's certificate",
@@ -2544,14 +2938,45 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Compare the certificates and CA files of both members. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
     "says": "{who} [could not reach {peer}, which ]rejects the peer certificate",
-    "cause": "unreached"
+    "cause": "unreached",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer",
+        "other-member",
+        "unreached-peer",
+        "peer-without-name",
+        "few-descriptors"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between",
+        "forced"
+      ]
+    },
+    "observed-by": [
+      "peer-connections"
+    ]
   },
   "peer-url": {
     "told": "a member is unreachable at the peer URL in the member list",
     "why": "Two members that both accept no peer connections cannot reach each other, and depend on a third member.",
     "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "effect": "away",
-    "check": "Compare \"etcdctl member list\" with the --listen-peer-urls of that member."
+    "check": "Compare \"etcdctl member list\" with the --listen-peer-urls of that member.",
+    "caused-by": {
+      "member": [
+        "certificate",
+        "other-cluster",
+        "other-member",
+        "peer-without-name"
+      ]
+    }
   },
   "peer-without-name": {
     "told": "the hostname of a peer does not resolve",
@@ -2559,7 +2984,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Resolve the hostname on that host with \"getent hosts\".",
     "effect": "away",
     "says": "{who} [could not reach {peer}, which ]has a hostname that does not resolve in DNS",
-    "cause": "unreached"
+    "cause": "unreached",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer",
+        "peer-without-name"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between",
+        "forced"
+      ]
+    },
+    "observed-by": [
+      "peer-connections"
+    ]
   },
   "permission-denied": {
     "told": "the client's user lacks permission for this request",
@@ -2654,6 +3099,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "database space exceeded"
     ],
+    "observed-by": [
+      "alarms"
+    ],
     "run": {
       "says": "the database has reached its quota (NOSPACE alarm), and the server rejects writes",
       "remedy": "Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`."
@@ -2676,6 +3124,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "With mutual TLS, each side verifies the certificate of the other.",
     "remedy": "Read the logged error. Typical causes are an expired certificate, an untrusted CA, an address missing from the certificate, and a caller that uses plain HTTP.",
     "effect": "away",
+    "observed-by": [
+      "peer-connections"
+    ],
     "log": {
       "tells": [
         "rejected connection",
@@ -2858,14 +3309,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check whether the process is running. If not, check the system journal for what killed it. If it is, check the network and the disk.",
     "effect": "ends",
     "says": "{who} stopped logging and responding",
-    "cause": "killed"
+    "cause": "killed",
+    "symptom": true
   },
   "slow-commits": {
     "told": "backend commits to disk are slow",
     "why": "Reads and writes on that member wait during a backend commit.",
     "remedy": "Move the data directory to a faster, dedicated disk.",
     "effect": "slow",
-    "check": "\"bench check\" on that host measures the disk."
+    "check": "\"bench check\" on that host measures the disk.",
+    "caused-by": {
+      "member": [
+        "cpu",
+        "slow-disk"
+      ]
+    }
+  },
+  "slow-disk-history": {
+    "told": "its WAL fsyncs were slow at some time since it started",
+    "why": "The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.",
+    "remedy": "Find out when the disk is slow: pass --prometheus URL for the worst hour of the last week, or watch with --every 30s. Then look for backups and other jobs that run at that time.",
+    "effect": "later"
   },
   "slow-disk": {
     "told": "WAL fsyncs to disk are slow",
@@ -2874,6 +3338,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "slow",
     "check": "\"bench check\" on that host measures the disk.",
     "says": "the disk of {who} took up to {time} for a WAL fsync",
+    "caused-by": {
+      "member": [
+        "cpu",
+        "defragmentation"
+      ]
+    },
+    "observed-by": [
+      "wal-fsync-latency"
+    ],
     "procedure": {
       "title": "Move the WAL of an existing member to a dedicated disk",
       "steps": [
@@ -2905,12 +3378,46 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "slow-network": {
+    "told": "the network between the members is slow",
+    "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
+    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten, on all members.",
+    "effect": "slow",
+    "check": "Ping the peer addresses from each member, and compare the result with the round trips that etcd reports.",
+    "explains": {
+      "cluster": [
+        "far-apart",
+        "member-behind"
+      ]
+    }
+  },
   "slow-requests": {
     "told": "requests were slow",
     "why": "Possible causes are a slow disk, a slow network, CPU starvation and large responses.",
     "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "requests on {who} took up to {time}; these logs do not show why",
+    "says": "requests on {who} took up to {time}",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "cpu",
+        "cpu-quota",
+        "large-reads",
+        "defragmentation",
+        "cpu-or-disk",
+        "standstill",
+        "standstill-in-sync",
+        "any-away",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between"
+      ]
+    },
     "log": {
       "tells": [
         "timed out waiting for read index response (local node might have slow network)",
@@ -2953,6 +3460,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "The connection was lost, or the receiving member ran out of disk space. The leader retries.",
     "remedy": "Check the log of the receiving member, its free disk space (it needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.",
     "effect": "away",
+    "observed-by": [
+      "first-snapshot"
+    ],
     "log": {
       "tells": [
         "failed to save incoming database snapshot",
@@ -2990,7 +3500,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU. Run \"bench check\" on that host to test the disk.",
     "effect": "no-writes",
     "says": "{who} stalled for {time} in a single WAL fsync",
-    "cause": "standstill"
+    "cause": "standstill",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "any-ends",
+        "cut-off",
+        "defragmentation",
+        "slow-disk"
+      ]
+    },
+    "observed-by": [
+      "wal-fsync-latency"
+    ]
   },
   "standstill": {
     "told": "etcd stalled, because it was paused or starved of CPU",
@@ -2998,7 +3520,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.",
     "effect": "no-writes",
     "check": "\"journalctl --since TIME\" on that host shows whether other services have the same gap in their logs, which means that the whole host was paused.",
-    "says": "{who} stalled for {time}: it was paused or starved of CPU"
+    "says": "{who} stalled for {time}: it was paused or starved of CPU",
+    "caused-by": {
+      "member": [
+        "any-ends",
+        "cut-off",
+        "defragmentation",
+        "slow-disk"
+      ]
+    }
   },
   "stopped-once": {
     "told": "etcd was stopped by an external signal",
@@ -3041,8 +3571,29 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A linearizable read must first confirm with the leader that the member's data is current (ReadIndex).",
     "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "reads on {who} were stuck waiting for the leader; these logs do not show why",
-    "cause": "slow-requests"
+    "says": "reads on {who} were stuck waiting for the leader",
+    "cause": "slow-requests",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "cpu",
+        "cpu-quota",
+        "large-reads",
+        "defragmentation",
+        "cpu-or-disk",
+        "standstill",
+        "standstill-in-sync",
+        "any-away",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between"
+      ]
+    }
   },
   "talos-spec": {
     "told": "Talos has not started etcd, because it has no address to advertise",
@@ -3058,18 +3609,48 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "the cluster loses quorum if one more member fails",
     "why": "Every write needs a majority of the voting members, including those that are down or were never started.",
     "remedy": "Bring back the members that are down. Run three or five members.",
-    "effect": "later"
+    "effect": "later",
+    "caused-by": {
+      "voter": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "any-away",
+        "never-started"
+      ]
+    }
   },
   "timed-out-requests": {
     "told": "requests timed out before a quorum committed them",
     "why": "A write commits once a majority of the members has it on disk. It times out if the leader is lost in the meantime, or if the members are too slow.",
     "remedy": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk.",
     "effect": "slow",
-    "says": "requests on {who} timed out before a quorum committed them; these logs do not show why",
+    "says": "requests on {who} timed out before a quorum committed them",
     "cause": "slow-requests",
     "error": [
       "etcdserver: request timed out"
-    ]
+    ],
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "cpu",
+        "cpu-quota",
+        "large-reads",
+        "defragmentation",
+        "cpu-or-disk",
+        "standstill",
+        "standstill-in-sync",
+        "any-away",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data"
+      ],
+      "cluster": [
+        "no-majority",
+        "no-way-between"
+      ]
+    }
   },
   "tls-ignored": {
     "told": "etcd serves plain HTTP on one of its URLs, although a certificate is configured",
@@ -3206,6 +3787,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "etcd is compatible only with the previous and the next minor version.",
     "remedy": "Compare the versions with \"etcdctl endpoint status --cluster -w table\". Move the mismatched member to the minor version of the others, one minor version at a time.",
     "effect": "away",
+    "observed-by": [
+      "peer-connections"
+    ],
     "log": {
       "tells": [
         "request version incompatibility (…)",
@@ -3325,7 +3909,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
     "says": "{who} became unreachable: it stalled, or the network was partitioned",
-    "cause": "cut-off"
+    "cause": "cut-off",
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "left-stopped",
+        "killed-peer"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
   },
   "unreadable-entry": {
     "told": "etcd cannot decode a WAL entry: another version wrote it, or it is corrupt",

@@ -23,6 +23,14 @@ export interface Trouble {
   /** How to make sure that it is this trouble, if the message alone does not say it. */
   readonly check?: string;
   readonly effect: Effect;
+  /** It says what was observed, and not why. It is never reported as a cause, and no repair is printed for it. */
+  readonly symptom?: true;
+  /** Edges of the causal graph: the ids of the problems that it can cause, by scope. */
+  readonly explains?: Edges;
+  /** The same from the other end. `any-ends` stands for all problems with the effect `ends`, and an id also for those with that `cause`. */
+  readonly 'caused-by'?: Edges;
+  /** The ids of live checks that measure it directly. If one of them passes, it is ruled out, whatever a log has said before. */
+  readonly 'observed-by'?: readonly string[];
   readonly log?: LogWords;
   /** As the cause of a failed `bench run`, whose user can change the load: `says` follows "because". Default remedy: that above. */
   readonly run?: { readonly says: string; readonly remedy?: string };
@@ -31,6 +39,18 @@ export interface Trouble {
   /** Lines that people have. Each must be found as this trouble: they are its tests. */
   readonly examples: readonly string[];
 }
+
+type Edges = Readonly<Partial<Record<Scope, readonly string[]>>>;
+
+/** `leader`: the member leads. `voter`: the cluster lacks its vote. */
+export type Role = 'leader' | 'voter';
+
+/**
+ * Where the cause must be: on the same member as its effect, anywhere in the cluster, or on a member with this role. All causes with
+ * the scope `voter` contribute together.
+ */
+export const scopes = ['member', 'cluster', 'leader', 'voter'] as const;
+export type Scope = (typeof scopes)[number];
 
 export interface Procedure {
   readonly title: string;

@@ -5,7 +5,7 @@ import type { Finding } from '../../src/checks/check.ts';
 
 const minuteMs = 60_000;
 const cause = (id: string, members: readonly string[], words = id, explains = [id]): Cause => ({
-  ...{ id, members, words, remedy: null, explains },
+  ...{ id, members, words, remedy: null, explains, confidence: 'confirmed' },
 });
 
 /** What each look tells, one a minute: `+` for what began, `-` for what ended. */

@@ -12,7 +12,14 @@ const healthy: Answer = {
   ...{ verdict: 'PASS', exitCode: 0, meaning: 'healthy: 2 members', checkedAt: null, next: null },
   ...{ facts: [], notes: [], causes: [], findings: [], blocks: [], names: [] },
 };
-const down = { id: 'members', members: ['b'], words: 'b is down', remedy: null, explains: [] };
+const down = {
+  id: 'members',
+  members: ['b'],
+  words: 'b is down',
+  remedy: null,
+  confidence: 'confirmed' as const,
+  explains: [],
+};
 const ailing: Answer = { ...healthy, verdict: 'FAIL', exitCode: 1, meaning: 'b is down', causes: [down] };
 
 afterEach(() => vi.restoreAllMocks());

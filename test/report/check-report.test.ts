@@ -30,7 +30,16 @@ it('the name of a member keeps its case at the start of a sentence', () => {
   const [first, ...others] = healthy.members;
   const judged = judgeCluster({ ...healthy, members: [{ ...first!, name: 'master' }, ...others] });
   const words = 'master is cut off from the others';
-  const causes = [{ id: 'peer-connections', members: ['master'], words, remedy: null, explains: [] }];
+  const causes = [
+    {
+      id: 'peer-connections',
+      members: ['master'],
+      words,
+      remedy: null,
+      confidence: 'confirmed' as const,
+      explains: [],
+    },
+  ];
   for (const page of [
     renderAnswer({ ...judged, causes }, { width: 100, all: false }),
     renderAnswerPage({ ...judged, causes }, 'x'),

@@ -1,11 +1,26 @@
 /** What is wrong with the files of troubles together, each with its place and what to write there. */
 import { readEtcdLine } from '../../src/logs/etcd-line.ts';
-import type { Trouble } from '../../src/troubles/trouble.ts';
+import { effects, type Trouble } from '../../src/troubles/trouble.ts';
 import { type FoundWords, keyOf, WordIndex } from '../../src/troubles/word-index.ts';
 import type { TroubleFile } from './read-troubles.ts';
 
 export function faultsIn(troubles: readonly TroubleFile[]): readonly string[] {
-  return [...sharedWords(troubles), ...strayExamples(troubles), ...strayNames(troubles)];
+  return [...sharedWords(troubles), ...strayExamples(troubles), ...strayNames(troubles), ...strayEdges(troubles)];
+}
+
+function strayEdges(troubles: readonly TroubleFile[]): readonly string[] {
+  const ids = troubles.map(({ id }) => id);
+  const causes = [...ids, ...effects.map((effect) => `any-${effect}`)];
+  return troubles.flatMap(({ trouble: { explains = {}, 'caused-by': causedBy = {} }, placeOf }) =>
+    [
+      ...Object.values(explains)
+        .flat()
+        .filter((id) => !ids.includes(id)),
+      ...Object.values(causedBy)
+        .flat()
+        .filter((id) => !causes.includes(id)),
+    ].map((id) => `${placeOf(id)}: there is no troubles/${id}.yaml: add it, or name another problem`),
+  );
 }
 
 function wordsOf({ log = {}, error = [] }: Trouble): readonly string[] {

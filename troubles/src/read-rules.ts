@@ -1,34 +1,21 @@
 /** Reads the files of `troubles/checks`. A check takes from its trouble what it does not say itself. */
 import { z } from 'zod';
-import { effects, type Rule } from '../../src/troubles/rule.ts';
-import { readYaml, type TroubleFile } from './read-troubles.ts';
+import type { Rule } from '../../src/troubles/rule.ts';
+import { declaredRule, type DeclaredRule, readYaml, type TroubleFile } from './read-troubles.ts';
 import { type Ways, withWays } from './read-ways.ts';
-
-const text = z.string().min(1);
-const rule = z.strictObject({
-  title: text,
-  threshold: text,
-  warns: text.exactOptional(),
-  limits: z.record(z.string(), z.union([z.number(), text])).exactOptional(),
-  source: text.exactOptional(),
-  trouble: text.exactOptional(),
-  why: text.exactOptional(),
-  remedy: text.exactOptional(),
-  remedies: z.record(z.string(), text).exactOptional(),
-  effect: z.enum(effects).exactOptional(),
-});
 
 /** The checks of each thing that is checked: `cluster`, `config`. */
 export type Rules = ReadonlyMap<string, readonly Rule[]>;
 
-type Declared = z.infer<typeof rule>;
-
 /** `files` are names with their text: `checks/cluster.yaml`. */
 export function readRules(files: ReadonlyMap<string, string>, troubles: readonly TroubleFile[], ways: Ways): Rules {
   const subjects = [...files].map(([name, source]) => {
-    const read = readYaml(name, source, z.record(z.string(), rule), 'src/troubles/rule.ts');
+    const read = readYaml(name, source, z.record(z.string(), declaredRule), 'src/troubles/rule.ts');
     if ('faults' in read) throw new Error(read.faults.join('\n'));
-    return { subject: name.replace(/^checks\/|\.yaml$/g, ''), ...read };
+    const subject = name.replace(/^checks\/|\.yaml$/g, '');
+    const ofProblems = troubles.flatMap(({ id, rule }) => (rule ? [[id, { trouble: id, ...rule }] as const] : []));
+    const data = subject === 'cluster' ? { ...read.data, ...Object.fromEntries(ofProblems) } : read.data;
+    return { subject, data, placeOf: read.placeOf };
   });
   const limitAt = (path: string): number | string | undefined => {
     const [subject, id = '', name = ''] = path.split('.');
@@ -56,9 +43,9 @@ function mapped<From, To>(record: Readonly<Record<string, From>>, change: (value
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
 
-type Judged = Pick<Declared, 'title' | 'threshold' | 'warns' | 'trouble'> & {
+type Judged = Pick<DeclaredRule, 'title' | 'threshold' | 'warns' | 'trouble'> & {
   readonly why: string | undefined;
-  readonly limits: Declared['limits'];
+  readonly limits: DeclaredRule['limits'];
 };
 
 function faultsOf(

@@ -1,11 +1,30 @@
 /** Reads the files of `troubles`. What is wrong with one is told with its place, and with what to write there. */
 import { type Document, LineCounter, parse, parseDocument, visit } from 'yaml';
 import { z } from 'zod';
-import { effects, type Trouble } from '../../src/troubles/trouble.ts';
+import { effects as findingEffects } from '../../src/troubles/rule.ts';
+import { effects, scopes, type Trouble } from '../../src/troubles/trouble.ts';
 import { type Ways, withWays } from './read-ways.ts';
 
 const text = z.string().min(1);
 const texts = z.array(text).min(1);
+const edges = z.partialRecord(z.enum(scopes), texts);
+
+export const declaredRule = z.strictObject({
+  title: text,
+  threshold: text,
+  warns: text.exactOptional(),
+  limits: z.record(z.string(), z.union([z.number(), text])).exactOptional(),
+  source: text.exactOptional(),
+  trouble: text.exactOptional(),
+  why: text.exactOptional(),
+  remedy: text.exactOptional(),
+  remedies: z.record(z.string(), text).exactOptional(),
+  effect: z.enum(findingEffects).exactOptional(),
+  evidence: text.exactOptional(),
+  'is-history': z.literal(true).exactOptional(),
+});
+export type DeclaredRule = z.infer<typeof declaredRule>;
+
 const trouble = z.strictObject({
   ...{ told: text, why: text, remedy: text, effect: z.enum(effects) },
   ...{
@@ -15,6 +34,11 @@ const trouble = z.strictObject({
     error: texts.exactOptional(),
     examples: z.array(text),
   },
+  symptom: z.literal(true).exactOptional(),
+  explains: edges.exactOptional(),
+  'caused-by': edges.exactOptional(),
+  'observed-by': texts.exactOptional(),
+  rule: declaredRule.exactOptional(),
   procedure: z
     .strictObject({ title: text, steps: z.array(z.strictObject({ text, commands: text.exactOptional() })).min(1) })
     .exactOptional(),
@@ -35,6 +59,8 @@ const trouble = z.strictObject({
 export interface TroubleFile {
   readonly id: string;
   readonly trouble: Trouble;
+  /** A check of the cluster that finds it, under the same id. */
+  readonly rule: DeclaredRule | undefined;
   /** `troubles/data-locked.yaml:12`, for a text that stands there. */
   readonly placeOf: (text: string) => string;
 }
@@ -53,7 +79,8 @@ function readTrouble(name: string, text: string, ways: Ways): TroubleFile | read
   const id = name.replace(/\.yaml$/, '');
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(id))
     return [`troubles/${name}: name it by words in small letters: data-locked.yaml`];
-  return { id, trouble: { ...read.data, remedy: withWays(read.data.remedy, ways) }, placeOf: read.placeOf };
+  const { rule, ...data } = read.data;
+  return { id, trouble: { ...data, remedy: withWays(data.remedy, ways) }, rule, placeOf: read.placeOf };
 }
 
 type Read<T> = ({ readonly data: T } & Pick<TroubleFile, 'placeOf'>) | { readonly faults: readonly string[] };

@@ -1,2 +1,184 @@
 # The sentences with which a diagnosis is reported. src/troubles/template.ts describes the syntax.
 causeNotFound: '{symptom}; cause not found'
+likelyCause: '{symptom}; cause not confirmed, but probably {suspect}'
+ruledOut: 'Ruled out: {problems}.'
+ruledOutItem: '{problem} ({evidence})'
+suspect: 'To check for {problem}: {check}'
+checkFailed: 'the check failed with an internal error: {error}'
+partlyKnown: '{evidence}; unknown for {members}'
+
+cluster:
+  PASS: healthy
+  WARNING: needs attention
+  FAIL: needs immediate attention
+  incomplete: '{isPass|no problem found, but|needs attention, and} {areas} could not be checked'
+  headline: '{state}: {count} {count|member|members} of etcd {versions}, {leadership}[; its backup {restored}]'
+  leader: '{leader} leads'
+  noLeader: no leader
+  table: Members
+  roles:
+    leader: leader
+    follower: follower
+    learner: learner
+    leaderless: no leader
+    waiting: needs snapshot
+    displaced: other cluster
+    unreached: unreachable
+    hangs: hangs
+    down: down
+    unstarted: never started
+    unknown: no response
+
+# What a result must not be silent about, and how to include it.
+unchecked:
+  metrics:
+    area: 'disk latency, quota and clients[ on {members}]'
+    remedy: 'To include them, let this host read /metrics at the client URL of each member ({why}). If etcd serves metrics on another port, pass --prometheus URL to check the disks and the quota over the last week.'
+  alarms:
+    area: alarms
+    remedy: 'The alarm list could not be read ({why}). If authentication is enabled, pass --user root.'
+  hashes:
+    area: data consistency
+    remedy: 'The hashes of the members were not compared ({why}). Pass --hash, and --user root if authentication is enabled.'
+
+causes:
+  certificateRejected: '{member} is partitioned because its certificate {fault}'
+  corrupt: '{isKnown|the data of|members have different data}[ {members} differs from that of the other members], and etcd has rejected all writes since it noticed; reads continue, and may be wrong'
+  cpu: 'requests are slow: {evidence}'
+  slowDisk: 'writes are slow: a WAL fsync takes {ms} on {members}[ (the {role})]'
+  slowFollowerDisk: 'writes will be slow if another member fails: a WAL fsync takes {ms} on {members}'
+  elections: the leader changes often as a result
+
+space:
+  alarmLeft: all puts are rejected only because the NOSPACE alarm is still raised; the database is below its quota again
+  smallQuota:
+    full: 'all puts are rejected because {members} reached {members|its|their} quota of {bytes}; the other members have {others}'
+    near: '{members} {members|is|are} close to {members|its|their} quota of {bytes}, at which all puts are rejected; the other members have {others}'
+    unlimited: no quota
+  largeFile:
+    full: 'all puts are rejected because {reason}'
+    near: 'all puts will soon be rejected: {reason}'
+    blocked: 'the database of {members} is {isFull|at|near} its quota; {reason}'
+  full: 'all puts are rejected because the database reached its quota[ of {bytes}]; {reason}'
+  near: 'the database uses {share} of its quota[ of {bytes}], and at 100 % all puts are rejected; {reason}'
+  fragmented: '{share} of it is free pages, which a defragmentation reclaims'
+  liveData: live data fills it, so compaction and defragmentation would free nothing
+  staleSize: its history is compacted, and this etcd version does not show whether that freed space or live data fills it
+  neverCompacted: 'none of its {revisions} revisions was ever compacted'
+  compact: compact and defragment it
+  compactAndFindWriter: compact and defragment it, and find the client that writes the most
+
+disk:
+  walFsync: a WAL fsync
+  backendCommit: a backend commit
+  onMember: '{ms} on {member}'
+  now: '{operation} takes {latencies}; p99 since the start: {history}'
+  idle: 'no writes during the check; p99 since the start: {history}'
+  sinceStart: '{operation} takes {latencies} (p99)'
+  sinceStartThreshold: 'p99 of {limit} ms, over at least 1,000 since the start'
+  fewSamples: 'only {count} {count|sample|samples} since the start'
+
+cpu:
+  ofQuota: '{member} uses {share} of its CPU limit of {cpus}'
+  ofCpus: '{member} uses {used} of {cpus} {cpus|CPU|CPUs}'
+
+network:
+  elections: '{member} saw {changes} leader {changes|change|changes} in {period}'
+  fewProbes: 'too few peer probes so far: etcd sends one every 30 s'
+  roundTrip: 'a round trip from {from} to {to} takes {usualMs}[, and {p99Ms} at p99]'
+  timeouts: 'Ping the peer addresses from each member. Only if ping is as slow, move the members closer together, or set --heartbeat-interval={heartbeat} and --election-timeout={election} on all of them.'
+  tooFar: Ping the peer addresses from each member. If ping is as slow, move the members closer together, because no election timeout that etcd accepts is long enough.
+  clocksAgree: 'at most {skew} ms apart'
+  clockAhead: '{member} is {ms} ahead of {other}'
+
+clues:
+  down: '{member} is down: {reason}'
+  hangs: '{member} does not respond: {reason}'
+  partitioned: '{member} is partitioned: {reason}'
+  rejected: 'clients reject {member}: {reason}'
+  elections: 'the leader changes often: {reason}'
+  logged: 'the log shows: {event}'
+  askedToStop: 'it was asked to stop on {day} at {time}, and its log shows no start since'
+  noStart: 'it does not start with its configuration: {evidence}'
+  logTitle: The logs show no current problem
+  logThreshold: no problem that continues at the time of the check
+
+certificates:
+  title: The certificate files on this host are valid
+  threshold: not expired
+  why: etcd and its clients, such as kube-apiserver, reject an expired certificate.
+  expires: 'the certificate in {path} {isExpired|expired|expires} on {day} at {time} UTC'
+  onMember: 'on {member}, {expiry}'
+  foreign: its certificate is signed by another CA
+  foreignProof: 'the CA in its --peer-trusted-ca-file did not sign {path}'
+  foreignRemedy: Issue it a certificate from the CA of the other members, and restart it.
+  unknownPath: its --cert-file
+  renewal:
+    kubeadm: On one control plane node at a time, renew the certificates and restart the control plane. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.
+    atStart: '{distribution} renews its certificates when it starts. Restart it on one host at a time.'
+    kubespray: Let kubespray issue new certificates, and then restart etcd on one host at a time.
+    openshift: The etcd operator of OpenShift renews it. Find out what blocks the operator.
+    kops: etcd-manager renews it when it starts. Restart it on one control plane node at a time.
+    manual: Have the same CA sign a new certificate with the same names, put it in this file, and restart one member at a time.
+    authority: This is a CA certificate, which renewal commands do not replace. Sign a new one with the same key and subject, distribute it to all members and clients, and restart one member at a time.
+
+silence:
+  title: An endpoint responds
+  threshold: at least one of the named endpoints
+  why: The state of the cluster is unknown. Members at other addresses may be working.
+  headline: 'no response from {endpoints}'
+  notRunning: '{member} is not running on this host'
+  start: Find out why etcd was stopped or exited, and start it.
+
+files:
+  PASS: no problem found in these files
+  WARNING: these files need attention
+  FAIL: these files show a failure
+  INCONCLUSIVE: some of these files could not be checked
+
+remarks:
+  log: In the log
+  settings: In the configuration
+  notChecked: Not checked
+  unread: 'the log of {member} was not read: {why}'
+  readFrom: 'the log of {member} was read from {path}'
+  foreign: 'the log of {name}[ ({id})] is not from a member of this cluster'
+  otherEtcds: 'this host has {count} other {count|etcd|etcds}: {etcds}'
+  running: '{name} (PID {pid})'
+  stopped: '{name} (not running)'
+
+logs:
+  read: '{lines} {lines|line|lines} of {members} {members|member|members}'
+  cut: '{lines} {lines|line was|lines were} too long, and only read in part.'
+  empty: The input is empty.
+  emptyRemedy: Check the file, or the output of the command before the pipe.
+  noEtcd: 'No etcd log lines found in {lines} {lines|line|lines} of input[: these are {form}].'
+  client: 'A client or wrapper of etcd reports: {problem}{evidence}. {rest}'
+  event: '{when} {event}[; {consequences}]'
+  cause: '{when} {event}[; {consequences}].'
+  symptom: '{when} {event}[; {consequences}]. Cause not found.'
+  lostLeadership: 'it lost leadership {times} times'
+  stopped: 'writes stopped for {isAtLeast|at least|about} {ms}'
+  stillStopped: 'there was no leader until the logs end, and writes stopped for {isAtLeast|at least|about} {ms}'
+  briefAbsence: '{member} was briefly unreachable'
+  lateHeartbeats: 'heartbeats were up to {ms} late, as with a busy CPU or disk'
+  moments: '{answer}[ However, {moments}: that is a problem only if it happens often.]'
+
+run:
+  because: '{isFirst|because|and because} {cause}'
+  explains: 'this explains {parts}'
+  all: { failed: all failed requests, late: the whole delay, missing: the whole shortfall }
+  some:
+    failed: '{share} of the failed requests'
+    late: '{share} of the delay'
+    missing: '{share} of the shortfall'
+  generatorLimit: this is more than bench can send from this host
+  unknown: 'cause unknown[ ({kinds} requests {when})]'
+  symptom: 'cause unknown: {symptom}'
+  ruledOut: 'ruled out: {figures}'
+  checkNetwork: check the network between bench and the server
+  sameLeader: no leader change
+  smallCall: fastest probe request
+  cpuUse: CPU use
+  usual: '{figure}, as at other times'
+  small: '{figure}, too little to explain it'

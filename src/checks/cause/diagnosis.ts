@@ -1,13 +1,18 @@
 /**
- * Finds out why requests failed or were late. The cause is the suspect that explains the most of them, and more than
- * half. Others are only warnings. Without a cause the diagnosis says what was ruled out.
+ * Finds out why requests failed or were late. Each suspect becomes an observation with the share of these requests that it explains, and
+ * the diagnosis engine picks the cause. Without a cause, the result says what was ruled out.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatList, formatShare } from '../../base/figures.ts';
+import { maxOf, minOf } from '../../base/extremes.ts';
+import { formatShare } from '../../base/figures.ts';
 import { median } from '../../bench/measure/statistics.ts';
 import { cpuFractionFull, stealFractionMax } from '../../bench/result/other-users.ts';
 import type { HostSample, ServerSample } from '../../bench/result/result.ts';
 import { increments } from '../../bench/result/server-summary.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { diagnose as findRoots, explainedShareMin } from '../diagnosis/diagnose.ts';
+import type { Abnormal } from '../diagnosis/observation.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { diskFigures } from '../run/server-checks.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
@@ -68,9 +73,6 @@ const eventSuspectsOf: typeof suspectsOf = [
   slowWatchers,
 ];
 
-const explainedMin = 0.5;
-const aboutAsMuch = 0.1;
-
 /** Explains why the server does not keep these thresholds. Requests that the generator itself held up say nothing about that. */
 export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Diagnosis {
   const all = troubleOf(evidence, breaches);
@@ -83,7 +85,7 @@ export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Di
     context,
     finders.flatMap((find) => find(context)),
   );
-  return { causes, why: causes.length === 0 ? unknownWords(context) : becauseWords(causes) };
+  return { causes, why: explanation(context, causes) };
 }
 
 /** Explains why bench itself was late. */
@@ -93,33 +95,69 @@ export function diagnoseGenerator(evidence: RunEvidence): Diagnosis {
   const causes = causesOf(context, [...standstill(context), ...stolenCpu(context), ...fullHost(context, 1_000)]);
   return {
     causes,
-    why: [`because ${causes[0]?.words ?? 'this is more than bench can send from here'}`],
+    why: [text.run.because({ isFirst: true, cause: causes[0]?.words ?? text.run.generatorLimit })],
   };
 }
 
-/** Returns one cause, or a second one if half or more of another kind of trouble is left unexplained. */
-function causesOf({ trouble }: CauseContext, suspects: readonly Suspect[]): readonly RunCause[] {
+/** The suspects that the causal graph relates to each other. */
+const problems: Readonly<Record<string, TroubleId>> = {
+  'member-down': 'member-down',
+  'member-restarted': 'member-down',
+  'member-silent': 'member-hangs',
+  defragmentation: 'defragmentation',
+  'wal-fsync-latency': 'slow-disk',
+  'leader-changes': 'elections',
+  'member-slow': 'slow-requests',
+};
+
+/** Keeps the spans of different rounds apart on one time axis. */
+const roundMs = 1e10;
+
+function signalOf(suspect: Suspect, { trouble, rounds }: CauseContext): Abnormal & { readonly suspect: Suspect } {
+  const { id, member, spans } = suspect;
+  const times = spans.flatMap(({ round, fromMs, toMs }) => [round * roundMs + fromMs, round * roundMs + toMs]);
+  const [first] = spans;
+  const series = rounds.find(({ round }) => round === first?.round)?.server.series;
+  const samples = series?.find(({ endpoint }) => endpoint === member)?.samples ?? [];
   const kinds = [...new Set(trouble.map(({ kind }) => kind))];
+  return {
+    state: 'abnormal',
+    signal: id,
+    problem: problems[id] ?? null,
+    effect: 'slow',
+    members: member === null ? [] : [member],
+    roles: samples.findLast(({ atMs }) => atMs <= first!.fromMs)?.isLeader === true ? ['leader'] : [],
+    ...(first && { interval: { fromMs: minOf(times), toMs: maxOf(times), isOngoing: false } }),
+    shares: Object.fromEntries(kinds.map((kind) => [kind, explainedShare(kind, trouble, suspect)])),
+    suspect,
+  };
+}
+
+/** One cause, and a second one if it leaves another kind of affected requests mostly unexplained. */
+function causesOf(context: CauseContext, suspects: readonly Suspect[]): readonly RunCause[] {
+  const kinds = [...new Set(context.trouble.map(({ kind }) => kind))];
+  const diagnoses = findRoots<Abnormal & { readonly suspect?: Suspect }>([
+    ...suspects.map((suspect) => signalOf(suspect, context)),
+    ...kinds.map((signal) => ({ state: 'abnormal', signal, problem: null, effect: 'slow', members: [] }) as const),
+  ]);
   const causes: RunCause[] = [];
   for (const kind of kinds) {
-    if (causes.some(({ shares }) => shares.some((each) => each.kind === kind))) continue;
-    const suspect = mostLikely(kind, trouble, suspects);
-    if (suspect === null) continue;
-    const shares = kinds.map((each) => ({ kind: each, share: explainedShare(each, trouble, suspect) }));
+    const found = diagnoses.find(({ effects }) => effects.some(({ signal }) => signal === kind));
+    if (found === undefined || causes.some(({ shares }) => shares.some((each) => each.kind === kind))) continue;
+    const { root, effects, confidence } = found;
+    const suspect = root.suspect!;
+    const shares = kinds.map((each) => ({
+      kind: each,
+      share: Math.max(...[root, ...effects].map((seen) => seen.shares?.[each] ?? 0)),
+    }));
     causes.push({
       ...lastingCause(suspect.id, suspect.member, suspect),
       ...joined(suspect.spans).map(({ fromMs, toMs }) => ({ fromMs, toMs }))[0],
-      shares: shares.filter(({ share }) => share > explainedMin),
+      shares: shares.filter(({ share }) => share > explainedShareMin),
+      confidence,
     });
   }
   return causes;
-}
-
-/** Among the suspects that explain more than half: the first one that explains about as much as the best. */
-function mostLikely(kind: Trouble['kind'], trouble: readonly Trouble[], suspects: readonly Suspect[]): Suspect | null {
-  const shares = suspects.map((suspect) => explainedShare(kind, trouble, suspect));
-  const most = Math.max(...shares);
-  return suspects.find((_, i) => shares[i]! > explainedMin && shares[i]! >= most - aboutAsMuch) ?? null;
 }
 
 function explainedShare(kind: Trouble['kind'], trouble: readonly Trouble[], suspect: Suspect): number {
@@ -127,29 +165,22 @@ function explainedShare(kind: Trouble['kind'], trouble: readonly Trouble[], susp
   return countOf(ofKind.filter((each) => suspect.explains(each))) / countOf(ofKind);
 }
 
-const nouns: Readonly<Record<Trouble['kind'], readonly [all: string, some: string]>> = {
-  failed: ['all failed requests', 'failed requests'],
-  late: ['the whole delay', 'delay'],
-  missing: ['the whole shortfall', 'shortfall'],
-};
-
-function becauseWords(causes: readonly RunCause[]): readonly string[] {
-  return causes.flatMap(({ words, shares }, i) => {
-    const parts = shares.map(({ kind, share }) => {
-      const [all, some] = nouns[kind];
-      return share > 0.995 ? all : `${formatShare(share)} of the ${some}`;
-    });
-    return [`${i === 0 ? '' : 'and '}because ${words}`, `this explains ${formatList(parts)}`];
+function explanation(context: CauseContext, causes: readonly RunCause[]): readonly string[] {
+  const found = causes.flatMap(({ words: cause, shares, confidence }, i) => {
+    const parts = shares.map(({ kind, share }) =>
+      share > 0.995 ? text.run.all[kind] : text.run.some[kind]({ share }),
+    );
+    const claim =
+      confidence === 'confirmed' ? text.run.because({ isFirst: i === 0, cause }) : text.run.symptom({ symptom: cause });
+    return [claim, text.run.explains({ parts })];
   });
-}
-
-function unknownWords(context: CauseContext): readonly string[] {
-  const kinds = [...new Set(context.trouble.map(({ kind }) => kind))].join(' and ');
-  const when = kinds === '' ? '' : ` (${kinds} requests ${whenWords(context.trouble, context.rounds)})`;
+  if (causes.some(({ confidence }) => confidence === 'confirmed')) return found;
+  const kinds = [...new Set(context.trouble.map(({ kind }) => kind))];
+  const when = kinds.length === 0 ? null : whenWords(context.trouble, context.rounds);
   return [
-    `cause unknown${when}`,
-    `ruled out: ${ruledOut(context).join(', ')}`,
-    ...(isWayKnown(context) ? [] : ['look at the network between bench and the server']),
+    ...(causes.length === 0 ? [text.run.unknown({ kinds, when })] : found),
+    text.run.ruledOut({ figures: ruledOut(context).join(', ') }),
+    ...(isWayKnown(context) ? [] : [text.run.checkNetwork]),
   ];
 }
 
@@ -165,13 +196,13 @@ const ofServer = diskFigures.map(({ rule, what, field }): Figure<ServerSample> =
 });
 /** Only between machines. A round trip above this is another region. */
 const way: Figure<ServerSample> = {
-  what: 'fastest small call',
+  what: text.run.smallCall,
   of: (at) => at.smallCallMs ?? null,
   limit: 50,
   format: formatDurationMs,
 };
 const ofHost: readonly Figure<HostSample>[] = [
-  { what: 'CPU use', of: (at) => at.cpuFraction, limit: cpuFractionFull, format: formatShare },
+  { what: text.run.cpuUse, of: (at) => at.cpuFraction, limit: cpuFractionFull, format: formatShare },
   { what: 'steal', of: (at) => at.stealFraction, limit: stealFractionMax, format: formatShare },
 ];
 
@@ -186,7 +217,7 @@ function ruledOut(context: CauseContext): readonly string[] {
   const hosts = context.rounds.map(({ round, host }) => ({ round, samples: host.samples }));
   const sameLeader = members.every(({ samples }) => increments(samples, 'leaderChangesTotal').length === 0);
   return [
-    ...(sameLeader && members.some(({ samples }) => samples.length > 0) ? ['no leader change'] : []),
+    ...(sameLeader && members.some(({ samples }) => samples.length > 0) ? [text.run.sameLeader] : []),
     ...ofServer.flatMap((figure) => figureWords(context, members, figure)),
     ...(context.target.sharesHost ? [] : figureWords(context, members, way)),
     ...ofHost.flatMap((figure) => figureWords(context, hosts, figure)),
@@ -216,6 +247,7 @@ function figureWords<Sample extends { readonly atMs: number }>(
     }
   }
   if (meanwhile === null) return [];
-  const harmless = (median(otherwise) ?? 0) >= meanwhile / 2 ? ' as at other times' : ', too little to explain it';
-  return [`${what} ${format(meanwhile)}${meanwhile > limit ? harmless : ''}`];
+  const figure = `${what} ${format(meanwhile)}`;
+  if (meanwhile <= limit) return [figure];
+  return [(median(otherwise) ?? 0) >= meanwhile / 2 ? text.run.usual({ figure }) : text.run.small({ figure })];
 }

@@ -1,13 +1,21 @@
 /** The verdict on a running cluster: a pure function of its evidence. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatBytes, formatCount, formatNumber } from '../../base/figures.ts';
+import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { backupChecks, saveWords } from '../backup-checks.ts';
 import { restoreFindings, restoreWords } from '../backup-restore.ts';
-import { type Finding, judgeAll } from '../check.ts';
+import { type Finding, isFound, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
-import { checkAnswer, type CheckWord, explain, severityOf } from '../check-verdict.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
-import { clusterExplanations } from './causes.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Beside } from '../beside.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { gatherClues } from '../signals/beside.ts';
+import { clusterSignals } from '../signals/cluster.ts';
+import { metricFindings } from '../signals/metrics.ts';
+import { settingsFindings } from '../signals/settings.ts';
+import { remarksOn } from '../verdicts/remarks.ts';
+import { type Unchecked, uncheckedAreas } from '../verdicts/unchecked.ts';
 import { clusterClients } from './clients.ts';
 import { clusterContents, objectSize } from './contents.ts';
 import { cpu, tellsCpu } from './cpu.ts';
@@ -25,49 +33,60 @@ import { upgradeNotes } from './setup-checks.ts';
 import { clusterTraffic, heavyWriter } from './traffic.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
 
-/** `host` has the facts about the machine of a member. */
+/** `host` has the facts about the host of a member, and `beside` the logs, configuration and certificate files of members. */
 export function judgeCluster(
   gathered: ClusterEvidence,
   profile: Profile = profiles.etcd,
   host: HostEvidence | null = null,
+  beside: Beside = {},
 ): Answer {
   const evidence = withUniqueNames(gathered);
+  // What a member cannot do yet, while it receives its first snapshot, is no problem of its own.
+  const settled = withoutWaiting(evidence);
+  const { clues, logs, foreign } = gatherClues(evidence, beside);
+  const measured = [
+    ...liveFindings(evidence, settled, profile),
+    ...(host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' })),
+    ...backupFindings(evidence),
+    ...(beside.config ? settingsFindings(beside.config, beside.local !== undefined) : []),
+  ].map((finding) => withPasswordHint(finding, evidence));
+  const { causes, findings } = diagnoseFindings(measured, [...clusterSignals(settled, measured), ...clues]);
+  const verdict = severityOf(findings);
+  const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
+  const answer = checkAnswer({
+    verdict,
+    meaning: headline(evidence, verdict, unchecked),
+    checkedAt: evidence.checkedAt,
+    causes,
+    findings,
+    table: memberTable(evidence),
+    contents: clusterContents(evidence, findings),
+    traffic: clusterTraffic(evidence, findings),
+    clients: clusterClients(evidence),
+    notes: [...unchecked.map(({ remedy }) => remedy), ...upgradeNotes(evidence)],
+    names: evidence.members.map(({ name }) => name),
+  });
+  const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
+  return { ...answer, blocks: [...remarksOn(causes, { ...beside, logs, foreign, names }), ...answer.blocks] };
+}
+
+function liveFindings(evidence: ClusterEvidence, settled: ClusterEvidence, profile: Profile): readonly Finding[] {
   const checks = [
     ...clusterChecks(profile),
     ...(tellsCpu(evidence) ? [cpu] : []),
     ...(evidence.history === null ? [] : historyChecks(profile)),
     ...(evidence.contents === null ? [] : [objectSize]),
   ];
-  // What a member cannot do yet, while it gets its first snapshot, is no trouble of its own.
-  const settled = withoutWaiting(evidence);
-  const clusterFindings = judgeAll(checks, settled).map((finding) =>
-    finding.id === firstSnapshots.id ? judgeAll([firstSnapshots], evidence)[0]! : finding,
+  const found = checks.flatMap((check) => judgeAll([check], check === firstSnapshots ? evidence : settled));
+  const culprits = [
+    ...(evidence.traffic ? [heavyWriter(found)] : []),
+    ...(evidence.clients ? [heavyClient(found)] : []),
+  ];
+  // The history of a disk that is slow now would only repeat that finding.
+  const ofMetrics = metricFindings(settled).filter(
+    ({ id }) => id !== 'slow-disk-history' || !isFound(found, 'wal-fsync-latency'),
   );
-  const hostFindings = host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' });
-  const writerFindings = judgeAll((evidence.traffic ?? null) === null ? [] : [heavyWriter(clusterFindings)], settled);
-  const clientFindings = judgeAll((evidence.clients ?? null) === null ? [] : [heavyClient(clusterFindings)], settled);
-  const findings = [
-    ...clusterFindings,
-    ...writerFindings,
-    ...clientFindings,
-    ...hostFindings,
-    ...backupFindings(evidence),
-  ].map((finding) => withPasswordHint(finding, evidence));
-  const verdict = severityOf(findings);
-  const restored = restoreWords(evidence.backup?.value ?? null);
-  return checkAnswer({
-    verdict,
-    meaning: `${meanings[verdict]}: ${clusterWords(evidence)}${restored === null ? '' : `; its backup ${restored}`}`,
-    checkedAt: evidence.checkedAt,
-    causes: explain(settled, findings, clusterExplanations),
-    findings,
-    table: memberTable(evidence),
-    contents: clusterContents(evidence),
-    traffic: clusterTraffic(evidence),
-    clients: clusterClients(evidence),
-    notes: upgradeNotes(evidence),
-    names: evidence.members.map(({ name }) => name),
-  });
+  return [...found, ...ofMetrics, ...judgeAll(culprits, settled)];
 }
 
 function backupFindings(evidence: ClusterEvidence): Finding[] {
@@ -82,18 +101,16 @@ function backupFindings(evidence: ClusterEvidence): Finding[] {
   return [...judgeAll(backupChecks, subject), ...restoreFindings(backup)];
 }
 
-const meanings = {
-  PASS: 'healthy',
-  WARNING: 'works, and needs attention',
-  FAIL: 'needs help now',
-} as const satisfies Partial<Record<CheckWord, string>>;
-
-/** `3 members of etcd 3.4.23, infra1 leads` */
-function clusterWords(evidence: ClusterEvidence): string {
-  const versions = new Set(evidence.members.flatMap((member) => statusOf(member)?.version ?? []));
+function headline(evidence: ClusterEvidence, verdict: 'PASS' | 'WARNING' | 'FAIL', unchecked: Unchecked[]): string {
   const { leader, lossesLeft } = quorumStateOf(evidence);
-  const of = `${formatCount(evidence.members.length, 'member')} of etcd ${[...versions].sort().join(' and ')}`;
-  return leader === null || lossesLeft < 0 ? `${of}, no leader` : `${of}, ${leader.name} leads`;
+  const areas = unchecked.map(({ area }) => area).join(', ');
+  return text.cluster.headline({
+    state: areas === '' ? text.cluster[verdict] : text.cluster.incomplete({ isPass: verdict === 'PASS', areas }),
+    count: evidence.members.length,
+    versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version ?? []))].sort(),
+    leadership: leader === null || lossesLeft < 0 ? text.cluster.noLeader : text.cluster.leader({ leader }),
+    restored: restoreWords(evidence.backup?.value ?? null),
+  });
 }
 
 const unknown = '–';
@@ -102,33 +119,25 @@ function memberTable(evidence: ClusterEvidence): Table {
   const { leader } = quorumStateOf(evidence);
   return {
     kind: 'table',
-    title: 'Members',
+    title: text.cluster.table,
     of: 'figures',
     columns: ['member', 'role', 'version', 'database', 'in use', 'revision', 'fsync p99', 'commit p99'],
     rows: evidence.members.map((member) => [
       member.name,
-      member === leader && runs(member, evidence) ? 'leader' : roleOf(member, evidence),
+      text.cluster.roles[member === leader && runs(member, evidence) ? 'leader' : roleOf(member, evidence)],
       ...figuresOf(member),
     ]),
   };
 }
 
-function roleOf(member: MemberEvidence, evidence: ClusterEvidence): string {
+function roleOf(member: MemberEvidence, evidence: ClusterEvidence): keyof typeof text.cluster.roles {
   const state = memberState(member, evidence);
-  if (waitsForSnapshot(member, evidence)) return 'needs snapshot';
-  if (isDisplaced(member, evidence)) return 'other cluster';
-  if (state !== 'up') return stateNames[state];
+  if (waitsForSnapshot(member, evidence)) return 'waiting';
+  if (isDisplaced(member, evidence)) return 'displaced';
+  if (state !== 'up') return state;
   if (member.isLearner) return 'learner';
-  return statusOf(member)?.leaderId === null ? 'no leader' : 'follower';
+  return statusOf(member)?.leaderId === null ? 'leaderless' : 'follower';
 }
-
-const stateNames = {
-  unreached: 'not reached',
-  hangs: 'hangs',
-  down: 'down',
-  unstarted: 'never started',
-  unknown: 'no answer',
-} as const;
 
 function figuresOf(member: MemberEvidence): string[] {
   const status = statusOf(member);

@@ -1,12 +1,10 @@
 /** Whether members have CPU left. Slow syncs and late heartbeats are often nothing else. */
-import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import { type ClusterEvidence, cpuShare, cpuShareMax, type WorkEvidence } from '../../collect/cluster-evidence.ts';
 import type { Seen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { check } from '../check.ts';
-import type { Explanation } from '../check-verdict.ts';
 import { type ClusterCheck, inMetrics, type Told } from './needs.ts';
-import { each } from './remedies.ts';
 
 export const cpu: ClusterCheck = check({
   ...clusterRules.cpu,
@@ -14,8 +12,8 @@ export const cpu: ClusterCheck = check({
   judge: (all) => {
     const full = all.filter(([, looks]) => looks.every((work) => cpuShare(work)! >= cpuShareMax));
     const isCalm = all.every(([, looks]) => looks.every((work) => cpuShare(work)! < cpuShareMax * 0.75));
-    if (full.length === 0) return { status: 'pass', isOver: isCalm, evidence: each(all, useWords) };
-    return { status: 'warn', members: full.map(([member]) => member), evidence: each(full, useWords) };
+    if (full.length === 0) return { status: 'pass', isOver: isCalm, evidence: describe(all) };
+    return { status: 'warn', members: full.map(([member]) => member), evidence: describe(full) };
   },
 });
 
@@ -33,24 +31,12 @@ export function tellsCpu(evidence: ClusterEvidence): boolean {
   return looksAtCpu(evidence).value !== null;
 }
 
-function useWords(looks: readonly WorkEvidence[]): string {
-  const { seconds, cpuSeconds, cpus } = looks.at(-1)!;
-  if (!Number.isInteger(cpus))
-    return `uses ${formatShare(Math.min(1, cpuShare(looks.at(-1)!)!))} of its quota of ${cpus} CPUs`;
-  return `uses ${formatNumber(Math.round((10 * cpuSeconds!) / seconds) / 10)} of ${formatCount(cpus!, 'CPU')}`;
+function describe(all: Told<readonly WorkEvidence[]>): string {
+  const uses = all.map(([member, looks]) => {
+    const { seconds, cpuSeconds, cpus } = looks.at(-1)!;
+    return Number.isInteger(cpus)
+      ? text.cpu.ofCpus({ member, used: Math.round((10 * cpuSeconds!) / seconds) / 10, cpus: cpus! })
+      : text.cpu.ofQuota({ member, share: Math.min(1, cpuShare(looks.at(-1)!)!), cpus: cpus! });
+  });
+  return uses.join(', ');
 }
-
-/** What the same members do slowly has this reason. */
-export const fullCpu: Explanation<ClusterEvidence> = (_, troubles) => {
-  const { members = [], evidence = '' } = troubles.get('cpu') ?? {};
-  if (members.length === 0) return null;
-  const slow = ['wal-fsync-latency', 'backend-commit-latency'].filter((id) =>
-    troubles.get(id)?.members?.every((member) => members.includes(member)),
-  );
-  return {
-    id: 'cpu',
-    members,
-    words: `Requests are slow because ${evidence}`,
-    explains: ['cpu', ...slow, 'elections'],
-  };
-};

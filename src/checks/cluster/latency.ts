@@ -1,18 +1,17 @@
 /**
- * How long a disk takes for what members do again and again. The seconds of the check count: four good minutes hide a bad one in what
- * etcd counts since its start. That is told beside it. Bundles of older releases have nothing else, and are judged by it.
+ * Disk latency during the seconds of the check. etcd's histograms count since its start, where four good minutes hide a bad one, so
+ * they are only quoted. Old bundles have nothing else, and are judged by them.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatList } from '../../base/figures.ts';
 import type { ClusterEvidence, LatencyEvidence, TimesEvidence } from '../../collect/cluster-evidence.ts';
 import type { Seen } from '../../collect/seen.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { check, type CheckJudgement, warnIf } from '../check.ts';
 import { type Limit, limitedBy, type Profile } from '../profiles.ts';
 import { type ClusterCheck, inMetrics, type Told } from './needs.ts';
-import { each } from './remedies.ts';
 
 type Kind = 'walFsync' | 'backendCommit';
 
@@ -33,24 +32,25 @@ const slowestShareMin = 0.25;
 const calmShare = 0.75;
 
 export const diskChecks = ({ fsync, commit }: Profile): readonly ClusterCheck[] => [
-  latencyCheck(clusterRules['wal-fsync-latency'], fsync, 'walFsync', 'an fsync'),
-  latencyCheck(clusterRules['backend-commit-latency'], commit, 'backendCommit', 'a backend commit'),
+  latencyCheck(clusterRules['wal-fsync-latency'], fsync, 'walFsync'),
+  latencyCheck(clusterRules['backend-commit-latency'], commit, 'backendCommit'),
 ];
 
-function latencyCheck(rule: Rule, limit: Limit, of: Kind, what: string): ClusterCheck {
+function latencyCheck(rule: Rule, limit: Limit, of: Kind): ClusterCheck {
   return check({
     ...limitedBy(limit, rule),
     needs: (evidence) => latencies(evidence, of),
     judge: (all) => {
-      if (all.every(([, { nowMs }]) => nowMs === undefined)) return judgeSinceStart(all, limit.ms, what);
+      if (all.every(([, { nowMs }]) => nowMs === undefined)) return judgeSinceStart(all, limit.ms, text.disk[of]);
       const seen = all.filter(([, { nowMs }]) => typeof nowMs === 'number');
-      if (seen.length === 0) return { status: 'skip', evidence: `there was none during the check; ${historyOf(all)}` };
+      if (seen.length === 0) return { status: 'skip', evidence: text.disk.idle({ history: historyOf(all) }) };
       const slow = slowest(all, limit.ms);
-      const told = slow.length === 0 ? seen : slow;
-      const now = each(told, ({ nowMs }) => `needs ${formatDurationMs(nowMs!)}`);
+      const shown = slow.length === 0 ? seen : slow;
+      const latencies = shown.map(([member, { nowMs }]) => text.disk.onMember({ member, ms: nowMs! }));
+      const evidence = text.disk.now({ operation: text.disk[of], latencies, history: historyOf(shown) });
       const members = slow.length === 0 ? undefined : slow.map(([member]) => member);
       const isOver = seen.every(([, { nowMs }]) => nowMs! < limit.ms * calmShare);
-      return { ...warnIf(slow.length > 0, `${now} for ${what} now; ${historyOf(told)}`), members, isOver };
+      return { ...warnIf(slow.length > 0, evidence), members, isOver };
     },
   });
 }
@@ -61,9 +61,8 @@ function slowest(all: Told<Latency>, limitMs: number): Told<Latency> {
   return all.filter(([, { surelyMs }]) => surelyMs > limitMs && surelyMs >= most * slowestShareMin);
 }
 
-function historyOf(all: Told<Latency>): string {
-  const p99s = all.map(([, { sinceStart }]) => formatDurationMs(sinceStart.p99Ms));
-  return `since ${all.length === 1 ? 'its' : 'their'} start ${formatList(p99s)} (p99)`;
+function historyOf(all: Told<Latency>): readonly string[] {
+  return all.map(([, { sinceStart }]) => formatDurationMs(sinceStart.p99Ms));
 }
 
 export function latencies(evidence: ClusterEvidence, of: Kind): Seen<Told<Latency>> {
@@ -84,17 +83,14 @@ function latencyIn(looks: readonly TimesEvidence[] | undefined): Pick<Latency, '
   return { nowMs, surelyMs: Math.max(0, Math.min(othersMs, nowMs)) };
 }
 
-function judgeSinceStart(all: Told<Latency>, limitMs: number, what: string): CheckJudgement {
+function judgeSinceStart(all: Told<Latency>, limitMs: number, operation: string): CheckJudgement {
   const enough = all.filter(([, { sinceStart }]) => sinceStart.count >= samplesMin);
-  const most = Math.max(...all.map(([, { sinceStart }]) => sinceStart.count));
-  const threshold = `p99 of ${limitMs} ms, over at least 1,000 since the start`;
-  if (enough.length === 0)
-    return { status: 'skip', threshold, evidence: `only ${formatCount(most, 'sample')} since the start` };
+  const count = Math.max(...all.map(([, { sinceStart }]) => sinceStart.count));
+  const threshold = text.disk.sinceStartThreshold({ limit: limitMs });
+  if (enough.length === 0) return { status: 'skip', threshold, evidence: text.disk.fewSamples({ count }) };
   const slow = enough.filter(([, { sinceStart }]) => sinceStart.p99Ms > limitMs);
-  const seen = each(
-    slow.length === 0 ? enough : slow,
-    ({ sinceStart }) => `needs ${formatDurationMs(sinceStart.p99Ms)}`,
-  );
+  const shown = slow.length === 0 ? enough : slow;
+  const latencies = shown.map(([member, { sinceStart }]) => text.disk.onMember({ member, ms: sinceStart.p99Ms }));
   const members = slow.length === 0 ? undefined : slow.map(([member]) => member);
-  return { ...warnIf(slow.length > 0, `${seen} for ${what} (p99)`), threshold, members };
+  return { ...warnIf(slow.length > 0, text.disk.sinceStart({ operation, latencies })), threshold, members };
 }

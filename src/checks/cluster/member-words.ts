@@ -22,14 +22,6 @@ export function whoWords(members: readonly MemberEvidence[]): string {
   return formatList(urls.length === 0 ? names : [...names, text.names.unnamed({ urls })]);
 }
 
-/** The words of a sentence about several members, as they are for one or for many. */
-export function wordsFor(members: readonly unknown[]): typeof many {
-  return members.length === 1 ? one : many;
-}
-
-const many = { are: 'are', were: 'were', they: 'they', them: 'them', their: 'their', do: 'do', s: '' };
-const one: typeof many = { are: 'is', were: 'was', they: 'it', them: 'it', their: 'its', do: 'does', s: 's' };
-
 /** Describes members that are in the same state. */
 export function stateWords(
   state: Exclude<MemberState, 'up'>,

@@ -1,9 +1,9 @@
 /** Checks of the cluster's speed: elections, the network between members, and their clocks. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { formatCount, formatNumber } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collect/cluster-evidence.ts';
 import { type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { hourWords } from './member-words.ts';
 import { nameWithId } from '../state/member-state.ts';
 import { check, warnIf } from '../check.ts';
@@ -20,9 +20,9 @@ export const elections: ClusterCheck = check({
       return { changes, hours, perHour: changes / Math.max(1, hours) };
     }),
   judge: (all) => {
-    const [{ name }, { changes, hours, perHour }] = all.toSorted(([, a], [, b]) => b.perHour - a.perHour)[0]!;
-    const seen = `${name} saw ${formatCount(changes, 'change')} of the leader in ${hours < 2 ? formatDurationMs(hours * 3.6e6) : hourWords(hours)}`;
-    return warnIf(perHour > clusterRules.elections.limits.perHour, seen);
+    const [member, { changes, hours, perHour }] = all.toSorted(([, a], [, b]) => b.perHour - a.perHour)[0]!;
+    const period = hours < 2 ? formatDurationMs(hours * 3.6e6) : hourWords(hours);
+    return warnIf(perHour > clusterRules.elections.limits.perHour, text.network.elections({ member, changes, period }));
   },
 });
 
@@ -49,19 +49,19 @@ const probesMin = 5;
 /** With fewer probes the p99 depends on a few slow ones, for example on a busy CPU. */
 const probesForP99Min = 500;
 
-type Trip = NonNullable<PeerEvidence['roundTrip']> & { readonly way: string };
+type Trip = NonNullable<PeerEvidence['roundTrip']> & { readonly from: string; readonly to: string };
 
 /** Those with enough probes, the longest first. */
-export function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
+function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
   if (evidence.members.length === 1) return alone;
   const seen = inMetrics(evidence, ({ peers }) => peers);
   if (seen.value === null) return seen;
   const trips = seen.value.flatMap(([{ name }, peers]) =>
     peers.flatMap(({ id, roundTrip: trip }) =>
-      trip === null || trip.count < probesMin ? [] : [{ way: `from ${name} to ${nameWithId(evidence, id)}`, ...trip }],
+      trip === null || trip.count < probesMin ? [] : [{ from: name, to: nameWithId(evidence, id), ...trip }],
     ),
   );
-  if (trips.length === 0) return unseen('too few probes yet: etcd sends one every 30 s');
+  if (trips.length === 0) return unseen(text.network.fewProbes);
   return { ...seen, value: trips.sort((a, b) => b.usualMs - a.usualMs) };
 }
 
@@ -75,8 +75,7 @@ export const roundTrip: ClusterCheck = check({
         count >= probesForP99Min && p99Ms > unstableMsMin && p99Ms > unstableFactor * usualMs,
     );
     const shown = longest.usualMs > roundTripMsMax ? longest : (unstable ?? longest);
-    const p99 = shown.count < probesForP99Min ? '' : `, and ${formatDurationMs(shown.p99Ms)} at p99`;
-    const seen = `a round trip ${shown.way} takes ${formatDurationMs(shown.usualMs)}${p99}`;
+    const seen = text.network.roundTrip({ ...shown, p99Ms: shown.count < probesForP99Min ? null : shown.p99Ms });
     if (longest.usualMs <= roundTripMsMax && unstable === undefined) return { status: 'pass', evidence: seen };
     return { status: 'warn', evidence: seen, remedy: timeoutRemedy(shown) };
   },
@@ -91,8 +90,8 @@ const electionMsMax = 50_000;
 function timeoutRemedy({ usualMs, p99Ms }: { readonly usualMs: number; readonly p99Ms: number }): string {
   const heartbeatMs = Math.max(100, Math.ceil(Math.min(p99Ms, 2 * usualMs) / 50) * 50);
   const electionMs = Math.max(10 * heartbeatMs, Math.ceil((3 * p99Ms) / 100) * 100);
-  if (electionMs > electionMsMax) return 'Move them closer: no election timeout that etcd takes is long enough.';
-  return `Set --heartbeat-interval=${heartbeatMs} and --election-timeout=${electionMs} on every member, or move them closer.`;
+  if (electionMs > electionMsMax) return text.network.tooFar;
+  return text.network.timeouts({ heartbeat: String(heartbeatMs), election: String(electionMs) });
 }
 
 export const clocks: ClusterCheck = check({
@@ -103,7 +102,7 @@ export const clocks: ClusterCheck = check({
     const [[first, least], [last, most]] = [byTime[0]!, byTime.at(-1)!];
     const apartMs = most - least;
     return apartMs <= 1e3 * clusterRules.clocks.limits.secondsMax
-      ? { status: 'pass', evidence: `${formatNumber(Math.round(apartMs))} ms apart at most` }
-      : { status: 'warn', evidence: `${last.name} is ${formatDurationMs(apartMs)} ahead of ${first.name}` };
+      ? { status: 'pass', evidence: text.network.clocksAgree({ skew: Math.round(apartMs) }) }
+      : { status: 'warn', evidence: text.network.clockAhead({ member: last, other: first, ms: apartMs }) };
   },
 });

@@ -5,7 +5,8 @@ import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
-import { checkAnswer, explain, severityOf } from '../check-verdict.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { configChecks } from './config-checks.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
@@ -36,7 +37,7 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
     verdict,
     meaning: text.verdict.headline({ meaning: meaningOf(findings, verdict), name, contents, leftOut }),
     checkedAt,
-    causes: explain(configurations, findings, []),
+    causes: diagnoseFindings(findings).causes,
     findings,
     table: tableOf(configurations),
   });

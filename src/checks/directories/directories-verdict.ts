@@ -5,7 +5,8 @@ import { directoriesRules as rules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/directories.gen.ts';
 import type { Answer, Table } from '../answer.ts';
 import { type Check, type Finding, judgeAll } from '../check.ts';
-import { checkAnswer, explain, severityOf } from '../check-verdict.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { canStart, type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
 import * as words from './words.ts';
@@ -69,7 +70,7 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
     meaning: meaningOf(subject),
     checkedAt,
     findings,
-    causes: explain(subject, findings, []),
+    causes: diagnoseFindings(findings).causes,
     table: tableOf(subject),
     names: directories.flatMap(({ path, log }) => [
       path,

@@ -6,6 +6,7 @@ import { type TroubleId, troubles, ways } from '../../troubles/table.gen.ts';
 import { type Sighting, tell } from '../../troubles/tell.ts';
 import type { Effect as MemberEffect } from '../../troubles/trouble.ts';
 import type { Effect } from '../../troubles/rule.ts';
+import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 
 export interface LogCause {
@@ -43,14 +44,19 @@ const effects: Readonly<Record<MemberEffect, Effect>> = {
   ...{ 'does-not-start': 'thin-margin', ends: 'thin-margin', away: 'thin-margin' },
 };
 
+/** What a problem of one member does to the cluster. */
+export function effectOf(trouble: TroubleId): Effect {
+  return effects[troubles[trouble].effect];
+}
+
 export function causeOf(seen: Seen): LogCause {
   const { trouble, members, fromMs, toMs, holds, stops, after = '', way } = seen;
-  const { effect, cause = trouble } = troubles[trouble];
+  const { cause = trouble } = troubles[trouble];
   const { words, remedy: usual } = tell(seen);
   const remedy = way === undefined ? usual : ways[way];
   return {
     ...{ id: seen.id ?? cause, trouble, member: members[0] ?? null, fromMs, toMs, holds, ...(stops && { stops }) },
-    ...{ effect: seen.effect ?? effects[effect], words: words + after, remedy: seen.remedy ?? remedy },
+    ...{ effect: seen.effect ?? effectOf(trouble), words: words + after, remedy: seen.remedy ?? remedy },
   };
 }
 
@@ -120,7 +126,7 @@ function byMemberAndKind(entries: readonly Told[]): Map<MemberLog, ByKind> {
 
 /** `infra2, the leader,` */
 export function who(story: ClusterStory, member: MemberLog, atMs: number): string {
-  return story.leadsAt(member.id, atMs) ? `${member.name}, the leader,` : member.name;
+  return story.leadsAt(member.id, atMs) ? text.subject.leader({ member }) : member.name;
 }
 
 /** Whether the member took part again after this. */

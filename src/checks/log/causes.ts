@@ -1,6 +1,6 @@
 /**
- * What can be wrong with a cluster, as its logs prove it. The rows go from root causes to symptoms: where two explain the same
- * time, the first one is the cause.
+ * The producers of observations from logs. They are listed from root causes to symptoms, because the first one wins where the diagnosis
+ * cannot choose between two.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { about, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';

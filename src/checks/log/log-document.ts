@@ -1,5 +1,6 @@
 /** What `bench check --log --json` prints. Scripts read it: a field stays, with its meaning. */
 import { type Answer, blockOf } from '../answer.ts';
+import type { Confidence } from '../diagnosis/diagnose.ts';
 import type { LogCause } from './cause.ts';
 import type { ToldMember, ToldOutage, ToldSpan } from './log-verdict.ts';
 import type { TimelineRow } from './timeline.ts';
@@ -24,6 +25,7 @@ export interface LogDocument {
 
 interface ToldCause extends ToldSpan, Pick<LogCause, 'id' | 'trouble' | 'member' | 'holds' | 'words'> {
   readonly remedy: string | null;
+  readonly confidence: Confidence;
 }
 
 export function logDocument(answer: Answer): LogDocument {
@@ -35,8 +37,8 @@ export function logDocument(answer: Answer): LogDocument {
     exitCode,
     answer: meaning,
     remedy: causes[0]?.remedy ?? facts[0] ?? null,
-    causes: causes.map(({ id, trouble, members: [member = null], from, to, holds, words, remedy }) => {
-      return { id, trouble, member, from, to, holds, words, remedy };
+    causes: causes.map(({ id, trouble, members: [member = null], from, to, holds, words, remedy, confidence }) => {
+      return { id, trouble, member, from, to, holds, words, remedy, confidence };
     }),
     outages: blockOf(answer, 'outages')?.outages ?? [],
     timeline,

@@ -4,7 +4,8 @@ import { formatNumber, formatShare } from '../../base/figures.ts';
 import { text } from '../../troubles/text/host.gen.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
-import { checkAnswer, type CheckWord, explain, type Explanation } from '../check-verdict.ts';
+import { checkAnswer, type CheckWord } from '../check-verdict.ts';
+import { diagnoseFindings, fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { loadClasses, type MachineEvidence, medianWindow } from './evidence.ts';
 import { loadDisturbance, machineChecks } from './machine-checks.ts';
@@ -15,7 +16,10 @@ export function judgeMachine(evidence: MachineEvidence, profile: Profile = profi
     verdict: wordOf(findings, evidence),
     meaning: meaningOf(evidence, findings),
     checkedAt: evidence.checkedAt,
-    causes: explain(evidence, findings, [failedLoad, slowDisk]),
+    causes: diagnoseFindings(
+      findings,
+      findings.flatMap((finding) => measurementsOf(finding, refine(finding, evidence))),
+    ).causes,
     findings,
     table: diskTable(evidence),
   });
@@ -53,19 +57,15 @@ const explainedBy: Readonly<Record<string, readonly string[]>> = {
   'host-cpu': ['cores'],
 };
 
-const failedLoad: Explanation<MachineEvidence> = (evidence, troubles) => {
+/** A failed load has the cause that its run found, and slow fsyncs explain a low rate of them. */
+function refine({ id, status }: Finding, evidence: MachineEvidence): Partial<Measurement> {
   const { load } = evidence;
-  if (load?.verdict !== 'FAIL' || !troubles.has('load') || loadDisturbance(evidence) !== null) return null;
-  const explains = ['load', ...load.causeIds.flatMap((id) => explainedBy[id] ?? [])];
-  return { id: 'load', members: [], words: load.cause, explains, tells: ['load'], isNews: false };
-};
-
-const slowDisk: Explanation<MachineEvidence> = (evidence, troubles) => {
-  if (!troubles.has('sync-latency') || !troubles.has('sync-rate')) return null;
-  const { p99Ms, syncsPerSec } = medianWindow(evidence);
-  const words = text.verdict.slowDisk({ syncs: syncsPerSec, p99Ms });
-  return { id: 'sync-latency', members: [], words, explains: ['sync-latency', 'sync-rate'] };
-};
+  if (id === 'load' && load?.verdict === 'FAIL' && loadDisturbance(evidence) === null)
+    return { shares: fullShares(load.causeIds.flatMap((cause) => explainedBy[cause] ?? [])) };
+  if (id !== 'sync-latency' || (status !== 'warn' && status !== 'fail')) return {};
+  const { p99Ms, syncsPerSec: syncs } = medianWindow(evidence);
+  return { shares: fullShares(['sync-rate']), summary: text.verdict.slowDisk({ syncs, p99Ms }) };
+}
 
 function diskTable({ disk }: MachineEvidence): Table {
   return {

@@ -7,7 +7,8 @@ import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer } from '../answer.ts';
 import { judgeBackup, type SnapshotEvidence } from '../backup-verdict.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
-import { checkAnswer, explain, severityOf } from '../check-verdict.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import { bridges, minorOf } from '../state/upgrade-route.ts';
 import { judgeNewSettings } from './new-settings.ts';
@@ -39,7 +40,7 @@ export function judgeUpgradeOfFiles(files: Files): Answer {
     verdict,
     meaning: say.headline({ meaning, areas: [say.health, ...areas] }),
     checkedAt,
-    causes: explain(files, findings, []),
+    causes: diagnoseFindings(findings).causes,
     findings,
     table: { kind: 'table', title: say.tableTitle, of: 'settings', columns: ['source', 'version'], rows },
     names: read,

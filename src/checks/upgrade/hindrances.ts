@@ -1,5 +1,6 @@
 /** The findings of a regular cluster check that make it unsafe to stop a member now. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { LogStory } from '../../logs/story.ts';
 import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
 import { judgeCluster } from '../cluster/cluster-verdict.ts';
@@ -21,8 +22,8 @@ const concerned: Readonly<Record<string, boolean>> = {
 };
 
 /** Other findings count only if they fail, and slowness never does. */
-export function healthOf(evidence: ClusterEvidence): Pick<Answer, 'findings' | 'causes' | 'blocks'> {
-  const { findings: all, causes, blocks } = judgeCluster(evidence);
+export function healthOf(evidence: ClusterEvidence, story?: LogStory): Pick<Answer, 'findings' | 'causes' | 'blocks'> {
+  const { findings: all, causes, blocks } = judgeCluster(evidence, undefined, null, story && { story });
   const findings = all
     .filter(
       ({ id, status, effect }) => id in concerned || (status === 'fail' && effect !== 'slow' && id !== 'backup-age'),

@@ -1,6 +1,7 @@
 /** What the checks before an upgrade judge. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
+import type { LogStory } from '../../logs/story.ts';
 import type { Check } from '../check.ts';
 import type { Settings } from '../config/settings.ts';
 
@@ -9,6 +10,8 @@ export interface UpgradeSubject {
   readonly upgrade: UpgradeEvidence;
   /** Of the members whose settings are known. */
   readonly configurations: readonly Settings[];
+  /** From `--log`. */
+  readonly story?: LogStory;
 }
 
 export type UpgradeCheck = Check<UpgradeSubject>;

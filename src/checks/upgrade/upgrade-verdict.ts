@@ -2,7 +2,8 @@
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer, Cause } from '../answer.ts';
 import { type Finding, judgeAll } from '../check.ts';
-import { exitCodes, explain, severityOf } from '../check-verdict.ts';
+import { exitCodes, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { fixLine, withPasswordHint } from '../cluster/remedies.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
 import { connectionOf } from '../repairs/print-steps.ts';
@@ -17,11 +18,11 @@ import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
 export function judgeUpgrade(gathered: UpgradeSubject): Answer {
   const subject = { ...gathered, cluster: withUniqueNames(gathered.cluster) };
   const { cluster, upgrade } = subject;
-  const health = healthOf(cluster);
+  const health = healthOf(cluster, subject.story);
   const own = judgeAll(checksFor(subject), subject).map((finding) => withPasswordHint(finding, cluster));
   const findings = [...health.findings, ...own];
   const verdict = severityOf(findings);
-  const causes = [...health.causes, ...explain(subject, own, []).map((cause) => ({ ...cause, remedy: null }))];
+  const causes = [...health.causes, ...diagnoseFindings(own).causes];
   const versions = [...new Set(cluster.members.flatMap((member) => versionOf(member) ?? []))].sort();
   return {
     verdict,

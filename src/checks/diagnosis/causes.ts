@@ -1,0 +1,220 @@
+/** Diagnoses the findings of checks together with clues from other evidence, and reports each finding under exactly one cause. */
+import { capital } from '../../base/figures.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { filled } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Cause, Reason } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import { diagnose, type Diagnosis } from './diagnose.ts';
+import type { Abnormal, Normal } from './observation.ts';
+
+/** What a check has measured. Its signal is the id of its finding, and of the cause that it heads. */
+export interface Measurement extends Abnormal {
+  /** The headline if it is a cause. */
+  readonly summary: string;
+  /** Appended to the headline if it is an effect. */
+  readonly impact?: string;
+}
+
+/** What a log, a configuration or a certificate file shows. */
+export interface Clue extends Abnormal {
+  readonly reason: Reason;
+  /** Replaces the headline of the measurement that it explains. */
+  readonly summary?: string;
+  /** Reported if it explains no measurement. Its id is the clue's signal. */
+  readonly finding?: Finding;
+}
+
+type Seen = Measurement | Clue;
+
+const isClue = (seen: Seen): seen is Clue => 'reason' in seen;
+const isMeasurement = (seen: Seen): seen is Measurement => !isClue(seen);
+
+/** Whether the user should do something, if only to get missing evidence. */
+export function needsAction({ status, remedy }: Finding): boolean {
+  return status !== 'pass' && (status !== 'skip' || remedy !== null);
+}
+
+/** One for each member of the finding, because each may have a cause of its own. */
+export function measurementsOf(finding: Finding, overrides: Partial<Measurement> = {}): readonly Measurement[] {
+  if (!needsAction(finding) || finding.isHistory === true) return [];
+  const { id, trouble = null, effect, status, evidence, members = [] } = finding;
+  const all: Measurement = {
+    state: 'abnormal',
+    signal: id,
+    problem: trouble,
+    effect,
+    fails: status === 'fail',
+    summary: evidence,
+    members,
+    ...overrides,
+  };
+  return all.members.length === 0 ? [all] : all.members.map((name) => ({ ...all, members: [name] }));
+}
+
+/** For an observation that explains these signals completely. */
+export function fullShares(signals: readonly string[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(signals.map((signal) => [signal, 1]));
+}
+
+export interface Diagnosed {
+  /** The worst first. */
+  readonly causes: readonly Cause[];
+  /** With the proofs and remedies of clues, and with the clues that are findings of their own. */
+  readonly findings: readonly Finding[];
+}
+
+export function diagnoseFindings(
+  findings: readonly Finding[],
+  observations: readonly (Seen | Normal)[] = findings.flatMap((finding) => measurementsOf(finding)),
+): Diagnosed {
+  const byId = new Map(findings.map((finding) => [finding.id, finding]));
+  const causes = grouped(diagnose<Seen>(observations)).flatMap((group) => {
+    const reported = measurementsIn(group).length > 0 ? reportGroup(group, byId) : reportClues(group);
+    for (const finding of reported?.findings ?? []) byId.set(finding.id, finding);
+    return reported?.causes ?? [];
+  });
+  return { causes, findings: [...byId.values()] };
+}
+
+type Group = readonly Diagnosis<Seen>[];
+
+function measurementsIn(group: Group): readonly Measurement[] {
+  return group.flatMap(({ root, effects }) => [root, ...effects]).filter(isMeasurement);
+}
+
+/** Diagnoses that share a finding are one cause. */
+function grouped(diagnoses: Group): readonly Group[] {
+  const signalsOf = (group: Group): readonly string[] => {
+    const measured = measurementsIn(group);
+    return (measured.length > 0 ? measured : group.map(({ root }) => root)).map(({ signal }) => signal);
+  };
+  return diagnoses.reduce<readonly Group[]>((groups, next) => {
+    const related = groups.filter((group) => signalsOf(group).some((signal) => signalsOf([next]).includes(signal)));
+    if (related.length === 0) return [...groups, [next]];
+    return groups.flatMap((group) =>
+      group === related[0] ? [[...related.flat(), next]] : related.includes(group) ? [] : [group],
+    );
+  }, []);
+}
+
+/** A measurement that no other one explains, with the diagnoses that lead to it. */
+interface Head {
+  readonly measurement: Measurement;
+  readonly clues: readonly Clue[];
+}
+
+/** The first measurement below a clue keeps its id in the result, so that a cause has the same id with and without logs. */
+function headsOf(group: Group): readonly Head[] {
+  const firsts = group.map((diagnosis) => measurementsIn([diagnosis]));
+  const heads = firsts.flatMap(([first]) => first ?? []).filter((each) => firsts.every((all) => all.indexOf(each) < 1));
+  return [...new Set(heads)].map((measurement) => ({
+    measurement,
+    clues: group.flatMap(({ root }, i) => (isClue(root) && firsts[i]![0] === measurement ? root : [])),
+  }));
+}
+
+function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnosed {
+  const heads = headsOf(group);
+  const measured = measurementsIn(group);
+  const { signal: id, problem: trouble } = heads[0]!.measurement;
+  const effect = measured.find((each) => each.impact && !heads.some((head) => head.measurement.signal === each.signal));
+  const summaries = heads.flatMap(({ measurement, clues }) =>
+    clues.length === 0 ? measurement.summary : clues.map(({ summary = measurement.summary }) => summary),
+  );
+  const told = [...new Set(summaries)];
+  const isExplained = group.some(({ root, confidence }) => confidence === 'confirmed' && isRootOf(root, heads));
+  const doubt = isExplained ? null : group.find(({ confidence }) => confidence !== 'confirmed')!;
+  const headline = doubt === null ? told.join('; ') : doubtHeadline(told.join('; '), doubt);
+  const explained = [...new Set(measured.map(({ signal }) => signal))].flatMap((signal) => byId.get(signal) ?? []);
+  const findings = explained.map((finding) => {
+    const own = heads.filter(({ measurement }) => measurement.signal === finding.id);
+    // A repair needs a confirmed cause or state.
+    return doubt !== null && own.length > 0 ? { ...finding, commands: [] } : withClues(finding, own);
+  });
+  const reasons = heads.flatMap(({ clues }) => clues.map(({ reason }) => reason));
+  const words = effect === undefined ? headline : `${headline}. ${capital(effect.impact!)}`;
+  const cause: Cause = {
+    id,
+    trouble,
+    members: [...new Set(heads.flatMap((head) => membersOf(head)))],
+    words,
+    remedy: null,
+    explains: explained.map((finding) => finding.id),
+    tells: findings.flatMap((each) => ([...told, effect?.impact].includes(each.evidence) ? each.id : [])),
+    isNews: words !== byId.get(id)?.evidence,
+    ...confidenceOf(doubt),
+    ...(reasons.length > 0 && { reasons }),
+  };
+  return { causes: [cause], findings };
+}
+
+function isRootOf(root: Seen, heads: readonly Head[]): boolean {
+  return heads.some(({ measurement, clues }) => (isClue(root) ? clues.includes(root) : root === measurement));
+}
+
+/** When no endpoint responds, only the clues know which members are affected. */
+function membersOf({ measurement, clues }: Head): readonly string[] {
+  const isJoint = clues.some(({ shares }) => shares?.[measurement.signal] === undefined);
+  return measurement.members.length === 0 && isJoint ? clues.flatMap(({ members }) => members) : measurement.members;
+}
+
+/** Clues that explain no measurement are a finding of their own. Null if they are only worth a remark. */
+function reportClues(group: Group): Diagnosed | null {
+  const own = group.flatMap(({ root }) => (isClue(root) ? (root.finding ?? []) : []));
+  const [first] = own;
+  if (first === undefined) return null;
+  const distinct = (values: readonly string[]): readonly string[] => [...new Set(values)];
+  const members = distinct(own.flatMap((finding) => finding.members ?? []));
+  const evidence = distinct(own.map((finding) => finding.evidence)).join('; ');
+  const doubt = group[0]!.confidence === 'confirmed' ? null : group[0]!;
+  const cause: Cause = {
+    id: first.id,
+    trouble: first.trouble ?? null,
+    members,
+    words: doubt === null ? evidence : doubtHeadline(evidence, doubt),
+    remedy: null,
+    explains: [first.id],
+    tells: [first.id],
+    isNews: doubt !== null,
+    ...confidenceOf(doubt),
+    reasons: group.flatMap(({ root }) => (isClue(root) ? root.reason : [])),
+  };
+  return { causes: [cause], findings: [{ ...first, evidence, members }] };
+}
+
+function doubtHeadline(symptom: string, { confidence, suspects }: Diagnosis<Seen>): string {
+  return confidence === 'likely'
+    ? text.likelyCause({ symptom, suspect: filled(troubles[suspects[0]!].told, {}) })
+    : text.causeNotFound({ symptom });
+}
+
+function confidenceOf(doubt: Diagnosis<Seen> | null): Pick<Cause, 'confidence' | 'ruledOut' | 'suspects'> {
+  if (doubt === null) return { confidence: 'confirmed' };
+  return {
+    confidence: doubt.confidence,
+    ruledOut: doubt.ruledOut.map(({ problem, by }) => ({ trouble: problem, evidence: by.summary })),
+    suspects: doubt.suspects.map((trouble) => ({ trouble, check: troubles[trouble].check! })),
+  };
+}
+
+/**
+ * Adds the proofs of clues, and uses their remedies in place of the finding's general one. A member is replaced only if its data is at
+ * fault and the finding has steps for that: without a quorum, a replacement would lose writes.
+ */
+function withClues(finding: Finding, heads: readonly Head[]): Finding {
+  const reasons = heads.flatMap(({ clues }) => clues.map(({ reason }) => reason));
+  const evidence = [finding.evidence, ...reasons.flatMap(({ proof }) => proof ?? [])].join('; ');
+  const isOfData = reasons.some((reason) => reason.isOfData === true);
+  const helpful = reasons.filter(({ remedy }) => remedy !== null);
+  if (helpful.length === 0 || (isOfData && finding.commands.length === 0)) return { ...finding, evidence };
+  const isPartial = heads.some(({ clues }) => clues.every(({ reason }) => reason.remedy === null));
+  const remedies = new Set([...helpful.map(({ remedy }) => remedy), isPartial ? finding.remedy : null]);
+  const commands = [...new Set(helpful.flatMap((reason) => reason.commands ?? []))];
+  return {
+    ...finding,
+    evidence,
+    remedy: [...remedies].filter(Boolean).join(' '),
+    commands: isOfData || isPartial ? [...commands, ...finding.commands] : commands,
+  };
+}

@@ -1,0 +1,39 @@
+/** The catalogue as a causal graph. src/troubles/trouble.ts describes the fields that it is read from. */
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { type Scope, scopes } from '../../troubles/trouble.ts';
+
+export interface Graph {
+  /** Empty if `cause` cannot explain `effect`. */
+  scopesOf(cause: TroubleId, effect: TroubleId): readonly Scope[];
+  isSymptom(problem: TroubleId): boolean;
+  /** The possible causes that are worth naming when a symptom is unexplained, in the order in which it lists them. */
+  suspectsOf(symptom: TroubleId): readonly TroubleId[];
+  /** The signals that measure a problem directly. */
+  observersOf(problem: TroubleId): readonly string[];
+}
+
+const ids = Object.keys(troubles) as TroubleId[];
+
+/** `groups` are the other names by which `effect` may list `cause`. */
+function scopesBetween(cause: TroubleId, effect: TroubleId, groups: readonly unknown[] = []): readonly Scope[] {
+  const { explains = {} } = troubles[cause];
+  const { 'caused-by': causedBy = {} } = troubles[effect];
+  const isCause = (name: string): boolean => name === cause || groups.includes(name);
+  return scopes.filter((scope) => explains[scope]?.includes(effect) === true || causedBy[scope]?.some(isCause));
+}
+
+export const catalogue: Graph = {
+  scopesOf: (cause, effect) => {
+    const { cause: family, effect: kind } = troubles[cause];
+    return scopesBetween(cause, effect, cause === effect ? [] : [family, `any-${kind}`]);
+  },
+  isSymptom: (problem) => troubles[problem].symptom === true,
+  suspectsOf: (symptom) => {
+    const listed = Object.values(troubles[symptom]['caused-by'] ?? {}).flat();
+    const named = ids.filter((id) => scopesBetween(id, symptom).length > 0);
+    return [...new Set([...listed.flatMap((name) => named.filter((id) => id === name)), ...named])].filter(
+      (id) => troubles[id].symptom !== true && troubles[id].check !== undefined,
+    );
+  },
+  observersOf: (problem) => troubles[problem]['observed-by'] ?? [],
+};

@@ -1,0 +1,141 @@
+/** Passes what the logs show to the diagnosis engine, and assigns each write outage to a cause. */
+import { minOf } from '../../base/extremes.ts';
+import { type Confidence, diagnose } from '../diagnosis/diagnose.ts';
+import type { Abnormal } from '../diagnosis/observation.ts';
+import { causeOf, type LogCause } from './cause.ts';
+import { causesIn } from './causes.ts';
+import type { ClusterStory, Told } from './cluster-story.ts';
+import type { Outage } from './outages.ts';
+import { between } from './sorted.ts';
+
+export interface DiagnosedCause extends LogCause {
+  readonly confidence: Confidence;
+  /** The unplanned outages that it explains. */
+  readonly outages: readonly Outage[];
+}
+
+type Logged = Abnormal & ({ readonly cause: LogCause } | { readonly outage: Outage });
+
+/** The worst first. */
+export function diagnoseStory(story: ClusterStory): readonly DiagnosedCause[] {
+  const shutdownMs = shutdownOf(story);
+  const causes = causesIn(story).filter(({ id, fromMs }) => !ofShutdown.has(id) || fromMs < shutdownMs);
+  const outages = story.outages.filter(({ isPlanned }) => !isPlanned);
+  const diagnoses = diagnose<Logged>([
+    ...causes.map((cause) => causeSignal(cause, story)),
+    ...outages.map((outage) => outageSignal(outage, story)),
+  ]);
+  const unexplained = diagnoses.flatMap(({ root }) => ('outage' in root ? root.outage : []));
+  const isListed = new Set(diagnoses.map(({ root }) => root));
+  // An outage below several causes, such as one after lost quorum, belongs to the nearest.
+  const owned = new Set<Logged>();
+  const outagesOf = new Map(
+    diagnoses
+      .toSorted(
+        (a, b) =>
+          Number(a.effects.some((each) => isListed.has(each))) - Number(b.effects.some((each) => isListed.has(each))),
+      )
+      .map(({ root, effects }) => {
+        const own = effects.filter((each) => !owned.has(each));
+        for (const each of own) owned.add(each);
+        return [root, own.flatMap((each) => ('outage' in each ? each.outage : [])).sort(byTime)];
+      }),
+  );
+  return diagnoses.flatMap(({ root, confidence }) => {
+    if ('cause' in root) return { ...root.cause, confidence, outages: outagesOf.get(root)! };
+    return root.outage === unexplained[0] ? lostLeaders(unexplained.toSorted(byTime), story) : [];
+  });
+}
+
+function byTime(a: Outage, b: Outage): number {
+  return a.fromMs - b.fromMs;
+}
+
+function causeSignal(cause: LogCause, story: ClusterStory): Logged {
+  const { id, trouble, member, effect, fromMs, toMs, holds } = cause;
+  const leads = story.members.some((log) => log.name === member && story.leadsAt(log.id, fromMs));
+  return {
+    state: 'abnormal',
+    signal: id,
+    problem: trouble,
+    effect,
+    members: member === null ? story.members.map(({ name }) => name) : [member],
+    roles: [...(leads ? (['leader'] as const) : []), ...(holds ? (['voter'] as const) : [])],
+    interval: { fromMs, toMs, isOngoing: holds },
+    cause,
+  };
+}
+
+/** Only its start needs a cause: the election may take longer than what set it off. */
+function outageSignal(outage: Outage, { nameOf }: ClusterStory): Logged {
+  const { fromMs, toMs, lost } = outage;
+  const interval = { fromMs, toMs: fromMs, isOngoing: toMs === null };
+  const members = [nameOf(lost)];
+  return {
+    state: 'abnormal',
+    signal: 'outage',
+    problem: 'lost-leader',
+    effect: 'no-writes',
+    members,
+    interval,
+    outage,
+  };
+}
+
+/** All outages without a cause, as one symptom. */
+function lostLeaders(outages: readonly Outage[], story: ClusterStory): DiagnosedCause {
+  const [first, last] = [outages[0]!, outages.at(-1)!];
+  const members = first.lost === '' ? [] : [story.nameOf(first.lost)];
+  const isOfNetwork = outages.every((outage) => wasAwake(outage, story));
+  const trouble = members.length === 0 ? 'no-leader-known' : isOfNetwork ? 'lost-heartbeats' : 'lost-leader';
+  const span = { fromMs: first.fromMs, toMs: last.toMs ?? story.toMs, holds: last.toMs === null };
+  return { ...causeOf({ trouble, members, ...span }), confidence: 'unknown', outages };
+}
+
+const nearMs = 5_000;
+const ownReasons = new Set<Told['kind']>(['late-heartbeat', 'slow-sync', 'removed', 'asked-to-stop', 'started']);
+
+/** The leader itself logged the loss of its leadership, and no reason of its own. */
+function wasAwake({ lost, fromMs }: Outage, { entries }: ClusterStory): boolean {
+  const own = between(entries, fromMs - nearMs, fromMs + nearMs).filter(({ by }) => by.id === lost);
+  return own.some(({ kind }) => kind === 'lost-leader') && !own.some(({ kind }) => ownReasons.has(kind));
+}
+
+/** What the last running members log about the others during a shutdown. */
+const ofShutdown: ReadonlySet<string> = new Set(['cut-off', 'no-majority', 'unreached', 'slow-requests', 'cpu']);
+/** The last member to be stopped has lost the others by then, and backdates that by its election timeout. */
+const marginMs = 3_000;
+
+/** When the shutdown of all members began; Infinity if one was not asked to stop. */
+function shutdownOf({ members, ends, entries }: ClusterStory): number {
+  const last = ends.filter(({ isPlanned, backMs }) => isPlanned && backMs === null);
+  if (new Set(last.map(({ member }) => member)).size < members.length) return Infinity;
+  const asked = last.map(
+    ({ member, life }) =>
+      entries.find(({ by, kind, fromMs }) => by === member && kind === 'asked-to-stop' && fromMs >= life.fromMs)
+        ?.fromMs ?? Infinity,
+  );
+  return minOf(asked) - marginMs;
+}
+
+/** A restarted member may ask for votes, which costs the others their leader for a moment. */
+const restartMs = 3_000;
+
+function isOfRestart({ fromMs, toMs, isAtLeast }: Outage, { entries }: ClusterStory): boolean {
+  if (toMs === null || isAtLeast || toMs - fromMs > restartMs) return false;
+  const near = between(entries, fromMs - restartMs, toMs);
+  const isAbrupt = ({ kind, facts }: Told): boolean => kind === 'peer-lost' && facts.why !== 'EOF';
+  const closed = near.filter(({ kind }) => kind === 'peer-closed' || kind === 'peer-lost');
+  const isBack = closed.some(({ facts, fromMs: atMs }) =>
+    near.some((each) => each.kind === 'peer-active' && each.facts.peer === facts.peer && each.fromMs >= atMs),
+  );
+  return isBack && !near.some(isAbrupt);
+}
+
+/** Marks an outage as planned if all members were asked to stop, or one was restarted. */
+export function withPlannedOutages(story: ClusterStory): ClusterStory {
+  const fromMs = shutdownOf(story);
+  const isPlanned = (outage: Outage): boolean => outage.fromMs >= fromMs || isOfRestart(outage, story);
+  const outages = story.outages.map((outage) => (isPlanned(outage) ? { ...outage, isPlanned: true } : outage));
+  return { ...story, outages };
+}

@@ -1,0 +1,59 @@
+/** Assigns logs, configurations and certificate files to the members of a cluster, and collects their clues. */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import type { Beside } from '../beside.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+import { isKubernetes } from '../repairs/distribution.ts';
+import { whoRuns } from '../repairs/who-runs-it.ts';
+import { runs } from '../state/member-state.ts';
+import { memberWith, sortLogs } from '../state/whose.ts';
+import { certificateClues } from './certificates.ts';
+import { Logs } from './logs.ts';
+import { settingsClues } from './settings.ts';
+
+export interface Gathered {
+  /** The most direct first. */
+  readonly clues: readonly Clue[];
+  readonly logs: Logs;
+  /** The logs of servers that are not members. */
+  readonly foreign: readonly MemberLog[];
+}
+
+export function gatherClues(evidence: ClusterEvidence, beside: Beside): Gathered {
+  const { members, outsiders, checkedAt } = evidence;
+  const { story, config, local } = beside;
+  const { own, foreign } = sortLogs(story?.members ?? [], members);
+  const named = own.map((log) => withRunner(log, evidence));
+  const logs = new Logs(named, beside, checkedAt);
+  const current = logs.currentClues(new Map(members.map(({ name, id }) => [name, id])));
+  const known = members.map((member) => {
+    const fitting = config?.configurations.filter((each) => memberWith(each, members) === member) ?? [];
+    return {
+      member,
+      isRunning: runs(member, evidence),
+      // Of two files for one member, it is unknown which is in use.
+      settings: fitting.length === 1 ? fitting[0]! : null,
+      files: local?.members.find(({ id }) => id === member.id)?.certificates ?? [],
+      isRejected: current.some((clue) => clue.problem?.startsWith('certificate') && clue.members.includes(member.name)),
+    };
+  });
+  const clues = [
+    ...known.flatMap(({ member, isRunning }) =>
+      isRunning ? [] : logs.stopClues(member.name, member.takesConnections === true),
+    ),
+    ...logs.electionClues(),
+    ...known.flatMap(({ member, settings, isRunning }) =>
+      settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!),
+    ),
+    ...certificateClues(known, checkedAt),
+    ...current,
+  ];
+  return { clues, logs, foreign: foreign.filter(({ id }) => !outsiders.some(({ memberId }) => memberId === id)) };
+}
+
+/** What repairs a standalone etcd loses data under Kubernetes, and an excerpt of a log may not show which it is. */
+function withRunner(log: MemberLog, evidence: ClusterEvidence): MemberLog {
+  const [first, ...others] = whoRuns(evidence);
+  if (log.runner !== undefined || first === undefined || !isKubernetes(first)) return log;
+  return { ...log, runner: others.length === 0 ? first.id : 'static-pod' };
+}

@@ -1,0 +1,93 @@
+/** Observations from the findings of a live cluster. */
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Role } from '../../troubles/trouble.ts';
+import { type Finding, isFound } from '../check.ts';
+import { refusedMembers } from '../cluster/certificate-checks.ts';
+import { clientTroubles } from '../cluster/heavy-client.ts';
+import { latencies } from '../cluster/latency.ts';
+import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
+import { fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
+import type { Normal } from '../diagnosis/observation.ts';
+import { compareData, isCorrupt } from '../state/data-comparison.ts';
+import { isOutOfReach, quorumStateOf, runs } from '../state/member-state.ts';
+import { spaceSignals } from './space.ts';
+
+export function clusterSignals(
+  evidence: ClusterEvidence,
+  findings: readonly Finding[],
+): readonly (Measurement | Normal)[] {
+  const measured = findings
+    .filter(({ id }) => isFound(findings, id))
+    .flatMap((finding) => measurementsOf(finding, refinements[finding.id]?.(evidence, finding, findings)));
+  // A rejected certificate says more than the absences beside it.
+  const isDirect = ({ signal, members }: Measurement): boolean => signal === 'certificates' && members.length > 0;
+  measured.sort((a, b) => Number(isDirect(b)) - Number(isDirect(a)));
+  const doubts = findings.filter(({ id }) => !isFound(findings, id)).flatMap((finding) => measurementsOf(finding));
+  return [
+    ...spaceSignals(evidence, findings),
+    ...measured.map((each) => ({ ...each, roles: rolesOf(each.members[0], evidence) })),
+    ...doubts,
+    ...findings.flatMap((finding) => normalOf(finding, evidence)),
+  ];
+}
+
+function rolesOf(name: string | undefined, evidence: ClusterEvidence): readonly Role[] {
+  const { leader, voters, voting } = quorumStateOf(evidence);
+  const voter = voters.find((member) => member.name === name);
+  const isMissed = voter !== undefined && (!voting.includes(voter) || isOutOfReach(voter, evidence));
+  return [...(voter === leader ? (['leader'] as const) : []), ...(isMissed ? (['voter'] as const) : [])];
+}
+
+/** These checks need only the status of a member. The others need its metrics. */
+const ofStatus = ['leader', 'reads', 'alarms', 'corruption'];
+
+function normalOf({ id, status, evidence: summary }: Finding, evidence: ClusterEvidence): readonly Normal[] {
+  const isCovered = (member: MemberEvidence): boolean =>
+    id === 'members'
+      ? runs(member, evidence)
+      : status === 'pass' && (ofStatus.includes(id) ? statusOf(member) : member.metrics.value) !== null;
+  const members = evidence.members.filter(isCovered).map(({ name }) => name);
+  return members.length === 0 ? [] : [{ state: 'normal', signal: id, members, summary }];
+}
+
+type Refinement = (evidence: ClusterEvidence, finding: Finding, all: readonly Finding[]) => Partial<Measurement>;
+
+/** By check id: what the diagnosis needs to know beyond the finding. */
+const refinements: Readonly<Record<string, Refinement>> = {
+  'quorum-margin': (_, { evidence }) => ({ impact: evidence }),
+  leader: (_, { evidence }) => ({ impact: evidence }),
+  elections: () => ({ impact: text.causes.elections, isCumulative: true }),
+  'worst-hour-elections': () => ({ isCumulative: true }),
+  'round-trip': () => ({ isCumulative: true }),
+  cpu: (_, { evidence }) => ({ summary: text.causes.cpu({ evidence }) }),
+  certificates: (evidence) => {
+    const refused = refusedMembers(evidence);
+    const clauses = refused.map(({ name, fault }) => text.causes.certificateRejected({ member: name, fault }));
+    return refused.length === 0 ? {} : { members: refused.map(({ name }) => name), summary: clauses.join('; ') };
+  },
+  membership: (evidence) => {
+    const unstarted = unstartedVoters(evidence);
+    if (unstarted.length === 0 || quorumStateOf(evidence).lossesLeft > 0) return {};
+    const summary = stateWords('unstarted', unstarted, evidence);
+    return { problem: 'never-started', members: unstarted.map(({ name }) => name), summary };
+  },
+  corruption: (evidence) => {
+    if (!isCorrupt(evidence)) return {};
+    const { odd } = compareData(evidence);
+    return { summary: text.causes.corrupt({ isKnown: odd.length > 0, members: odd }), shares: fullShares(['alarms']) };
+  },
+  'wal-fsync-latency': (evidence, { members = [] }) => {
+    const { leader, voters } = quorumStateOf(evidence);
+    const slow = (latencies(evidence, 'walFsync').value ?? []).filter(([{ name }]) => members.includes(name));
+    const ms = Math.max(...slow.map(([, { nowMs, sinceStart }]) => nowMs ?? sinceStart.p99Ms));
+    const leads = slow.some(([member]) => member === leader);
+    // A write waits for the leader and the fastest quorum.
+    if (!leads && slow.length <= voters.length / 2) return { summary: text.causes.slowFollowerDisk({ ms, members }) };
+    const role = leads && slow.length === 1 && voters.length > 1 ? text.cluster.roles.leader : null;
+    return { summary: text.causes.slowDisk({ ms, members, role }) };
+  },
+  'heavy-client': (evidence, _, all) => ({
+    shares: fullShares(clientTroubles(evidence, (id) => isFound(all, id)).flatMap(({ explains }) => explains)),
+  }),
+};

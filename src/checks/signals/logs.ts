@@ -1,0 +1,214 @@
+/** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
+import type { MemberLog } from '../../logs/story.ts';
+import type { Rule } from '../../troubles/rule.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { type Answer, blockOf, type Reason, type TimedCause } from '../answer.ts';
+import type { Beside, LocalMemberEvidence } from '../beside.ts';
+import { type Finding, findingOf } from '../check.ts';
+import { type Clue, fullShares } from '../diagnosis/causes.ts';
+import { effectOf } from '../log/cause.ts';
+import { judgeLogs } from '../log/log-verdict.ts';
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+/** A member logs a lasting problem every few seconds. The rest allows for clock skew, and for the time to copy a log. */
+const recentMs = 300_000;
+/** The same for a log that the check has read itself. */
+const liveMs = 60_000;
+/** A client that is rejected for less than this may be a port scan, or someone who tried the wrong certificate. */
+const persistentMs = 10_000;
+/** The start time of a process is known to the second. */
+const startMs = 2_000;
+
+const stops: ReadonlySet<string> = new Set(['wrong-data', 'does-not-start', 'ends']);
+/** That a log ends says no more than the cluster does. */
+const guesses: ReadonlySet<string> = new Set(['silent', 'killed-unseen']);
+const rejections = /^(certificate|other-cluster$|other-member$)/;
+
+/** The logs of a cluster's members, diagnosed together, at the moment of a check. */
+export class Logs {
+  readonly answer: Answer;
+  /** The worst first. */
+  readonly causes: readonly TimedCause[];
+  readonly #logs: readonly MemberLog[];
+  readonly #beside: Beside;
+  readonly #checkedMs: number;
+
+  /** `logs` have the names of their members, and no two the same. */
+  constructor(logs: readonly MemberLog[], beside: Beside, checkedAt: string) {
+    const lines = logs.reduce((sum, log) => sum + log.lines, 0);
+    this.answer = judgeLogs({ otherLines: 0, ...beside.story, members: logs, lines });
+    this.causes = causesOf(this.answer);
+    this.#logs = logs;
+    this.#beside = beside;
+    this.#checkedMs = Date.parse(checkedAt);
+  }
+
+  get names(): readonly string[] {
+    return this.#logs.map(({ name }) => name);
+  }
+
+  /** What stopped a member that is not running, or keeps it from starting, according to its own last lines. */
+  stopClues(member: string, takesConnections: boolean): readonly Clue[] {
+    const log = this.#logs.find(({ name }) => name === member);
+    if (log === undefined || !this.#isComplete(log)) return [];
+    // After one fault is fixed, the next start may meet another. All starts together say more about the same one.
+    const last = stopIn(causesOf(judgeLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 })), member);
+    const whole = stopIn(this.causes, member);
+    const cause = last === undefined || last.trouble === whole?.trouble ? whole : last;
+    const reason = cause === undefined ? askedToStop(log) : reasonOf(cause, member);
+    if (reason === null) return [];
+    const summary = text.clues[takesConnections ? 'hangs' : 'down']({ member, reason: reason.words });
+    const problem = cause?.trouble ?? 'stopped-once';
+    return [
+      { state: 'abnormal', signal: `log-${problem}`, problem, effect: 'later', members: [member], reason, summary },
+    ];
+  }
+
+  /** The problems of running members that continue at the time of the check. `ids` has the id of each member by its name. */
+  currentClues(ids: ReadonlyMap<string, string | null>): readonly Clue[] {
+    return this.causes
+      .filter((cause) => !stops.has(troubles[cause.trouble].effect) && this.#isCurrent(cause, recentMs))
+      .flatMap((cause) => {
+        if (!rejections.test(cause.trouble)) return [this.#clueOf(cause, cause.members)];
+        // Clients are rejected for the same reasons as peers, so only a line about a peer can explain a partition.
+        const names = cause.members.length > 0 ? cause.members : [...ids.keys()];
+        const rejected = names.filter((name) => this.#isRejected(name, ids.get(name) ?? null));
+        return rejected.length === 0 ? [this.#clueOf(cause, [])] : rejected.map((name) => this.#clueOf(cause, [name]));
+      });
+  }
+
+  /** What cost the cluster most of its leaders in the last hour. */
+  electionClues(): readonly Clue[] {
+    const outages = (blockOf(this.answer, 'outages')?.outages ?? []).filter(({ to }) => this.#ageOf(to) < hourMs);
+    const cause = this.causes.find(({ id, members: [name], to, confidence }) => {
+      const own = outages.filter((each) => each.cause === id && each.member === name).length;
+      return confidence === 'confirmed' && own >= 2 && own > outages.length / 2 && this.#ageOf(to) < hourMs;
+    });
+    if (cause === undefined) return [];
+    const reason = { ...reasonOf(cause, cause.members[0]!), words: cause.event, proof: null };
+    const summary = text.clues.elections({ reason: reason.words });
+    const seen = { state: 'abnormal', signal: 'log-elections', problem: null, effect: 'later', members: [] } as const;
+    return [{ ...seen, shares: fullShares(['elections']), reason, summary }];
+  }
+
+  /** Also true if the log has no times. */
+  isOfLastDay({ to }: TimedCause): boolean {
+    return !(this.#ageOf(to) > dayMs) || msOf(to) === 0;
+  }
+
+  #clueOf(cause: TimedCause, members: readonly string[]): Clue {
+    const { trouble: problem, from, to } = cause;
+    const reason = reasonOf(cause, members[0] ?? cause.members[0] ?? this.names[0]!);
+    const lead = effectOf(problem) === 'no-writes' ? text.clues.hangs : text.clues.partitioned;
+    const isLive = (this.#beside.local?.members ?? []).some(isRead);
+    const finding = findingFor(cause);
+    return {
+      state: 'abnormal',
+      signal: finding.id,
+      problem,
+      effect: finding.effect,
+      fails: finding.status === 'fail',
+      members,
+      interval: { fromMs: msOf(from), toMs: msOf(to), isOngoing: true },
+      reason,
+      ...(finding.effect !== 'slow' &&
+        finding.effect !== 'later' && { summary: lead({ member: reason.member, reason: reason.words }) }),
+      ...(this.#isCurrent(cause, isLive ? liveMs : recentMs) && { finding }),
+    };
+  }
+
+  /** Logs alone never count a mild warning as ongoing, so that it does not change their exit code. */
+  #isCurrent({ holds, trouble, to }: TimedCause, withinMs: number): boolean {
+    const { effect, log } = troubles[trouble];
+    return (holds || (effect === 'later' && log?.tells !== undefined)) && this.#ageOf(to) < withinMs;
+  }
+
+  #isRejected(name: string, id: string | null): boolean {
+    return this.#logs.some((log) =>
+      log.entries.some(({ kind, facts: { peer, why = '' }, toMs }) => {
+        const isRejection = kind === 'other-cluster' || kind === 'other-member' || /x509|tls:/.test(why);
+        const isAboutIt = peer !== undefined && (log.name === name || peer === id);
+        return isRejection && isAboutIt && this.#ageMs(toMs, log) < recentMs;
+      }),
+    );
+  }
+
+  /** Whether these are the last lines that the member wrote. That is unknown for a copy, so a copy must be recent. */
+  #isComplete(log: MemberLog): boolean {
+    const local = this.#beside.local?.members.find(
+      ({ id, name }) => (id !== null && id === log.id) || name === log.name,
+    );
+    const ageMs = this.#ageMs(log.toMs, log);
+    if (local?.startedAt) return ageMs <= this.#checkedMs - Date.parse(local.startedAt) + startMs;
+    return isRead(local) || ageMs < dayMs;
+  }
+
+  /** Causes use the clock of the first log. */
+  #ageOf(instant: string): number {
+    return this.#ageMs(msOf(instant), this.#logs[0]!);
+  }
+
+  /** A time without a zone is local time, or UTC as in a container. Infinity for a time in the future. */
+  #ageMs(atMs: number, { zoneMinutes }: MemberLog): number {
+    const zones = zoneMinutes === null ? [0, this.#beside.zoneMinutes ?? 0] : [0];
+    return Math.min(...zones.map((zone) => this.#checkedMs - atMs + zone * 60_000).filter((age) => !(age < -recentMs)));
+  }
+}
+
+/** A problem in the logs as a finding. It fails if it has denied service for some time. */
+export function findingFor({ trouble, event, remedy, members, from, to }: TimedCause): Finding {
+  const { logTitle: title, logThreshold: threshold } = text.clues;
+  const effect = effectOf(trouble);
+  const rule: Rule = { id: `log-${trouble}`, title, threshold, trouble, effect, why: troubles[trouble].why };
+  const fails = effect !== 'slow' && effect !== 'later' && msOf(to) - msOf(from) >= persistentMs;
+  const evidence = text.clues.logged({ event });
+  return findingOf(rule, {
+    status: fails ? 'fail' : 'warn',
+    evidence,
+    remedy,
+    members: members.map((name) => ({ name })),
+  });
+}
+
+function causesOf(answer: Answer): readonly TimedCause[] {
+  return blockOf(answer, 'members')?.causes ?? [];
+}
+
+function stopIn(causes: readonly TimedCause[], name: string): TimedCause | undefined {
+  return causes.find(({ holds, members, trouble }) => {
+    return holds && members.includes(name) && stops.has(troubles[trouble].effect) && !guesses.has(trouble);
+  });
+}
+
+function lastLifeOf(log: MemberLog): MemberLog {
+  const lives = log.lives.slice(-1);
+  const { fromMs } = lives[0]!;
+  return { ...log, fromMs, lives, entries: log.entries.filter((entry) => entry.fromMs >= fromMs) };
+}
+
+function isRead(local: LocalMemberEvidence | undefined): boolean {
+  return (local?.log?.value ?? null) !== null;
+}
+
+function msOf(instant: string): number {
+  return Date.parse(/(Z|[+-]\d\d:\d\d)$/.test(instant) ? instant : `${instant}Z`);
+}
+
+function reasonOf({ trouble, event, remedy }: TimedCause, member: string): Reason {
+  const { told, effect, remedy: usual } = troubles[trouble];
+  // Only the event has the flag or the file that stands for {what}.
+  const [words, proof] = told.includes('{') ? [event, null] : [told, text.clues.logged({ event })];
+  const isOfData = (effect === 'wrong-data' && trouble !== 'log-refused') || usual.includes('member remove');
+  return { member, from: 'log', id: trouble, words, proof, remedy, isOfData };
+}
+
+/** An orderly stop is no problem in a log alone, but it is the most common reason why a member is down. */
+function askedToStop({ name, entries, lives, zoneMinutes }: MemberLog): Reason | null {
+  const asked = entries.findLast(({ kind }) => kind === 'asked-to-stop');
+  if (asked === undefined || asked.fromMs < lives.at(-1)!.fromMs) return null;
+  const [day = '', time = ''] = new Date(asked.fromMs + (zoneMinutes ?? 0) * 60_000).toISOString().split(/[T.]/);
+  const words = text.clues.askedToStop({ day, time });
+  return { member: name, from: 'log', id: 'stopped-once', words, proof: null, remedy: null };
+}

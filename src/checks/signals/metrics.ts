@@ -1,0 +1,57 @@
+/** The checks that a problem's own catalogue file declares under `rule`, with one signal function for each. */
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { type Exposition, parseExposition } from '../../metrics/exposition.ts';
+import type { Rule } from '../../troubles/rule.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import { template } from '../../troubles/template.ts';
+import { type Finding, findingOf } from '../check.ts';
+
+/** `facts` fill the rule's `evidence`. */
+interface Reading {
+  readonly isAbnormal: boolean;
+  readonly facts: Readonly<Record<string, number>>;
+}
+
+/** A signal function returns null if the member lacks the metric. */
+const signals = {
+  'slow-disk-history': ({ metrics }: MemberEvidence): Reading | null => {
+    const { p99Ms, countMin } = clusterRules['slow-disk-history'].limits;
+    const fsync = metrics.value?.walFsync;
+    if (!fsync || fsync.count < countMin) return null;
+    return { isAbnormal: fsync.p99Ms > p99Ms, facts: { ...fsync } };
+  },
+} satisfies Partial<Record<keyof typeof clusterRules, (member: MemberEvidence) => Reading | null>>;
+
+/** A check is left out if no member has its metric, as in bundles without raw scrapes. */
+export function metricFindings({ members }: ClusterEvidence): readonly Finding[] {
+  return Object.entries(signals).flatMap(([id, read]) => {
+    const rule: Rule = clusterRules[id as keyof typeof signals];
+    const all = members.flatMap((member) => {
+      const reading = read(member);
+      return reading === null ? [] : { ...reading, name: member.name };
+    });
+    if (all.length === 0) return [];
+    const abnormal = all.filter(({ isAbnormal }) => isAbnormal);
+    const describe = template<string>(rule.evidence!);
+    const shown = abnormal.length > 0 ? abnormal : all;
+    const evidence = shown.map(({ name, facts }) => describe({ member: name, ...facts })).join('; ');
+    return findingOf(
+      rule,
+      abnormal.length > 0 ? { status: 'warn', evidence, members: abnormal } : { status: 'pass', evidence },
+    );
+  });
+}
+
+const parsed = new WeakMap<object, Exposition>();
+
+/** By how much a counter rose between the first and the last scrape. Null if that is unknown, or if the member restarted. */
+export function increase({ scrapes = [] }: MemberEvidence, counter: string): { count: number; ms: number } | null {
+  const [first, last] = [scrapes[0], scrapes.at(-1)];
+  if (first === undefined || last === undefined || first === last) return null;
+  const [before, after] = [first, last].map((scrape) => {
+    if (!parsed.has(scrape)) parsed.set(scrape, parseExposition(scrape.text));
+    return parsed.get(scrape)!.sum(counter);
+  });
+  const count = (after ?? NaN) - (before ?? NaN);
+  return count >= 0 ? { count, ms: last.atMs - first.atMs } : null;
+}

@@ -1,0 +1,52 @@
+/** Clues from the configuration of members. */
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Reason } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import { type ConfigEvidence, judgeSettings } from '../config/config-verdict.ts';
+import type { Settings } from '../config/settings.ts';
+import { type Clue, fullShares } from '../diagnosis/causes.ts';
+
+/** The format of settings that were read from a process. */
+export const ofProcess = 'a process';
+
+/** The findings that warn or fail. A running process has started, whatever its settings look like. */
+export function risksIn(config: ConfigEvidence): readonly Finding[] {
+  const runs = config.configurations.every(({ format }) => format === ofProcess);
+  return judgeSettings(config).findings.filter(
+    (finding) => (finding.status === 'warn' || finding.status === 'fail') && !(runs && stopsStart(finding)),
+  );
+}
+
+function stopsStart({ status, effect }: Finding): boolean {
+  return status === 'fail' && effect === 'no-writes';
+}
+
+export interface Configured {
+  readonly member: string;
+  readonly settings: Settings;
+  readonly isRunning: boolean;
+}
+
+/** Why a member does not start, or why its leaders change. */
+export function settingsClues({ member, settings, isRunning }: Configured, config: ConfigEvidence): readonly Clue[] {
+  const risks = risksIn({ ...config, configurations: [settings] });
+  const risk = isRunning ? risks.find(({ id }) => id === 'election-ratio') : risks.find(stopsStart);
+  if (risk === undefined) return [];
+  const { id, evidence, remedy } = risk;
+  const words = isRunning ? evidence : text.clues.noStart({ evidence });
+  const reason: Reason = { member, from: 'settings', id, words, proof: null, remedy };
+  const clue = { state: 'abnormal', signal: `settings-${id}`, effect: 'later', members: [member], reason } as const;
+  if (!isRunning) return [{ ...clue, problem: 'settings', summary: text.clues.down({ member, reason: words }) }];
+  const summary = text.clues.elections({ reason: words });
+  return [{ ...clue, problem: null, summary, shares: fullShares(['elections']) }];
+}
+
+/**
+ * The risks that count beside a cluster, where they only warn. Whoever names a file wants to hear all of them. Of a configuration
+ * that was discovered on this host, only those count that would fail `--config`.
+ */
+export function settingsFindings(config: ConfigEvidence, isDiscovered: boolean): readonly Finding[] {
+  return risksIn(config)
+    .filter(({ status }) => !isDiscovered || status === 'fail')
+    .map((risk) => ({ ...risk, id: `settings-${risk.id}`, status: 'warn', effect: 'later' }));
+}

@@ -1,0 +1,42 @@
+/** One result for logs, configuration and a backup together, without a cluster. */
+import { ExitCode } from '../../base/failure.ts';
+import type { LogStory } from '../../logs/story.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { type Answer, blockOf } from '../answer.ts';
+import type { Finding } from '../check.ts';
+import { exitCodes, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { judgeLogs } from '../log/log-verdict.ts';
+import { findingFor } from '../signals/logs.ts';
+
+/** `parts` are the results for the inputs other than logs, at least one. */
+export function combine(parts: readonly Answer[], story: LogStory | undefined): Answer {
+  const logs = story && judgeLogs(story);
+  const logged = logs ? logFindings(logs) : [];
+  const findings = [...logged, ...parts.flatMap((part) => part.findings)];
+  const all = [...parts, ...(logs ? [logs] : [])];
+  const severity = severityOf(findings);
+  const isUnreadable = all.some(({ exitCode }) => exitCode === ExitCode.inconclusive);
+  const verdict = isUnreadable && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
+  return {
+    ...parts[0]!,
+    verdict,
+    exitCode: exitCodes[verdict],
+    meaning: text.files[verdict],
+    facts: all.flatMap((part) => (part === logs && logged.length > 0 ? [] : [part.meaning, ...part.facts])),
+    notes: all.flatMap(({ notes }) => notes),
+    ...diagnoseFindings(findings),
+    blocks: all.flatMap(({ blocks }) => blocks),
+    names: all.flatMap(({ names }) => names),
+  };
+}
+
+/** The problems that continue until the logs end. They fail, as they do without other inputs. */
+function logFindings(logs: Answer): readonly Finding[] {
+  const ongoing = (blockOf(logs, 'members')?.causes ?? []).filter(({ holds }) => holds).map(findingFor);
+  return [...new Set(ongoing.map(({ id }) => id))].map((id) => {
+    const same = ongoing.filter((finding) => finding.id === id);
+    const [members, evidence] = [same.flatMap((each) => each.members ?? []), same.map((each) => each.evidence)];
+    return { ...same[0]!, status: 'fail', members, evidence: evidence.join('; ') };
+  });
+}

@@ -1,0 +1,73 @@
+/** What logs, configuration and the host show that is neither a finding nor the cause of one. It decides nothing. */
+import type { MemberLog } from '../../logs/story.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Block, Cause, Reason, Remarks } from '../answer.ts';
+import type { Beside } from '../beside.ts';
+import type { Logs } from '../signals/logs.ts';
+import { risksIn } from '../signals/settings.ts';
+
+interface Seen extends Beside {
+  readonly logs: Logs;
+  readonly foreign: readonly MemberLog[];
+  /** The names of the members, by id. */
+  readonly names: ReadonlyMap<string, string>;
+}
+
+export function remarksOn(causes: readonly Cause[], seen: Seen): readonly Block[] {
+  const used = causes.flatMap(({ reasons = [] }) => reasons);
+  return [inLogs(seen, used), inSettings(seen, used), otherEtcds(seen)].filter(
+    ({ lines, more = [] }) => lines.length + more.length > 0,
+  );
+}
+
+/** More past problems need `--all`. */
+const linesMax = 3;
+
+function inLogs({ logs, foreign, names, story, local }: Seen, used: readonly Reason[]): Remarks {
+  const sources = (local?.members ?? []).flatMap(({ name, log }) => (log === null ? [] : [{ member: name, ...log }]));
+  const past = logs.causes
+    .filter((cause) => logs.isOfLastDay(cause))
+    .filter(
+      ({ trouble, members }) => !used.some(({ id, member }) => id === trouble && (members[0] ?? member) === member),
+    )
+    // A log knows the other members only by their ids.
+    .map(({ words }) => words.replace(/\bmember ([0-9a-f]{8,16})\b/g, (all, id: string) => names.get(id) ?? all));
+  return {
+    kind: 'remarks',
+    title: text.remarks.log,
+    lines: [
+      ...sources.flatMap(({ member, missing }) =>
+        missing === null ? [] : text.remarks.unread({ member, why: missing }),
+      ),
+      ...(story?.members.length === 0 ? [logs.answer.meaning] : []),
+      ...foreign.map(({ name, id }) => text.remarks.foreign({ name, id })),
+      ...past.slice(0, linesMax),
+    ],
+    more: [
+      ...past.slice(linesMax),
+      ...sources.flatMap(({ member, value }) => (value === null ? [] : text.remarks.readFrom({ member, path: value }))),
+      ...(logs.names.length > 0 && logs.causes.length === 0 ? [logs.answer.meaning] : []),
+    ],
+  };
+}
+
+/** The minor risks of a configuration that was discovered on this host. */
+function inSettings({ config, local }: Seen, used: readonly Reason[]): Remarks {
+  const more = (config === undefined || local === undefined ? [] : risksIn(config))
+    .filter(({ id, status }) => status !== 'fail' && !used.some((reason) => reason.id === id))
+    .map(({ id, evidence, remedy }) => `${id}: ${evidence}${remedy === null ? '' : `. ${remedy}`}`);
+  return { kind: 'remarks', title: text.remarks.settings, isVerbatim: true, lines: [], more };
+}
+
+function otherEtcds({ local }: Seen): Remarks {
+  const others = local?.others ?? [];
+  const etcds = others.map(({ name, pid }) =>
+    pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
+  );
+  return {
+    kind: 'remarks',
+    title: text.remarks.notChecked,
+    lines: others.length === 0 ? [] : [text.remarks.otherEtcds({ count: others.length, etcds })],
+    commands: others.map(({ command }) => command),
+  };
+}

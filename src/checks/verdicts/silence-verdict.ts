@@ -1,0 +1,103 @@
+/** The result when no endpoint responds. The exit code says only that; logs, configuration and certificates may say why. */
+import { ExitCode } from '../../base/failure.ts';
+import { capital } from '../../base/figures.ts';
+import type { Rule } from '../../troubles/rule.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Answer } from '../answer.ts';
+import type { Beside, SilenceEvidence } from '../beside.ts';
+import { findingOf } from '../check.ts';
+import { checkAnswer } from '../check-verdict.ts';
+import { valueOf } from '../config/settings.ts';
+import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
+import { expiryClues } from '../signals/certificates.ts';
+import { Logs } from '../signals/logs.ts';
+import { settingsClues, settingsFindings } from '../signals/settings.ts';
+import { servesAt, sortLogs } from '../state/whose.ts';
+import { remarksOn } from './remarks.ts';
+
+interface Seen extends Beside {
+  readonly evidence: SilenceEvidence;
+}
+
+const { title, threshold, why } = text.silence;
+const unreachable: Rule = { id: 'unreachable', title, threshold, why, trouble: 'no-answer', effect: 'no-writes' };
+
+export function judgeSilence(seen: Seen): Answer {
+  const { checkedAt, endpoints, why: evidence, remedy, kind } = seen.evidence;
+  const logs = new Logs(sortLogs(seen.story?.members ?? [], null).own, seen, checkedAt);
+  const isOfTls = kind === 'certificate' || kind === 'clientCertificate';
+  // Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is.
+  const clues = (isOfTls ? expiredCertificates(seen) : absences(seen, logs)).map((clue): Clue => ({
+    ...clue,
+    roles: ['voter'],
+    reason: { ...clue.reason, isOfData: false },
+  }));
+  const [local] = seen.local?.members ?? [];
+  const isStopped = local?.startedAt === null && kind === 'refused';
+  const hasExited = kind === 'refused' && (isStopped || clues.length > 0);
+  const advice = hasExited ? text.silence.start : remedy && `${capital(remedy)}.`;
+  const finding = findingOf(unreachable, { status: 'fail', evidence, remedy: advice });
+  const state = isStopped
+    ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
+    : {};
+  const risks = (seen.config ? settingsFindings(seen.config, local !== undefined) : []).filter(
+    ({ id }) => !clues.some(({ signal }) => signal === id),
+  );
+  const diagnosed = diagnoseFindings(
+    [finding, ...risks],
+    [
+      ...clues,
+      ...measurementsOf(finding, clues.length > 0 ? {} : state),
+      ...risks.flatMap((risk) => measurementsOf(risk)),
+    ],
+  );
+  const answer = checkAnswer({
+    verdict: 'FAIL',
+    meaning: text.silence.headline({ endpoints }),
+    checkedAt,
+    ...diagnosed,
+    table: { kind: 'table', title: text.cluster.table, of: 'figures', columns: ['member'], rows: [] },
+    names: [...clues.map(({ reason }) => reason.member), ...logs.names, ...(local ? [local.name] : [])],
+  });
+  const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [], names: new Map() });
+  return { ...answer, exitCode: ExitCode.unreachable, blocks: [...remarks, ...answer.blocks] };
+}
+
+/** A server that presents a certificate is running, whatever an old log says. */
+function expiredCertificates({
+  evidence: { checkedAt, certificate, endpoints },
+  config,
+  local,
+}: Seen): readonly Clue[] {
+  const [own] = local?.members ?? [];
+  const settings = config?.configurations.find((each) => servesAt(each, endpoints.slice(0, 1)));
+  const member = own?.name ?? (settings === undefined ? endpoints[0]! : valueOf(settings, 'name'));
+  const files = (own?.certificates ?? []).filter(({ of }) => !of.startsWith('--peer-'));
+  const path = files.find(({ of }) => of === '--cert-file')?.path ?? (settings && valueOf(settings, 'cert-file'));
+  const shown = certificate && { ...certificate, path: path || text.certificates.unknownPath, isAuthority: false };
+  return [...files.filter(({ isAuthority }) => isAuthority), ...(shown ? [shown] : [])]
+    .flatMap((file) => expiryClues(member, file, checkedAt))
+    .slice(0, 1)
+    .map((clue) => ({
+      ...clue,
+      members: [member],
+      summary: text.clues.rejected({ member, reason: clue.reason.words }),
+    }));
+}
+
+function absences({ evidence: { kind, endpoints }, config, local }: Seen, logs: Logs): readonly Clue[] {
+  if (kind !== 'refused' && kind !== 'timeout' && kind !== 'closed' && kind !== 'unreachable') return [];
+  const logged = logs.names.flatMap((name) => logs.stopClues(name, kind !== 'refused'));
+  const configured = (config?.configurations ?? [])
+    .filter((settings) => servesAt(settings, endpoints))
+    .flatMap((settings) => {
+      // The name in a file may be a template variable.
+      const member = local?.members[0]?.name ?? valueOf(settings, 'name');
+      return logged.some(({ members }) => members.includes(member))
+        ? []
+        : settingsClues({ member, settings, isRunning: false }, config!);
+    });
+  const stops = [...logged, ...configured];
+  if (stops.length > 0 || kind !== 'timeout') return stops;
+  return logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+}

@@ -1,0 +1,28 @@
+/** The important areas that a check of a cluster could not see. A result must name them, or it would pass for healthy. */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { text } from '../../troubles/text/diagnosis.gen.ts';
+import type { Finding } from '../check.ts';
+
+export interface Unchecked {
+  readonly area: string;
+  /** How to include it. */
+  readonly remedy: string;
+}
+
+export function uncheckedAreas({ members, alarms }: ClusterEvidence, findings: readonly Finding[]): Unchecked[] {
+  const areas: Unchecked[] = [];
+  const { metrics, hashes } = text.unchecked;
+  const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
+  const blind = started.filter((member) => member.metrics.missing !== null);
+  if (blind.length > 0) {
+    const area = metrics.area({ members: blind.length === started.length ? null : blind });
+    areas.push({ area, remedy: metrics.remedy({ why: blind[0]!.metrics.missing! }) });
+  }
+  if (alarms.missing !== null)
+    areas.push({ area: text.unchecked.alarms.area, remedy: text.unchecked.alarms.remedy({ why: alarms.missing }) });
+  const voters = started.filter(({ isLearner }) => !isLearner);
+  const why = voters.find(({ hash, status }) => hash.missing !== null && status.missing === null)?.hash.missing;
+  if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status === 'skip'))
+    areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
+  return areas;
+}
