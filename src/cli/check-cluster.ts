@@ -6,6 +6,7 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
+import { type Host, localHost } from '../collect/host.ts';
 import { type HostEvidence, memberHostFacts, withLocalLimits } from '../collect/host-facts.ts';
 import { etcdAt, isHere, localEtcds } from '../collect/local-etcds.ts';
 import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
@@ -76,6 +77,7 @@ export async function askCluster(
   { flags, words }: Typed,
   user: User | null,
   repeated?: ServerCalls,
+  host: Host = localHost,
 ): Promise<ClusterSubject> {
   const lost = machineFlags.find((name) => flags.has(name));
   if (lost !== undefined) {
@@ -86,6 +88,7 @@ export async function askCluster(
     endpoints,
     tls,
     user,
+    host,
     ownCertificates: [
       ...newestIn(tls?.certPem ?? '', flags.shown('cert')),
       ...newestIn(tls?.caPem ?? '', flags.shown('cacert')),
@@ -99,17 +102,18 @@ export async function askCluster(
     ...(repeated === undefined ? {} : { repeated }),
   });
   progress.clear();
-  return { kind: 'cluster', evidence: await withLocalLimits(evidence), host: await hostOf(endpoints.filter(isHere)) };
+  const facts = await hostOf(endpoints.filter(isHere), host);
+  return { kind: 'cluster', evidence: await withLocalLimits(evidence, host), host: facts };
 }
 
 /**
  * Facts about this machine, for the member that listens here. A local address can be a tunnel to another machine, so an etcd must
  * run here. Of several members the one with the least room counts.
  */
-async function hostOf(endpoints: readonly Endpoint[]): Promise<HostEvidence | null> {
-  const etcds = endpoints.length === 0 ? [] : await localEtcds();
+async function hostOf(endpoints: readonly Endpoint[], host: Host): Promise<HostEvidence | null> {
+  const etcds = endpoints.length === 0 ? [] : await localEtcds(host);
   if (etcds.length === 0) return null;
-  const all = await Promise.all(endpoints.map(async (each) => memberHostFacts(await etcdAt(each, etcds))));
+  const all = await Promise.all(endpoints.map(async (each) => memberHostFacts(await etcdAt(each, etcds, host), host)));
   const room = ({ freeBytes, logFreeBytes = Infinity }: HostEvidence): number =>
     Math.min(freeBytes ?? Infinity, logFreeBytes);
   return all.sort((a, b) => room(a) - room(b))[0]!;

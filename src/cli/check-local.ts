@@ -6,7 +6,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/
 import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
 import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
 import { found, type Seen } from '../collect/seen.ts';
-import { read } from '../collect/tcp-sockets.ts';
+import { localHost } from '../collect/host.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
 import { memberWith, servesAt } from '../checks/state/whose.ts';
@@ -117,7 +117,7 @@ async function hintsOf({ settings, launch: { file }, pid, pathOf }: LocalMember)
   );
   const isUnit = file.endsWith('.service');
   const redirected = isUnit
-    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await read(file))
+    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await localHost.read(file))
     : null;
   const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
   return {

@@ -9,7 +9,7 @@ import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
-import { read } from '../collect/tcp-sockets.ts';
+import { localHost } from '../collect/host.ts';
 import { isOn, listOf, settingOf, valueOf } from '../checks/config/settings.ts';
 import { lasting, type LocalMember, localMembers, pathsOf, processesNamed, wordsOf } from './local-members.ts';
 
@@ -110,7 +110,7 @@ async function pairsBeside(files: readonly string[]): Promise<readonly Pair[]> {
 
 /** Valid, meant for clients, and of an authority that the cluster trusts, if that is known. */
 async function firstFitting(pairs: readonly Pair[], cacert: string | null): Promise<Pair | null> {
-  const authorities = cacert === null ? [] : trustedIn(await read(cacert));
+  const authorities = cacert === null ? [] : trustedIn(await localHost.read(cacert));
   for (const pair of pairs) {
     const certificate = await certificateIn(pair.cert);
     if (certificate === null || Date.parse(certificate.validTo) < Date.now()) continue;
@@ -132,7 +132,9 @@ async function certificateIn(path: string): Promise<X509Certificate | null> {
 export async function apiServer(): Promise<LocalCluster | null> {
   const [pid] = await processesNamed('kube-apiserver');
   const words =
-    pid === undefined ? flagsIn(await read('/etc/kubernetes/manifests/kube-apiserver.yaml')) : await wordsOf(pid);
+    pid === undefined
+      ? flagsIn(await localHost.read('/etc/kubernetes/manifests/kube-apiserver.yaml'))
+      : await wordsOf(pid);
   const pathOf = pid === undefined ? (named: string) => named : await pathsOf(pid);
   const flag = (name: string): string =>
     /=(.*)/.exec(words.find((word) => word.startsWith(`--${name}=`)) ?? '')?.[1] ?? '';

@@ -5,7 +5,8 @@
 import { access, constants, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { type LocalEtcd, localEtcds, ownPath } from '../collect/local-etcds.ts';
-import { processIds, read } from '../collect/tcp-sockets.ts';
+import { localHost } from '../collect/host.ts';
+import { processIds } from '../collect/tcp-sockets.ts';
 import { launchesIn } from '../config/formats/index.ts';
 import { variablesStart } from '../config/formats/variables-file.ts';
 import type { Launch, OtherFiles, Placed } from '../config/launch.ts';
@@ -70,14 +71,14 @@ function dataDirectoryIn(settings: Settings): string {
 }
 
 export async function processesNamed(name: string): Promise<readonly number[]> {
-  const pids = await processIds();
+  const pids = await processIds(localHost);
   const programs = await Promise.all(pids.map(async (pid) => (await wordsOf(pid))[0]?.split('/').at(-1)));
   return pids.filter((_, i) => programs[i] === name);
 }
 
 /** Its command line. */
 export async function wordsOf(pid: number): Promise<readonly string[]> {
-  return (await read(`/proc/${pid}/cmdline`)).split('\0').slice(0, -1);
+  return (await localHost.read(`/proc/${pid}/cmdline`)).split('\0').slice(0, -1);
 }
 
 /** Without the right to look into the process, its paths are taken for those of this machine. */
@@ -94,7 +95,7 @@ async function running(pid: number, server: LocalEtcd | undefined): Promise<read
   const isNode = server?.name === 'bench node';
   if (start < 0 || (start > 0 && !isNode)) return [];
   const file = `/proc/${pid}/cmdline`;
-  const environment = await read(`/proc/${pid}/environ`);
+  const environment = await localHost.read(`/proc/${pid}/environ`);
   const variables = environment
     .split('\0')
     .flatMap((text) => assignmentOf({ text, file: `/proc/${pid}/environ`, line: null }) ?? [])

@@ -4,6 +4,7 @@
  */
 import type { CallOptions, ClientConnection, ClientStream, ReplySink, StreamHandler } from '../wire/contract.ts';
 import type { BackoffSettings } from './retry-policy.ts';
+import type { Dial } from './dial.ts';
 import type { Endpoint } from './endpoint.ts';
 
 export type TransportName = 'wire' | 'grpc-js';
@@ -37,6 +38,8 @@ export interface ChannelSettings {
   readonly heldBytesMax?: number;
   /** Default: gRPC's, from 1 s to 120 s. */
   readonly reconnect?: BackoffSettings;
+  /** Opens the connections of the `wire` transport. Default: a direct connection, which reads without allocating. */
+  readonly dial?: Dial | undefined;
 }
 
 export interface Channel {

@@ -1,9 +1,12 @@
 /** Connections over our own engine, for the load. */
+import type { Socket } from 'node:net';
+import { nowMs } from '../base/clock.ts';
 import { Http2ClientConnection } from '../wire/client-connection.ts';
 import type { ClientConnection } from '../wire/contract.ts';
-import { dial } from '../wire/socket.ts';
+import { dial, DialError } from '../wire/socket.ts';
 import type { ChannelSettings, Link, LinkEvents } from './channel.ts';
 import { connectFailureOf, connectTimeout } from './connect-failure.ts';
+import type { Dial } from './dial.ts';
 import type { Endpoint } from './endpoint.ts';
 import { defaultTls, tlsOptions } from './tls.ts';
 
@@ -25,10 +28,14 @@ export async function connectWire(
   const { tls, connectTimeoutMs } = settings;
   let connection: ClientConnection | null = null;
   try {
+    const tlsToUse = secure ? tlsOptions(endpoint, tls ?? defaultTls) : null;
+    const endMs = nowMs() + connectTimeoutMs;
+    const socket = settings.dial && (await dialWithin(settings.dial, endpoint, connectTimeoutMs, signal));
     const dialed = await dial({
+      socket,
       target: socketPath === null ? { host: host ?? 'localhost', port } : { path: socketPath },
-      tls: secure ? tlsOptions(endpoint, tls ?? defaultTls) : null,
-      timeoutMs: connectTimeoutMs,
+      tls: tlsToUse,
+      timeoutMs: endMs - nowMs(),
       signal,
       makeConnection: (nowMs, onOutput) => (connection = makeConnection(endpoint, settings, nowMs, onOutput)),
       onGoingAway: () => events.onLost(connection?.closeReason ?? ''),
@@ -42,6 +49,22 @@ export async function connectWire(
     throw isTimeout(thrown)
       ? connectTimeout(endpoint, connectTimeoutMs, thrown.message)
       : connectFailureOf(endpoint, thrown);
+  }
+}
+
+/** Fails with the same errors as the engine's own attempt to connect. */
+async function dialWithin(open: Dial, endpoint: Endpoint, timeoutMs: number, signal: AbortSignal): Promise<Socket> {
+  const attempt = new AbortController();
+  const cancel = (): void => attempt.abort(new DialError('WIRE_CLOSED', 'given up'));
+  const timer = setTimeout(() => attempt.abort(new DialError('WIRE_TIMEOUT', 'connecting')), timeoutMs);
+  signal.addEventListener('abort', cancel);
+  try {
+    return await open(endpoint, attempt.signal);
+  } catch (thrown) {
+    throw attempt.signal.aborted ? attempt.signal.reason : thrown;
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', cancel);
   }
 }
 

@@ -5,8 +5,8 @@
 import { sleep } from '../base/clock.ts';
 import { activeAlarms } from '../client/control.ts';
 import type { AlarmEvidence } from './cluster-evidence.ts';
-import { found, type Seen, unseen } from './seen.ts';
-import { type Answer, hex, type Place, type ServerCalls, type ServerIds, whyOf } from './server-calls.ts';
+import { found, type Seen } from './seen.ts';
+import { type Answer, failed, hex, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
 
 /** One slow sync happens by chance. */
 const requests = 3;
@@ -29,7 +29,7 @@ export async function askForAlarms(
     });
     return found(alarms.map(({ memberId, name }) => ({ memberId: hex(memberId), name })));
   } catch (thrown) {
-    return unseen(whyOf(thrown));
+    return failed(thrown);
   }
 }
 

@@ -7,7 +7,6 @@ import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
-import type { Exposition } from '../metrics/exposition.ts';
 import { targetFailure } from '../client/control.ts';
 import { type Asked, endpointOf, urlsOf } from './ask-servers.ts';
 import { askForAlarms } from './alarms.ts';
@@ -16,7 +15,6 @@ import {
   type AlarmEvidence,
   bulkBytes,
   bulkBytesMin,
-  type CertificateEvidence,
   cpuShare,
   cpuShareMax,
   type HashEvidence,
@@ -25,11 +23,21 @@ import {
   type ReadsEvidence,
   type StatusEvidence,
 } from './cluster-evidence.ts';
-import { backlogOf, certificateAt, isConnected, isHanging, workSince } from './member-probe.ts';
-import { evidenceOf, hears, readPage, type Witness } from './member-witnesses.ts';
+import type { Host } from './host.ts';
+import { certificateAt, isHanging } from './member-probe.ts';
+import { readPage, type Scrape, type Witness } from './member-witnesses.ts';
+import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
 import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
-import { found, type Seen, unseen } from './seen.ts';
-import { type Place, type ServerCaller, type ServerCalls, type ServerIds, whyOf, withheld } from './server-calls.ts';
+import { found, type Missing, type Seen, unseen } from './seen.ts';
+import {
+  failed,
+  isCut,
+  passwordWithheld,
+  type Place,
+  type ServerCaller,
+  type ServerCalls,
+  type ServerIds,
+} from './server-calls.ts';
 import { serviceOf, snapshotsTo } from './service-counts.ts';
 import { utf8 } from '../base/bytes.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
@@ -50,7 +58,7 @@ export interface Known extends Witness {
   /** Null if it did not answer. */
   readonly status: Seen<StatusEvidence> | null;
   /** Its metrics at the start. */
-  readonly page: Seen<Exposition>;
+  readonly page: Seen<Scrape>;
 }
 
 /** What the checks of members need. */
@@ -59,6 +67,13 @@ export interface Around {
   readonly asked: Asked;
   readonly cluster: ChosenCluster<Server>;
   readonly tls: TlsSettings | null;
+  readonly host: Host;
+}
+
+/** `known` and `members` are in the same order. */
+export interface Surveyed extends Around {
+  readonly known: readonly Known[];
+  readonly members: readonly MemberEvidence[];
 }
 
 interface AskOptions {
@@ -105,16 +120,26 @@ export async function askMembers(
     peerUrls: member.listed.peerURLs,
     isLearner: member.listed.isLearner,
     ...probes[i]!,
-    status: member.status ?? unseen(whyNotFound(member, known, around.asked)),
+    status: member.status ?? whyNotFound(member, known, around.asked),
     later: laters[i]!.status,
-    metrics: evidenceOf(
-      [member.page, second[i]!.page, ...(last === second ? [] : [last[i]!.page])],
-      known.flatMap(({ id }) => (id === member.id ? [] : [id])),
-    ),
+    ...metricsOf(member, last === second ? [second[i]!] : [second[i]!, last[i]!], known),
     hash: hashes[i]!,
     reads: reads[i]!,
   }));
   return { members, alarms };
+}
+
+/** Without the last scrape there are none, so that no check takes stale values for current ones. */
+function metricsOf(
+  member: Known,
+  looks: readonly Look[],
+  known: readonly Known[],
+): Pick<MemberEvidence, 'metrics' | 'scrapes'> {
+  const { page: last } = looks.at(-1)!;
+  if (last.value === null) return { metrics: last };
+  const scrapes = [member, ...looks].flatMap(({ page }) => page.value ?? []);
+  const peerIds = known.flatMap(({ id }) => (id === member.id ? [] : [id]));
+  return { metrics: found(digestOf(scrapes, peerIds)), scrapes: scrapes.map(({ artifact }) => artifact) };
 }
 
 const notAsked = unseen('not asked');
@@ -156,19 +181,18 @@ type Probes = Pick<
 >;
 
 /** What it shows without a call: at its ports, if they are its own. */
-async function probe({ name, listed, places }: Known, { asked, tls }: Around): Promise<Probes> {
+async function probe({ name, listed, places }: Known, { asked, tls, host }: Around): Promise<Probes> {
   const urls = urlsOf(listed);
   const silent = places.length > 0 ? [] : urls.filter((url) => asked.failures.has(url));
   const shown = places[0]?.endpoint.url ?? silent[0];
   const peer = endpointOf(listed.peerURLs[0] ?? '');
+  const to = (endpoint: Endpoint) => ({ endpoint, tls, host });
   const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
-  const certificate = (of: Endpoint | null, port: string, isPeer: boolean): Promise<CertificateEvidence | null> =>
-    of === null
-      ? Promise.resolve(null)
-      : certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts });
+  const certificate = async (of: Endpoint | null, port: string, isPeer: boolean) =>
+    of && certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts, host });
   const [clockAheadMs, takes, ...certificates] = await Promise.all([
-    peer === null ? unseen('it has no peer URL') : clockAhead(peer, tls),
-    Promise.all(silent.map((url) => isHanging(parseEndpoint(url), asked.failures.get(url)))),
+    peer === null ? unseen('it has no peer URL') : clockAhead(to(peer)),
+    Promise.all(silent.map((url) => isHanging(to(parseEndpoint(url)), asked.failures.get(url)))),
     certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
     certificate(peer, 'peer port', true),
   ]);
@@ -176,21 +200,20 @@ async function probe({ name, listed, places }: Known, { asked, tls }: Around): P
     endpoint: shown ?? urls[0] ?? null,
     takesConnections: silent.length === 0 ? null : takes.includes(true),
     clockAheadMs,
-    peerPortHasTls: peer === null || clockAheadMs.value !== null ? null : await speaksTls(peer),
+    peerPortHasTls: peer === null || clockAheadMs.value !== null ? null : await speaksTls(to(peer)),
     certificates: certificates.filter((certificate) => certificate !== null),
   };
 }
 
 /** Why a member has no status: the error at its own URL, or who answers there in its place. */
-function whyNotFound({ listed }: Known, known: readonly Known[], { answers, failures }: Asked): string {
+function whyNotFound({ listed }: Known, known: readonly Known[], { answers, failures }: Asked): Missing {
   const urls = urlsOf(listed);
-  if (urls.length === 0) return 'it never joined';
-  const failed = urls.find((url) => failures.has(url));
-  const failure = failed === undefined ? undefined : failures.get(failed);
-  if (failure !== undefined) return targetFailure(failure)?.code === 'AUTH' ? withheld : whyOf(failure);
+  if (urls.length === 0) return unseen('it never joined');
+  const failure = urls.map((url) => failures.get(url)).find((each) => each !== undefined);
+  if (failure !== undefined) return targetFailure(failure)?.code === 'AUTH' ? passwordWithheld : failed(failure);
   const other = answers.find(({ place }) => urls.includes(place.endpoint.url));
   const name = known.find(({ id }) => id === other?.memberId)?.name ?? 'another server';
-  return `${name} answers at its URL ${urls[0]!}`;
+  return unseen(`${name} answers at its URL ${urls[0]!}`);
 }
 
 /**
@@ -201,16 +224,16 @@ async function hashesOf(
   known: readonly Known[],
   looks: readonly Look[],
   hashedBytesMax: number,
-  { calls, cluster, tls }: Around,
+  around: Around,
 ): Promise<readonly Seen<HashEvidence>[]> {
+  const { calls, cluster } = around;
   const seen = looks.flatMap(({ status }) => status ?? []);
   const revisions = seen.map((status) => status.revision).sort((a, b) => b - a);
   const revision = revisions[Math.min(Math.floor(known.length / 2), revisions.length - 1)] ?? 0;
   const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
   return Promise.all(
     known.map(async (member, i) => {
-      if (looks[i]!.status === null)
-        return tooLarge ? unseen('not asked') : hashWithoutLogin(member, revision, { cluster, tls });
+      if (looks[i]!.status === null) return tooLarge ? unseen('not asked') : hashWithoutLogin(member, revision, around);
       if (tooLarge) return unseen('each member would read its whole database: --hash allows it');
       try {
         const { compact_revision: compactRevision, hash } = await calls.onMember(
@@ -221,10 +244,10 @@ async function hashesOf(
         return found({ revision, compactRevision, hash });
       } catch (thrown) {
         const isWithheld = member.places.every(({ isTrusted }) => !isTrusted) && targetFailure(thrown)?.code === 'AUTH';
-        if (isWithheld) return unseen(withheld);
+        if (isWithheld) return passwordWithheld;
         // Members that lost their data have other users, or none, and know no token of the others.
-        const isStranger = whyOf(thrown).endsWith('invalid auth token');
-        return isStranger ? hashWithoutLogin(member, revision, { cluster, tls }) : unseen(whyOf(thrown));
+        const isStranger = failed(thrown).missing.endsWith('invalid auth token');
+        return isStranger ? hashWithoutLogin(member, revision, around) : failed(thrown);
       }
     }),
   );
@@ -234,43 +257,36 @@ async function hashesOf(
  * From the peer port, also of a member that answers no client. It may hold other data than the rest, as when two others lost theirs
  * and made a new cluster.
  */
-async function hashWithoutLogin(
-  { listed }: Known,
-  revision: number,
-  { cluster, tls }: Pick<Around, 'cluster' | 'tls'>,
-): Promise<Seen<HashEvidence>> {
+async function hashWithoutLogin({ listed }: Known, revision: number, around: Around): Promise<Seen<HashEvidence>> {
+  const { cluster, tls, host } = around;
   const url = listed.peerURLs[0] ?? '';
-  const peer = endpointOf(url);
-  if (peer === null) return unseen('it has no peer URL');
-  const list = await peerListAt(peer, tls);
+  const endpoint = endpointOf(url);
+  if (endpoint === null) return unseen('it has no peer URL');
+  const list = await peerListAt({ endpoint, tls, host });
   if (list === null) return unseen('it does not answer');
-  return kindAtPeerUrl(list, url, cluster) === null
-    ? hashAtPeer(peer, revision, tls)
-    : unseen('another cluster answers');
+  if (kindAtPeerUrl(list, url, cluster) !== null) return unseen('another cluster answers');
+  return hashAtPeer({ endpoint, tls, host }, revision);
 }
 
 /** What a member says at one moment. */
 interface Look {
   readonly status: StatusEvidence | null;
-  readonly page: Seen<Exposition>;
+  readonly page: Seen<Scrape>;
 }
-
-/** A member with its page of the first look. */
-type Looked = Witness & Pick<Look, 'page'>;
 
 /**
  * There is no leader, or it and another member have not heard each other, or two members are not connected, or a snapshot has not
  * arrived, or events wait, or clients read so much, or syncs or the CPU are so slow, that one more look must tell whether it
  * goes on.
  */
-function isUnclear(known: readonly Looked[], looks: readonly Look[]): boolean {
+function isUnclear(known: readonly Known[], looks: readonly Look[]): boolean {
   const leaderId = leaderIdIn(looks);
   if (leaderId === null || hasSlowSyncs(known, looks)) return true;
   return known.some((member, i) => {
     const { page } = looks[i]!;
     const others = known.filter(({ id }) => id !== member.id);
     const isDeaf = others.some(
-      ({ id }) => (member.id === leaderId || id === leaderId) && hears(member.page, page, id) === false,
+      ({ id }) => (member.id === leaderId || id === leaderId) && hears(member.page.value, page.value, id) === false,
     );
     // One that does not answer is a matter of its own.
     const isApart = others.some(
@@ -288,7 +304,7 @@ function isUnclear(known: readonly Looked[], looks: readonly Look[]): boolean {
 const syncMsMax = clusterRules['wal-fsync-latency'].limits.ms;
 
 /** A member that has synced nothing while another one did may be busy with its first sync. */
-function hasSlowSyncs(known: readonly Looked[], looks: readonly Look[]): boolean {
+function hasSlowSyncs(known: readonly Known[], looks: readonly Look[]): boolean {
   const times = known.flatMap(({ page: before }, i) => {
     const after = looks[i]!.page;
     return before.value === null || after.value === null ? [] : (workSince(before.value, after.value).walFsync ?? []);
@@ -297,7 +313,7 @@ function hasSlowSyncs(known: readonly Looked[], looks: readonly Look[]): boolean
   return times.some(({ count, totalMs }) => (count === 0 ? most > 1 : totalMs / count > syncMsMax));
 }
 
-function isBusy(before: Seen<Exposition>, after: Seen<Exposition>): boolean {
+function isBusy(before: Seen<Scrape>, after: Seen<Scrape>): boolean {
   if (before.value === null || after.value === null) return false;
   if ((cpuShare(workSince(before.value, after.value)) ?? 0) >= cpuShareMax) return true;
   const waiting = [before.value, after.value].map((page) => backlogOf(page)?.events ?? 0);
@@ -341,7 +357,7 @@ async function readsAt(
       }),
     );
   } catch (thrown) {
-    return unseen(whyOf(thrown));
+    return failed(thrown);
   }
 }
 
@@ -367,11 +383,6 @@ async function read(member: ServerCaller, serializable: boolean, timeoutMs: numb
     if (!(thrown instanceof StatusError) || isCut(thrown)) throw thrown;
     return end(outcomeOf(thrown), thrown.message);
   }
-}
-
-/** Not an answer of etcd, but the end of the connection. */
-function isCut({ code, message }: StatusError): boolean {
-  return code === Code.Unavailable && !message.startsWith('etcdserver: ');
 }
 
 function outcomeOf({ code, message }: StatusError): ReadEvidence['outcome'] {

@@ -6,10 +6,10 @@
 import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
-import { Code, StatusError } from '../wire/status.ts';
 import { targetFailure } from '../client/control.ts';
+import type { Host } from './host.ts';
 import { peerListAt } from './peer-port.ts';
-import { type Answer, hex, isSame, type Place, type ServerCalls } from './server-calls.ts';
+import { type Answer, hex, isSame, isTimeout, type Place, type ServerCalls } from './server-calls.ts';
 import { BlockList, isIP } from 'node:net';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import { Failure } from '../base/failure.ts';
@@ -30,16 +30,12 @@ const searchesMax = 4;
 /** Waiting for a server that is silent takes less than a tenth. */
 const busyShare = 0.3;
 
-function isTimeout(thrown: unknown): boolean {
-  if (thrown instanceof ConnectFailure) return thrown.kind === 'timeout';
-  return thrown instanceof StatusError && thrown.code === Code.DeadlineExceeded;
-}
-
 /** Throws a Failure if the user is refused. */
 export async function askServers(
   endpoints: readonly Endpoint[],
   tls: TlsSettings | null,
   calls: ServerCalls,
+  host?: Host,
 ): Promise<Asked> {
   const answers: Answer[] = [];
   const failures = new Map<string, unknown>();
@@ -53,7 +49,7 @@ export async function askServers(
     }
   };
 
-  const given = endpoints.map((endpoint) => ({ endpoint, tls, isTrusted: true }));
+  const given = endpoints.map((endpoint) => ({ endpoint, tls, host, isTrusted: true }));
   const before = performance.eventLoopUtilization();
   await Promise.all(given.map(ask));
   // On a very busy machine the time runs out before this process has loaded its TLS, or read the answers.
@@ -66,11 +62,12 @@ export async function askServers(
   await calls.login([...able.map(({ place }) => place), ...refused]);
   await Promise.all(refused.map(ask));
 
-  answers.splice(0, answers.length, ...(await Promise.all(answers.map((answer) => withPeerList(answer, tls)))));
+  answers.splice(0, answers.length, ...(await Promise.all(answers.map(withPeerList))));
   const urls = new Set(clientUrlsOf(answers));
   for (const { url } of endpoints) urls.delete(url);
   const listed = [...urls].slice(0, urlsMax).map((url) => parseEndpoint(url));
-  await Promise.all(listed.map((endpoint) => ask({ endpoint, tls, isTrusted: !calls.hasUser || !isLocal(endpoint) })));
+  const isTrusted = (endpoint: Endpoint): boolean => !calls.hasUser || !isLocal(endpoint);
+  await Promise.all(listed.map((endpoint) => ask({ endpoint, tls, host, isTrusted: isTrusted(endpoint) })));
 
   for (let i = 0; i < searchesMax; i++) await Promise.all(searchPlaces(answers, given).map(ask));
   for (const { place } of answers) failures.delete(place.endpoint.url);
@@ -109,11 +106,10 @@ export function endpointOf(url: string): Endpoint | null {
  * A learner refuses to list the members, but its peer port lists them. That is the next port, unless somebody has changed
  * etcd's defaults.
  */
-async function withPeerList(answer: Answer, tls: TlsSettings | null): Promise<Answer> {
+async function withPeerList(answer: Answer): Promise<Answer> {
   const { isLearner, list, place, clusterId } = answer;
   if (!isLearner || list !== null) return answer;
-  const { endpoint } = place;
-  const found = await peerListAt({ ...endpoint, port: endpoint.port + 1 }, tls);
+  const found = await peerListAt({ ...place, endpoint: { ...place.endpoint, port: place.endpoint.port + 1 } });
   return found?.clusterId === clusterId ? { ...answer, list: found.members } : answer;
 }
 
@@ -157,7 +153,7 @@ async function askThroughTunnel(place: Place, failure: unknown, calls: ServerCal
   const { endpoint, tls } = place;
   const isRefused = failure instanceof ConnectFailure && failure.kind === 'certificate';
   if (!isRefused || !isLocal(endpoint) || tls === null || tls.caPem === null || tls.serverName !== null) throw failure;
-  const unverified = { endpoint, tls: { ...tls, insecureSkipVerify: true }, isTrusted: false };
+  const unverified = { ...place, tls: { ...tls, insecureSkipVerify: true }, isTrusted: false };
   const claimed = await calls.identify(unverified).catch(() => null);
   const own = claimed?.list?.find(({ ID }) => hex(ID) === claimed.memberId);
   const hosts = new Set(own?.clientURLs.flatMap((url) => parseEndpoint(url).host ?? []));
@@ -180,11 +176,8 @@ async function answersBehindProxy(first: Answer, calls: ServerCalls): Promise<re
   const { place } = first;
   const answers = [first];
   let ids: readonly string[] | null = null;
-  for (
-    let i = 0;
-    i < triesMax && !(ids?.every((id) => answers.some(({ memberId }) => memberId === id)) ?? false);
-    i++
-  ) {
+  const hasAnswered = (id: string): boolean => answers.some(({ memberId }) => memberId === id);
+  for (let i = 0; i < triesMax && ids?.every(hasAnswered) !== true; i++) {
     const answer = await calls.identify(place);
     if (!answers.some((known) => isSame(known, answer))) answers.push(answer);
     ids ??= await idsOnPage(answer);

@@ -2,17 +2,13 @@
  * The connections that clients have to an etcd of this machine at one moment, and the programs that hold the other ends of them, if these
  * run here too. The kernel tells the connections, and `ss` how many bytes each has carried.
  */
-import { execFile } from 'node:child_process';
-import { readlink } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { promisify } from 'node:util';
-import { systemCodeOf } from '../base/failure.ts';
+import type { Host, RunError } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import {
   openFilesOf,
   plainAddress,
   processIds,
-  read,
   socketsAmong,
   type SocketEnd,
   type TcpSocket,
@@ -47,10 +43,10 @@ export interface Reading {
 }
 
 /** `pid` is that of the etcd, and `ports` are those for its clients. */
-export async function connectionsTo(pid: number, ports: ReadonlySet<number>): Promise<Reading> {
-  const [all, bytes] = await Promise.all([tcpSockets(pid), bytesAt(pid, ports)]);
+export async function connectionsTo(host: Host, pid: number, ports: ReadonlySet<number>): Promise<Reading> {
+  const [all, bytes] = await Promise.all([tcpSockets(host, pid), bytesAt(host, pid, ports)]);
   const sockets = all.filter(({ local, state }) => state === 'open' && ports.has(local.port));
-  const others = await otherEnds(pid, new Set(sockets.map(({ local, remote }) => pairOf(remote, local))));
+  const others = await otherEnds(host, pid, new Set(sockets.map(({ local, remote }) => pairOf(remote, local))));
   const connections = sockets.map((socket): Connection => {
     const pair = pairOf(socket.remote, socket.local);
     const { program = null, unreadBytes = 0 } = others.get(pair) ?? {};
@@ -76,40 +72,41 @@ interface OtherEnd {
 }
 
 /** The other ends of these connections, by `pairOf`, in all network namespaces of this machine. */
-async function otherEnds(pid: number, pairs: ReadonlySet<string>): Promise<ReadonlyMap<string, OtherEnd>> {
-  const pids = await processIds();
-  const own = await namespaceOf(pid);
+async function otherEnds(host: Host, pid: number, pairs: ReadonlySet<string>): Promise<ReadonlyMap<string, OtherEnd>> {
+  const pids = await processIds(host);
+  const own = await namespaceOf(host, pid);
   const spaces = new Map<string, number>([[own, pid]]);
   for (const each of pids) {
-    const space = await namespaceOf(each);
+    const space = await namespaceOf(host, each);
     if (space !== '' && !spaces.has(space) && spaces.size < namespacesMax) spaces.set(space, each);
   }
   const sockets = new Map<string, TcpSocket>();
   for (const [space, member] of spaces) {
-    for (const socket of await tcpSockets(member)) {
+    for (const socket of await tcpSockets(host, member)) {
       // Each namespace has a loopback address of its own.
       const isReachable = space === own || !/^(127\.|::1$)/.test(socket.local.address);
       if (isReachable && pairs.has(pairOf(socket.local, socket.remote))) sockets.set(socket.inode, socket);
     }
   }
-  return sockets.size === 0 ? new Map() : ownersOf(sockets, pids);
+  return sockets.size === 0 ? new Map() : ownersOf(host, sockets, pids);
 }
 
 /** '' if this user does not see it. */
-function namespaceOf(pid: number | 'self'): Promise<string> {
-  return readlink(`/proc/${pid}/ns/net`).catch(() => '');
+function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
+  return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
 }
 
 /** `sockets` by inode. Looks at one process after the other, because there may be thousands. */
 async function ownersOf(
+  host: Host,
   sockets: ReadonlyMap<string, TcpSocket>,
   pids: readonly number[],
 ): Promise<ReadonlyMap<string, OtherEnd>> {
   const ends = new Map<string, OtherEnd>();
   for (const pid of pids) {
-    const held = [...socketsAmong((await openFilesOf(pid)) ?? [])].flatMap((inode) => sockets.get(inode) ?? []);
+    const held = [...socketsAmong((await openFilesOf(host, pid)) ?? [])].flatMap((inode) => sockets.get(inode) ?? []);
     if (held.length === 0) continue;
-    const program = { pid, name: programName((await read(`/proc/${pid}/cmdline`)).split('\0')) };
+    const program = { pid, name: programName((await host.read(`/proc/${pid}/cmdline`)).split('\0')) };
     for (const { local, remote, receiveQueue: unreadBytes } of held) {
       const pair = pairOf(local, remote);
       if (!ends.has(pair)) ends.set(pair, { program, unreadBytes });
@@ -132,20 +129,20 @@ export function programName([program = '', ...words]: readonly string[]): string
   return more === undefined ? name : `${name} ${more}`;
 }
 
-/** Each connection has some 600 bytes of text. */
-const textBytesMax = 256 * 1024 * 1024;
 const timeoutMs = 20_000;
 
-async function bytesAt(pid: number, ports: ReadonlySet<number>): Promise<Seen<ReadonlyMap<string, Carried>>> {
+async function bytesAt(
+  host: Host,
+  pid: number,
+  ports: ReadonlySet<number>,
+): Promise<Seen<ReadonlyMap<string, Carried>>> {
   const filter = [...ports].flatMap((port) => ['or', 'sport', '=', `:${port}`]).slice(1);
-  const isNear = (await namespaceOf(pid)) === (await namespaceOf('self'));
+  const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
   const words = [...(isNear ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-tin', ...filter];
   try {
-    const options = { maxBuffer: textBytesMax, timeout: timeoutMs };
-    const { stdout } = await promisify(execFile)(words[0]!, words.slice(1), options);
-    return found(parseBytes(stdout));
+    return found(parseBytes((await host.run(words, timeoutMs)).toString()));
   } catch (thrown) {
-    const isMissing = systemCodeOf(thrown) === 'ENOENT' || (thrown as { code?: unknown }).code === 127;
+    const isMissing = ['ENOENT', 127].includes((thrown as RunError).code ?? '');
     return unseen(isMissing ? `${isNear ? 'ss' : 'ss or nsenter'} is not installed` : 'ss does not tell them');
   }
 }

@@ -121,7 +121,7 @@ export interface MemberEvidence {
   /** The same a second later; null if it did not answer again. */
   readonly later: StatusEvidence | null;
   readonly metrics: Seen<MetricsEvidence>;
-  /** The raw scrapes from which `metrics` is computed, oldest first. Bundles before format 5 do not have them. */
+  /** The raw scrapes from which `metrics` is computed, oldest first. Absent without `metrics`, and before bundle format 5. */
   readonly scrapes?: readonly ScrapeArtifact[];
   /** From its peer port, if it answers no client. */
   readonly hash: Seen<HashEvidence>;
@@ -192,10 +192,7 @@ export interface BackendEvidence {
 
 /** What a member has not yet sent to watches, at one moment. */
 export interface BacklogEvidence {
-  /**
-   * Watches that are behind: their queue is full, or they have just begun at an old revision. etcd 3.5.1 miscounts them under load,
-   * also below 0.
-   */
+  /** Watches with a full queue, or that began at an old revision. etcd 3.5.1 miscounts them under load, even below 0. */
   readonly watchers: number;
   /** Those in the queues. What does not fit into them is not counted. */
   readonly events: number;
@@ -387,10 +384,7 @@ export interface SnapshotsEvidence {
   readonly inFlight: number;
   readonly arrived: number;
   readonly failed: number;
-  /**
-   * Of these, how many failed during the check. Those before may be of the time when the other had not started yet. Older bundles
-   * do not have it.
-   */
+  /** Failures during the check; earlier ones may predate the peer's start. Older bundles do not have it. */
   readonly failedLately?: number;
 }
 

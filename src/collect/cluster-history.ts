@@ -13,13 +13,20 @@ import type {
 import { unescape as unescaped } from 'node:querystring';
 import { formatBytes } from '../base/figures.ts';
 import { withoutLogin } from '../base/login-in-url.ts';
+import { httpRequest, type HttpResponse, serverNameOf } from '../client/dial.ts';
+import { parseEndpoint } from '../client/endpoint.ts';
+import { type Host, localHost } from './host.ts';
 
 const hourSeconds = 3_600;
 const daySeconds = 24 * hourSeconds;
 
 /** Throws a Failure USAGE if `url` is none. If nothing can be learned, `failed.prometheus` says why. */
-export async function gatherHistory(url: string, members: readonly Scrapeable[]): Promise<HistoryEvidence> {
-  const prometheus = new Prometheus(url);
+export async function gatherHistory(
+  url: string,
+  members: readonly Scrapeable[],
+  host = localHost,
+): Promise<HistoryEvidence> {
+  const prometheus = new Prometheus(url, host);
   const end = Math.floor(Date.now() / 1e3);
   const week = { start: end - 7 * daySeconds, end, step: hourSeconds };
   const ids = members.map(({ id }) => id).join('|');
@@ -214,6 +221,7 @@ interface TimeRange {
 }
 
 const timeoutMs = 15_000;
+const redirectsMax = 10;
 /** A week of hourly values of nine members has 100 KB. */
 const answerBytesMax = 32 * 1024 * 1024;
 /** Some errors repeat the whole query. */
@@ -223,19 +231,20 @@ const reasonCharsMax = 200;
 export class Prometheus {
   /** Without the user and the password. */
   readonly address: string;
+  readonly #host: Host;
   readonly #base: URL;
   readonly #headers: Readonly<Record<string, string>>;
 
   /** Throws a Failure USAGE if `url` is none. */
-  constructor(url: string) {
+  constructor(url: string, host = localHost) {
     if (!/^https?:/.test(url) || !URL.canParse(url)) {
       throw new Failure('USAGE', `--prometheus ${withoutLogin(url)} is no URL`, { remedy: 'write http://HOST:9090' });
     }
     const base = new URL(url);
     const login = `${unescaped(base.username)}:${unescaped(base.password)}`; // takes a lone % too
     this.#headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
-    [base.username, base.password] = ['', '']; // fetch refuses them
     if (!base.pathname.endsWith('/')) base.pathname += '/';
+    this.#host = host;
     this.#base = base;
     this.address = `${base.origin}${base.pathname}`.replace(/\/$/, '');
   }
@@ -245,8 +254,8 @@ export class Prometheus {
     const url = new URL('time' in time ? 'api/v1/query' : 'api/v1/query_range', this.#base);
     url.search = this.#base.search; // it may name a tenant
     for (const [name, value] of Object.entries({ query, ...time })) url.searchParams.set(name, String(value));
-    const [status, text] = await this.#get(url);
-    const answer = parsed(text);
+    const { status, body } = await this.#get(url).catch(rethrowAsQueryError);
+    const answer = parsed(body);
     if (answer === null)
       throw new QueryError(faultAt(status) ?? 'path', `HTTP ${status} and a page that is no answer of a Prometheus`);
     if (Array.isArray(answer)) return answer;
@@ -256,26 +265,21 @@ export class Prometheus {
     );
   }
 
-  async #get(url: URL): Promise<readonly [number, string]> {
-    try {
-      const response = await fetch(url, { headers: this.#headers, signal: AbortSignal.timeout(timeoutMs) });
-      return [response.status, await textOf(response)];
-    } catch (thrown) {
-      throw thrown instanceof QueryError ? thrown : unanswered(thrown);
-    }
+  /** Follows redirects. The credentials go only to the origin that the user named. */
+  async #get(url: URL, redirects = 0): Promise<HttpResponse> {
+    const secure = url.protocol === 'https:';
+    const at = { ...parseEndpoint(url.origin), port: Number(url.port || (secure ? 443 : 80)), authority: url.host };
+    const response = await httpRequest(at, {
+      dial: this.#host.dial,
+      tls: secure ? serverNameOf(at) : null,
+      timeoutMs,
+      path: url.pathname + url.search,
+      headers: url.origin === this.#base.origin ? this.#headers : {},
+      bytesMax: answerBytesMax,
+    });
+    const next = Math.floor(response.status / 100) === 3 ? response.headers.location : undefined;
+    return next === undefined || redirects === redirectsMax ? response : this.#get(new URL(next, url), redirects + 1);
   }
-}
-
-async function textOf({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length;
-    if (bytes > answerBytesMax)
-      throw new QueryError('limit', `its answer is larger than ${formatBytes(answerBytesMax)}`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }
 
 class QueryError extends Error {
@@ -299,16 +303,12 @@ function faultAt(status: number): QueryFault | null {
 /** Prometheus, Thanos and VictoriaMetrics have no status for it, and each has its own words. */
 const overLimit = /too many|limit|exceed|larger than|timed out/i;
 
-function unanswered(thrown: unknown): QueryError {
-  if (thrown instanceof Error && thrown.name === 'TimeoutError')
-    return new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
-  const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
-  const code = systemCodeOf(cause);
-  // The error for a name with several addresses has only a code.
-  return new QueryError(
-    untrusted.test(code ?? '') ? 'certificate' : 'unreached',
-    messageOf(cause) || (code ?? 'no connection'),
-  );
+function rethrowAsQueryError(thrown: unknown): never {
+  const code = systemCodeOf(thrown) ?? '';
+  if (code === 'DIAL_TIMEOUT') throw new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
+  if (code === 'DIAL_TOO_LARGE')
+    throw new QueryError('limit', `its answer is larger than ${formatBytes(answerBytesMax)}`);
+  throw new QueryError(untrusted.test(code) ? 'certificate' : 'unreached', messageOf(thrown));
 }
 
 /** OpenSSL's codes for a certificate whose authority is not known. */

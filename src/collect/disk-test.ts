@@ -5,11 +5,12 @@
  * Calls are synchronous, so that delays of the event loop are not measured.
  */
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { nowMs, sleep } from '../base/clock.ts';
 import type { HostSampler } from '../metrics/host-sampler.ts';
 import { parseProcessName, parseWrittenBytes } from '../metrics/proc-texts.ts';
+import { localHost } from './host.ts';
+import { processIds } from './tcp-sockets.ts';
 
 /** The result of some seconds of synced writes. */
 export interface DiskWindow {
@@ -137,13 +138,13 @@ interface Written {
 }
 
 /** By pid, without this process. */
-async function writtenByPid(): Promise<Map<string, Written>> {
-  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
-  const read = (pid: string, name: string): Promise<string> => readFile(`/proc/${pid}/${name}`, 'utf8').catch(() => '');
+async function writtenByPid(): Promise<Map<number, Written>> {
+  const pids = await processIds(localHost);
+  const read = (pid: number, name: string): Promise<string> => localHost.read(`/proc/${pid}/${name}`);
   const all = await Promise.all(
-    pids.map(async (pid): Promise<[string, Written][]> => {
+    pids.map(async (pid): Promise<[number, Written][]> => {
       const [bytes, name] = [parseWrittenBytes(await read(pid, 'io')), parseProcessName(await read(pid, 'stat'))];
-      return bytes === null || name === null || pid === String(process.pid) ? [] : [[pid, { name, bytes }]];
+      return bytes === null || name === null || pid === process.pid ? [] : [[pid, { name, bytes }]];
     }),
   );
   return new Map(all.flat());

@@ -11,9 +11,10 @@ import { endpointOf } from './ask-servers.ts';
 import { connectionsTo, type Reading } from './client-connections.ts';
 import { type ClientEvidence, clientsBetween, type ClientsEvidence } from './client-tallies.ts';
 import type { MemberEvidence } from './cluster-evidence.ts';
+import type { Host } from './host.ts';
 import { etcdAt, hasStartedAt, isHere, type LocalEtcd, localEtcds } from './local-etcds.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { addressIn, read, tcpSockets } from './tcp-sockets.ts';
+import { addressIn, tcpSockets } from './tcp-sockets.ts';
 
 interface LocalMember {
   readonly id: string;
@@ -26,10 +27,11 @@ export async function gatherClients(
   members: readonly MemberEvidence[],
   timeMs: number,
   apiServers: ReadonlySet<string>,
+  host: Host,
 ): Promise<Seen<ClientsEvidence>> {
-  const here = await membersHere(members);
+  const here = await membersHere(host, members);
   if (here.value === null) return here;
-  const look = (): Promise<readonly Reading[]> => Promise.all(here.value.map(readingOf));
+  const look = (): Promise<readonly Reading[]> => Promise.all(here.value.map((each) => readingOf(host, each)));
   const startMs = nowMs();
   const first = await look();
   await sleep(timeMs);
@@ -39,7 +41,7 @@ export async function gatherClients(
   const seconds = (middleMs - startMs) / 1e3;
   const clients = await Promise.all(
     here.value.map(async ({ id, etcd }, i) => {
-      const gateway = await gatewayOf(etcd.pid);
+      const gateway = await gatewayOf(host, etcd.pid);
       const hostOf = (address: string): ClientEvidence['host'] =>
         apiServers.has(address) ? 'api-server' : address === gateway ? 'gateway' : null;
       return clientsBetween(id, [first[i]!, second[i]!], hostOf);
@@ -49,15 +51,15 @@ export async function gatherClients(
 }
 
 /** Without the connections of this process, and those of etcd to itself: its HTTP API is a client of its gRPC. */
-async function readingOf({ etcd, ports }: LocalMember): Promise<Reading> {
-  const reading = await connectionsTo(etcd.pid, ports);
+async function readingOf(host: Host, { etcd, ports }: LocalMember): Promise<Reading> {
+  const reading = await connectionsTo(host, etcd.pid, ports);
   const own = [process.pid, ...(/^(etcd|bench node)$/.test(etcd.name) ? [etcd.pid] : [])];
   return { ...reading, connections: reading.connections.filter(({ program }) => !own.includes(program?.pid ?? -1)) };
 }
 
-async function membersHere(members: readonly MemberEvidence[]): Promise<Seen<readonly LocalMember[]>> {
-  const etcds = await localEtcds();
-  const all = await Promise.all(members.map((member) => localMember(member, etcds)));
+async function membersHere(host: Host, members: readonly MemberEvidence[]): Promise<Seen<readonly LocalMember[]>> {
+  const etcds = await localEtcds(host);
+  const all = await Promise.all(members.map((member) => localMember(host, member, etcds)));
   const seen = all.filter((each) => each !== null);
   if (seen.length > 0) return found(seen);
   if (etcds.some(({ files }) => files === null))
@@ -69,19 +71,17 @@ async function membersHere(members: readonly MemberEvidence[]): Promise<Seen<rea
  * Null if it does not run here, or if this user does not see its sockets. One in a container may have its port elsewhere: then
  * the time of its start tells which process it is.
  */
-async function localMember(member: MemberEvidence, etcds: readonly LocalEtcd[]): Promise<LocalMember | null> {
+async function localMember(
+  host: Host,
+  member: MemberEvidence,
+  etcds: readonly LocalEtcd[],
+): Promise<LocalMember | null> {
   const endpoint = member.later === null ? null : endpointOf(member.endpoint ?? '');
   if (endpoint === null) return null;
-  const near = isHere(endpoint) ? (await etcdAt(endpoint, etcds)).value : null;
-  const etcd = near ?? (await etcdStartedAt(member.metrics.value?.startedAtSeconds ?? null, etcds));
-  if ((etcd?.files ?? null) === null) return null;
-  const ports = await clientPorts(member, endpoint, etcd!);
-  return { id: member.id, etcd: etcd!, ports };
-}
-
-async function etcdStartedAt(seconds: number | null, etcds: readonly LocalEtcd[]): Promise<LocalEtcd | null> {
-  for (const etcd of etcds) if (await hasStartedAt(etcd.pid, seconds)) return etcd;
-  return null;
+  let etcd = isHere(endpoint) ? (await etcdAt(endpoint, etcds, host)).value : null;
+  const startedAtSeconds = member.metrics.value?.startedAtSeconds ?? null;
+  for (const each of etcds) etcd ??= (await hasStartedAt(each.pid, startedAtSeconds, host)) ? each : null;
+  return etcd?.files ? { id: member.id, etcd, ports: await clientPorts(host, member, endpoint, etcd) } : null;
 }
 
 /** The port at which others dial peers, if a container publishes it under another number. */
@@ -89,12 +89,13 @@ const usualPeerPort = 2380;
 
 /** Those that clients are told, and where it has answered. If it listens at none of them, all others than those for peers. */
 async function clientPorts(
+  host: Host,
   { clientUrls, peerUrls }: MemberEvidence,
   { port }: Endpoint,
   { pid, files }: LocalEtcd,
 ): Promise<ReadonlySet<number>> {
   const portsIn = (urls: readonly string[]): number[] => urls.flatMap((url) => endpointOf(url)?.port ?? []);
-  const sockets = (await tcpSockets(pid)).filter(
+  const sockets = (await tcpSockets(host, pid)).filter(
     ({ state, inode }) => state === 'listening' && files!.sockets.has(inode),
   );
   const own = sockets.map(({ local }) => local.port);
@@ -104,8 +105,8 @@ async function clientPorts(
 }
 
 /** The address of the way out, as the kernel tells it; null without one. */
-async function gatewayOf(pid: number): Promise<string | null> {
-  const [, gateway] = /^\S+\s+00000000\s+([0-9A-F]{8})\s/m.exec(await read(`/proc/${pid}/net/route`)) ?? [];
+async function gatewayOf(host: Host, pid: number): Promise<string | null> {
+  const [, gateway] = /^\S+\s+00000000\s+([0-9A-F]{8})\s/m.exec(await host.read(`/proc/${pid}/net/route`)) ?? [];
   return gateway === undefined || gateway === '00000000' ? null : addressIn(gateway);
 }
 

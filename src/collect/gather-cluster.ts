@@ -13,9 +13,8 @@ import type { TlsSettings } from '../client/channel.ts';
 import type { Client } from '../client/client.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
-import type { Exposition } from '../metrics/exposition.ts';
 import { alarmsIn, askForAlarms } from './alarms.ts';
-import { type Around, askMembers, hashBytesMax, idsOf, type Known } from './ask-members.ts';
+import { type Around, askMembers, hashBytesMax, idsOf, type Known, type Surveyed } from './ask-members.ts';
 import { askServers, endpointOf, urlsOf } from './ask-servers.ts';
 import { gatherBackup } from './backup.ts';
 import { chooseCluster, type ChosenCluster, kindAtPeerUrl, outsiderOf, type Server } from './chosen-cluster.ts';
@@ -32,11 +31,12 @@ import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { type ContentsEvidence, type ContentsOptions, gatherContents } from './contents.ts';
 import { apiServersAt, gatherClients } from './gather-clients.ts';
+import { type Host, localHost } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
-import { readPage } from './member-witnesses.ts';
+import { readPage, type Scrape } from './member-witnesses.ts';
 import { peerListAt } from './peer-port.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { type Answer, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
+import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
 import { Maintenance } from '../api/methods.ts';
 import { StatusError } from '../wire/status.ts';
 
@@ -44,6 +44,8 @@ export interface GatherOptions {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsSettings | null;
   readonly user: User | null;
+  /** Reaches the members and Prometheus. Default: the local host. */
+  readonly host?: Host;
   /** See ClusterEvidence. */
   readonly ownCertificates: readonly CertificateEvidence[];
   /** See ClusterEvidence. */
@@ -67,16 +69,16 @@ export interface GatherOptions {
 }
 
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
-  const { endpoints, tls, user, ownCertificates, command, repeated } = options;
+  const { endpoints, tls, user, ownCertificates, command, repeated, host = localHost } = options;
   const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
-  const asked = await askServers(endpoints, tls, calls);
+  const asked = await askServers(endpoints, tls, calls, host);
   if (asked.answers.length === 0) {
     const failure = asked.failures.get(endpoints[0]!.url);
     throw (user === null ? null : withoutLogin(failure)) ?? targetFailure(failure) ?? failure;
   }
   const cluster = chooseCluster(await Promise.all(asked.answers.map(withPage)));
   if (cluster === null) throw withoutList(asked.answers[0]!);
-  const around = { calls, asked, cluster, tls };
+  const around = { calls, asked, cluster, tls, host };
   const known = cluster.members
     .map((member) => knownMember(member, cluster))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -88,10 +90,11 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     askMembers(known, { hashedBytesMax, writesLog: repeated === undefined }, around),
     Promise.all(known.map((member) => outsiderInPlaceOf(member, around))),
   ]);
+  const surveyed = { ...around, known, members };
   const [alarms, downgrade, keyMarks] = await Promise.all([
-    repeated === undefined ? alarmsOf(firstAlarms, known, members, around) : found(alarmsIn(asked.answers)),
-    downgradeOf(known, members, around),
-    keyMarksOf(known, members, around),
+    repeated === undefined ? alarmsOf(firstAlarms, surveyed) : found(alarmsIn(asked.answers)),
+    downgradeOf(surveyed),
+    keyMarksOf(surveyed),
   ]);
   return {
     checkedAt: new Date().toISOString(),
@@ -103,12 +106,12 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     alarms,
     downgrade,
     keyMarks,
-    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members),
+    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members, host),
     backup,
-    keySets: await gatherKeySets(known, members, around),
+    keySets: await gatherKeySets(surveyed),
     // One after the other: reading all keys delays what is watched.
-    ...(await watchedOf(known, members, around, options)),
-    contents: options.contents === null ? null : await contentsOf(known, members, around, options.contents),
+    ...(await watchedOf(surveyed, options)),
+    contents: options.contents === null ? null : await contentsOf(surveyed, options.contents),
     ownCertificates,
     command,
   };
@@ -116,7 +119,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
 
 /** With its /metrics page. */
 interface PagedServer extends Server {
-  readonly page: Seen<Exposition>;
+  readonly page: Seen<Scrape>;
 }
 
 async function withPage(answer: Answer): Promise<PagedServer> {
@@ -162,17 +165,17 @@ function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): K
 /** Another server at a peer URL of a member that does not answer, such as one that was started as a new cluster. */
 async function outsiderInPlaceOf(
   { id, listed, places }: Known,
-  { calls, cluster, tls }: Around,
+  { calls, cluster, tls, host }: Around,
 ): Promise<OutsiderEvidence | null> {
   if (places.length > 0 || cluster.outsiders.some(({ listedAs }) => listedAs === id)) return null;
   for (const url of listed.peerURLs) {
     const peer = endpointOf(url);
-    const own = peer === null ? null : await peerListAt(peer, tls);
+    const own = peer === null ? null : await peerListAt({ endpoint: peer, tls, host });
     const kind = own === null ? null : kindAtPeerUrl(own, url, cluster);
     if (own === null || kind === null) continue;
     const itself = own.members.find(({ peerURLs }) => peerURLs.includes(url));
     for (const endpoint of itself?.clientURLs.flatMap((each) => endpointOf(each) ?? []) ?? []) {
-      const answer = await calls.identify({ endpoint, tls, isTrusted: false }).catch(() => null);
+      const answer = await calls.identify({ endpoint, tls, host, isTrusted: false }).catch(() => null);
       if (answer?.clusterId === own.clusterId) return outsiderOf(answer, kind, cluster.members);
     }
     const { name = '' } = itself ?? {};
@@ -190,25 +193,24 @@ function ableMember(members: readonly MemberEvidence[]): number {
   );
 }
 
-async function downgradeOf(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  { calls, cluster }: Around,
-): Promise<Seen<{ readonly to: string | null }>> {
+async function downgradeOf({
+  known,
+  members,
+  calls,
+  cluster,
+}: Surveyed): Promise<Seen<{ readonly to: string | null }>> {
   const able = ableMember(members);
   const version = members[able]?.later?.version;
   if (version === undefined) return unseen('there is no leader');
   return calls
     .onMember(idsOf(known[able]!, cluster), known[able]!.places, (member) => downgradeAt(member, version))
-    .catch((thrown: unknown) => unseen(whyOf(thrown)));
+    .catch(failed);
 }
 
 /** Once more, if the member that was asked first gave no answer: the request goes through the log, which needs a leader. */
 async function alarmsOf(
   first: Seen<readonly AlarmEvidence[]>,
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  { calls, cluster }: Around,
+  { known, members, calls, cluster }: Surveyed,
 ): Promise<Seen<readonly AlarmEvidence[]>> {
   if (first.value !== null) return first;
   const able = known[ableMember(members)];
@@ -217,27 +219,19 @@ async function alarmsOf(
 }
 
 /** From a voter that answers, also without a leader. Learners take no transactions. */
-async function keyMarksOf(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  { calls, cluster }: Around,
-): Promise<Seen<readonly KeyMark[]>> {
+async function keyMarksOf({ known, members, calls, cluster }: Surveyed): Promise<Seen<readonly KeyMark[]>> {
   const at = members.findIndex(({ isLearner, later }) => !isLearner && later !== null);
   const voter = known[at];
   if (voter === undefined) return unseen('no voter answers');
   const keys = members[at]!.metrics.value?.use.keys ?? null;
-  return calls
-    .onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys))
-    .catch((thrown: unknown) => unseen(whyOf(thrown)));
+  return calls.onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
 }
 
 function contentsOf(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  around: Around,
+  around: Surveyed,
   options: Pick<ContentsOptions, 'timeMs' | 'onPage'>,
 ): Promise<Seen<ContentsEvidence>> {
-  return atFollower(known, members, around, (client, endpoint, { metrics }) => {
+  return atFollower(around, (client, endpoint, { metrics }) => {
     // Without metrics the compacted revision is unknown. Then only the newest revision of each key counts.
     const compactRevision = metrics.value?.compactRevision ?? Infinity;
     return gatherContents(client, { ...options, endpoint, compactRevision });
@@ -246,17 +240,15 @@ function contentsOf(
 
 /** What is written and who the clients are, watched at the same time. */
 async function watchedOf(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  around: Around,
+  around: Surveyed,
   { traffic, clientsMs }: GatherOptions,
 ): Promise<Pick<ClusterEvidence, 'traffic' | 'clients'>> {
   const clients = async (timeMs: number): Promise<Seen<ClientsEvidence>> => {
-    const apiServers = await atFollower(known, members, around, apiServersAt);
-    return gatherClients(members, timeMs, apiServers.value ?? new Set());
+    const apiServers = await atFollower(around, apiServersAt);
+    return gatherClients(around.members, timeMs, apiServers.value ?? new Set(), around.host);
   };
   const [written, seen] = await Promise.all([
-    traffic === undefined ? null : atFollower(known, members, around, traffic),
+    traffic === undefined ? null : atFollower(around, traffic),
     clientsMs === undefined ? null : clients(clientsMs),
   ]);
   return { traffic: written, clients: seen };
@@ -264,9 +256,7 @@ async function watchedOf(
 
 /** Asks a follower if there is one, because the leader has the most to do. */
 async function atFollower<T>(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  { calls }: Around,
+  { known, members, calls }: Surveyed,
   ask: (client: Client, endpoint: Endpoint, member: MemberEvidence) => Promise<Seen<T>>,
 ): Promise<Seen<T>> {
   const able = members.filter(({ later, isLearner }) => later !== null && !isLearner);

@@ -1,17 +1,14 @@
 /** Facts about this machine: cores, memory, swap, limits, the file system of a directory, and about an etcd that runs here. */
-import { execFile } from 'node:child_process';
-import { readdir, stat, statfs } from 'node:fs/promises';
 import { availableParallelism, totalmem } from 'node:os';
-import { promisify } from 'node:util';
 import { systemCodeOf } from '../base/failure.ts';
 import { cpuQuotaOf, type CpuQuota } from '../metrics/cpu-quota.ts';
 import { type Storage, storageUnder } from '../metrics/fingerprint.ts';
 import { parseSoftLimit, parseSwap } from '../metrics/proc-texts.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
 import { endpointOf } from './ask-servers.ts';
+import { type Host, localHost } from './host.ts';
 import { etcdAt, hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { read } from './tcp-sockets.ts';
 
 export interface HostEvidence {
   readonly cores: number;
@@ -40,30 +37,30 @@ export interface IoPriority {
 /** Of the machine that an etcd shall use. `directory` is on its disk; `running` is an etcd that runs here already. */
 export async function hostFacts(directory: string, running: LocalEtcd | null = null): Promise<HostEvidence> {
   const ioPriority = running === null ? unseen(await whyNoEtcd()) : await ioPriorityOf(running.pid);
-  return { ...(await factsOf(directory)), cpuQuota: await cpuQuotaOf(running?.pid ?? 'self'), ioPriority };
+  return { ...(await factsOf(localHost, directory)), cpuQuota: await cpuQuotaOf(running?.pid ?? 'self'), ioPriority };
 }
 
 /** Of the machine on which a member runs. `of` is that member. */
-export async function memberHostFacts(of: Seen<LocalEtcd>): Promise<HostEvidence> {
-  if (of.value === null) return { ...(await factsOf(null)), cpuQuota: null, ioPriority: of };
+export async function memberHostFacts(of: Seen<LocalEtcd>, host = localHost): Promise<HostEvidence> {
+  if (of.value === null) return { ...(await factsOf(host, null)), cpuQuota: null, ioPriority: of };
   const { pid, files } = of.value;
   const [facts, cpuQuota, ioPriority] = await Promise.all([
-    factsOf(files?.database ?? null),
-    cpuQuotaOf(pid),
-    ioPriorityOf(pid),
+    factsOf(host, files?.database ?? null),
+    cpuQuotaOf(pid, host.read),
+    ioPriorityOf(pid, host),
   ]);
-  const logFreeBytes = files === null ? null : await freeBytesBeside(files.log, files.database);
+  const logFreeBytes = files === null ? null : await freeBytesBeside(host, files.log, files.database);
   return { ...facts, cpuQuota, ioPriority, ...(logFreeBytes === null ? {} : { logFreeBytes }) };
 }
 
 /** Adds what etcd does not report about itself, for the members that run on this host: CPU quota and free disk space. */
-export async function withLocalLimits(evidence: ClusterEvidence): Promise<ClusterEvidence> {
-  const etcds = await localEtcds();
+export async function withLocalLimits(evidence: ClusterEvidence, host = localHost): Promise<ClusterEvidence> {
+  const etcds = await localEtcds(host);
   const withLimits = async (member: MemberEvidence): Promise<MemberEvidence> => {
-    const etcd = await processOf(member, etcds);
+    const etcd = await processOf(host, member, etcds);
     if (etcd === null) return member;
-    const cpuQuota = (await cpuQuotaOf(etcd.pid))?.cores ?? null;
-    const diskFreeBytes = etcd.files && (await freeBytesOf(etcd.files.database).catch(() => null));
+    const cpuQuota = (await cpuQuotaOf(etcd.pid, host.read))?.cores ?? null;
+    const diskFreeBytes = etcd.files && (await host.files.freeBytes(etcd.files.database).catch(() => null));
     return { ...member, ...(cpuQuota !== null && { cpuQuota }), ...(diskFreeBytes !== null && { diskFreeBytes }) };
   };
   return { ...evidence, members: await Promise.all(evidence.members.map(withLimits)) };
@@ -71,24 +68,24 @@ export async function withLocalLimits(evidence: ClusterEvidence): Promise<Cluste
 
 /** The start time identifies the process, also in a container. Members that started in the same clock tick differ by port. */
 async function processOf(
+  host: Host,
   { metrics, endpoint }: MemberEvidence,
   etcds: readonly LocalEtcd[],
 ): Promise<LocalEtcd | null> {
   const startedAtSeconds = metrics.value?.startedAtSeconds ?? null;
-  const fits = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds)));
+  const fits = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
   const candidates = etcds.filter((_, i) => fits[i]);
   const address = endpoint === null ? null : endpointOf(endpoint);
-  return candidates.length > 1 && address !== null
-    ? (await etcdAt(address, candidates)).value
-    : (candidates[0] ?? null);
+  if (candidates.length > 1 && address !== null) return (await etcdAt(address, candidates, host)).value;
+  return candidates[0] ?? null;
 }
 
-async function factsOf(directory: string | null): Promise<Omit<HostEvidence, 'cpuQuota' | 'ioPriority'>> {
+async function factsOf(host: Host, directory: string | null): Promise<Omit<HostEvidence, 'cpuQuota' | 'ioPriority'>> {
   const [meminfo, limits, storage, freeBytes] = await Promise.all([
-    read('/proc/meminfo'),
-    read('/proc/self/limits'),
+    host.read('/proc/meminfo'),
+    host.read('/proc/self/limits'),
     directory === null ? null : storageUnder(directory),
-    directory === null ? null : freeBytesOf(directory).catch(() => null), // that etcd may have ended
+    directory === null ? null : host.files.freeBytes(directory).catch(() => null), // that etcd may have ended
   ]);
   return {
     cores: availableParallelism(),
@@ -100,16 +97,11 @@ async function factsOf(directory: string | null): Promise<Omit<HostEvidence, 'cp
   };
 }
 
-async function freeBytesOf(path: string): Promise<number> {
-  const { bavail, bsize } = await statfs(path);
-  return bavail * bsize;
-}
-
 /** The free space of the disk of `path`. Null if `other` is on the same one. */
-async function freeBytesBeside(path: string, other: string): Promise<number | null> {
+async function freeBytesBeside(host: Host, path: string, other: string): Promise<number | null> {
   try {
-    const [one, two] = await Promise.all([stat(path), stat(other)]);
-    return one.dev === two.dev ? null : await freeBytesOf(path);
+    const [one, two] = await Promise.all([host.files.stat(path), host.files.stat(other)]);
+    return one.dev === two.dev ? null : await host.files.freeBytes(path);
   } catch {
     return null; // etcd has closed this file of its log meanwhile
   }
@@ -117,7 +109,7 @@ async function freeBytesBeside(path: string, other: string): Promise<number | nu
 
 /** A /proc that is mounted with hidepid shows a user only the own processes. */
 async function whyNoEtcd(): Promise<string> {
-  const isHidden = (await read('/proc/1/stat')) === '';
+  const isHidden = (await localHost.read('/proc/1/stat')) === '';
   return isHidden ? "this user does not see other users' processes; root does" : 'no etcd runs here';
 }
 
@@ -125,13 +117,12 @@ async function whyNoEtcd(): Promise<string> {
 const looksMax = 3;
 
 /** Runs `ionice`, because Node has no function for this system call. */
-export async function ioPriorityOf(pid: number): Promise<Seen<IoPriority>> {
+export async function ioPriorityOf(pid: number, host = localHost): Promise<Seen<IoPriority>> {
   let why = '';
   for (let looks = 0; looks < looksMax; looks++) {
     try {
-      const threads = await readdir(`/proc/${pid}/task`);
-      const { stdout } = await promisify(execFile)('ionice', ['-p', ...threads], { timeout: 1_000 });
-      const all = stdout.trim().split('\n');
+      const threads = await host.files.list(`/proc/${pid}/task`);
+      const all = (await host.run(['ionice', '-p', ...threads], 1_000)).toString().trim().split('\n');
       const count = (words: string): number => all.filter((each) => each === words).length;
       return found({ pid, threads: [...new Set(all)].map((words) => ({ words, count: count(words) })) });
     } catch (thrown) {

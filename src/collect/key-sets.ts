@@ -10,13 +10,13 @@ import { nowMs, sleep } from '../base/clock.ts';
 import { formatNumber } from '../base/figures.ts';
 import type { Client } from '../client/client.ts';
 import { targetFailure } from '../client/control.ts';
-import type { Around, Known } from './ask-members.ts';
+import type { Around, Known, Surveyed } from './ask-members.ts';
 import type { MemberEvidence } from './cluster-evidence.ts';
 import { KeyRanges } from './contents.ts';
 import { hasOtherData } from './other-data.ts';
 import { isKind, type PrefixEvidence, prefixOf, shownPrefix } from './prefix-tallies.ts';
-import { found, type Seen, unseen } from './seen.ts';
-import { whyOf, withheld } from './server-calls.ts';
+import { found, type Seen } from './seen.ts';
+import { failed, withheld } from './server-calls.ts';
 
 export interface KeySetsEvidence {
   /** The members with the same data are one side. The largest comes first. */
@@ -56,11 +56,8 @@ interface Side {
 }
 
 /** Null if no members that answer were seen to differ. */
-export async function gatherKeySets(
-  known: readonly Known[],
-  members: readonly MemberEvidence[],
-  around: Around,
-): Promise<Seen<KeySetsEvidence> | null> {
+export async function gatherKeySets(around: Surveyed): Promise<Seen<KeySetsEvidence> | null> {
+  const { known, members } = around;
   const groups = sidesOf(members.filter(({ isLearner, status }) => !isLearner && status.value !== null));
   if (groups.length < 2) return null;
   try {
@@ -76,7 +73,7 @@ export async function gatherKeySets(
       shared: [...largest.keys].filter(([key, revision]) => second.keys.get(key) === revision).length,
     });
   } catch (thrown) {
-    return unseen(whyOf(thrown));
+    return failed(thrown);
   }
 }
 

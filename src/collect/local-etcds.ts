@@ -2,14 +2,14 @@
  * The servers of etcd that run on this machine: etcd itself, also in a container, those inside k3s and others, and `bench
  * node`. All keep their database and a file of their log open, which root sees. Without root, names have to do.
  */
-import { stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename } from 'node:path';
-import type { Endpoint } from '../client/endpoint.ts';
+import type { Address } from '../client/dial.ts';
 import { parseProcessName, parseStartTicks, ticksPerSec } from '../metrics/proc-texts.ts';
+import { type Host, localHost } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { openFilesOf, plainAddress, processIds, read, socketsAmong, tcpSockets } from './tcp-sockets.ts';
+import { openFilesOf, plainAddress, processIds, socketsAmong, tcpSockets } from './tcp-sockets.ts';
 
 export interface LocalEtcd {
   readonly pid: number;
@@ -28,21 +28,21 @@ export interface EtcdFiles {
 }
 
 /** The oldest one first. */
-export async function localEtcds(): Promise<readonly LocalEtcd[]> {
-  const all = await Promise.all((await processIds()).map(etcdIn));
+export async function localEtcds(host = localHost): Promise<readonly LocalEtcd[]> {
+  const all = await Promise.all((await processIds(host)).map((pid) => etcdIn(host, pid)));
   return all.filter((each) => each !== null);
 }
 
 /** Other programs may have the same files open for a moment, such as a backup. */
 const namesOfServers = /^(etcd|k3s|rke2|k0s|vcluster|node$|MainThread$|bench|quorumbench)/;
 
-async function etcdIn(pid: number): Promise<LocalEtcd | null> {
-  const processName = parseProcessName(await read(`/proc/${pid}/stat`)) ?? '';
+async function etcdIn(host: Host, pid: number): Promise<LocalEtcd | null> {
+  const processName = parseProcessName(await host.read(`/proc/${pid}/stat`)) ?? '';
   if (!namesOfServers.test(processName)) return null;
-  const words = (await read(`/proc/${pid}/cmdline`)).split('\0');
+  const words = (await host.read(`/proc/${pid}/cmdline`)).split('\0');
   const name = isBenchNode(words) ? 'bench node' : processName;
-  const open = await openFilesOf(pid);
-  if (open === null) return (await isServerByName(name, words)) ? { pid, name, files: null } : null;
+  const open = await openFilesOf(host, pid);
+  if (open === null) return (await isServerByName(host, name, words)) ? { pid, name, files: null } : null;
   const database = open.find(([, target]) => target.endsWith('/member/snap/db'))?.[0];
   const log = open.find(([, target]) => target.endsWith('.wal'))?.[0];
   if (database === undefined || log === undefined) return null;
@@ -54,9 +54,9 @@ function isBenchNode(words: readonly string[]): boolean {
 }
 
 /** k3s has an etcd only in some clusters. Then that listens where etcd does. */
-async function isServerByName(name: string, words: readonly string[]): Promise<boolean> {
+async function isServerByName(host: Host, name: string, words: readonly string[]): Promise<boolean> {
   if (name === 'etcd') return !['grpc-proxy', 'gateway'].includes(words[1] ?? '');
-  if (name.startsWith('k3s')) return (await listeners()).some(({ port }) => port === 2379);
+  if (name.startsWith('k3s')) return (await listeners(host)).some(({ port }) => port === 2379);
   return name === 'bench node';
 }
 
@@ -66,15 +66,15 @@ export function ownPath(path: string): string {
 }
 
 /** When a process began, in Unix milliseconds; null if it has ended. */
-export async function startOf(pid: number): Promise<number | null> {
-  const bootedAt = Number(/^btime (\d+)/m.exec(await read('/proc/stat'))?.[1]);
-  const ticks = parseStartTicks(await read(`/proc/${pid}/stat`));
+export async function startOf(pid: number, host = localHost): Promise<number | null> {
+  const bootedAt = Number(/^btime (\d+)/m.exec(await host.read('/proc/stat'))?.[1]);
+  const ticks = parseStartTicks(await host.read(`/proc/${pid}/stat`));
   return ticks === null || Number.isNaN(bootedAt) ? null : (bootedAt + ticks / ticksPerSec) * 1e3;
 }
 
 /** Whether it is the process that tells this start in its metrics. To the tick: others may have started in the same second. */
-export async function hasStartedAt(pid: number, seconds: number | null): Promise<boolean> {
-  const startedMs = await startOf(pid);
+export async function hasStartedAt(pid: number, seconds: number | null, host = localHost): Promise<boolean> {
+  const startedMs = await startOf(pid, host);
   if (seconds === null || startedMs === null) return false;
   const off = startedMs / 1e3 - seconds;
   // The kernel may tell the second before or after as the time of its own start.
@@ -83,32 +83,24 @@ export async function hasStartedAt(pid: number, seconds: number | null): Promise
 
 /** The one of `etcds` that listens at an address of this machine. */
 export async function etcdAt(
-  {
-    host,
-    port,
-    socketPath,
-  }: { readonly host: string | null; readonly port: number; readonly socketPath: string | null },
+  { host: name, port, socketPath }: Address,
   etcds: readonly LocalEtcd[],
+  host = localHost,
 ): Promise<Seen<LocalEtcd>> {
   const there =
-    socketPath === null ? (await listeners()).filter((each) => each.port === port) : await unixSocket(socketPath);
-  const exact = there.filter(({ address }) => host !== null && address !== null && isSame(address, host));
+    socketPath === null
+      ? (await listeners(host)).filter((each) => each.port === port)
+      : await unixSocket(host, socketPath);
+  const exact = there.filter(({ address }) => name !== null && address !== null && isSame(address, name));
   const sockets = exact.length > 0 ? exact : there;
   const owner = etcds.find(({ files }) => sockets.some(({ inode }) => files?.sockets.has(inode)));
   if (owner !== undefined) return found(owner);
   const hidden = etcds.filter(({ files }) => files === null);
   if (hidden.length === 0)
     return unseen('no etcd of this machine listens there; it may be in a container, or behind a tunnel');
-  // The system tells everybody which user has a socket.
-  const users = await Promise.all(
-    hidden.map(({ pid }) =>
-      stat(`/proc/${pid}`).then(
-        ({ uid }) => String(uid),
-        () => '',
-      ),
-    ),
-  );
-  const likely = hidden.filter((_, i) => sockets.some(({ user }) => user === users[i]));
+  // Any user can see which user owns a socket.
+  const owners = await Promise.all(hidden.map(({ pid }) => host.files.stat(`/proc/${pid}`).catch(() => null)));
+  const likely = hidden.filter((_, i) => sockets.some(({ user }) => user === owners[i]?.uid.toString()));
   return likely.length === 1 ? found(likely[0]!) : unseen('only root sees which etcd listens there');
 }
 
@@ -122,13 +114,13 @@ interface ListeningSocket {
 }
 
 /** The TCP sockets that listen in this network namespace. */
-async function listeners(): Promise<readonly ListeningSocket[]> {
-  const sockets = (await tcpSockets()).filter(({ state }) => state === 'listening');
+async function listeners(host: Host): Promise<readonly ListeningSocket[]> {
+  const sockets = (await tcpSockets(host)).filter(({ state }) => state === 'listening');
   return sockets.map(({ local, user, inode }) => ({ ...local, user, inode }));
 }
 
-async function unixSocket(path: string): Promise<readonly ListeningSocket[]> {
-  const lines = (await read('/proc/net/unix')).split('\n').map((line) => line.trim().split(/\s+/));
+async function unixSocket(host: Host, path: string): Promise<readonly ListeningSocket[]> {
+  const lines = (await host.read('/proc/net/unix')).split('\n').map((line) => line.trim().split(/\s+/));
   const inodes = lines.flatMap((fields) => (fields[7] === path ? [fields[6]!] : []));
   return inodes.map((inode) => ({ address: null, port: 0, user: null, inode }));
 }
@@ -139,7 +131,7 @@ function isSame(address: string, host: string): boolean {
 }
 
 /** Whether the address is one of this machine, as far as this network namespace has it. */
-export function isHere({ host, socketPath }: Pick<Endpoint, 'host' | 'socketPath'>): boolean {
+export function isHere({ host, socketPath }: Pick<Address, 'host' | 'socketPath'>): boolean {
   const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses?.map(({ address }) => address) ?? []);
   return socketPath !== null || host === 'localhost' || own.includes(host ?? '');
 }

@@ -2,18 +2,14 @@
  * Finds the log of an etcd of this machine, and reads its end: in a file, in the folder of its pod or container, or in the journal. For one
  * that runs, the process tells where that is, so that the log is its own.
  */
-import { execFile } from 'node:child_process';
-import { createReadStream } from 'node:fs';
-import { readdir, readlink, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { promisify } from 'node:util';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
+import { type Host, localHost, type RunError } from './host.ts';
 import { ownPath } from './local-etcds.ts';
 import { type LogSource, readLogSources } from './read-logs.ts';
 import { found, type Seen, unseen } from './seen.ts';
-import { read } from './tcp-sockets.ts';
 
 /** What tells where a log is. */
 export interface LogHints {
@@ -39,24 +35,25 @@ const bytesMax = 64 * 2 ** 20;
 const journalLinesMax = 50_000;
 const journalMs = 15_000;
 
-export async function logPlaceOf({ pid, files, isOnStdout, unit, isStaticPod }: LogHints): Promise<Seen<LogPlace>> {
+export async function logPlaceOf(hints: LogHints, host = localHost): Promise<Seen<LogPlace>> {
+  const { pid, files, isOnStdout, unit, isStaticPod } = hints;
   const [file] = files;
   if (file !== undefined) return found({ shown: ownPath(file), files: [file] });
-  if (pid !== null) return placeOfProcess(pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
-  if (isStaticPod) return placeOfPod(/^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/);
+  if (pid !== null) return placeOfProcess(host, pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
+  if (isStaticPod) return placeOfPod(host, /^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/);
   return unit === null ? unseen('nothing tells where it is') : found(journalOf('-u', unit));
 }
 
-async function placeOfProcess(pid: number, output: string): Promise<Seen<LogPlace>> {
-  const target = await readlink(output).catch(() => null);
-  if (target !== null && (await stat(output).catch(() => null))?.isFile())
+async function placeOfProcess(host: Host, pid: number, output: string): Promise<Seen<LogPlace>> {
+  const target = await host.files.link(output).catch(() => null);
+  if (target !== null && (await host.files.stat(output).catch(() => null))?.isFile())
     return found({ shown: target, files: [output] });
   if (target?.startsWith('/dev/')) return unseen(`it goes to ${target}`);
-  const { pod, container, unit } = ownersIn(await read(`/proc/${pid}/cgroup`));
-  if (pod !== null) return placeOfPod(new RegExp(`_${pod}$`));
+  const { pod, container, unit } = ownersIn(await host.read(`/proc/${pid}/cgroup`));
+  if (pod !== null) return placeOfPod(host, new RegExp(`_${pod}$`));
   if (container !== null) {
     const file = `/var/lib/docker/containers/${container}/${container}-json.log`;
-    const isThere = await stat(file).then(Boolean, (thrown: unknown) => systemCodeOf(thrown) === 'EACCES');
+    const isThere = await host.files.stat(file).then(Boolean, (thrown: unknown) => systemCodeOf(thrown) === 'EACCES');
     return found(isThere ? { shown: file, files: [file] } : journalOf(`CONTAINER_ID_FULL=${container}`));
   }
   if (unit !== null) return found(journalOf('-u', unit));
@@ -79,14 +76,14 @@ function journalOf(...journal: readonly string[]): LogPlace {
 const pods = '/var/log/pods';
 
 /** The kubelet begins a file for each start, and a folder for each change of the manifest. */
-async function placeOfPod(name: RegExp): Promise<Seen<LogPlace>> {
+async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
   try {
     const files: { readonly path: string; readonly savedMs: number }[] = [];
-    for (const pod of (await readdir(pods)).filter((each) => name.test(each))) {
-      const containers = (await readdir(join(pods, pod))).filter((each) => each.includes('etcd'));
+    for (const pod of (await host.files.list(pods)).filter((each) => name.test(each))) {
+      const containers = (await host.files.list(join(pods, pod))).filter((each) => each.includes('etcd'));
       const folder = join(pods, pod, containers.includes('etcd') ? 'etcd' : (containers[0] ?? ''));
-      for (const path of (await readdir(folder)).map((each) => join(folder, each))) {
-        const file = await stat(path).catch(() => null);
+      for (const path of (await host.files.list(folder)).map((each) => join(folder, each))) {
+        const file = await host.files.stat(path).catch(() => null);
         if (file?.isFile()) files.push({ path, savedMs: file.mtimeMs });
       }
     }
@@ -100,9 +97,9 @@ async function placeOfPod(name: RegExp): Promise<Seen<LogPlace>> {
 }
 
 /** `origin` names the member where its lines do not. */
-export async function readLogAt(place: LogPlace, origin: string): Promise<Seen<LogStory>> {
+export async function readLogAt(place: LogPlace, origin: string, host = localHost): Promise<Seen<LogStory>> {
   try {
-    const sources = 'files' in place ? await endsOf(place.files, origin) : [await journal(place, origin)];
+    const sources = 'files' in place ? await endsOf(host, place.files, origin) : [await journal(host, place, origin)];
     const story = await readLogSources(sources);
     if (story.members.length > 0) return found(story);
     return unseen(`${place.shown} has no line of etcd${process.getuid?.() === 0 ? '' : ' for this user'}`);
@@ -111,11 +108,11 @@ export async function readLogAt(place: LogPlace, origin: string): Promise<Seen<L
   }
 }
 
-async function endsOf(files: readonly string[], origin: string): Promise<readonly LogSource[]> {
+async function endsOf(host: Host, files: readonly string[], origin: string): Promise<readonly LogSource[]> {
   const sources: LogSource[] = [];
   let leftBytes = bytesMax;
   for (const path of files.toReversed()) {
-    const file = await stat(path);
+    const file = await host.files.stat(path);
     const { size, mtimeMs: savedMs } = file;
     if (!file.isFile() || size === 0) continue;
     const isPacked = path.endsWith('.gz');
@@ -123,28 +120,17 @@ async function endsOf(files: readonly string[], origin: string): Promise<readonl
     const bytes = isPacked ? 10 * size : size;
     if (leftBytes <= 0 || (isPacked && bytes > leftBytes)) break;
     const part = { start: Math.max(0, size - leftBytes), end: size - 1 };
-    sources.unshift({ path, savedMs, origin, open: () => createReadStream(path, part) });
+    sources.unshift({ path, savedMs, origin, open: () => host.files.stream(path, part) });
     leftBytes -= bytes;
   }
   return sources;
 }
 
 /** Its last lines, whenever they were written: those of an etcd that ended last week say why. */
-async function journal(place: Extract<LogPlace, { journal: unknown }>, origin: string): Promise<LogSource> {
+async function journal(host: Host, place: Extract<LogPlace, { journal: unknown }>, origin: string): Promise<LogSource> {
   // Local times without a zone, as etcd 3.4 has them in some of its lines.
-  const words = [
-    '--no-pager',
-    '--quiet',
-    '--all',
-    '-o',
-    'short-precise',
-    '-n',
-    String(journalLinesMax),
-    ...place.journal,
-  ];
-  const { stdout } = await promisify(execFile)('journalctl', words, {
-    ...{ encoding: 'buffer', maxBuffer: 4 * bytesMax, timeout: journalMs },
-  }).catch((thrown: Error & { readonly killed?: boolean; readonly stderr?: Buffer }) => {
+  const words = ['journalctl', '--no-pager', '--quiet', '--all', '-o', 'short-precise', '-n', String(journalLinesMax)];
+  const stdout = await host.run([...words, ...place.journal], journalMs).catch((thrown: RunError) => {
     const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'it has failed';
     const why = systemCodeOf(thrown) === 'ENOENT' ? 'it is not installed' : thrown.killed ? 'it takes too long' : said;
     throw new Failure('LOG_FILE', `${place.shown}: ${why}`);

@@ -1,26 +1,34 @@
 /** Evidence that may be missing, with the reason. A check that needs it is skipped for that reason. */
 import { formatList } from '../base/figures.ts';
 
+/** For code that depends on why evidence is missing. `password-withheld`: see `withheld` in server-calls.ts. */
+export type MissingCode = 'password-withheld' | 'permission-denied';
+
+export interface Missing {
+  readonly value: null;
+  /** The reason, for people. */
+  readonly missing: string;
+  readonly code?: MissingCode;
+  /** How to get the value. */
+  readonly remedy?: string;
+}
+
 /** The value, or why it is unknown. */
-export type Seen<T> =
-  | {
-      readonly value: T;
-      readonly missing: null;
-      /** Of whom it is not known, if it is known of others. */
-      readonly except?: string;
-    }
-  | {
-      readonly value: null;
-      readonly missing: string;
-      /** How to get it. */
-      readonly remedy?: string;
-    };
+export type Seen<T> = Missing | Found<T>;
+
+interface Found<T> {
+  readonly value: T;
+  readonly missing: null;
+  readonly code?: undefined;
+  /** The members that the value does not cover. */
+  readonly except?: string;
+}
 
 export function found<T>(value: T): Seen<T> {
   return { value, missing: null };
 }
 
-/** For what is known of others than these. */
+/** For a value that covers all members but the `silent` ones. */
 export function foundExcept<T>(
   value: T,
   silent: readonly { readonly name: string; readonly missing: string }[],
@@ -29,8 +37,8 @@ export function foundExcept<T>(
   return silent.length === 0 ? found(value) : { value, missing: null, except };
 }
 
-export function unseen(missing: string): { readonly value: null; readonly missing: string } {
-  return { value: null, missing };
+export function unseen(missing: string, code?: MissingCode): Missing {
+  return { value: null, missing, ...(code && { code }) };
 }
 
 /** For a value that is null if it is unknown. */

@@ -10,9 +10,10 @@ import type { DeepPartial } from '../api/message.ts';
 import { utf8 } from '../base/bytes.ts';
 import { sleep } from '../base/clock.ts';
 import { Failure, messageOf } from '../base/failure.ts';
-import type { ChannelSettings, TlsSettings } from '../client/channel.ts';
+import type { TlsSettings } from '../client/channel.ts';
 import { Client } from '../client/client.ts';
 import { ConnectFailure } from '../client/connect-failure.ts';
+import { defaultChannelSettings } from '../client/connect.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { tokenIsBad } from '../client/retry-policy.ts';
 import type { User } from '../client/token-source.ts';
@@ -20,12 +21,18 @@ import type { Metadata } from '../wire/contract.ts';
 import { Code, StatusError } from '../wire/status.ts';
 import { type Caller, refusalOfCall, targetFailure } from '../client/control.ts';
 import type { StatusEvidence } from './cluster-evidence.ts';
-import { found, type Seen, unseen } from './seen.ts';
+import type { Host } from './host.ts';
+import { found, type Missing, type Seen, unseen } from './seen.ts';
 
 /** An address, and how to connect to it. */
-export interface Place {
+export interface Route {
   readonly endpoint: Endpoint;
   readonly tls: TlsSettings | null;
+  /** Dials the endpoint. Default: the local host. */
+  readonly host?: Host | undefined;
+}
+
+export interface Place extends Route {
   /** The user's password and token may go there. */
   readonly isTrusted: boolean;
 }
@@ -117,9 +124,8 @@ export class ServerCalls {
   }
 
   /** A client for many calls to one place. It logs in by itself. */
-  client({ endpoint, tls, isTrusted }: Place): Client {
-    const user = isTrusted ? this.#user : null;
-    return new Client({ endpoints: [endpoint], channel: channelWith(tls), user, timeoutMs: callTimeoutMs });
+  client(place: Place): Client {
+    return new Client({ ...optionsFor(place), user: place.isTrusted ? this.#user : null });
   }
 
   /** The same for a client that is connected to this member. It logs in there, also if the members do not have the same users. */
@@ -179,9 +185,8 @@ export class ServerCalls {
   }
 
   async #onConnection<T>(place: Place, use: (server: ServerCaller) => Promise<T>): Promise<T> {
-    const { endpoint, tls, isTrusted } = place;
-    const channel = channelWith(tls);
-    const client = new Client({ endpoints: [endpoint], channel, user: null, timeoutMs: callTimeoutMs, attemptsMax: 1 });
+    const { endpoint, isTrusted } = place;
+    const client = new Client({ ...optionsFor(place), user: null, attemptsMax: 1 });
     const metadata = (): Metadata => (isTrusted ? (this.#ownTokens?.get(endpoint.url) ?? this.#token) : []);
     try {
       return await use({
@@ -207,8 +212,9 @@ export class ServerCalls {
   }
 }
 
-/** Why a member that asks for a login tells nothing. */
+/** A local URL in the member list may lead to any process on this host. */
 export const withheld = 'a password goes to a local URL only if --endpoints names it';
+export const passwordWithheld = unseen(withheld, 'password-withheld');
 
 async function introduction(place: Place, server: ServerCaller): Promise<Answer> {
   const [status, list] = await Promise.allSettled([
@@ -223,8 +229,8 @@ async function introduction(place: Place, server: ServerCaller): Promise<Answer>
     if (ids === null || list.status === 'rejected') throw status.reason;
     const { members } = list.value;
     const isLearner = members.some((member) => member.isLearner && hex(member.ID) === ids.memberId);
-    const why = isRefused ? withheld : whyOf(status.reason);
-    return { ...ids, place, isLearner, status: unseen(why), list: members, isProxied: false, errors: [] };
+    const missing = isRefused ? passwordWithheld : failed(status.reason);
+    return { ...ids, place, isLearner, status: missing, list: members, isProxied: false, errors: [] };
   }
   const ids = idsOf(status.value);
   if (ids === null) throw new StatusError(Code.Internal, 'the answer does not say which member it is from');
@@ -259,8 +265,9 @@ function only(ids: ServerIds, server: ServerCaller): ServerCaller {
   };
 }
 
-function channelWith(tls: TlsSettings | null): ChannelSettings {
-  return { transport: 'wire', tls, connectTimeoutMs, keepAliveMs: 0, maxReceiveBytes: 2 ** 31 - 1 };
+function optionsFor({ endpoint, tls, host }: Route) {
+  const channel = { ...defaultChannelSettings, transport: 'wire', tls, connectTimeoutMs, dial: host?.dial } as const;
+  return { endpoints: [endpoint], channel, timeoutMs: callTimeoutMs };
 }
 
 function isBadToken(thrown: unknown): boolean {
@@ -273,7 +280,7 @@ function unlessRefused(thrown: unknown): null {
 }
 
 /** The connection ended at once. The next one may reach another member. */
-function isCut(thrown: unknown): boolean {
+export function isCut(thrown: unknown): boolean {
   return thrown instanceof ConnectFailure
     ? thrown.kind === 'closed' || thrown.kind === 'refused'
     : thrown instanceof StatusError && thrown.code === Code.Unavailable && !thrown.message.startsWith('etcdserver: ');
@@ -307,4 +314,13 @@ export function hex(id: bigint | undefined): string {
 
 export function whyOf(thrown: unknown): string {
   return thrown instanceof ConnectFailure ? thrown.why : messageOf(thrown);
+}
+
+export function failed(thrown: unknown): Missing {
+  return unseen(whyOf(thrown), whyOf(thrown).includes('permission denied') ? 'permission-denied' : undefined);
+}
+
+export function isTimeout(thrown: unknown): boolean {
+  if (thrown instanceof ConnectFailure) return thrown.kind === 'timeout';
+  return thrown instanceof StatusError && thrown.code === Code.DeadlineExceeded;
 }

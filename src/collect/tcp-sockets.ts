@@ -1,6 +1,6 @@
 /** The TCP sockets of a network namespace, as the kernel tells them (proc_net(5)), and who has them open. */
-import { readdir, readFile, readlink } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
+import type { Host } from './host.ts';
 
 export interface SocketEnd {
   /** An IPv4 address that was mapped into IPv6 is an IPv4 address here. */
@@ -23,8 +23,8 @@ export interface TcpSocket {
 const states: Readonly<Record<string, TcpSocket['state']>> = { '0A': 'listening', '01': 'open' };
 
 /** In the network namespace of this process. None if this user may not look there. */
-export async function tcpSockets(pid: number | 'self' = 'self'): Promise<readonly TcpSocket[]> {
-  const texts = await Promise.all(['tcp', 'tcp6'].map((name) => read(`/proc/${pid}/net/${name}`)));
+export async function tcpSockets(host: Host, pid: number | 'self' = 'self'): Promise<readonly TcpSocket[]> {
+  const texts = await Promise.all(['tcp', 'tcp6'].map((name) => host.read(`/proc/${pid}/net/${name}`)));
   return texts.flatMap(parseSockets);
 }
 
@@ -60,15 +60,9 @@ export function plainAddress(text: string): string {
 }
 
 /** Path and target of each. Null if this user does not see them. */
-export async function openFilesOf(pid: number): Promise<[path: string, target: string][] | null> {
-  const folder = `/proc/${pid}/fd`;
-  const names = await readdir(folder).catch(() => null);
-  return (
-    names &&
-    Promise.all(
-      names.map(async (name) => [`${folder}/${name}`, await readlink(`${folder}/${name}`).catch(() => '')] as const),
-    ).then((all) => all.map(([path, target]) => [path, target]))
-  );
+export async function openFilesOf({ files }: Host, pid: number): Promise<(readonly [string, string])[] | null> {
+  const paths = (await files.list(`/proc/${pid}/fd`).catch(() => null))?.map((name) => `/proc/${pid}/fd/${name}`);
+  return paths ? Promise.all(paths.map(async (path) => [path, await files.link(path).catch(() => '')] as const)) : null;
 }
 
 /** The inodes of the sockets among these files. */
@@ -77,12 +71,7 @@ export function socketsAmong(files: readonly (readonly [path: string, target: st
 }
 
 /** The processes of this machine that this user sees, the oldest first. */
-export async function processIds(): Promise<readonly number[]> {
-  const pids = (await readdir('/proc').catch(() => [])).map(Number).filter(Number.isInteger);
+export async function processIds(host: Host): Promise<readonly number[]> {
+  const pids = (await host.files.list('/proc').catch(() => [])).map(Number).filter(Number.isInteger);
   return pids.sort((a, b) => a - b);
-}
-
-/** '' if this user cannot read it. */
-export function read(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch(() => '');
 }

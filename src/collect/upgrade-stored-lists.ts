@@ -3,7 +3,7 @@
  * Each member has its own, and they differ: one that is upgraded last has missed what the others stored at their start.
  */
 import { randomBytes } from 'node:crypto';
-import { open, rm, statfs } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemReason } from '../base/failure.ts';
@@ -12,6 +12,7 @@ import { type StoredMember, storedMembersIn } from '../bolt/stored-members.ts';
 import { hashBytesMax } from './ask-members.ts';
 import { type BackupEvidence, databaseOf } from './backup.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
+import { localHost } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import type { StoredList } from './upgrade-evidence.ts';
 
@@ -86,8 +87,7 @@ async function inSnapshot(member: MemberEvidence, { cluster, tell }: Sources): P
   const size = member.later?.dbSizeBytes ?? 0;
   const path = join(tmpdir(), `quorumbench-${randomBytes(8).toString('hex')}.db`);
   try {
-    const { bavail, bsize } = await statfs(tmpdir());
-    if (bavail * bsize < roomFactor * size)
+    if ((await localHost.files.freeBytes(tmpdir())) < roomFactor * size)
       return { ...unseen(`${tmpdir()} has too little room for a snapshot of ${formatBytes(size)}`), remedy };
     const file = await open(path, 'wx+', 0o600);
     try {

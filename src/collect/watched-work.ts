@@ -4,7 +4,7 @@
  */
 import type { Exposition } from '../metrics/exposition.ts';
 import type { ClusterEvidence, WorkEvidence } from './cluster-evidence.ts';
-import { workSince } from './member-probe.ts';
+import { workSince } from './metrics-digest.ts';
 import { readPage, type Witness } from './member-witnesses.ts';
 import { found } from './seen.ts';
 

@@ -14,9 +14,9 @@ export interface CpuQuota {
 }
 
 /** The smallest quota of the process's group and all groups above it. Null if none can be read. */
-export async function cpuQuotaOf(pid: number | 'self'): Promise<CpuQuota | null> {
+export async function cpuQuotaOf(pid: number | 'self', read = readLocal): Promise<CpuQuota | null> {
   const groups = groupsIn(await read(`/proc/${pid}/cgroup`));
-  const quotas = (await Promise.all(groups.map(quotaOf))).filter((quota) => quota !== null);
+  const quotas = (await Promise.all(groups.map((group) => quotaOf(group, read)))).filter((quota) => quota !== null);
   const cores = ({ cores }: CpuQuota): number => cores ?? Infinity;
   return quotas.sort((a, b) => cores(a) - cores(b))[0] ?? (groups.length === 0 ? null : unlimited);
 }
@@ -38,7 +38,7 @@ export function groupsIn(cgroup: string): string[] {
   return folders.map((folder) => join(root, folder));
 }
 
-async function quotaOf(group: string): Promise<CpuQuota | null> {
+async function quotaOf(group: string, read: typeof readLocal): Promise<CpuQuota | null> {
   const [stat, max, quota, period] = await Promise.all(
     ['cpu.stat', 'cpu.max', 'cpu.cfs_quota_us', 'cpu.cfs_period_us'].map((name) => read(join(group, name))),
   );
@@ -57,6 +57,6 @@ export function parseCpuQuota({ stat, limit }: { readonly stat: string; readonly
   };
 }
 
-function read(path: string): Promise<string> {
+function readLocal(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
 }

@@ -3,13 +3,13 @@
  * the result has the reason of a failure, and a run continues without the server's metrics.
  */
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http';
-import { request as httpsRequest, type AgentOptions } from 'node:https';
+import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { nowMs } from '../base/clock.ts';
-import { type ChainRule, chainRule } from '../base/certificate-chain.ts';
+import { chainRule } from '../base/certificate-chain.ts';
 import { messageOf, systemCodeOf } from '../base/failure.ts';
-import { JudgingAgent } from '../base/tls-connect.ts';
+import { type JudgedOptions, JudgingAgent } from '../base/tls-connect.ts';
 import { parseExposition, type Exposition } from './exposition.ts';
 
 /** The part of an endpoint that is used here. */
@@ -68,7 +68,9 @@ export class Scraper {
     this.#timeoutMs = options.timeoutMs ?? 2_000;
     this.#path = options.path ?? '/metrics';
     const agent = { keepAlive: true, maxSockets: 1, maxFreeSockets: 1 };
-    this.#agent = target.secure ? new JudgingAgent({ ...agent, ...tlsOptions(target, tls) }) : new HttpAgent(agent);
+    this.#agent = target.secure
+      ? new JudgingAgent({ ...agent, ...scrapeTlsOptions(target, tls) })
+      : new HttpAgent(agent);
   }
 
   /** Always resolves within the time limit. */
@@ -154,7 +156,7 @@ async function readBody(response: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-function tlsOptions(target: ScrapeTarget, tls: ScrapeTls | null): AgentOptions & ChainRule {
+export function scrapeTlsOptions(target: ScrapeTarget, tls: ScrapeTls | null): JudgedOptions {
   const name = tls?.serverName ?? target.host ?? 'localhost';
   return {
     minVersion: 'TLSv1.2',
@@ -167,7 +169,7 @@ function tlsOptions(target: ScrapeTarget, tls: ScrapeTls | null): AgentOptions &
   };
 }
 
-function pemOptions(tls: ScrapeTls): AgentOptions {
+function pemOptions(tls: ScrapeTls): JudgedOptions {
   return {
     ...(tls.caPem === null ? {} : { ca: tls.caPem }),
     ...(tls.certPem === null ? {} : { cert: tls.certPem }),

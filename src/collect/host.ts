@@ -1,0 +1,45 @@
+/**
+ * The only way in which collectors reach a host, so that they work unchanged through ssh or a port-forward.
+ * Files that the user names, such as backups and `--log`, are always local.
+ */
+import { execFile } from 'node:child_process';
+import { createReadStream, type Stats } from 'node:fs';
+import { readdir, readFile, readlink, stat, statfs } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
+import { promisify } from 'node:util';
+import { type Dial, dialDirectly } from '../client/dial.ts';
+
+export interface Host {
+  readonly dial: Dial;
+  /** Runs a program without a shell, and returns its stdout. Rejects with a RunError. */
+  run(words: readonly string[], timeoutMs: number): Promise<Buffer>;
+  /** '' if this user cannot read the file. */
+  readonly read: (path: string) => Promise<string>;
+  /** The reads that are not text. Each fails with the system's error code. */
+  readonly files: {
+    list(path: string): Promise<readonly string[]>;
+    link(path: string): Promise<string>;
+    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid'>>;
+    freeBytes(path: string): Promise<number>;
+    stream(path: string, range: { readonly start: number; readonly end: number }): Readable;
+  };
+}
+
+/** `code` is the exit code, or ENOENT if the program is not installed. `killed`: by the time limit. */
+export type RunError = Error & { readonly code?: number | string; readonly killed?: boolean; readonly stderr?: Buffer };
+
+const outputBytesMax = 256 * 2 ** 20;
+
+export const localHost: Host = {
+  dial: dialDirectly,
+  run: async ([program, ...args], timeout) =>
+    (await promisify(execFile)(program!, args, { encoding: 'buffer', maxBuffer: outputBytesMax, timeout })).stdout,
+  read: (path) => readFile(path, 'utf8').catch(() => ''),
+  files: {
+    list: readdir,
+    link: readlink,
+    stat,
+    freeBytes: (path) => statfs(path).then(({ bavail, bsize }) => bavail * bsize),
+    stream: createReadStream,
+  },
+};

@@ -1,0 +1,75 @@
+/** A check reaches a real cluster only through its Host. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { type AddressInfo, Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { defaultTls } from '../../../src/client/tls.ts';
+import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
+import { type Host, localHost } from '../../../src/collect/host.ts';
+import { TestCa } from '../../tools/certificates.ts';
+import { startEtcdCluster } from '../../tools/etcd.ts';
+
+it.each(['plain text', 'TLS'])('opens no connection of its own, in %s', async (kind) => {
+  const folder = await mkdtemp(join(tmpdir(), 'qb-host-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const ca = await TestCa.create();
+  const { certPem, keyPem } = await ca.issue();
+  const files = { certFile: join(folder, 'server.crt'), keyFile: join(folder, 'server.key') };
+  await Promise.all([writeFile(files.certFile, certPem), writeFile(files.keyFile, keyPem)]);
+  const tls = kind === 'TLS' ? { ...defaultTls, caPem: ca.certPem } : null;
+  const etcds = await startEtcdCluster(3, kind === 'TLS' ? { tls: files } : {});
+  const prometheus = createServer(({ url = '' }, response) =>
+    url.startsWith('/moved')
+      ? response.end('{"data":{"result":[]}}')
+      : response.writeHead(302, { location: `/moved${url}` }).end(),
+  );
+  onTestFinished(async () => {
+    prometheus.close();
+    await Promise.all(etcds.map((etcd) => etcd.kill().then(() => etcd.stop())));
+  });
+  await new Promise<void>((resolve) => prometheus.listen(0, '127.0.0.1', resolve));
+  const prometheusPort = (prometheus.address() as AddressInfo).port;
+
+  const dialed: number[] = [];
+  const host: Host = {
+    ...localHost,
+    dial: (address, signal) => {
+      dialed.push(address.port);
+      return localHost.dial(address, signal);
+    },
+  };
+  // net, tls, http and fetch all connect through this method.
+  const connect = vi.spyOn(Socket.prototype, 'connect');
+  onTestFinished(() => connect.mockRestore());
+  const gather = () =>
+    gatherCluster({
+      host,
+      tls,
+      endpoints: [parseEndpoint(etcds[0]!.url)],
+      user: null,
+      ownCertificates: [],
+      command: [],
+      hashAll: true,
+      backup: null,
+      contents: { timeMs: 5_000, onPage: () => {} },
+      prometheus: `http://127.0.0.1:${prometheusPort}`,
+    });
+
+  const { members, history } = await gather();
+  for (const { status, metrics, hash, clockAheadMs, scrapes, certificates } of members) {
+    expect([status, metrics, hash, clockAheadMs].map(({ missing }) => missing)).toEqual([null, null, null, null]);
+    expect(scrapes!.length).toBeGreaterThanOrEqual(2);
+    expect(certificates.length > 0).toBe(kind === 'TLS');
+  }
+  expect(history?.faults).toEqual({ prometheus: 'unscraped' });
+  const ports = etcds.flatMap(({ url, peerUrl }) => [url, peerUrl].map((each) => parseEndpoint(each).port));
+  expect(new Set(dialed)).toEqual(new Set([...ports, prometheusPort]));
+
+  // A stalled member gets further probes.
+  process.kill(etcds[2]!.pid, 'SIGSTOP');
+  expect((await gather()).members[2]!.takesConnections).toBe(true);
+  expect(connect).toHaveBeenCalledTimes(dialed.length);
+});
