@@ -1,25 +1,32 @@
-/** Removes secrets, keys and client addresses from evidence before it is reported or shared. */
+/**
+ * Reduces evidence before it is reported or shared. `withoutSecrets` applies to every report, `withoutHotKeys` to HTML and JUnit
+ * files, and `forOthers` is the allow-list of a bundle.
+ */
 import type { ClientsEvidence } from '../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { found } from '../collect/seen.ts';
 import { etcdFlags } from '../flags/flag-table.ts';
-import type { Setting } from './config/settings.ts';
-import { backupIn, type Evidence } from './evidence.ts';
-import { withoutKeys } from './log/shared-story.ts';
+import { text as texts } from '../troubles/text/bundle.gen.ts';
+import type { SnapshotEvidence } from './backup-verdict.ts';
+import type { ConfigEvidence } from './config/config-verdict.ts';
+import type { Setting, Settings } from './config/settings.ts';
+import type { Evidence } from './evidence.ts';
+import { hidden, numbering, withKnownWords, withoutKeys } from './log/shared-story.ts';
 
-const hidden = 'xxxxx'; // as Go shows a password in a URL
 const secretName = /password|passwd|secret|token|credential|discovery/i;
 
-/**
- * Removes passwords from URLs, commands and settings. It is called before the evidence is judged, so that reports do
- * not have them either.
- */
+/** Removes passwords from URLs, commands and settings. It runs before the diagnosis, so that no report has them. */
 export function withoutSecrets(of: Evidence): Evidence {
-  if (of.kind === 'log') return of; // etcd writes none into its log
+  if (of.kind === 'log') return of; // etcd logs no passwords
+  // Scrapes are large, and only a bundle shows them: they bypass the round trip.
+  const scrapes: unknown[] = [];
+  const json = JSON.stringify(of, (key, value: unknown) => (key === 'scrapes' ? scrapes.push(value) - 1 : value));
   const secrets: unknown[] = [];
-  return JSON.parse(JSON.stringify(of), (_, value: unknown) => {
+  return JSON.parse(json, (key, value: unknown) => {
+    if (key === 'scrapes') return scrapes[value as number];
     if (typeof value === 'string') return cleaned(value);
     if (!isSetting(value) || isShown(value.name)) return value;
-    // Different ones stay different, because members of a cluster are compared.
+    // Different values stay different, because the members of a cluster are compared.
     if (!secrets.includes(value.text)) secrets.push(value.text);
     const text = hidden + 'x'.repeat(secrets.indexOf(value.text));
     return { ...value, text, value: ofSameType(value.value, text) };
@@ -47,32 +54,43 @@ function isShown(name: string): boolean {
   return flag !== undefined && (!secretName.test(name) || flag.kind !== 'string' || name === 'auth-token');
 }
 
-/**
- * For a bundle that is passed on: without keys, and with numbers for their prefixes and for the addresses of clients. Kinds of
- * Kubernetes stay.
- */
-export function forOthers(of: Evidence): Evidence {
-  if (of.kind === 'log') return { ...of, story: withoutKeys(of.story) };
-  if (of.kind !== 'cluster' && of.kind !== 'backup') return withoutHotKeys(of);
-  const contents = of.evidence.contents?.value ?? null;
-  const traffic = ('traffic' in of.evidence ? of.evidence.traffic?.value : null) ?? null;
-  const keySets = ('keySets' in of.evidence ? of.evidence.keySets?.value : null) ?? null;
-  const clients = ('clients' in of.evidence ? of.evidence.clients?.value : null) ?? null;
-  const rows = [
-    ...(contents?.prefixes ?? []),
-    ...(traffic?.prefixes ?? []),
-    ...(traffic?.keys ?? []),
-    ...(keySets?.sides ?? []).flatMap(({ prefixes }) => prefixes),
-  ];
-  const all = [...new Set(rows.map(({ prefix }) => prefix))];
-  const names = new Map(
-    rows.map(({ prefix, isKind }) => [prefix, isKind || prefix === '' ? prefix : `prefix ${all.indexOf(prefix) + 1}`]),
-  );
-  const named = <Row extends { readonly prefix: string }>(row: Row): Row => {
-    return { ...row, prefix: names.get(row.prefix) ?? '' };
-  };
-  const backup = backupIn(of);
-  const shared = {
+/** What a bundle may hold of evidence that has passed `withoutSecrets`. `showsKeys` applies to logs without a cluster. */
+export function forOthers(given: Evidence, showsKeys = false): Evidence {
+  const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files');
+  const { story, config } = { story: undefined, config: undefined, ...given };
+  const of = {
+    ...given,
+    ...(story && { story: withKnownWords(keepsKeys ? story : withoutKeys(story)) }),
+    ...(config && { config: sharedConfig(config) }),
+  } as Evidence;
+  switch (of.kind) {
+    case 'cluster':
+      return { ...of, evidence: withKnownLabels(withoutTrafficKeys(withoutPrefixes(of.evidence))) };
+    case 'backup':
+      return { ...of, evidence: withoutPrefixes(of.evidence) };
+    case 'files':
+      return { ...of, ...(of.backup && { backup: withoutPrefixes(of.backup) }) };
+    case 'config':
+      return { ...of, evidence: sharedConfig(of.evidence) };
+    case 'log':
+    case 'silence':
+    case 'machine':
+    case 'directories':
+      return of;
+  }
+}
+
+/** Numbers the key prefixes, except the kinds of Kubernetes, and the addresses of clients. */
+function withoutPrefixes<T extends ClusterEvidence | SnapshotEvidence>(evidence: T): T {
+  const seen: Partial<ClusterEvidence> = evidence;
+  const [contents, traffic, keySets] = [seen.contents?.value, seen.traffic?.value, seen.keySets?.value];
+  const [backup, clients] = [seen.backup?.value, seen.clients?.value];
+  const numbered = numbering('prefix');
+  const kinds = new Set(contents?.prefixes.flatMap(({ prefix, isKind }) => (isKind ? prefix : [])));
+  const named = <Row extends { readonly prefix: string; readonly isKind?: boolean }>(row: Row): Row =>
+    row.isKind === true || kinds.has(row.prefix) || row.prefix === '' ? row : { ...row, prefix: numbered(row.prefix) };
+  return {
+    ...evidence,
     ...(backup?.tried &&
       'words' in backup.tried && { backup: found({ ...backup, tried: { ...backup.tried, words: null } }) }),
     ...(contents && {
@@ -93,26 +111,105 @@ export function forOthers(of: Evidence): Evidence {
     }),
     ...(clients && { clients: found(withoutAddresses(clients)) }),
   };
-  return withoutHotKeys({ ...of, evidence: { ...of.evidence, ...shared } } as Evidence);
 }
 
 function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
-  const all = [...new Set(seen.clients.map(({ address }) => address))];
-  const clients = seen.clients.map((each) => ({ ...each, address: `client ${all.indexOf(each.address) + 1}` }));
-  return { ...seen, clients };
+  const numbered = numbering('client');
+  return { ...seen, clients: seen.clients.map((each) => ({ ...each, address: numbered(each.address) })) };
 }
 
-/** For a page that is shown around: with prefixes, and without single keys. */
+/** For an HTML page or a JUnit file: with prefixes, and without single keys. */
 export function withoutHotKeys(given: Evidence): Evidence {
-  const story =
-    given.kind === 'cluster' || given.kind === 'silence' || given.kind === 'files' ? given.story : undefined;
+  const story = given.kind !== 'log' && 'story' in given ? given.story : undefined;
   const of = story === undefined ? given : { ...given, story: withoutKeys(story) };
-  const traffic = of.kind === 'cluster' ? (of.evidence.traffic?.value ?? null) : null;
-  if (of.kind !== 'cluster' || traffic === null) return of;
+  return of.kind === 'cluster' && of.evidence.traffic?.value
+    ? { ...of, evidence: withoutTrafficKeys(of.evidence) }
+    : of;
+}
+
+function withoutTrafficKeys(evidence: ClusterEvidence): ClusterEvidence {
+  const traffic = evidence.traffic?.value;
+  if (!traffic) return evidence;
   const keys = traffic.keys.map((each) => {
     return { ...each, key: each.prefix === '' ? 'a key without a prefix' : each.prefix.replace(/\/?$/, '/…') };
   });
-  return { ...of, evidence: { ...of.evidence, traffic: found({ ...traffic, keys }) } };
+  return { ...evidence, traffic: found({ ...traffic, keys }) };
+}
+
+/**
+ * The labels whose values come from etcd's own code, each with the form of its values. Other labels may have a user's text:
+ * `client_api_version` is sent by clients, and a process that embeds etcd, such as k3s, adds metrics with URLs and object names.
+ */
+const knownLabels: readonly (readonly [metric: RegExp, label: RegExp, value: RegExp])[] = [
+  [
+    /^/,
+    /^(le|quantile|code|\w*version)$/,
+    /^(\+Inf|unknown|not_decided|(go|v)?\d[\d.e+-]{0,24}(-(alpha|beta|rc)\.\d+)?)$/,
+  ],
+  [/^etcd_/, /^(To|From|Local|Remote|server_id)$/, /^[0-9a-f]{1,16}$/],
+  [/^grpc_/, /^grpc_(code|method|service|type)$/, /^[\w.]+$/],
+  [
+    /^(etcd_(server|network|debugging|disk|mvcc|http)|os)_/,
+    /^([Tt]ype|op|success|name|stage|status|method|action|Reason|ConnectionType)$/,
+    /^[\w -]*$/,
+  ],
+];
+const labelPair = /(\w+)[ \t]*=[ \t]*"((?:[^"\\]|\\.)*)"/gs;
+
+/** Keeps all samples and types. Other label values become numbers, so that series stay distinct; comments are dropped. */
+function withKnownLabels(evidence: ClusterEvidence): ClusterEvidence {
+  const numbered = numbering('label');
+  const sharedLine = (line: string): string =>
+    line.replace(labelPair, (pair, name: string, text: string) =>
+      knownLabels.some(([metric, label, value]) => metric.test(line) && label.test(name) && value.test(text))
+        ? pair
+        : `${name}="${numbered(text)}"`,
+    );
+  const shared = (text: string): string =>
+    text
+      .replace(/^[ \t]*#(?! TYPE \w+ \w+(?:\n|$(?![^])))[^\n]*\n?/gm, '')
+      .split('\n')
+      .map(sharedLine)
+      .join('\n');
+  const members = evidence.members.map(({ scrapes, ...member }) => ({
+    ...member,
+    ...(scrapes && { scrapes: scrapes.map(({ atMs, text }) => ({ atMs, text: shared(text) })) }),
+  }));
+  return { ...evidence, members };
+}
+
+function sharedConfig(config: ConfigEvidence): ConfigEvidence {
+  return { ...config, configurations: config.configurations.map(sharedSettings) };
+}
+
+/** Whatever the parser did not understand is raw text, of which only the names of flags and variables remain. */
+function sharedSettings(settings: Settings): Settings {
+  const { badWords, dropped, brokenFile, added } = settings;
+  const nameIn = (text: string): string | undefined => /\bETCD_[A-Z_]+|(?<![\w-])--[a-z-]+/.exec(text)?.[0];
+  return {
+    ...settings,
+    settings: settings.settings.map(sharedSetting),
+    passedOver: settings.passedOver.map(sharedSetting),
+    badWords: badWords.map((each) => ({ ...each, text: withoutValues(each.text) })),
+    dropped: dropped.map((each) => ({ ...each, text: texts.droppedLine({ name: nameIn(each.text) }) })),
+    brokenFile: brokenFile && { ...brokenFile, text: texts.invalidYaml },
+    ...(added && { added: Object.fromEntries(Object.entries(added).filter(([name]) => isShown(name))) }),
+  };
+}
+
+/** A quoting mistake puts a value into a flag's name, or further flags into its value. */
+function sharedSetting<S extends Setting>(setting: S): S {
+  const name = setting.name.replace(/(?<=[\s:=]).+/s, hidden);
+  const text = setting.text.replace(/(?<=\s)(-|[A-Z_]+=).*/s, withoutValues);
+  return { ...setting, name, ...(text !== setting.text && { text, value: ofSameType(setting.value, text) }) };
+}
+
+function withoutValues(commandLine: string): string {
+  return commandLine.replace(/\S+/g, (word) => {
+    if (/^(true|false|\\|-+|(\/\S*\/)?etcd|ExecStart=)$/.test(word)) return word;
+    const [, name, equals] = /^([-–—]+[a-z][a-z.-]*|ETCD_[A-Z_]+)(=|$)/.exec(word) ?? [];
+    return name === undefined ? hidden : equals === '' ? name : `${name}=${hidden}`;
+  });
 }
 
 function cleaned(text: string): string {

@@ -1,6 +1,6 @@
 /**
- * Evidence in bundles of earlier releases, with what they did not look at as unknown. Each field that is added to the
- * evidence has its value for old bundles here.
+ * Brings the evidence of a bundle up to date. What an older format lacks becomes unknown, and what is derived from raw artifacts
+ * is computed again.
  */
 import type {
   CertificateEvidence,
@@ -11,14 +11,44 @@ import type {
 import type { BackupEvidence } from '../collect/backup.ts';
 import type { ContentsEvidence } from '../collect/contents.ts';
 import type { HostEvidence } from '../collect/host-facts.ts';
+import { digestOf } from '../collect/metrics-digest.ts';
 import { found, type Seen } from '../collect/seen.ts';
+import { parseExposition } from '../metrics/exposition.ts';
 import type { ConfigEvidence } from './config/config-verdict.ts';
 import type { Setting, Settings } from './config/settings.ts';
 import type { Evidence } from './evidence.ts';
 
-/** `version` is that of the bundle. Format 4 is the first with witnesses for each member. */
-export function upgradeEvidence(of: Evidence, version: number): Evidence {
-  if (version >= 4) return of.kind === 'config' ? { ...of, evidence: withStatefulSets(of.evidence) } : of;
+/** `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes. */
+export function upgradeEvidence(saved: Evidence, version: number): Evidence {
+  const of = version === 3 ? fromFormat3(saved) : saved;
+  if (of.kind === 'config' && version === 4) return { ...of, evidence: withStatefulSets(of.evidence) };
+  if (of.kind !== 'cluster') return of;
+  const { members } = of.evidence;
+  const upgraded = members.map((member) =>
+    version < 5
+      ? { ...member, status: withCode(member.status), hash: withCode(member.hash) }
+      : withDigest(member, members),
+  );
+  return { ...of, evidence: { ...of.evidence, members: upgraded } };
+}
+
+/** The stored digest is that of the version that wrote the bundle, and may lack what today's checks need. */
+function withDigest(member: MemberEvidence, members: readonly MemberEvidence[]): MemberEvidence {
+  if (member.scrapes === undefined) return member;
+  const scrapes = member.scrapes.map(({ atMs, text }) => parseExposition(text, atMs));
+  const peerIds = members.flatMap(({ id }) => (id === member.id ? [] : [id]));
+  return { ...member, metrics: found(digestOf(scrapes, peerIds)) };
+}
+
+/** Formats 3 and 4 have the reason only as text. These texts are part of those formats, and never change. */
+function withCode<T>(seen: Seen<T>): Seen<T> {
+  if (seen.missing === null) return seen;
+  if (seen.missing === 'a password goes to a local URL only if --endpoints names it')
+    return { ...seen, code: 'password-withheld' };
+  return seen.missing.includes('permission denied') ? { ...seen, code: 'permission-denied' } : seen;
+}
+
+function fromFormat3(of: Evidence): Evidence {
   if (of.kind === 'cluster') {
     return { ...of, evidence: upgradeCluster(of.evidence), host: of.host === null ? null : upgradeHost(of.host) };
   }

@@ -11,37 +11,21 @@ import { type Evidence, judgeEvidence } from '../checks/evidence.ts';
 import { upgradeEvidence } from '../checks/upgrade-evidence.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
+import { text } from '../troubles/text/bundle.gen.ts';
 import { toolName, toolVersion } from './flags.ts';
 
 /** Increase it when fields of the evidence change, and add a step to upgrade-evidence.ts. */
-const formatVersion = 4;
+const formatVersion = 5;
 const oldestVersion = 3;
 
-/** A bundle usually has some hundred kilobytes, or a tenth of that when compressed. One of months of logs has more. */
+/** The bundle of three members has about a megabyte, or a tenth of that when compressed. Months of logs take more. */
 export const bundleBytesMax = 32 * 1024 * 1024;
 const unpackedBytesMax = 256 * 1024 * 1024;
 
-const readme = (saw: string): string => `${saw}
-
-report.txt, report.html   what it said
-evidence.json             what it saw
-
-"bench check" with the name of this archive gives the report again.
-`;
-
-const ofChecks =
-  readme(`What "bench check" of quorumbench saw, for a bug report: names, addresses, settings and figures, events of logs, and of the machine
-when etcd runs on it.
-
-Not in here: keys, values, certificates and their keys. Passwords in addresses, tokens, and settings that etcd does not know are
-replaced by xxxxx.`);
-const ofLogs =
-  readme(`What "bench check --log" of quorumbench read in logs of etcd, for a bug report: events with their times, names of members, and
-errors.`);
-
+/** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {
   const files = {
-    'README.txt': of.kind === 'log' ? ofLogs : ofChecks,
+    'README.txt': text.readme,
     'report.txt': renderAnswer(answer, { width: 120, all: true }),
     'report.html': renderAnswerPage(answer, `${toolName} ${toolVersion()}`),
     'evidence.json': `${JSON.stringify({ benchCheck: formatVersion, ...of }, null, 1)}\n`,
@@ -52,14 +36,14 @@ export function writeBundle(of: Evidence, answer: Answer): Buffer {
 
 /** Throws a Failure BUNDLE for a file of another kind. */
 export function readBundle(bytes: Buffer, name: string): Evidence {
-  const text = evidenceIn(bytes, name);
-  if (text === undefined)
+  const json = evidenceIn(bytes, name);
+  if (json === undefined)
     throw failure(
       `${name} is no bundle of bench check`,
       'give a file that --bundle has written, or --config FILE for settings',
     );
   try {
-    const { benchCheck, ...saved } = JSON.parse(text) as Evidence & { readonly benchCheck: number };
+    const { benchCheck, ...saved } = JSON.parse(json) as Evidence & { readonly benchCheck: number };
     if (!(benchCheck >= oldestVersion && benchCheck <= formatVersion)) {
       throw failure(`${name} was written by another release of bench`, 'use the release that wrote it');
     }
@@ -67,7 +51,7 @@ export function readBundle(bytes: Buffer, name: string): Evidence {
     judgeEvidence(of); // throws if a field is missing
     return of;
   } catch (thrown) {
-    throw thrown instanceof Failure ? thrown : damaged(name);
+    throw thrown instanceof Failure && thrown.code === 'BUNDLE' ? thrown : damaged(name);
   }
 }
 

@@ -3,6 +3,7 @@ import { Failure } from '../base/failure.ts';
 import { checkFolderOf } from '../bench/result/run-directory.ts';
 import type { Answer } from '../checks/answer.ts';
 import { documentOf, type Evidence, judgeEvidence } from '../checks/evidence.ts';
+import { withoutKeys } from '../checks/log/shared-story.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/redaction.ts';
 import { type Profile, profileNamed } from '../checks/profiles.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
@@ -102,9 +103,11 @@ function print(of: Evidence, answer: Answer, flags: TypedFlags): void {
 async function saveReports(of: Evidence, answer: Answer, profile: Profile, flags: TypedFlags): Promise<void> {
   const [bundle, page, xml] = [flags.text('bundle'), flags.text('html'), flags.text('junit')];
   const judged = (less: Evidence): Answer => (less === of ? answer : judgeEvidence(less, profile));
-  const shared = (): Evidence => (of.kind === 'log' && flags.has('show-keys') ? of : forOthers(of));
+  const showsKeys = flags.has('show-keys');
+  const shared = (): Evidence => forOthers(of, showsKeys);
   // Who looks at a cluster wants its prefixes in the page. Logs are shown around.
-  const shown = (): Evidence => (of.kind === 'log' ? shared() : withoutHotKeys(of));
+  const shown = (): Evidence =>
+    of.kind !== 'log' ? withoutHotKeys(of) : showsKeys ? of : { ...of, story: withoutKeys(of.story) };
   if (bundle !== null) await saveFile(bundle, writeBundle(shared(), judged(shared())));
   if (page !== null) await saveFile(page, renderAnswerPage(judged(shown()), `${toolName} ${toolVersion()}`));
   if (xml !== null) await saveFile(xml, checkJunit(judged(withoutHotKeys(of))));

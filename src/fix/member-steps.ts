@@ -3,7 +3,6 @@ import { Cluster, Maintenance } from '../api/methods.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { messageOf } from '../base/failure.ts';
 import type { MemberEvidence } from '../collect/cluster-evidence.ts';
-import { withheld } from '../collect/server-calls.ts';
 import { memberState, quorumStateOf } from '../checks/state/member-state.ts';
 import { quotaShareOf, quotaShareWarn } from '../checks/state/quota.ts';
 import type { HandStep, RepairStep } from '../checks/repairs/repair.ts';
@@ -85,7 +84,7 @@ export async function awaitHand({ until }: HandStep, { cluster, tell, stop }: St
     }
     const isHeard = until.is === 'caught-up' && member !== undefined && memberState(member, now) === 'unreached';
     unreachedLooks = isHeard ? unreachedLooks + 1 : 0;
-    if (isHeard && (unreachedLooks >= unreachedLooksMax || member.status.missing === withheld))
+    if (isHeard && (unreachedLooks >= unreachedLooksMax || member.status.code === 'password-withheld'))
       return text.manual.unreachable({ name, reason: member.status.missing });
     await sleep(pauseMs, stop);
   }

@@ -3,7 +3,6 @@
  * what is still to do, so a procedure that was interrupted can be started again.
  */
 import { ExitCode, Failure } from '../base/failure.ts';
-import { withheld } from '../collect/server-calls.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
@@ -67,9 +66,9 @@ export function onlyRoot(error: string): Failure {
 
 /** Throws a Failure if this user lacks access that the steps need. Otherwise the repair would fail halfway. */
 export function demandAccess({ members }: ClusterEvidence): void {
-  if (members.some(({ hash }) => hash.missing?.includes('permission denied') === true))
-    throw onlyRoot('permission denied');
-  if (members.every(({ status }) => status.missing !== withheld)) return;
+  if (members.some(({ hash }) => hash.code === 'permission-denied')) throw onlyRoot('permission denied');
+  const withheld = members.find(({ status }) => status.code === 'password-withheld')?.status.missing;
+  if (!withheld) return;
   const urls = members.flatMap(({ endpoint }) => endpoint ?? []);
   throw refused(withheld, text.withheldRemedy({ urls: urls.join(',') }));
 }

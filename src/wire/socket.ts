@@ -226,6 +226,8 @@ export class DialError extends Error {
 
 export interface DialOptions {
   readonly target: { readonly host: string; readonly port: number } | { readonly path: string };
+  /** Already connected to `target`, perhaps through a tunnel. */
+  readonly socket?: Socket | undefined;
   /** Must offer h2 in ALPN. Null for plain text. */
   readonly tls: JudgedOptions | null;
   /** The limit for TCP, TLS and the peer's first SETTINGS frame together. */
@@ -273,7 +275,7 @@ class Dialing implements PumpObserver {
     this.#reject = reject;
     this.#timer = setTimeout(() => this.#fail('WIRE_TIMEOUT', this.#stage), options.timeoutMs);
     this.#connection = options.makeConnection(nowMs(), () => this.#pump.markDirty());
-    const socket = this.#socket();
+    const socket = options.socket === undefined ? this.#socket() : this.#adopt(options.socket, options);
     this.#pump = new SocketPump(socket, this.#connection, this);
     options.signal.addEventListener('abort', this.#onAbort);
   }
@@ -316,11 +318,22 @@ class Dialing implements PumpObserver {
       keepAliveInitialDelay: tcpKeepAliveMs,
     };
     if (tls === null) return connectTcp({ ...common, ...target }, () => this.#startHttp2());
-    const secured: TLSSocket = connectTls({ ...common, ...target, ...tls }, () => {
+    return this.#secure({ ...common, ...target, ...tls }).once('connect', () => (this.#stage = 'in the TLS handshake'));
+  }
+
+  /** Node ignores `onread` for an existing socket, so this one reads into buffers of its own. */
+  #adopt(socket: Socket, { target, tls }: DialOptions): Socket {
+    if (tls === null) queueMicrotask(() => this.#startHttp2());
+    else this.#stage = 'in the TLS handshake';
+    const used = tls === null ? socket : this.#secure({ ...target, ...tls, socket });
+    return used.on('data', (chunk: Buffer) => void (this.#read(chunk) || used.pause()));
+  }
+
+  #secure(options: JudgedOptions): TLSSocket {
+    const secured: TLSSocket = connectTls(options, () => {
       if (secured.alpnProtocol === 'h2') this.#startHttp2();
       else this.#fail('WIRE_NO_H2', String(secured.alpnProtocol));
     });
-    secured.once('connect', () => (this.#stage = 'in the TLS handshake'));
     return secured;
   }
 

@@ -6,6 +6,10 @@ import { forOthers, withoutSecrets } from '../../src/checks/redaction.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
 import { configurationsIn } from '../../src/cli/config-files.ts';
 import { readFileSync } from 'node:fs';
+import { checkDocument } from '../../src/checks/check-verdict.ts';
+import type { MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import { unseen } from '../../src/collect/seen.ts';
+import { parseExposition } from '../../src/metrics/exposition.ts';
 import { clusterCases, healthy } from '../checks/cluster-cases.ts';
 import { machineCases } from '../checks/machine-cases.ts';
 
@@ -16,6 +20,14 @@ async function configOf(text: string): Promise<Evidence> {
 
 function packed(of: Evidence): Buffer {
   return writeBundle(of, judgeEvidence(of));
+}
+
+function evidence(json: string): Buffer {
+  return gzipSync(writeTar(new Map([['bench-check/evidence.json', json]]), new Date(0)));
+}
+
+function membersOf(of: Evidence): readonly MemberEvidence[] {
+  return of.kind === 'cluster' ? of.evidence.members : [];
 }
 
 /** Written by the first release, which had format 3. */
@@ -34,6 +46,53 @@ describe('a bundle that was saved earlier', () => {
     const of = readBundle(bytes, name);
     expect(judgeEvidence(of).verdict).toBe(word);
     expect(readBundle(packed(of), name)).toEqual(of);
+  });
+});
+
+/** Recorded from three members of etcd 3.6. In slow-applies, --warning-apply-duration=1us made every put count as slow. */
+describe('a bundle of format 5', () => {
+  const golden = (name: string): Buffer => readFileSync(new URL(`../golden/bundles-5/${name}.tgz`, import.meta.url));
+
+  it('is diagnosed as healthy', () => {
+    const of = readBundle(golden('cluster'), 'x');
+    const { exitCode, causes, findings } = checkDocument(judgeEvidence(of));
+    expect({ exitCode, causes }).toEqual({ exitCode: 0, causes: [] });
+    const passed = findings.filter(({ status }) => status === 'pass').map(({ id }) => id);
+    expect(passed).toEqual(expect.arrayContaining(['members', 'alarms', 'wal-fsync-latency', 'cpu']));
+    expect(membersOf(of).map(({ name }) => name)).toEqual(['infra0', 'infra1', 'infra2']);
+    expect(readBundle(packed(forOthers(of)), 'x')).toMatchObject({ kind: 'cluster' });
+  });
+
+  it('has its digest computed from the scrapes', () => {
+    const saved = JSON.parse(readTar(gunzipSync(golden('cluster'))).get('evidence.json')!) as Evidence;
+    const stored = membersOf(saved).map(({ metrics }) => metrics);
+    for (const member of membersOf(saved)) Object.assign(member, { metrics: unseen('removed') });
+    expect(membersOf(readBundle(evidence(JSON.stringify(saved)), 'x')).map(({ metrics }) => metrics)).toMatchObject(
+      stored,
+    );
+  });
+
+  it('has metrics that are not in the digest', () => {
+    for (const { scrapes = [] } of membersOf(readBundle(golden('slow-applies'), 'x'))) {
+      const counts = scrapes.map(({ text }) => parseExposition(text).value('etcd_server_slow_apply_total')!);
+      expect(counts.at(-1)! - counts[0]!).toBeGreaterThanOrEqual(10);
+    }
+  });
+
+  it('is rejected if a scrape is corrupt', () => {
+    const members = healthy.members.map((member) => ({ ...member, scrapes: [{ atMs: 0, text: 'no sample' }] }));
+    const json = JSON.stringify({ benchCheck: 5, kind: 'cluster', evidence: { ...healthy, members }, host: null });
+    expect(() => readBundle(evidence(json), 'x')).toThrow('x is damaged');
+  });
+});
+
+it('gives reason codes to the missing evidence of format 4', () => {
+  const status = unseen('a password goes to a local URL only if --endpoints names it');
+  const members = healthy.members.map((member) => ({ ...member, status, hash: unseen('auth: permission denied') }));
+  const json = JSON.stringify({ benchCheck: 4, kind: 'cluster', evidence: { ...healthy, members }, host: null });
+  expect(membersOf(readBundle(evidence(json), 'x'))[0]).toMatchObject({
+    status: { code: 'password-withheld' },
+    hash: { code: 'permission-denied' },
   });
 });
 
@@ -93,8 +152,6 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
     expect(files.get('report.txt')).toContain(kind);
   });
 
-  const evidence = (text: string): Buffer =>
-    gzipSync(writeTar(new Map([['bench-check/evidence.json', text]]), new Date(0)));
   it.each([
     { what: 'nothing', bytes: Buffer.alloc(0), words: 'x is no bundle of bench check' },
     { what: 'a text', bytes: Buffer.from('{}'), words: 'x is no bundle of bench check' },

@@ -1,6 +1,5 @@
 /** Checks of each member: whether it runs, and whether the others can connect to it. */
 import { comment, shellLine, withFlag } from '../../base/shell-line.ts';
-import { withheld } from '../../collect/server-calls.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { found, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -131,7 +130,7 @@ function troubledGroups(evidence: ClusterEvidence): readonly Group[] {
  * only this host, and a URL that several members share leads to one of them.
  */
 function isMissed({ id, clientUrls, takesConnections, status }: MemberEvidence, evidence: ClusterEvidence): boolean {
-  if (status.missing === withheld) return false;
+  if (status.code === 'password-withheld') return false;
   const isShared = evidence.members.some(
     (other) => other.id !== id && other.clientUrls.some((url) => clientUrls.includes(url)),
   );

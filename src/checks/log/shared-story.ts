@@ -1,44 +1,100 @@
-/** Logs for other eyes: keys and addresses become numbers, equal ones the same. */
+/** Reduces parsed logs before they are shared. Keys and addresses become numbers; equal ones get the same number. */
+import { etcdFlags } from '../../flags/flag-table.ts';
+import type { Facts } from '../../logs/messages.ts';
+import type { LogEntry } from '../../logs/process-log.ts';
 import type { LogStory } from '../../logs/story.ts';
+import { harmless, troubles } from '../../troubles/table.gen.ts';
+
+export const hidden = 'xxxxx'; // as Go shows a password in a URL
 
 /** IPv4 and IPv6, and host names in URLs and after `dial tcp`. */
 const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b|\[[0-9a-f:]*:[0-9a-f:]*\]|(?<=:\/\/)[^/\s":[\]]+|(?<=lookup )[\w.-]+/gi;
 
 export function withoutKeys(story: LogStory): LogStory {
-  const [keys, addresses] = [new Numbers('prefix'), new Numbers('address')];
+  const [prefixNumber, addressNumber] = [numbering('prefix'), numbering('address')];
+  const { otherTold } = story;
+  const numbered = (text: string): string => text.replace(address, addressNumber);
+  const shared = mapFacts(story, ({ kind, facts: { name, why } }) => ({
+    ...(kind === 'slow-request' && name !== undefined && { name: prefixNumber(name) }),
+    ...(kind === 'refused-connection' && name !== undefined && { name: addressNumber(callerAt(name)) }),
+    ...(kind === 'peer-silent' && name !== undefined && { name: numbered(name) }),
+    ...(why !== undefined && { why: numbered(why) }),
+  }));
+  return { ...shared, ...(otherTold && { otherTold: { ...otherTold, line: numbered(otherTold.line) } }) };
+}
+
+/** In these kinds, `name` is a member's name, a problem id, or a prefix or address that `withoutKeys` numbers. */
+const namedKinds: ReadonlySet<LogEntry['kind']> = new Set([
+  ...(['named', 'started', 'published', 'trouble', 'sign', 'slow-request', 'refused-connection'] as const),
+]);
+
+/**
+ * An error, a panic or an unknown message can quote anything, so only allow-listed words of free text remain. The patterns of the
+ * catalogue consist of such words and still match.
+ */
+export function withKnownWords(story: LogStory): LogStory {
+  const { otherTold, members } = story;
+  const mask = masker(members.map(({ name }) => name));
+  const shared = mapFacts(story, ({ kind, facts }) => {
+    const texts = Object.entries(facts).flatMap(([field, value]) =>
+      typeof value !== 'string' || (field === 'name' && namedKinds.has(kind)) ? [] : [[field, mask(value)] as const],
+    );
+    return Object.fromEntries(texts);
+  });
+  if (otherTold === undefined) return shared;
+  return { ...shared, otherTold: { ...otherTold, what: mask(otherTold.what), line: mask(otherTold.line) } };
+}
+
+function mapFacts(story: LogStory, change: (entry: LogEntry) => Facts): LogStory {
   const members = story.members.map((member) => ({
     ...member,
-    entries: member.entries.map((entry) => {
-      const { name, why } = entry.facts;
-      const isRequest = entry.kind === 'slow-request';
-      const isCaller = entry.kind === 'refused-connection';
-      const facts = {
-        ...entry.facts,
-        ...(isRequest && name !== undefined && { name: keys.of(name) }),
-        ...(isCaller && name !== undefined && { name: addresses.of(callerAt(name)) }),
-        ...(!isRequest && why !== undefined && { why: why.replace(address, (found) => addresses.of(found)) }),
-      };
-      return { ...entry, facts };
-    }),
+    entries: member.entries.map((entry) => ({ ...entry, facts: { ...entry.facts, ...change(entry) } })),
   }));
   return { ...story, members };
 }
 
-/** Without its port, which is another one each time. */
+/** Words of Go's and the kernel's errors that checks search for, or that the catalogue may lack. */
+const errorWords = `addr address arpa authority awaiting broken canceled cancelled certificate cleaning connection deadline decrypting dial dnsnames eof
+exceeded headers host input interrupt lib localhost lookup mac match misbehaving msgapp nil nospace output pipe reading refused remote reset route
+signature specifies structure tcp terminated timeout tls trailer truncated udp unexpected unreachable var walpb x509`;
+
+const word = /[\p{L}\p{N}]+/gu;
+/** Member ids, numbers, durations and sizes. Longer hex strings may be tokens. */
+const figure = /^(?:v?\d{1,20}|(?:0x)?[0-9a-f]{5,16}|(?:\d+(?:[nµum]?s|[mh]|[kmg]i?b))+)$/i;
+/** Data of users, which may consist of known words: a request's fields, and credentials. */
+const userData =
+  /(?<=\b(?:key|range_end|value|password|secret|token|user(?:name| name)?)\\?"?[:=] ?)(?:\\?"(?:[^"\\]|\\[^"]|\\"(?![\s,}>]|$))*\\?"?|[^\s"]+)|(?<=\/\/)[^/\s]*(?=@)/gi;
+const hostOrUnknownFlag = new RegExp(`(${address.source}|(?<=not defined: )-[\\w-]+)`, 'i');
+
+let vocabulary: ReadonlySet<string> | undefined;
+
+function wordsIn(value: unknown): readonly string[] {
+  return JSON.stringify(value).replaceAll('\\n', ' ').toLowerCase().match(word) ?? [];
+}
+
+function masker(memberNames: readonly string[]): (text: string) => string {
+  const known = (vocabulary ??= new Set(wordsIn([troubles, harmless, [...etcdFlags.keys()], errorWords])));
+  const names = new Set(wordsIn(memberNames));
+  const maskWord = (each: string): string =>
+    figure.test(each) || known.has(each.toLowerCase()) || names.has(each.toLowerCase()) ? each : hidden;
+  return (text) =>
+    text
+      .replace(userData, hidden)
+      .split(hostOrUnknownFlag)
+      .map((part, i) => (i % 2 === 1 ? part : part.replace(word, maskWord)))
+      .join('');
+}
+
+/** Without its port, which differs for each connection. */
 export function callerAt(name: string): string {
   return name.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }
 
-class Numbers {
-  readonly #noun: string;
-  readonly #seen: string[] = [];
-
-  constructor(noun: string) {
-    this.#noun = noun;
-  }
-
-  of(text: string): string {
-    if (!this.#seen.includes(text)) this.#seen.push(text);
-    return `${this.#noun} ${this.#seen.indexOf(text) + 1}`;
-  }
+/** Returns a function that gives `noun 1`, `noun 2` and so on, and the same for the same text. */
+export function numbering(noun: string): (text: string) => string {
+  const numbers = new Map<string, number>();
+  return (text) => {
+    if (!numbers.has(text)) numbers.set(text, numbers.size + 1);
+    return `${noun} ${numbers.get(text)!}`;
+  };
 }

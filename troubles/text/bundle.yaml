@@ -1,0 +1,15 @@
+# The texts of a bundle (`bench check --bundle`), and what replaces data that a bundle omits.
+readme: |
+  The evidence that "bench check" of quorumbench collected, for a bug report.
+
+  Included: member names and addresses, metrics, the values of etcd's flags, log events, and facts about the host if etcd runs on it.
+  Not included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.
+  Anything that is not on an allow-list is replaced by xxxxx or by a number.
+  With --show-keys, log events include key prefixes and addresses.
+
+  report.txt, report.html   the report
+  evidence.json             the evidence
+
+  To diagnose the evidence again, run "bench check" with the name of this archive.
+droppedLine: '[{name}: ]etcd does not receive this line as written (the bundle omits the line)'
+invalidYaml: the file is not a valid YAML map (the bundle omits the parser's message)
