@@ -18,6 +18,10 @@ const inOrder = (name, ...folders) =>
     to: { path: `^src/${name}/(${folders.slice(i + 1).join('|')})/` },
   }));
 
+const checkFolders = `
+  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals verdicts upgrade evidence
+`.match(/\S+/g);
+
 export default {
   forbidden: [
     ...inOrder(
@@ -33,7 +37,22 @@ export default {
       'targets',
       'experiment',
     ),
-    ...inOrder('checks', 'run', 'cause', 'decision', 'machine', 'cluster', 'compare', 'config', 'log'),
+    ...inOrder('checks', ...checkFolders),
+    {
+      name: 'check-types-stand-low',
+      severity: 'error',
+      comment:
+        'The files at the top of checks are what its folders share. They may name types of those, and run none of their code.',
+      from: { path: '^src/checks/[^/]+$' },
+      to: { path: '^src/checks/[^/]+/', dependencyTypesNot: ['type-only'] },
+    },
+    {
+      name: 'engine-is-generic',
+      severity: 'error',
+      comment: 'The diagnosis sees observations and the catalogue, and no evidence of any kind.',
+      from: { path: under('checks/diagnosis') },
+      to: { path: '^src/(collect|logs|config|metrics|bench|client|api|flags)/' },
+    },
     ...inOrder('config', 'text', 'start', 'formats'),
     {
       name: 'readers-return-data',
@@ -134,7 +153,7 @@ export default {
     only(
       'fix-changes',
       under('fix'),
-      ['base', 'api', 'bolt', 'wal', 'metrics', 'client', 'collect', 'bench', 'checks'].map(under),
+      ['base', 'api', 'bolt', 'wal', 'troubles/text', 'metrics', 'client', 'collect', 'bench', 'checks'].map(under),
       'It changes clusters by what the checks see. Only cli shows it and asks.',
     ),
     {
@@ -200,9 +219,9 @@ export default {
     {
       name: 'report-is-pure',
       severity: 'error',
-      comment: 'A report is a function of saved documents: types of bench and checks only.',
+      comment: "A report is a function of saved documents: types of bench and checks, and the catalogue's sentences.",
       from: { path: under('report') },
-      to: { path: '^src/', pathNot: [under('report'), under('base')], dependencyTypesNot: ['type-only'] },
+      to: { path: '^src/', pathNot: ['report', 'base', 'troubles/text'].map(under), dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'nothing-imports-cli',

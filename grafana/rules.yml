@@ -69,9 +69,9 @@ groups:
         annotations:
           summary: '{{ $labels.job }} {{ $labels.cluster }} changed its leader {{ $value | printf "%.0f" }} times in an hour'
           description: |
-            Nothing is written during an election, for about one election timeout.
+            Each election blocks writes for about one election timeout.
             To confirm: Look at WAL fsync, CPU and round trip time of the leader before each change.
-            What to do: Find what delays heartbeats: the disk, the CPU or the network. All members need the same --heartbeat-interval and --election-timeout.
+            What to do: Run "bench check --log" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.
       - alert: EtcdSpaceLow
         expr: instance:etcd_quota_used:ratio > 0.8
         for: 10m
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: The database of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of its quota
           description: |
-            At the quota etcd raises the alarm NOSPACE and refuses every put.
+            At the quota, etcd raises the NOSPACE alarm and rejects every put.
             To confirm: Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.
             What to do: Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceFull
@@ -113,7 +113,7 @@ groups:
         annotations:
           summary: One in a hundred WAL fsyncs of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more
           description: |
-            Every write waits for an fsync on a majority. Slow ones also delay heartbeats, which starts elections.
+            Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.
             To confirm: Run "iostat -x 1" on its machine: is the disk busy with something else? A good disk stays below 10 ms.
             What to do: Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.
       - alert: EtcdCommitSlow
@@ -124,9 +124,9 @@ groups:
         annotations:
           summary: One in a hundred backend commits of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more
           description: |
-            Reads and writes of that member wait while it commits.
+            Reads and writes on that member wait during a backend commit.
             To confirm: Run "iostat -x 1" on its machine. A good disk stays below 25 ms.
-            What to do: Put the data on a faster disk that nothing else writes to.
+            What to do: Move the data directory to a faster, dedicated disk.
       - alert: EtcdMemberBehind
         expr: instance:etcd_entries_behind:count > 0
         for: 5m
@@ -146,9 +146,9 @@ groups:
         annotations:
           summary: '{{ $value }} watchers of {{ $labels.instance }} get their events late'
           description: |
-            Its cache is behind, and etcd keeps the events for it in memory. After the next compaction it has to list all keys again.
+            The client's cache is stale, and etcd buffers its events in memory. After the next compaction, the client must list all keys again.
             To confirm: Compare pending events with slow watchers: do they grow?
-            What to do: Find the client: "bench check --endpoints local --traffic" on the machine of that member names it. Restart it. If it falls behind again, give it more CPU or a faster network, or let it watch less.
+            What to do: Identify the client with "bench check --endpoints local --traffic" on that member's host, and restart it. If it falls behind again, give it more CPU or a faster network, or have it watch fewer keys.
       - alert: EtcdRoundTripSlow
         expr: instance:etcd_peer_round_trip_seconds:mean > 0.05
         for: 15m
@@ -157,9 +157,9 @@ groups:
         annotations:
           summary: A round trip from {{ $labels.instance }} to member {{ $labels.To }} takes {{ $value | humanizeDuration }}
           description: |
-            Every write waits for a round trip to a majority. With default timeouts, longer ones start elections.
+            Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.
             To confirm: Run "ping" between the two machines. If that is fast, one of the members is short of CPU.
-            What to do: Put the members closer together. If they have to be far apart, raise --heartbeat-interval above the round trip time and --election-timeout to ten times that.
+            What to do: Run "ping" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.
       - alert: EtcdRequestsFail
         expr: cluster:etcd_requests_failed:ratio > 0.05
         for: 5m

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { shellLine } from '../src/base/shell-line.ts';
 import type { RunResult } from '../src/bench/result/result.ts';
-import { judgeCluster } from '../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../src/checks/verdicts/cluster-verdict.ts';
 import { judgeLogs } from '../src/checks/log/log-verdict.ts';
 import { judgeMachine } from '../src/checks/machine/machine-verdict.ts';
 import { LogStoryReader, takeLines } from '../src/logs/story.ts';

@@ -7,14 +7,14 @@ import { Failure, systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { readTar, writeTar } from '../base/tar.ts';
 import type { Answer } from '../checks/answer.ts';
-import { type Evidence, judgeEvidence } from '../checks/evidence.ts';
-import { upgradeEvidence } from '../checks/upgrade-evidence.ts';
+import { type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
+import { upgradeEvidence } from '../checks/evidence/migrate.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { text } from '../troubles/text/bundle.gen.ts';
 import { toolName, toolVersion } from './flags.ts';
 
-/** Increase it when fields of the evidence change, and add a step to upgrade-evidence.ts. */
+/** Increase it when fields of the evidence change, and add a step to checks/evidence/migrate.ts. */
 const formatVersion = 5;
 const oldestVersion = 3;
 

@@ -11,7 +11,7 @@ import { type HostEvidence, memberHostFacts, withLocalLimits } from '../collect/
 import { etcdAt, isHere, localEtcds } from '../collect/local-etcds.ts';
 import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
 import type { ServerCalls } from '../collect/server-calls.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { Beside, SilenceEvidence } from '../checks/beside.ts';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import type { Endpoint } from '../client/endpoint.ts';

@@ -2,9 +2,9 @@
 import { Failure } from '../base/failure.ts';
 import { checkFolderOf } from '../bench/result/run-directory.ts';
 import type { Answer } from '../checks/answer.ts';
-import { documentOf, type Evidence, judgeEvidence } from '../checks/evidence.ts';
-import { withoutKeys } from '../checks/log/shared-story.ts';
-import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/redaction.ts';
+import { documentOf, type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
+import { withoutKeys } from '../checks/evidence/shared-story.ts';
+import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/evidence/redaction.ts';
 import { type Profile, profileNamed } from '../checks/profiles.ts';
 import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';

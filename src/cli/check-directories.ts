@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Failure } from '../base/failure.ts';
 import { isBareDirectory } from '../collect/backup.ts';
 import { type DirectoryEvidence, gatherDirectories } from '../collect/directories.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { TypedFlags } from './flags.ts';
 
 /** Those about the answer. All others ask something else. */

@@ -5,9 +5,9 @@ import { readWhole } from '../base/files.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import { snapshotContents } from '../collect/contents.ts';
 import { unseen } from '../collect/seen.ts';
-import type { SnapshotEvidence } from '../checks/backup-verdict.ts';
+import type { SnapshotEvidence } from '../checks/backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import { bundleBytesMax, readBundle } from './check-bundle.ts';
 
 export async function openBundle(path: string): Promise<Evidence> {

@@ -3,7 +3,7 @@ import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { readLogs } from '../collect/read-logs.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { TypedFlags } from './flags.ts';
 import { tellWaiting } from './output.ts';

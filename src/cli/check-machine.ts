@@ -17,8 +17,8 @@ import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } 
 import { hostFacts } from '../collect/host-facts.ts';
 import { localEtcds } from '../collect/local-etcds.ts';
 import { whyAgain } from '../checks/decision/bad-moment.ts';
-import { judgeRun } from '../checks/run-verdict.ts';
-import { causeOf } from '../checks/verdict-document.ts';
+import { judgeRun } from '../checks/verdicts/run-verdict.ts';
+import { causeOf } from '../checks/verdicts/verdict-document.ts';
 import { createHostSampler } from '../metrics/host-sampler.ts';
 import { runFlags } from './command-flags.ts';
 import { parseWords, type TypedFlags } from './flags.ts';

@@ -8,7 +8,7 @@ import { upgradeInBackup } from '../collect/upgrade-backup.ts';
 import { gatherUpgrade } from '../collect/upgrade-gather.ts';
 import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
 import { valueOf } from '../checks/config/settings.ts';
-import type { Evidence } from '../checks/evidence.ts';
+import type { Evidence } from '../checks/evidence/evidence.ts';
 import { memberWith } from '../checks/state/whose.ts';
 import { targetOf, wantedFor } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';

@@ -12,7 +12,7 @@ import { hasParts, readParts } from '../bench/parts/part-line.ts';
 import { type SavedRun, sideBySide } from '../bench/result/side-by-side.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import type { RunResult } from '../bench/result/result.ts';
-import { decidingPart } from '../checks/run-verdict.ts';
+import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import type { Typed } from './flags.ts';
 import { readOutputs, tellWaiting } from './output.ts';
 import { holdsRuns, reportHistory } from './report-history.ts';

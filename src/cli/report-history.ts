@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Failure } from '../base/failure.ts';
 import { readResult } from '../bench/result/result-file.ts';
 import { historyAnswer, type KeyedRun, keyedRuns, seriesOf } from '../checks/compare/run-history.ts';
-import { decidingPart } from '../checks/run-verdict.ts';
+import { decidingPart } from '../checks/verdicts/run-verdict.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { toolName, toolVersion, type TypedFlags } from './flags.ts';
 import { printLine, saveFile, textWidth } from './output.ts';

@@ -8,9 +8,9 @@ import { formatVersion, type RunFailure, type RunResult } from '../bench/result/
 import { curvesOf, summarizeRun } from '../bench/result/run-summary.ts';
 import { outagesOf } from '../checks/run/outages.ts';
 import { decidingLoad } from '../checks/decision/bad-moment.ts';
-import { jsonSummary } from '../checks/json-summary.ts';
-import { judgeRun } from '../checks/run-verdict.ts';
-import { verdictDocument } from '../checks/verdict-document.ts';
+import { jsonSummary } from '../checks/verdicts/json-summary.ts';
+import { judgeRun } from '../checks/verdicts/run-verdict.ts';
+import { verdictDocument } from '../checks/verdicts/verdict-document.ts';
 import { environment } from '../metrics/fingerprint.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { wholeAnswerOf } from '../report/run-answer.ts';

@@ -4,7 +4,7 @@
  */
 import { basename, resolve } from 'node:path';
 import { shellLine } from '../base/shell-line.ts';
-import { unpackCommands } from '../checks/backup-checks.ts';
+import { unpackCommands } from '../checks/backup/backup-checks.ts';
 import { isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';

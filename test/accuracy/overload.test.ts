@@ -4,7 +4,7 @@ import { utf8 } from '../../src/base/bytes.ts';
 import { runLoad } from '../../src/bench/load/load.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import type { Workload } from '../../src/bench/workload/workload.ts';
-import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import { startNullServer, type NullServer } from '../tools/null-server.ts';
 import { sampleResult } from '../tools/sample-result.ts';

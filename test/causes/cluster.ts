@@ -9,7 +9,7 @@ import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import { Scraper } from '../../src/metrics/scrape.ts';
-import type { TargetDocument, VerdictDocument } from '../../src/checks/verdict-document.ts';
+import type { TargetDocument, VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { onlyRun, root, start } from '../tools/bench.ts';
 import { startEtcdCluster, type Etcd, type EtcdOptions } from '../tools/etcd.ts';
 

@@ -3,7 +3,7 @@
  * adds faults of its own, so each may be tried again.
  */
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import type { TargetDocument } from '../../src/checks/verdict-document.ts';
+import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
 
 /** What is broken, and can be mended again. */
 interface Broken {

@@ -1,7 +1,7 @@
 /** Disks, limits and loads that keep a cluster from answering in time, while all members are there. */
 import { execFileSync } from 'node:child_process';
 import { KV } from '../../src/api/methods.ts';
-import type { TargetDocument } from '../../src/checks/verdict-document.ts';
+import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 

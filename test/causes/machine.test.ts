@@ -6,7 +6,7 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe } from 'vitest';
-import type { TargetDocument, VerdictDocument } from '../../src/checks/verdict-document.ts';
+import type { TargetDocument, VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { onlyRun, root, start } from '../tools/bench.ts';
 import { mountDisks } from '../tools/disks.ts';
 import { Cluster, signal, sleep } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** Members of a cluster that fail, and networks that do. */
 import { execFileSync } from 'node:child_process';
 import { expect } from 'vitest';
-import type { TargetDocument } from '../../src/checks/verdict-document.ts';
+import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 import { TcpProxy } from './tcp-proxy.ts';

@@ -1,6 +1,6 @@
 /** `--contents` and `--traffic` give advice only when a finding calls for it. */
 import { describe, expect, it } from 'vitest';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { clusterContents, judgeContents } from '../../src/checks/cluster/contents.ts';
 import { clusterTraffic } from '../../src/checks/cluster/traffic.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';

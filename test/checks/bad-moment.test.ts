@@ -4,8 +4,8 @@ import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import { savedMetrics } from '../../src/bench/result/saved-metrics.ts';
 import { badMoment, decidingLoad } from '../../src/checks/decision/bad-moment.ts';
-import { jsonSummary } from '../../src/checks/json-summary.ts';
-import { decidingPart } from '../../src/checks/run-verdict.ts';
+import { jsonSummary } from '../../src/checks/verdicts/json-summary.ts';
+import { decidingPart } from '../../src/checks/verdicts/run-verdict.ts';
 import { histogram, run } from './run-cases.ts';
 import { documentOf } from '../tools/sample-report.ts';
 

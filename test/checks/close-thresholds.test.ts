@@ -4,7 +4,7 @@ import type { EncodedHistogram } from '../../src/bench/result/result.ts';
 import { summarizeRun, type TargetSummary } from '../../src/bench/result/run-summary.ts';
 import { parseWorkload } from '../../src/bench/workload/workload-file.ts';
 import { judgeThresholds } from '../../src/checks/run/thresholds.ts';
-import { jsonSummary } from '../../src/checks/json-summary.ts';
+import { jsonSummary } from '../../src/checks/verdicts/json-summary.ts';
 import type { Thresholds } from '../../src/bench/workload/workload.ts';
 import { renderHtml } from '../../src/report/html.ts';
 import { documentOf, reportOf } from '../tools/sample-report.ts';

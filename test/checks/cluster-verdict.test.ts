@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { backupChecks } from '../../src/checks/backup-checks.ts';
+import { backupChecks } from '../../src/checks/backup/backup-checks.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { objectSize } from '../../src/checks/cluster/contents.ts';
 import { cpu } from '../../src/checks/cluster/cpu.ts';
 import { historyChecks } from '../../src/checks/cluster/history-checks.ts';

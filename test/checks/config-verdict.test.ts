@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { configChecks } from '../../src/checks/config/config-checks.ts';
 import { type Settings, settingsOf } from '../../src/checks/config/settings.ts';
-import { upgradeEvidence } from '../../src/checks/upgrade-evidence.ts';
+import { upgradeEvidence } from '../../src/checks/evidence/migrate.ts';
 import { launchesOf } from '../config/launches.ts';
 import { configCases, verdictOn } from './config-cases.ts';
 

@@ -6,7 +6,7 @@ import type { RunResult } from '../../src/bench/result/result.ts';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { Thresholds } from '../../src/bench/workload/workload.ts';
 import { whyAgain } from '../../src/checks/decision/bad-moment.ts';
-import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { runRules } from '../../src/troubles/rules.gen.ts';
 import { during, runWith } from './cause-cases.ts';
 

@@ -6,7 +6,7 @@ import { gatherHistory } from '../../src/collect/cluster-history.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
 import type { Finding } from '../../src/checks/check.ts';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { healthy, quietWeek } from './cluster-cases.ts';
 
 function finding(id: string, evidence: ClusterEvidence): Finding | undefined {

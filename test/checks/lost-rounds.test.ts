@@ -1,6 +1,6 @@
 /** A run that ended before its last round, or never reached one of its targets: what it says, and with which code. */
 import { describe, expect, it } from 'vitest';
-import { jsonSummary } from '../../src/checks/json-summary.ts';
+import { jsonSummary } from '../../src/checks/verdicts/json-summary.ts';
 import type { EarlyEnd, RoundResult, RunFailure, RunResult } from '../../src/bench/result/result.ts';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import { renderHtml } from '../../src/report/html.ts';

@@ -1,7 +1,7 @@
 /** What others take makes a server slower, never faster: only a bad figure beside them is in doubt. */
 import { describe, expect, it } from 'vitest';
 import type { RoundResult } from '../../src/bench/result/result.ts';
-import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { whyAgain } from '../../src/checks/decision/bad-moment.ts';
 import { summarizeRun } from '../../src/bench/result/run-summary.ts';
 import { histogram, run, type Changes } from './run-cases.ts';

@@ -5,7 +5,7 @@ import { found, unseen } from '../../src/collect/seen.ts';
 import { guidedFix, guidedReplacement, mayReplace } from '../../src/checks/cluster/remedies.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { planReplacement } from '../../src/checks/repairs/replacement.ts';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { clientCases } from './client-cases.ts';
 import { clusterCases, healthy } from './cluster-cases.ts';
 import { clusterOf, quorumCases } from './quorum-cases.ts';

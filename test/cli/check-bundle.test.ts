@@ -1,8 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readTar, writeTar } from '../../src/base/tar.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence.ts';
-import { forOthers, withoutSecrets } from '../../src/checks/redaction.ts';
+import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
 import { configurationsIn } from '../../src/cli/config-files.ts';
 import { readFileSync } from 'node:fs';

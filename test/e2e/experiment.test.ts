@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readResult } from '../../src/bench/result/result-file.ts';
-import type { VerdictDocument } from '../../src/checks/verdict-document.ts';
+import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { judged, onlyRun, resultsFolder, serversBelow, start } from '../tools/bench.ts';
 
 const input = `

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { withUniqueNames } from '../../src/checks/state/unique-names.ts';
 import { printSteps } from '../../src/checks/repairs/print-steps.ts';
 import { defragProcedure } from '../../src/fix/defragment.ts';

@@ -4,7 +4,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { filesIn } from '../../src/base/tar.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
-import { type Evidence, judgeEvidence } from '../../src/checks/evidence.ts';
+import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import type { TroubleId } from '../../src/troubles/table.gen.ts';
 import { toldOf } from '../tools/told.ts';

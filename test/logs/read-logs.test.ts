@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readLogs } from '../../src/collect/read-logs.ts';
 import { toldOf } from '../tools/told.ts';
-import { judgeEvidence } from '../../src/checks/evidence.ts';
+import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-logs-'));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgeCluster } from '../../src/checks/cluster/cluster-verdict.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { renderAnswerPage } from '../../src/report/answer-html.ts';
 import { checkJunit } from '../../src/report/junit.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';

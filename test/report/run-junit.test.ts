@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import { sideBySide } from '../../src/bench/result/side-by-side.ts';
 import { decidingLoad } from '../../src/checks/decision/bad-moment.ts';
-import { judgeRun } from '../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { runJunit } from '../../src/report/junit.ts';
 import { histogram, late, run, slow } from '../checks/run-cases.ts';
 import { junitCases } from '../tools/junit.ts';

@@ -1,5 +1,5 @@
 /** Runs `bench run --to` with a small load, and reads what it says of the upgrade. */
-import type { JsonSummary, JsonTarget } from '../../src/checks/json-summary.ts';
+import type { JsonSummary, JsonTarget } from '../../src/checks/verdicts/json-summary.ts';
 import { type Ended, start, type Started } from './bench.ts';
 import type { Release } from './releases.ts';
 

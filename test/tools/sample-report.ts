@@ -2,8 +2,8 @@
 import { curvesOf, summarizeRun } from '../../src/bench/result/run-summary.ts';
 import type { RunResult } from '../../src/bench/result/result.ts';
 import { outagesOf } from '../../src/checks/run/outages.ts';
-import { judgeRun } from '../../src/checks/run-verdict.ts';
-import { type VerdictDocument, verdictDocument } from '../../src/checks/verdict-document.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+import { type VerdictDocument, verdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { renderAnswer } from '../../src/report/answer-text.ts';
 import type { ReportInput } from '../../src/report/report-input.ts';
 import { wholeAnswerOf } from '../../src/report/run-answer.ts';

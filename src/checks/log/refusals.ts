@@ -6,7 +6,6 @@ import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, isBack, longEndMs, oddOne, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
-import { callerAt } from './shared-story.ts';
 
 const refusedKinds: ReadonlySet<Told['kind']> = new Set(['refused-connection', 'peer-unhealthy', 'peer-lost'] as const);
 
@@ -164,4 +163,9 @@ export function mistakenMembers({ members, entries, nameOf, toMs }: ClusterStory
     const span = { fromMs: calls[0]!.fromMs, toMs: last.toMs, holds: true };
     return [{ trouble: 'other-member', members: [member.name], facts, ...span }];
   });
+}
+
+/** Without its port, which differs for each connection. */
+export function callerAt(name: string): string {
+  return name.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }

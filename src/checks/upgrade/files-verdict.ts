@@ -5,7 +5,7 @@ import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import type { Answer } from '../answer.ts';
-import { judgeBackup, type SnapshotEvidence } from '../backup-verdict.ts';
+import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';

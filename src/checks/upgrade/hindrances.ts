@@ -3,7 +3,7 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
 import type { Answer } from '../answer.ts';
 import type { Finding } from '../check.ts';
-import { judgeCluster } from '../cluster/cluster-verdict.ts';
+import { judgeCluster } from '../verdicts/cluster-verdict.ts';
 
 /** Reported even when they pass. `true`: a warning already blocks the upgrade. */
 const concerned: Readonly<Record<string, boolean>> = {

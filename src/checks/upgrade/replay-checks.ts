@@ -6,7 +6,7 @@ import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import type { ReplayEvidence } from '../../collect/upgrade-evidence.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
-import { formatAge, hoursBetween } from '../backup-checks.ts';
+import { formatAge, hoursBetween } from '../backup/backup-checks.ts';
 import { check } from '../check.ts';
 import type { Told } from '../cluster/needs.ts';
 import { printSteps } from '../repairs/print-steps.ts';

@@ -5,7 +5,7 @@ import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
-import { formatAge, hoursBetween, saveWords } from '../backup-checks.ts';
+import { formatAge, hoursBetween, saveWords } from '../backup/backup-checks.ts';
 import { allOf, check, type CheckJudgement, type Problem } from '../check.ts';
 import { asked } from '../cluster/needs.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';

@@ -2,7 +2,7 @@
 import { objectIn } from '../../api/kubernetes-object.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
-import { isOfOthers } from '../../checks/backup-checks.ts';
+import { isOfOthers } from '../../checks/backup/backup-checks.ts';
 import type { Client } from '../../client/client.ts';
 import { text } from '../../troubles/text/bring-back.gen.ts';
 import { refused } from '../procedure.ts';

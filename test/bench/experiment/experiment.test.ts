@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatPerSecond } from '../../../src/base/figures.ts';
 import { LatencyRecorder } from '../../../src/bench/measure/histogram.ts';
-import { jsonSummary } from '../../../src/checks/json-summary.ts';
+import { jsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { ratiosOf } from '../../../src/bench/result/ratios.ts';
 import type { RoundResult } from '../../../src/bench/result/result.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';

@@ -13,7 +13,7 @@ import type {
 } from '../../../src/bench/result/result.ts';
 import { parseWorkload } from '../../../src/bench/workload/workload-file.ts';
 import type { Workload } from '../../../src/bench/workload/workload.ts';
-import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../../src/checks/verdicts/run-verdict.ts';
 import { histogram, run } from '../../checks/run-cases.ts';
 
 const goal = { p99Ms: 100, errorFraction: 0, probeMs: 20_000 };

@@ -13,7 +13,7 @@ import {
 } from '../../../src/bench/result/result-file.ts';
 import { dropIfEmpty, makeRunDirectory } from '../../../src/bench/result/run-directory.ts';
 import { readWorkload, shippedWorkloads } from '../../../src/bench/workload/workload-file.ts';
-import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../../src/checks/verdicts/run-verdict.ts';
 import { reportOf } from '../../tools/sample-report.ts';
 import { renderText } from '../../tools/sample-report.ts';
 

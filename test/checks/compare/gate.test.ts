@@ -1,7 +1,7 @@
 /** What `bench run --fail-if-worse` answers. */
 import { describe, expect, it } from 'vitest';
 import type { PhaseResult, RunResult } from '../../../src/bench/result/result.ts';
-import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../../src/checks/verdicts/run-verdict.ts';
 import { renderHtml } from '../../../src/report/html.ts';
 import { renderText, reportOf } from '../../tools/sample-report.ts';
 import { sampleResult } from '../../tools/sample-result.ts';

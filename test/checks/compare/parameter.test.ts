@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Probe } from '../../../src/bench/result/result.ts';
-import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../../src/checks/verdicts/run-verdict.ts';
 import { sampleResult } from '../../tools/sample-result.ts';
 
 const busy = { cpuFraction: 0.97, memberCpuCores: 1, diskBusyFraction: 0.1 };

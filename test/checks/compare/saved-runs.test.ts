@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { PhaseResult, RunResult } from '../../../src/bench/result/result.ts';
 import { createRandom } from '../../../src/base/random.ts';
 import { spreadOfRounds } from '../../../src/checks/compare/saved-runs.ts';
-import { judgeRun } from '../../../src/checks/run-verdict.ts';
+import { judgeRun } from '../../../src/checks/verdicts/run-verdict.ts';
 import { compared, roundsAt, searchedNodes } from '../../tools/sample-comparisons.ts';
 import { reportOf } from '../../tools/sample-report.ts';
 import { sampleResult } from '../../tools/sample-result.ts';

@@ -1,7 +1,7 @@
 /** Which pair of heartbeat interval and election timeout is recommended, and which are out. */
 import { describe, expect, it } from 'vitest';
 import type { Leadership } from '../../../src/bench/result/result.ts';
-import { jsonSummary } from '../../../src/checks/json-summary.ts';
+import { jsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';
 import type { Recommendation } from '../../../src/checks/verdict.ts';
 import { afterLoadBegan, comparedTimeouts, election, quiet } from '../../tools/compared-timeouts.ts';

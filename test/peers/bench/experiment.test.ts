@@ -6,7 +6,7 @@ import { runExperiment } from '../../../src/bench/experiment/experiment.ts';
 import { EndpointsTarget } from '../../../src/bench/targets/targets.ts';
 import { readWorkload } from '../../../src/bench/workload/workload-file.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import type { VerdictDocument } from '../../../src/checks/verdict-document.ts';
+import type { VerdictDocument } from '../../../src/checks/verdicts/verdict-document.ts';
 import { readResult } from '../../../src/bench/result/result-file.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { bench, onlyRun, resultsFolder, root, start } from '../../tools/bench.ts';

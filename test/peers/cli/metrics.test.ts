@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { readResult } from '../../../src/bench/result/result-file.ts';
-import type { JsonSummary } from '../../../src/checks/json-summary.ts';
+import type { JsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { observations, parseExposition } from '../../../src/metrics/exposition.ts';
 import { bench, onlyRun, resultsFolder, start } from '../../tools/bench.ts';
 import { freePort } from '../../tools/etcd.ts';

@@ -1,10 +1,10 @@
 /** The check of a backup that was restored, with `--try`. */
-import type { BackupEvidence } from '../collect/backup.ts';
-import type { Seen } from '../collect/seen.ts';
-import type { Restored } from '../collect/tried-restore.ts';
-import { backupRules } from '../troubles/rules.gen.ts';
-import { text } from '../troubles/text/backup.gen.ts';
-import { type Check, type CheckJudgement, type Finding, judgeAll } from './check.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { Seen } from '../../collect/seen.ts';
+import type { Restored } from '../../collect/tried-restore.ts';
+import { backupRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/backup.gen.ts';
+import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
 
 const rule = backupRules['backup-restore'];
 

@@ -1,8 +1,8 @@
 /** The verdict on a running cluster: a pure function of its evidence. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes, formatNumber } from '../../base/figures.ts';
-import { backupChecks, saveWords } from '../backup-checks.ts';
-import { restoreFindings, restoreWords } from '../backup-restore.ts';
+import { backupChecks, saveWords } from '../backup/backup-checks.ts';
+import { restoreFindings, restoreWords } from '../backup/backup-restore.ts';
 import { type Finding, isFound, judgeAll } from '../check.ts';
 import type { Answer, Table } from '../answer.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
@@ -14,23 +14,23 @@ import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
 import { settingsFindings } from '../signals/settings.ts';
-import { remarksOn } from '../verdicts/remarks.ts';
-import { type Unchecked, uncheckedAreas } from '../verdicts/unchecked.ts';
-import { clusterClients } from './clients.ts';
-import { clusterContents, objectSize } from './contents.ts';
-import { cpu, tellsCpu } from './cpu.ts';
+import { remarksOn } from './remarks.ts';
+import { type Unchecked, uncheckedAreas } from './unchecked.ts';
+import { clusterClients } from '../cluster/clients.ts';
+import { clusterContents, objectSize } from '../cluster/contents.ts';
+import { cpu, tellsCpu } from '../cluster/cpu.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
-import { firstSnapshots, waitsForSnapshot, withoutWaiting } from './first-snapshot.ts';
+import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../cluster/first-snapshot.ts';
 import { isDisplaced, memberState, quorumStateOf, runs } from '../state/member-state.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
-import { heavyClient } from './heavy-client.ts';
-import { historyChecks } from './history-checks.ts';
-import { clusterChecks } from './index.ts';
+import { heavyClient } from '../cluster/heavy-client.ts';
+import { historyChecks } from '../cluster/history-checks.ts';
+import { clusterChecks } from '../cluster/index.ts';
 import { etcdctl } from '../repairs/print-steps.ts';
-import { withPasswordHint } from './remedies.ts';
-import { upgradeNotes } from './setup-checks.ts';
-import { clusterTraffic, heavyWriter } from './traffic.ts';
+import { withPasswordHint } from '../cluster/remedies.ts';
+import { upgradeNotes } from '../cluster/setup-checks.ts';
+import { clusterTraffic, heavyWriter } from '../cluster/traffic.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
 
 /** `host` has the facts about the host of a member, and `beside` the logs, configuration and certificate files of members. */

@@ -1,12 +1,12 @@
 /** Checks of a backup: whether a cluster can be restored from it, and how much would be lost. Only with `--backup`. */
-import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
-import type { MemberEvidence } from '../collect/cluster-evidence.ts';
-import { packedWords, type Packing } from '../base/packing.ts';
-import { type Seen, unseen } from '../collect/seen.ts';
-import { backupRules } from '../troubles/rules.gen.ts';
-import { text } from '../troubles/text/backup.gen.ts';
-import { type Check, check, about } from './check.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import { packedWords, type Packing } from '../../base/packing.ts';
+import { type Seen, unseen } from '../../collect/seen.ts';
+import { backupRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/backup.gen.ts';
+import { type Check, check, about } from '../check.ts';
 
 export interface BackupSubject {
   readonly checkedAt: string;

@@ -1,5 +1,5 @@
 /** `verdict.json`, for programs: fields may be added, but never renamed or removed. Facts become sentences here. */
-import type { Finding } from './check.ts';
+import type { Finding } from '../check.ts';
 import {
   type Figure,
   hasHeld,
@@ -8,8 +8,8 @@ import {
   type RunVerdict,
   type TargetVerdict,
   type ThresholdFinding,
-} from './verdict.ts';
-import { text } from '../troubles/text/verdict.gen.ts';
+} from '../verdict.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
 
 export interface VerdictDocument extends Pick<RunVerdict, 'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next'> {
   readonly formatVersion: number;

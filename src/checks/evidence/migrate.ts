@@ -7,15 +7,15 @@ import type {
   ClusterEvidence,
   HistoryEvidence,
   MemberEvidence,
-} from '../collect/cluster-evidence.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
-import type { ContentsEvidence } from '../collect/contents.ts';
-import type { HostEvidence } from '../collect/host-facts.ts';
-import { digestOf } from '../collect/metrics-digest.ts';
-import { found, type Seen } from '../collect/seen.ts';
-import { parseExposition } from '../metrics/exposition.ts';
-import type { ConfigEvidence } from './config/config-verdict.ts';
-import type { Setting, Settings } from './config/settings.ts';
+} from '../../collect/cluster-evidence.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { ContentsEvidence } from '../../collect/contents.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
+import { digestOf } from '../../collect/metrics-digest.ts';
+import { found, type Seen } from '../../collect/seen.ts';
+import { parseExposition } from '../../metrics/exposition.ts';
+import type { ConfigEvidence } from '../config/config-verdict.ts';
+import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
 
 /** `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes. */

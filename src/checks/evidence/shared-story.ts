@@ -4,6 +4,7 @@ import type { Facts } from '../../logs/messages.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { LogStory } from '../../logs/story.ts';
 import { harmless, troubles } from '../../troubles/table.gen.ts';
+import { callerAt } from '../log/refusals.ts';
 
 export const hidden = 'xxxxx'; // as Go shows a password in a URL
 
@@ -83,11 +84,6 @@ function masker(memberNames: readonly string[]): (text: string) => string {
       .split(hostOrUnknownFlag)
       .map((part, i) => (i % 2 === 1 ? part : part.replace(word, maskWord)))
       .join('');
-}
-
-/** Without its port, which differs for each connection. */
-export function callerAt(name: string): string {
-  return name.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }
 
 /** Returns a function that gives `noun 1`, `noun 2` and so on, and the same for the same text. */

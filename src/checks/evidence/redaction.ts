@@ -2,16 +2,16 @@
  * Reduces evidence before it is reported or shared. `withoutSecrets` applies to every report, `withoutHotKeys` to HTML and JUnit
  * files, and `forOthers` is the allow-list of a bundle.
  */
-import type { ClientsEvidence } from '../collect/client-tallies.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { found } from '../collect/seen.ts';
-import { etcdFlags } from '../flags/flag-table.ts';
-import { text as texts } from '../troubles/text/bundle.gen.ts';
-import type { SnapshotEvidence } from './backup-verdict.ts';
-import type { ConfigEvidence } from './config/config-verdict.ts';
-import type { Setting, Settings } from './config/settings.ts';
+import type { ClientsEvidence } from '../../collect/client-tallies.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { found } from '../../collect/seen.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { text as texts } from '../../troubles/text/bundle.gen.ts';
+import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
+import type { ConfigEvidence } from '../config/config-verdict.ts';
+import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
-import { hidden, numbering, withKnownWords, withoutKeys } from './log/shared-story.ts';
+import { hidden, numbering, withKnownWords, withoutKeys } from './shared-story.ts';
 
 const secretName = /password|passwd|secret|token|credential|discovery/i;
 

@@ -1,29 +1,29 @@
 /** The evidence of `bench check` of any kind, as plain JSON, which can be judged again. */
-import { unreachable } from '../base/assert.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
-import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import type { DirectoryEvidence } from '../collect/directories.ts';
-import type { HostEvidence } from '../collect/host-facts.ts';
-import type { UpgradeEvidence } from '../collect/upgrade-evidence.ts';
-import type { LogStory } from '../logs/story.ts';
-import type { Answer } from './answer.ts';
-import { judgeBackup, type SnapshotEvidence } from './backup-verdict.ts';
-import { checkDocument, type CheckVerdict } from './check-verdict.ts';
-import { judgeCluster } from './cluster/cluster-verdict.ts';
-import { type ConfigEvidence, judgeSettings } from './config/config-verdict.ts';
-import { type DirectoriesEvidence, judgeDirectories, withLog } from './directories/directories-verdict.ts';
-import type { Beside, LocalEvidence, SilenceEvidence } from './beside.ts';
-import { risksIn } from './signals/settings.ts';
-import { combine } from './verdicts/files-verdict.ts';
-import { judgeSilence } from './verdicts/silence-verdict.ts';
-import type { Finding } from './check.ts';
-import { type LogDocument, logDocument } from './log/log-document.ts';
-import { judgeLogs } from './log/log-verdict.ts';
-import type { MachineEvidence } from './machine/evidence.ts';
-import { judgeMachine } from './machine/machine-verdict.ts';
-import { type Profile, profiles } from './profiles.ts';
-import { judgeUpgradeOfFiles } from './upgrade/files-verdict.ts';
-import { judgeUpgrade } from './upgrade/upgrade-verdict.ts';
+import { unreachable } from '../../base/assert.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { DirectoryEvidence } from '../../collect/directories.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
+import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
+import type { LogStory } from '../../logs/story.ts';
+import type { Answer } from '../answer.ts';
+import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts';
+import { checkDocument, type CheckVerdict } from '../check-verdict.ts';
+import { judgeCluster } from '../verdicts/cluster-verdict.ts';
+import { type ConfigEvidence, judgeSettings } from '../config/config-verdict.ts';
+import { type DirectoriesEvidence, judgeDirectories, withLog } from '../directories/directories-verdict.ts';
+import type { Beside, LocalEvidence, SilenceEvidence } from '../beside.ts';
+import { risksIn } from '../signals/settings.ts';
+import { combine } from '../verdicts/files-verdict.ts';
+import { judgeSilence } from '../verdicts/silence-verdict.ts';
+import type { Finding } from '../check.ts';
+import { type LogDocument, logDocument } from '../log/log-document.ts';
+import { judgeLogs } from '../log/log-verdict.ts';
+import type { MachineEvidence } from '../machine/evidence.ts';
+import { judgeMachine } from '../machine/machine-verdict.ts';
+import { type Profile, profiles } from '../profiles.ts';
+import { judgeUpgradeOfFiles } from '../upgrade/files-verdict.ts';
+import { judgeUpgrade } from '../upgrade/upgrade-verdict.ts';
 
 export type Evidence =
   | (Beside & {

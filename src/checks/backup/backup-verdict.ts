@@ -1,18 +1,18 @@
 /** The verdict on a backup without its cluster. */
-import { formatBytes, formatNumber } from '../base/figures.ts';
-import { packedWords } from '../base/packing.ts';
-import { shellLine } from '../base/shell-line.ts';
-import type { BackupEvidence } from '../collect/backup.ts';
-import type { ContentsEvidence } from '../collect/contents.ts';
-import type { Seen } from '../collect/seen.ts';
-import { text } from '../troubles/text/backup.gen.ts';
-import type { Answer } from './answer.ts';
+import { formatBytes, formatNumber } from '../../base/figures.ts';
+import { packedWords } from '../../base/packing.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import type { BackupEvidence } from '../../collect/backup.ts';
+import type { ContentsEvidence } from '../../collect/contents.ts';
+import type { Seen } from '../../collect/seen.ts';
+import { text } from '../../troubles/text/backup.gen.ts';
+import type { Answer } from '../answer.ts';
 import { saveWords, snapshotChecks } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
-import { judgeAll } from './check.ts';
-import { checkAnswer, severityOf } from './check-verdict.ts';
-import { diagnoseFindings } from './diagnosis/causes.ts';
-import { judgeContents } from './cluster/contents.ts';
+import { judgeAll } from '../check.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { judgeContents } from '../cluster/contents.ts';
 
 export interface SnapshotEvidence {
   readonly checkedAt: string;

@@ -2,13 +2,13 @@
  * The object that `bench run --json` prints, for scripts: the figures, and the most important of verdict.json. Fields may be added,
  * but never renamed or removed. Null means unknown.
  */
-import type { EncodedHistogram, LatencySummary, Ratio, RunResult } from '../bench/result/result.ts';
-import type { OperationSummary, PhaseSummary, TargetSummary } from '../bench/result/run-summary.ts';
-import { type UpgradeSummary, upgradeSummary } from '../bench/result/upgrade-summary.ts';
-import type { WatchSummary } from '../bench/result/watch-summary.ts';
-import { decidingLoad } from './decision/bad-moment.ts';
+import type { EncodedHistogram, LatencySummary, Ratio, RunResult } from '../../bench/result/result.ts';
+import type { OperationSummary, PhaseSummary, TargetSummary } from '../../bench/result/run-summary.ts';
+import { type UpgradeSummary, upgradeSummary } from '../../bench/result/upgrade-summary.ts';
+import type { WatchSummary } from '../../bench/result/watch-summary.ts';
+import { decidingLoad } from '../decision/bad-moment.ts';
 import type { TargetDocument, VerdictDocument } from './verdict-document.ts';
-import type { Recommendation } from './verdict.ts';
+import type { Recommendation } from '../verdict.ts';
 
 export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause'> {
   /** `variant` is the recommended one, or the better one of saved runs. */

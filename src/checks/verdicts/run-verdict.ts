@@ -5,12 +5,12 @@
  * lower. So a PASS stays valid, and a FAIL that only the generator explains is INVALID. A run is also INVALID if
  * planned requests were never sent. All other checks, such as disk and steal, explain the verdict but do not change it.
  */
-import { ExitCode } from '../base/failure.ts';
-import type { RunResult, TargetInfo } from '../bench/result/result.ts';
-import { summarizeRun, type TargetSummary } from '../bench/result/run-summary.ts';
-import { asSeenBy, oneLoad } from '../bench/result/side-by-side.ts';
-import { hadNoLoad } from '../bench/result/upgrade-summary.ts';
-import { isUpgrade } from '../bench/workload/upgrade-event.ts';
+import { ExitCode } from '../../base/failure.ts';
+import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
+import { summarizeRun, type TargetSummary } from '../../bench/result/run-summary.ts';
+import { asSeenBy, oneLoad } from '../../bench/result/side-by-side.ts';
+import { hadNoLoad } from '../../bench/result/upgrade-summary.ts';
+import { isUpgrade } from '../../bench/workload/upgrade-event.ts';
 import {
   isSlowdown,
   meaningOf,
@@ -19,29 +19,29 @@ import {
   oldToolLines,
   testedWords,
   whereOf,
-} from './decision/meaning.ts';
-import { nextCommand } from './decision/next-command.ts';
+} from '../decision/meaning.ts';
+import { nextCommand } from '../decision/next-command.ts';
 import {
   describeRepeat,
   decidingLoad,
   secondDecides,
   wasRepeated,
   dropAdviceForTransientCauses,
-} from './decision/bad-moment.ts';
-import { stageTable } from './decision/upgrade-answer.ts';
-import { decide, type TargetEvidence } from './decision/decision.ts';
-import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from './run/index.ts';
-import { loadOfParts } from './run/parts-check.ts';
-import { spoiltByOthers } from './run/other-programs.ts';
-import { judgeAll } from './check.ts';
-import { closeThresholds, judgeThresholds } from './run/thresholds.ts';
-import { capacityAdvice } from './compare/capacity.ts';
-import { gateAnswer, narrowingOf } from './compare/gate.ts';
-import { parameterAdvice } from './compare/parameter.ts';
-import { comparePairedRounds } from './compare/paired-rounds.ts';
-import { compareSavedRuns, disturbanceOf, type Side } from './compare/saved-runs.ts';
-import { dotsOf, subjectOf, subjectOfLoad } from './compare/subject.ts';
-import { recommend } from './compare/recommendation.ts';
+} from '../decision/bad-moment.ts';
+import { stageTable } from '../decision/upgrade-answer.ts';
+import { decide, type TargetEvidence } from '../decision/decision.ts';
+import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from '../run/index.ts';
+import { loadOfParts } from '../run/parts-check.ts';
+import { spoiltByOthers } from '../run/other-programs.ts';
+import { judgeAll } from '../check.ts';
+import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
+import { capacityAdvice } from '../compare/capacity.ts';
+import { gateAnswer, narrowingOf } from '../compare/gate.ts';
+import { parameterAdvice } from '../compare/parameter.ts';
+import { comparePairedRounds } from '../compare/paired-rounds.ts';
+import { compareSavedRuns, disturbanceOf, type Side } from '../compare/saved-runs.ts';
+import { dotsOf, subjectOf, subjectOfLoad } from '../compare/subject.ts';
+import { recommend } from '../compare/recommendation.ts';
 import { runHeadline } from './run-headline.ts';
 import {
   type Dots,
@@ -50,9 +50,9 @@ import {
   type RunVerdict,
   type TargetVerdict,
   type VerdictWord,
-} from './verdict.ts';
-import { text } from '../troubles/text/comparison.gen.ts';
-import { text as searchText } from '../troubles/text/search.gen.ts';
+} from '../verdict.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
+import { text as searchText } from '../../troubles/text/search.gen.ts';
 
 const failed = ['FAIL', ExitCode.fail] as const;
 const undecided = ['INCONCLUSIVE', ExitCode.inconclusive] as const;
