@@ -440,6 +440,20 @@ export const clusterRules = {
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   },
+  "slow-applies": {
+    "id": "slow-applies",
+    "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
+    "remedy": "Run \"bench check --endpoints local\" on the member's host, which reads the slow requests from its log.",
+    "trouble": "slow-applies",
+    "title": "Requests are applied within 100 ms",
+    "threshold": "{countMin} slow applies during the check",
+    "limits": {
+      "countMin": 10
+    },
+    "source": "etcd FAQ, \"apply entries took too long\"",
+    "effect": "slow",
+    "evidence": "{member} had {count} slow applies in {ms}"
+  },
   "slow-disk-history": {
     "id": "slow-disk-history",
     "why": "The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.",

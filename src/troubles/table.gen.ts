@@ -178,6 +178,7 @@ export type TroubleId =
   | 'settings'
   | 'short-log'
   | 'silent'
+  | 'slow-applies'
   | 'slow-commits'
   | 'slow-disk-history'
   | 'slow-disk'
@@ -3311,6 +3312,26 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "says": "{who} stopped logging and responding",
     "cause": "killed",
     "symptom": true
+  },
+  "slow-applies": {
+    "told": "requests take longer than 100 ms to apply",
+    "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
+    "remedy": "Run \"bench check --endpoints local\" on the member's host, which reads the slow requests from its log.",
+    "effect": "slow",
+    "check": "The server log has \"apply request took too long\", with each request and the size of its response.",
+    "symptom": true,
+    "caused-by": {
+      "member": [
+        "slow-disk",
+        "slow-commits",
+        "cpu",
+        "cpu-quota",
+        "defragmentation"
+      ],
+      "cluster": [
+        "large-reads"
+      ]
+    }
   },
   "slow-commits": {
     "told": "backend commits to disk are slow",

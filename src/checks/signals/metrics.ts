@@ -20,6 +20,10 @@ const signals = {
     if (!fsync || fsync.count < countMin) return null;
     return { isAbnormal: fsync.p99Ms > p99Ms, facts: { ...fsync } };
   },
+  'slow-applies': (member: MemberEvidence): Reading | null => {
+    const facts = increase(member, 'etcd_server_slow_apply_total');
+    return facts && { isAbnormal: facts.count >= clusterRules['slow-applies'].limits.countMin, facts };
+  },
 } satisfies Partial<Record<keyof typeof clusterRules, (member: MemberEvidence) => Reading | null>>;
 
 /** A check is left out if no member has its metric, as in bundles without raw scrapes. */
@@ -45,7 +49,7 @@ export function metricFindings({ members }: ClusterEvidence): readonly Finding[]
 const parsed = new WeakMap<object, Exposition>();
 
 /** By how much a counter rose between the first and the last scrape. Null if that is unknown, or if the member restarted. */
-export function increase({ scrapes = [] }: MemberEvidence, counter: string): { count: number; ms: number } | null {
+function increase({ scrapes = [] }: MemberEvidence, counter: string): { count: number; ms: number } | null {
   const [first, last] = [scrapes[0], scrapes.at(-1)];
   if (first === undefined || last === undefined || first === last) return null;
   const [before, after] = [first, last].map((scrape) => {
