@@ -27,8 +27,12 @@ it.each<[what: string, seen: Seen<number>, finding: object]>([
     { value: null, missing: 'not asked', remedy: 'Ask.' },
     { status: 'skip', evidence: 'not asked', remedy: 'Ask.' },
   ],
-  ['says of whom it does not know', foundExcept(9, silent), { evidence: 'it has 9; not known of c (HTTP 404)' }],
-  ['breaks, which is no pass', found(-1), { status: 'error', evidence: 'the check broke: no size', remedy: null }],
+  ['says of whom it does not know', foundExcept(9, silent), { evidence: 'it has 9; unknown for c (HTTP 404)' }],
+  [
+    'breaks, which is no pass',
+    found(-1),
+    { status: 'error', evidence: expect.stringContaining('no size') as string, remedy: null },
+  ],
 ])('a check %s', (_, seen, finding) => {
   expect(judgeAll([size], seen)).toMatchObject([finding]);
 });

@@ -188,7 +188,7 @@ it('says of whom it does not know whether they pass too', () => {
   const silent = withMember(2, () => ({ metrics: no, hash: no, reads: no, clockAheadMs: no, certificates: [] }));
   const { findings, verdict } = judgeCluster(silent);
   expect(verdict).toBe('PASS');
-  const partly = findings.filter(({ evidence }) => evidence.includes('; not known of infra3 ('));
+  const partly = findings.filter(({ evidence }) => evidence.includes('; unknown for infra3 ('));
   expect(partly.map(({ id }) => id)).toEqual([
     'peer-links',
     'reads',

@@ -44,5 +44,5 @@ it.each<readonly [string, readonly Looks[], string, readonly string[] | undefine
   const { findings } = judgeCluster(withLately(...members));
   const finding = findings.find(({ id }) => id === 'wal-fsync-latency')!;
   expect([finding.status, finding.members]).toEqual([status, names]);
-  expect(finding.evidence).toMatch(/; since (its|their) start 3 ms.* \(p99\)$/);
+  expect(finding.evidence).toMatch(/; p99 .*3 ms$/);
 });

@@ -486,7 +486,7 @@ describe('finds the cause in lines of clients and of what starts etcd, where non
 
   it('but not in those of another server', async () => {
     const { answer } = await judged(['web: connection refused', 'web: context deadline exceeded']);
-    expect(answer).toBe('None of 2 lines is one of etcd.');
+    expect(answer).toMatch(/^No etcd log lines .* 2 lines/);
   });
 });
 

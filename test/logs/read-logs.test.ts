@@ -66,7 +66,7 @@ it('reads only the beginning of a line that is far too long, says so, and needs 
   );
   expect(told).toMatchObject({
     answer: full,
-    notes: ['Only the beginning of 1 line was read, because of the length.'],
+    notes: ['1 line was too long, and only read in part.'],
   });
   expect(mostBytes).toBeLessThan(lineBytes / 2);
 });
@@ -83,7 +83,7 @@ describe('refuses in one line', () => {
 
   it('nothing of etcd is no trouble, and no answer', async () => {
     const verdict = toldOf(await readLogs([saved('web.log', 'GET / 200\nGET /a 404')], () => {}));
-    expect(verdict).toMatchObject({ exitCode: 4, answer: 'None of 2 lines is one of etcd.' });
+    expect(verdict).toMatchObject({ exitCode: 4, answer: 'No etcd log lines found in 2 lines of input.' });
   });
 });
 

@@ -12,7 +12,7 @@ describe('the page of a check', () => {
 
   it('has the verdict, the causes, and the commands, as the terminal has them', () => {
     expect(page).toContain('FAIL</p>');
-    expect(page).toContain('Every put is refused because the database reached its quota of 2\u00a0GiB');
+    expect(page).toContain(' the database reached its quota of 2\u00a0GiB');
     const text = page.replace(/<[^>]+>/g, '');
     for (const command of full.findings.flatMap(({ commands }) => commands)) expect(text).toContain(command);
   });

@@ -13,3 +13,4 @@ readme: |
   To diagnose the evidence again, run "bench check" with the name of this archive.
 droppedLine: '[{name}: ]etcd does not receive this line as written (the bundle omits the line)'
 invalidYaml: the file is not a valid YAML map (the bundle omits the parser's message)
+unprefixedKey: a key without a prefix

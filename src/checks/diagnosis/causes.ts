@@ -126,7 +126,8 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
   const isExplained = group.some(({ root, confidence }) => confidence === 'confirmed' && isRootOf(root, heads));
   const doubt = isExplained ? null : group.find(({ confidence }) => confidence !== 'confirmed')!;
   const headline = doubt === null ? told.join('; ') : doubtHeadline(told.join('; '), doubt);
-  const explained = [...new Set(measured.map(({ signal }) => signal))].flatMap((signal) => byId.get(signal) ?? []);
+  const signals = [...heads.map(({ measurement }) => measurement), ...measured].map(({ signal }) => signal);
+  const explained = [...new Set(signals)].flatMap((signal) => byId.get(signal) ?? []);
   const findings = explained.map((finding) => {
     const own = heads.filter(({ measurement }) => measurement.signal === finding.id);
     // A repair needs a confirmed cause or state.

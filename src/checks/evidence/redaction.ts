@@ -131,7 +131,7 @@ function withoutTrafficKeys(evidence: ClusterEvidence): ClusterEvidence {
   const traffic = evidence.traffic?.value;
   if (!traffic) return evidence;
   const keys = traffic.keys.map((each) => {
-    return { ...each, key: each.prefix === '' ? 'a key without a prefix' : each.prefix.replace(/\/?$/, '/…') };
+    return { ...each, key: each.prefix === '' ? texts.unprefixedKey : each.prefix.replace(/\/?$/, '/…') };
   });
   return { ...evidence, traffic: found({ ...traffic, keys }) };
 }

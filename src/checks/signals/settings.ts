@@ -1,6 +1,7 @@
 /** Clues from the configuration of members. */
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Reason } from '../answer.ts';
+import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import { type ConfigEvidence, judgeSettings } from '../config/config-verdict.ts';
 import type { Settings } from '../config/settings.ts';
@@ -43,10 +44,11 @@ export function settingsClues({ member, settings, isRunning }: Configured, confi
 
 /**
  * The risks that count beside a cluster, where they only warn. Whoever names a file wants to hear all of them. Of a configuration
- * that was discovered on this host, only those count that would fail `--config`.
+ * that was discovered on this host, only those count that would fail `--config`. What `clues` report as a failed start is left out.
  */
-export function settingsFindings(config: ConfigEvidence, isDiscovered: boolean): readonly Finding[] {
-  return risksIn(config)
-    .filter(({ status }) => !isDiscovered || status === 'fail')
+export function settingsFindings({ config, local }: Beside, clues: readonly Clue[]): readonly Finding[] {
+  return (config === undefined ? [] : risksIn(config))
+    .filter(({ status }) => local === undefined || status === 'fail')
+    .filter(({ id }) => !clues.some(({ problem, reason }) => problem === 'settings' && reason.id === id))
     .map((risk) => ({ ...risk, id: `settings-${risk.id}`, status: 'warn', effect: 'later' }));
 }

@@ -48,7 +48,7 @@ export function judgeCluster(
     ...liveFindings(evidence, settled, profile),
     ...(host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' })),
     ...backupFindings(evidence),
-    ...(beside.config ? settingsFindings(beside.config, beside.local !== undefined) : []),
+    ...settingsFindings(beside, clues),
   ].map((finding) => withPasswordHint(finding, evidence));
   const { causes, findings } = diagnoseFindings(measured, [...clusterSignals(settled, measured), ...clues]);
   const verdict = severityOf(findings);

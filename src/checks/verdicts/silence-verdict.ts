@@ -40,9 +40,7 @@ export function judgeSilence(seen: Seen): Answer {
   const state = isStopped
     ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
     : {};
-  const risks = (seen.config ? settingsFindings(seen.config, local !== undefined) : []).filter(
-    ({ id }) => !clues.some(({ signal }) => signal === id),
-  );
+  const risks = settingsFindings(seen, clues);
   const diagnosed = diagnoseFindings(
     [finding, ...risks],
     [

@@ -1,4 +1,4 @@
-/** A log or some settings explain a finding only if they are of that member and of that time, and never change the exit code. */
+/** Logs, configuration and certificate files explain a finding, or are one, only if they are of that member and of that time. */
 import { describe, expect, it } from 'vitest';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';
@@ -124,7 +124,8 @@ describe('infra3 is down', () => {
     { what: 'the settings of infra2', beside: { config: configOf('infra2', shortTimeout) }, reasons: [] },
   ])('$what: $reasons', ({ beside, reasons }) => {
     expect(reasonsIn(cluster(down, beside))).toEqual(reasons);
-    expect(judgeEvidence(cluster(down, beside))).toMatchObject({ exitCode: 1, causes: [{ members: ['infra3'] }] });
+    const { exitCode, causes } = judgeEvidence(cluster(down, beside));
+    expect([exitCode, causes[0]]).toMatchObject([1, { id: 'members', members: ['infra3'], confidence: 'confirmed' }]);
   });
 
   it('is replaced only if its data are at fault', () => {
@@ -145,12 +146,88 @@ it('without a majority the remedies of the cluster stay, whatever a log advises'
   expect(remedies(beside)).toEqual(remedies({}));
 });
 
-it('what explains nothing is a remark, and no finding', () => {
-  const beside = { story: logOf(...endsWith(portTaken, hour)), config: configOf('infra3', shortTimeout) };
-  const answer = judgeEvidence(cluster(healthy, beside));
-  expect(answer).toMatchObject({ verdict: 'PASS', exitCode: 0, causes: [] });
-  expect(answer.findings).toEqual(judgeEvidence(cluster(healthy, {})).findings);
-  expect(blockOf(answer, 'remarks')!.lines).toEqual([expect.stringContaining('address already in use')]);
+describe('beside a cluster that serves', () => {
+  const idsOf = (beside: Beside, evidence = healthy) => {
+    const { exitCode, causes } = judgeEvidence(cluster(evidence, beside));
+    return [exitCode, ...causes.map(({ id }) => id)];
+  };
+  /** One line every 5 s, the last one `agoMs` before the check. */
+  const repeated = (agoMs: number, count: number, msg: string, fields: object): LogStory =>
+    logOf(
+      ...start(hour, 'infra3', 'a3'),
+      [hour, 'info', 'ready to serve client requests'],
+      ...Array.from({ length: count }, (_, i): Line => [agoMs + (count - 1 - i) * 5_000, 'warn', msg, fields]),
+    );
+  const rejected = (agoMs: number, count: number): LogStory =>
+    repeated(agoMs, count, 'rejected connection on client endpoint', {
+      'remote-addr': '10.0.0.9:4711',
+      error: 'tls: failed to verify certificate: x509: certificate has expired or is not yet valid',
+    });
+
+  it('an old failure in the log is a remark', () => {
+    const answer = judgeEvidence(cluster(healthy, { story: logOf(...endsWith(portTaken, hour)) }));
+    expect(answer).toMatchObject({ verdict: 'PASS', exitCode: 0, causes: [] });
+    expect(answer.findings).toEqual(judgeEvidence(cluster(healthy, {})).findings);
+    expect(blockOf(answer, 'remarks')!.lines).toEqual([expect.stringContaining('address already in use')]);
+  });
+
+  it.each([
+    { what: 'clients that are rejected now fail', story: rejected(2_000, 10), ids: [1, 'log-certificate-time'] },
+    { what: 'a single rejection warns', story: rejected(2_000, 1), ids: [0, 'log-certificate-time'] },
+    { what: 'rejections that have stopped pass', story: rejected(30 * minute, 10), ids: [0] },
+    { what: 'unknown messages pass', story: repeated(2_000, 10, 'the flux capacitor is out of tune', {}), ids: [0] },
+    {
+      what: 'a full quota in the log is refuted by the alarm list',
+      story: repeated(2_000, 10, 'message exceeded backend quota; raising alarm', {}),
+      ids: [0],
+    },
+  ])('$what', ({ story, ids }) => expect(idsOf({ story })).toEqual(ids));
+
+  it('a full quota in the log is no second cause beside the alarm', () => {
+    const story = repeated(2_000, 10, 'message exceeded backend quota; raising alarm', {});
+    const full = { ...healthy, alarms: found([{ memberId: 'a3', name: 'NOSPACE' }]) };
+    expect(idsOf({ story }, full)).toEqual(idsOf({}, full));
+  });
+
+  it('a configuration only warns, even if etcd would not start with it', () => {
+    const answer = judgeEvidence(cluster(healthy, { config: configOf('infra3', shortTimeout) }));
+    expect(answer).toMatchObject({ verdict: 'WARNING', exitCode: 0 });
+    expect(answer.causes.map(({ id }) => id)).toContain('settings-election-ratio');
+  });
+
+  it('the expired client certificate of the API server fails', () => {
+    const path = '/etc/kubernetes/pki/apiserver-etcd-client.crt';
+    const file = { path, of: 'kube-apiserver', isAuthority: false, isForeign: false };
+    const withFile = (validTo: string): Beside => ({
+      local: { members: [{ ...here(null).local!.members[0]!, certificates: [{ ...file, validTo }] }], others: [] },
+    });
+    expect(idsOf(withFile('2026-04-30T00:00:00.000Z'))).toEqual([1, 'certificate-files']);
+    expect(idsOf(withFile('2027-04-30T00:00:00.000Z'))).toEqual([0]);
+  });
+});
+
+describe('logs and a configuration without a cluster', () => {
+  const judge = (story: LogStory, config: ConfigEvidence) => {
+    const { exitCode, causes } = judgeEvidence({ kind: 'files', checkedAt: healthy.checkedAt, story, config });
+    return { exitCode, ids: causes.map(({ id }) => id) };
+  };
+  const sound = configOf('infra3', '--listen-client-urls=https://0.0.0.0:2379');
+  const quiet = logOf(...start(hour, 'infra3', 'a3'), [hour, 'info', 'ready to serve client requests']);
+
+  it('fail if either does', () => {
+    const failed = judge(logOf(...endsWith(portTaken, hour)), sound);
+    expect([failed.exitCode, failed.ids.includes('log-port-taken')]).toEqual([1, true]);
+    expect(judge(quiet, configOf('infra3', shortTimeout)).ids).toContain('election-ratio');
+    expect(judge(quiet, configOf('infra3', shortTimeout)).exitCode).toBe(1);
+  });
+
+  it('do not pass if the log has no line of etcd', () => {
+    const plain = {
+      ...sound,
+      configurations: [settingsOf({ ...emptyLaunch, format: 'a systemd unit', file: 'etcd.service' })],
+    };
+    expect([judge(quiet, plain).exitCode, judge(logOf(), plain).exitCode]).toEqual([0, 4]);
+  });
 });
 
 it.each([
@@ -162,7 +239,7 @@ it.each([
   }));
   const { findings } = judgeEvidence(cluster(ending, { config: configOf('infra3', `--cert-file=${path}`) }));
   const { evidence, commands } = findings.find(({ id }) => id === 'certificates')!;
-  expect(evidence).toContain(`${path} ends on 2026-05-03 at 08:15 UTC`);
+  expect(evidence).toContain(`${path} expires on 2026-05-03 at 08:15 UTC`);
   expect(commands.at(-1)).toBe(command);
 });
 

@@ -1,0 +1,116 @@
+/** The engine on observations alone. The ids are those of the catalogue, and the edges are the test's own. */
+import { expect, it } from 'vitest';
+import { diagnose } from '../../src/checks/diagnosis/diagnose.ts';
+import type { Graph } from '../../src/checks/diagnosis/graph.ts';
+import type { Abnormal, Normal, Observation } from '../../src/checks/diagnosis/observation.ts';
+import type { TroubleId } from '../../src/troubles/table.gen.ts';
+import type { Scope } from '../../src/troubles/trouble.ts';
+
+const edges: Record<string, Scope> = {
+  'cpu > slow-disk': 'member',
+  'cpu > elections': 'cluster',
+  'slow-disk > elections': 'leader',
+  'member-down > no-majority': 'voter',
+  'cut-off > standstill': 'member',
+  'standstill > cut-off': 'member',
+};
+
+const graph: Graph = {
+  scopesOf: (cause, effect) => [edges[`${cause} > ${effect}`] ?? []].flat(),
+  isSymptom: (problem) => problem === 'elections',
+  suspectsOf: () => ['cpu', 'slow-disk'],
+  observersOf: (problem) => [problem],
+};
+
+function seen(problem: TroubleId, member?: string, more: Partial<Abnormal> = {}): Abnormal {
+  return { state: 'abnormal', signal: problem, problem, effect: 'slow', members: member ? [member] : [], ...more };
+}
+
+const normal = (signal: string, ...members: string[]): Normal => ({ state: 'normal', signal, members, summary: '' });
+const during = (from: number, to: number, isOngoing = false) => ({
+  interval: { fromMs: from * 1e3, toMs: to * 1e3, isOngoing },
+});
+const nameOf = ({ signal, members }: Abnormal): string => [signal, ...members].join('@');
+
+it.each<{ what: string; all: Observation[]; is: string[] }>([
+  {
+    what: 'a chain has one root',
+    all: [seen('slow-disk', 'a', { roles: ['leader'] }), seen('cpu', 'a'), seen('elections')],
+    is: ['cpu@a > slow-disk@a elections'],
+  },
+  {
+    what: 'a cause on another member explains nothing',
+    all: [seen('cpu', 'a'), seen('slow-disk', 'b')],
+    is: ['cpu@a', 'slow-disk@b'],
+  },
+  {
+    what: "a follower's disk causes no election, and a cause precedes a symptom",
+    all: [seen('elections'), seen('slow-disk', 'b')],
+    is: ['slow-disk@b', 'elections'],
+  },
+  {
+    what: 'a cause does not begin after its effect',
+    all: [seen('cpu', 'a', during(60, 90)), seen('slow-disk', 'a', during(0, 70))],
+    is: ['cpu@a', 'slow-disk@a'],
+  },
+  {
+    what: 'what is over does not explain the present',
+    all: [seen('cpu', 'a', during(0, 60)), seen('slow-disk', 'a')],
+    is: ['slow-disk@a', 'cpu@a'],
+  },
+  {
+    what: 'the first observation of a cycle is its root',
+    all: [seen('standstill', 'a'), seen('cut-off', 'a')],
+    is: ['standstill@a > cut-off@a'],
+  },
+  {
+    what: 'every missing voter contributes to lost quorum, and ranks by it',
+    all: [
+      seen('cpu', 'a'),
+      ...['b', 'c'].map((name) => seen('member-down', name, { roles: ['voter'], effect: 'later' })),
+      seen('no-majority', undefined, { effect: 'no-writes' }),
+    ],
+    is: ['member-down@b > no-majority', 'member-down@c > no-majority', 'no-majority', 'cpu@a'],
+  },
+  {
+    what: 'a cause must be large enough',
+    all: [
+      seen('cpu', 'a', { shares: { elections: 0.2 } }),
+      seen('quota', 'a', { shares: { elections: 0.9 } }),
+      seen('elections'),
+    ],
+    is: ['cpu@a', 'quota@a > elections'],
+  },
+  {
+    what: 'a normal measurement refutes a log only on the same member',
+    all: [seen('cpu', 'a', during(0, 9, true)), seen('cpu', 'b', during(0, 9, true)), normal('cpu', 'a')],
+    is: ['cpu@b'],
+  },
+  {
+    what: 'a log that repeats a measurement is no second cause',
+    all: [seen('cpu', 'a', { signal: 'log', ...during(0, 9, true) }), seen('cpu', 'a')],
+    is: ['cpu@a > log@a'],
+  },
+  {
+    what: 'a current failure outranks a worse one that is over',
+    all: [seen('quota', 'a', { effect: 'no-writes', ...during(0, 9) }), seen('killed', 'b', { effect: 'thin-margin' })],
+    is: ['killed@b', 'quota@a'],
+  },
+])('$what', ({ all, is }) => {
+  const names = diagnose<Abnormal>(all, graph).map(({ root, effects }) =>
+    effects.length === 0 ? nameOf(root) : `${nameOf(root)} > ${effects.map(nameOf).join(' ')}`,
+  );
+  expect(names).toEqual(is);
+});
+
+it.each([
+  { normals: [], confidence: 'unknown', suspects: ['cpu', 'slow-disk'] },
+  { normals: ['cpu'], confidence: 'likely', suspects: ['slow-disk'] },
+  { normals: ['cpu', 'slow-disk'], confidence: 'unknown', suspects: [] },
+  { normals: ['cpu'], isCumulative: true, confidence: 'unknown', suspects: ['cpu', 'slow-disk'] },
+])('a symptom beside normal $normals is $confidence', ({ normals, isCumulative = false, ...expected }) => {
+  const all = [seen('elections', undefined, { isCumulative }), ...normals.map((signal) => normal(signal, 'a'))];
+  const [diagnosis] = diagnose<Abnormal>(all, graph);
+  expect(diagnosis).toMatchObject(expected);
+  expect(diagnosis!.ruledOut.length + diagnosis!.suspects.length).toBe(2);
+});

@@ -1,0 +1,66 @@
+/** A result claims no more than was measured: a symptom is no cause, and a PASS names what was not checked. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { Changes } from '../../src/checks/changes.ts';
+import { checkDocument } from '../../src/checks/check-verdict.ts';
+import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import { readBundle } from '../../src/cli/check-bundle.ts';
+import { unseen } from '../../src/collect/seen.ts';
+import { renderAnswer } from '../../src/report/answer-text.ts';
+import { troubles } from '../../src/troubles/table.gen.ts';
+import { clientCases } from './client-cases.ts';
+import { clusterCases, healthy, newMetrics, withAll, withLately, withMember } from './cluster-cases.ts';
+import { quorumCases } from './quorum-cases.ts';
+
+const bundle = (name: string) =>
+  judgeEvidence(readBundle(readFileSync(new URL(`../golden/bundles-5/${name}.tgz`, import.meta.url)), name));
+
+it('finds slow applies in a bundle that is older than that check, and says what they are not', () => {
+  const { exitCode, causes } = checkDocument(bundle('slow-applies'));
+  expect(exitCode).toBe(0);
+  expect(causes).toMatchObject([
+    { id: 'slow-applies', members: ['infra0', 'infra1', 'infra2'], confidence: 'unknown' },
+  ]);
+  expect(causes[0]!.ruledOut!.map(({ trouble }) => trouble)).toEqual(['slow-disk', 'cpu', 'large-reads']);
+  expect(causes[0]!.suspects!.map(({ trouble }) => trouble)).toContain('cpu-quota');
+  expect(bundle('cluster').findings.find(({ id }) => id === 'slow-applies')).toMatchObject({ status: 'pass' });
+});
+
+it('never confirms a symptom on its own, and prints no repair for it', () => {
+  const symptoms = [...clusterCases, ...quorumCases, ...clientCases].flatMap(({ evidence }) => {
+    const { causes, findings } = judgeCluster(evidence);
+    return causes
+      .filter(({ trouble }) => trouble && troubles[trouble].symptom)
+      .map(({ id, confidence }) => ({ confidence, commands: findings.find((each) => each.id === id)!.commands }));
+  });
+  expect(symptoms.length).toBeGreaterThan(5);
+  expect(symptoms.filter(({ confidence, commands }) => confidence === 'confirmed' || commands.length > 0)).toEqual([]);
+});
+
+it.each([
+  { what: 'any metrics', evidence: withAll(() => ({ metrics: unseen('HTTP 404') })), names: /disk latency, quota/ },
+  {
+    what: "one member's metrics",
+    evidence: withMember(2, () => ({ metrics: unseen('HTTP 404') })),
+    names: /on infra3/,
+  },
+  { what: 'alarms', evidence: { ...healthy, alarms: unseen('HTTP 404') }, names: /alarms/ },
+  { what: 'hashes', evidence: withAll(() => ({ hash: unseen('HTTP 404') })), names: /data consistency/ },
+])('passes without $what, and says so in the headline', ({ evidence, names }) => {
+  const { verdict, exitCode, meaning, notes } = judgeCluster(evidence);
+  expect([verdict, exitCode]).toEqual(['PASS', 0]);
+  expect(meaning).toMatch(names);
+  expect(meaning).not.toContain('healthy');
+  expect(notes).toEqual([expect.stringContaining('HTTP 404')]);
+});
+
+it('warns of a disk that was slow before, and starts no alert for it', () => {
+  const fastNow = withLately([[6, 3]], [[6, 3]], [[6, 3]]);
+  const [first, ...others] = fastNow.members;
+  const slowBefore = { ...first!, ...newMetrics({ walFsync: { count: 500_000, p99Ms: 900 } })(first!) };
+  const answer = judgeCluster({ ...fastNow, members: [slowBefore, ...others] });
+  expect(answer).toMatchObject({ verdict: 'WARNING', exitCode: 0, causes: [] });
+  expect(renderAnswer(answer, { width: 200, all: false })).toMatch(/warn {2}slow-disk-history: .*infra1.* 900 ms/);
+  expect(new Changes().next(answer, 0).began).toEqual([]);
+});
