@@ -223,14 +223,14 @@ export const checkFlags: readonly Flag[] = [
     name: 'config',
     value: 'PATH',
     group: target,
-    help: "look for settings that will hurt, in a file or a folder: etcd's own, a systemd unit, containers, Kubernetes; also with --endpoints",
+    help: "look for settings that will hurt, in a file or a folder: etcd's own, a systemd unit, containers, Kubernetes; combines with --endpoints, --log and --backup",
   },
   {
     name: 'log',
     value: 'PATH',
     group: target,
     repeatable: true,
-    help: "say what happened by etcd's logs: files, folders, or - for standard input; one --log for each; also with --endpoints",
+    help: "say what happened by etcd's logs: files, folders, or - for standard input; one --log for each; combines with --endpoints, --config and --backup",
   },
   {
     name: 'for',
