@@ -19,6 +19,7 @@ caused-by:
       unreached-peer,
       peer-without-name,
       few-descriptors,
+      never-started,
     ]
   cluster: [no-majority, no-way-between, forced]
 examples: []

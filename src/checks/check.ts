@@ -105,6 +105,20 @@ export function allOf(problems: readonly Problem[], good: string): CheckJudgemen
   };
 }
 
+/** Several findings with one id, as one. */
+export function merged(findings: readonly Finding[]): Finding {
+  const distinct = (of: (finding: Finding) => string | readonly string[]): readonly string[] => [
+    ...new Set(findings.flatMap(of)),
+  ];
+  return {
+    ...(findings.find(({ status }) => status === 'fail') ?? findings[0]!),
+    members: distinct(({ members = [] }) => members),
+    evidence: distinct(({ evidence }) => evidence).join('; '),
+    remedy: distinct(({ remedy }) => remedy ?? []).join(' ') || null,
+    commands: distinct(({ commands }) => commands),
+  };
+}
+
 /** Whether the check of this id warns or fails. */
 export function isFound(findings: readonly Finding[], id: string): boolean {
   return findings.some((finding) => finding.id === id && (finding.status === 'warn' || finding.status === 'fail'));

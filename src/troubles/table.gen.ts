@@ -2859,7 +2859,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "other-member",
         "unreached-peer",
         "peer-without-name",
-        "few-descriptors"
+        "few-descriptors",
+        "never-started"
       ],
       "cluster": [
         "no-majority",
@@ -2890,7 +2891,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "other-member",
         "unreached-peer",
         "peer-without-name",
-        "few-descriptors"
+        "few-descriptors",
+        "never-started"
       ],
       "cluster": [
         "no-majority",
@@ -2921,7 +2923,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "other-member",
         "unreached-peer",
         "peer-without-name",
-        "few-descriptors"
+        "few-descriptors",
+        "never-started"
       ],
       "cluster": [
         "no-majority",
@@ -2952,7 +2955,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "other-member",
         "unreached-peer",
         "peer-without-name",
-        "few-descriptors"
+        "few-descriptors",
+        "never-started"
       ],
       "cluster": [
         "no-majority",

@@ -10,6 +10,7 @@ import { emptyLaunch } from '../../src/config/start/launches.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import type { Beside, SilenceEvidence } from '../../src/checks/beside.ts';
+import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
 import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
 
@@ -158,6 +159,7 @@ describe('beside a cluster that serves', () => {
       [hour, 'info', 'ready to serve client requests'],
       ...Array.from({ length: count }, (_, i): Line => [agoMs + (count - 1 - i) * 5_000, 'warn', msg, fields]),
     );
+  const probeOf = (peer: string) => ({ 'remote-peer-id': peer, error: 'dial tcp 10.0.0.5:2380: connection refused' });
   const rejected = (agoMs: number, count: number): LogStory =>
     repeated(agoMs, count, 'rejected connection on client endpoint', {
       'remote-addr': '10.0.0.9:4711',
@@ -173,7 +175,17 @@ describe('beside a cluster that serves', () => {
 
   it.each([
     { what: 'clients that are rejected now fail', story: rejected(2_000, 10), ids: [1, 'log-certificate-time'] },
-    { what: 'a single rejection warns', story: rejected(2_000, 1), ids: [0, 'log-certificate-time'] },
+    { what: 'a few rejections, as of a probe, pass', story: rejected(2_000, 3), ids: [0] },
+    {
+      what: 'a peer that responds again passes, though the log knows only its id',
+      story: repeated(2_000, 10, 'prober detected unhealthy status', probeOf('a1')),
+      ids: [0],
+    },
+    {
+      what: 'a peer that is no member any more passes',
+      story: repeated(2_000, 10, 'prober detected unhealthy status', probeOf('b7')),
+      ids: [0],
+    },
     { what: 'rejections that have stopped pass', story: rejected(30 * minute, 10), ids: [0] },
     { what: 'unknown messages pass', story: repeated(2_000, 10, 'the flux capacitor is out of tune', {}), ids: [0] },
     {
@@ -187,6 +199,14 @@ describe('beside a cluster that serves', () => {
     const story = repeated(2_000, 10, 'message exceeded backend quota; raising alarm', {});
     const full = { ...healthy, alarms: found([{ memberId: 'a3', name: 'NOSPACE' }]) };
     expect(idsOf({ story }, full)).toEqual(idsOf({}, full));
+  });
+
+  it('a member that is down is reported once', () => {
+    const story = repeated(2_000, 10, 'prober detected unhealthy status', probeOf('a1'));
+    expect(judgeLogs(story).causes).toMatchObject([{ trouble: 'peer-down' }]);
+    expect(idsOf({ story }, without('a2'))).toEqual(idsOf({}, without('a2')));
+    const ofDown = repeated(2_000, 10, 'prober detected unhealthy status', probeOf('a2'));
+    expect(idsOf({ story: ofDown }, without('a2'))).toEqual([1, 'members']);
   });
 
   it('a configuration only warns, even if etcd would not start with it', () => {

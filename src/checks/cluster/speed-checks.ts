@@ -52,7 +52,7 @@ const probesForP99Min = 500;
 type Trip = NonNullable<PeerEvidence['roundTrip']> & { readonly from: string; readonly to: string };
 
 /** Those with enough probes, the longest first. */
-function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
+export function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
   if (evidence.members.length === 1) return alone;
   const seen = inMetrics(evidence, ({ peers }) => peers);
   if (seen.value === null) return seen;

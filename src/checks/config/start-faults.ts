@@ -80,8 +80,9 @@ function faultsIn(settings: Settings, release: Release): readonly Fault[] {
   const { values, faults } = readValues(settings, release);
   const isFound = ({ names, byPresence = false }: ValueFault): boolean =>
     names.every((name) => isKnown(settings, name) || (byPresence && settingOf(settings, name) !== null));
+  // The default of --initial-cluster is made of --name, so it can be wrong without being set.
   const toFault = ({ names, wants, message }: ValueFault): Fault =>
-    faultOf(placeOf(names.flatMap((name) => settingOf(settings, name) ?? [])[0]!), wants, message, names);
+    faultOf(placeOf([...names, 'name'].flatMap((name) => settingOf(settings, name) ?? [])[0]!), wants, message, names);
   const fromFile = settings.settings.some(({ from }) => from === 'file');
   const later = valueFaults(values, { fromFile, release, patch: patchIn(settings) });
   return [

@@ -4,7 +4,7 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Cause, Reason } from '../answer.ts';
-import type { Finding } from '../check.ts';
+import { type Finding, merged } from '../check.ts';
 import { diagnose, type Diagnosis } from './diagnose.ts';
 import type { Abnormal, Normal } from './observation.ts';
 
@@ -83,12 +83,10 @@ function measurementsIn(group: Group): readonly Measurement[] {
   return group.flatMap(({ root, effects }) => [root, ...effects]).filter(isMeasurement);
 }
 
-/** Diagnoses that share a finding are one cause. */
+/** Diagnoses that share a signal are one cause. */
 function grouped(diagnoses: Group): readonly Group[] {
-  const signalsOf = (group: Group): readonly string[] => {
-    const measured = measurementsIn(group);
-    return (measured.length > 0 ? measured : group.map(({ root }) => root)).map(({ signal }) => signal);
-  };
+  const signalsOf = (group: Group): readonly string[] =>
+    [...group.map(({ root }) => root), ...measurementsIn(group)].map(({ signal }) => signal);
   return diagnoses.reduce<readonly Group[]>((groups, next) => {
     const related = groups.filter((group) => signalsOf(group).some((signal) => signalsOf([next]).includes(signal)));
     if (related.length === 0) return [...groups, [next]];
@@ -138,7 +136,7 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
   const cause: Cause = {
     id,
     trouble,
-    members: [...new Set(heads.flatMap((head) => membersOf(head)))],
+    members: [...new Set(blamed(heads, group).flatMap(membersOf))],
     words,
     remedy: null,
     explains: explained.map((finding) => finding.id),
@@ -154,6 +152,14 @@ function isRootOf(root: Seen, heads: readonly Head[]): boolean {
   return heads.some(({ measurement, clues }) => (isClue(root) ? clues.includes(root) : root === measurement));
 }
 
+/** A cause that explains an absence, such as a certificate, is not also blamed for the other absences beside it. */
+function blamed(heads: readonly Head[], group: Group): readonly Head[] {
+  const first = heads[0]!.measurement;
+  const { effects = [] } = group.find(({ root }) => root === first) ?? {};
+  const isDeeper = effects.some((each) => isMeasurement(each) && each.members.length > 0);
+  return isDeeper ? heads.filter(({ measurement }) => measurement.signal === first.signal) : heads;
+}
+
 /** When no endpoint responds, only the clues know which members are affected. */
 function membersOf({ measurement, clues }: Head): readonly string[] {
   const isJoint = clues.some(({ shares }) => shares?.[measurement.signal] === undefined);
@@ -163,25 +169,23 @@ function membersOf({ measurement, clues }: Head): readonly string[] {
 /** Clues that explain no measurement are a finding of their own. Null if they are only worth a remark. */
 function reportClues(group: Group): Diagnosed | null {
   const own = group.flatMap(({ root }) => (isClue(root) ? (root.finding ?? []) : []));
-  const [first] = own;
-  if (first === undefined) return null;
-  const distinct = (values: readonly string[]): readonly string[] => [...new Set(values)];
-  const members = distinct(own.flatMap((finding) => finding.members ?? []));
-  const evidence = distinct(own.map((finding) => finding.evidence)).join('; ');
+  if (own.length === 0) return null;
+  const finding = merged(own);
+  const { id, trouble = null, members = [], evidence } = finding;
   const doubt = group[0]!.confidence === 'confirmed' ? null : group[0]!;
   const cause: Cause = {
-    id: first.id,
-    trouble: first.trouble ?? null,
+    id,
+    trouble,
     members,
     words: doubt === null ? evidence : doubtHeadline(evidence, doubt),
     remedy: null,
-    explains: [first.id],
-    tells: [first.id],
+    explains: [id],
+    tells: [id],
     isNews: doubt !== null,
     ...confidenceOf(doubt),
     reasons: group.flatMap(({ root }) => (isClue(root) ? root.reason : [])),
   };
-  return { causes: [cause], findings: [{ ...first, evidence, members }] };
+  return { causes: [cause], findings: [finding] };
 }
 
 function doubtHeadline(symptom: string, { confidence, suspects }: Diagnosis<Seen>): string {

@@ -90,7 +90,7 @@ function linksBetween<Seen extends Abnormal>(candidates: readonly Seen[], graph:
   // From the last to the first, so that the first observation of a cycle is its root.
   for (const effect of candidates.toReversed()) {
     const below = new Set([effect, ...links.effectsOf(effect)]);
-    const edges = edgesTo(effect).filter((edge) => !below.has(edge.cause) && fits(edge, effect));
+    const edges = edgesTo(effect).filter((edge) => fits(edge, effect) && !below.has(edge.cause));
     for (const { cause, scope } of edges) if (scope === 'voter') links.add(cause, effect, 'joint');
     const best = bestOf(
       edges.filter(({ scope }) => scope !== 'voter'),

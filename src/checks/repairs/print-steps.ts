@@ -102,7 +102,11 @@ function commandFor(
     case 'add': {
       const { name, peerUrls } = step.member;
       const kind = step.isLearner ? ['--learner'] : [];
-      return etcdctl(evidence, ['member', 'add', name, ...kind, `--peer-urls=${peerUrls.join(',')}`], helpers);
+      return etcdctl(
+        evidence,
+        ['member', 'add', name, ...kind, `--peer-urls=${peerUrls.join(',') || 'PEER-URL'}`],
+        helpers,
+      );
     }
     case 'promote':
       return etcdctl(evidence, ['member', 'promote', step.member.id], helpers);

@@ -12,7 +12,8 @@ import { Logs } from './logs.ts';
 import { settingsClues } from './settings.ts';
 
 export interface Gathered {
-  /** The most direct first. */
+  /** Why members are not running. Nothing explains their absence better. */
+  readonly stops: readonly Clue[];
   readonly clues: readonly Clue[];
   readonly logs: Logs;
   /** The logs of servers that are not members. */
@@ -37,18 +38,25 @@ export function gatherClues(evidence: ClusterEvidence, beside: Beside): Gathered
       isRejected: current.some((clue) => clue.problem?.startsWith('certificate') && clue.members.includes(member.name)),
     };
   });
+  const ofSettings = ({ member, settings, isRunning }: (typeof known)[number]): readonly Clue[] =>
+    settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!);
+  const [running, stopped] = [known.filter((each) => each.isRunning), known.filter((each) => !each.isRunning)];
+  const stops = stopped.flatMap((each) => [
+    ...logs.stopClues(each.member.name, each.member.takesConnections === true),
+    ...ofSettings(each),
+  ]);
   const clues = [
-    ...known.flatMap(({ member, isRunning }) =>
-      isRunning ? [] : logs.stopClues(member.name, member.takesConnections === true),
-    ),
     ...logs.electionClues(),
-    ...known.flatMap(({ member, settings, isRunning }) =>
-      settings === null ? [] : settingsClues({ member: member.name, settings, isRunning }, config!),
-    ),
+    ...running.flatMap(ofSettings),
     ...certificateClues(known, checkedAt),
-    ...current,
+    ...current.filter((clue) => !stops.some(({ members: [name] }) => clue.members.includes(name!))),
   ];
-  return { clues, logs, foreign: foreign.filter(({ id }) => !outsiders.some(({ memberId }) => memberId === id)) };
+  return {
+    stops,
+    clues,
+    logs,
+    foreign: foreign.filter(({ id }) => !outsiders.some(({ memberId }) => memberId === id)),
+  };
 }
 
 /** What repairs a standalone etcd loses data under Kubernetes, and an excerpt of a log may not show which it is. */

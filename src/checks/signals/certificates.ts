@@ -34,7 +34,10 @@ const renewals: Partial<Readonly<Record<Runner, Pick<Reason, 'remedy' | 'command
   kops: { remedy: renewal.kops },
 };
 
-type ExpiringFile = Pick<CertificateFile, 'path' | 'validTo' | 'isAuthority'>;
+interface ExpiringFile extends Pick<CertificateFile, 'path' | 'validTo' | 'isAuthority'> {
+  /** The other certificate files of the member. They show who issues a client's certificate that lies elsewhere. */
+  readonly others?: readonly CertificateFile[];
+}
 
 /** Empty if the certificate is valid for longer than `days`. */
 export function expiryClues(member: string, file: ExpiringFile, checkedAt: string, days = 0): readonly Clue[] {
@@ -42,7 +45,7 @@ export function expiryClues(member: string, file: ExpiringFile, checkedAt: strin
   const leftMs = Date.parse(validTo) - Date.parse(checkedAt);
   if (leftMs > days * 86_400_000) return [];
   const isExpired = leftMs <= 0;
-  const runner = runnerOfPath(path);
+  const runner = runnerOfPath(path) ?? runnerOfPath((file.others ?? []).map((other) => other.path).join());
   // While the cluster works, its own finding has the steps, because it knows whether a member can be spared.
   const usual = runner === 'kubeadm' && !isExpired ? { remedy: null } : runner && renewals[runner];
   const advice = isAuthority ? { remedy: renewal.authority } : (usual ?? { remedy: renewal.manual });
@@ -66,8 +69,8 @@ export function certificateClues(all: readonly MemberFiles[], checkedAt: string)
   const shown = shownFirst(all, checkedAt);
   const others = all.flatMap((each) => [
     ...each.files.flatMap((file) =>
-      expiryClues(each.member.name, file, checkedAt).map((clue) =>
-        each.isRejected && file.of.startsWith('--peer-') ? asPartition(clue) : clue,
+      expiryClues(each.member.name, { ...file, others: file.of.startsWith('--') ? [] : each.files }, checkedAt).map(
+        (clue) => (each.isRejected && file.of.startsWith('--peer-') ? asPartition(clue) : clue),
       ),
     ),
     ...foreignPeer(each),

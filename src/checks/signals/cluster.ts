@@ -7,6 +7,7 @@ import { refusedMembers } from '../cluster/certificate-checks.ts';
 import { clientTroubles } from '../cluster/heavy-client.ts';
 import { latencies } from '../cluster/latency.ts';
 import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
+import { roundTrips } from '../cluster/speed-checks.ts';
 import { fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
@@ -56,15 +57,25 @@ type Refinement = (evidence: ClusterEvidence, finding: Finding, all: readonly Fi
 /** By check id: what the diagnosis needs to know beyond the finding. */
 const refinements: Readonly<Record<string, Refinement>> = {
   'quorum-margin': (_, { evidence }) => ({ impact: evidence }),
-  leader: (_, { evidence }) => ({ impact: evidence }),
+  leader: (_, { evidence, members }) => (members === undefined ? { impact: evidence } : {}),
   elections: () => ({ impact: text.causes.elections, isCumulative: true }),
-  'worst-hour-elections': () => ({ isCumulative: true }),
+  // Nothing that is measured now explains an hour of the last week.
+  'worst-hour-elections': () => ({ isCumulative: true, interval: { fromMs: 0, toMs: 0, isOngoing: false } }),
   'round-trip': () => ({ isCumulative: true }),
-  cpu: (_, { evidence }) => ({ summary: text.causes.cpu({ evidence }) }),
+  cpu: (cluster, { evidence, members = [] }) => {
+    const [slowest] = roundTrips(cluster).value ?? [];
+    const isOnLink = members.some((name) => name === slowest?.from || name === slowest?.to);
+    return { summary: text.causes.cpu({ evidence }), shares: { 'round-trip': Number(isOnLink) } };
+  },
   certificates: (evidence) => {
     const refused = refusedMembers(evidence);
     const clauses = refused.map(({ name, fault }) => text.causes.certificateRejected({ member: name, fault }));
-    return refused.length === 0 ? {} : { members: refused.map(({ name }) => name), summary: clauses.join('; ') };
+    if (refused.length === 0) return {};
+    return {
+      members: refused.map(({ name }) => name),
+      summary: clauses.join('; '),
+      shares: fullShares(['log-certificate']),
+    };
   },
   membership: (evidence) => {
     const unstarted = unstartedVoters(evidence);

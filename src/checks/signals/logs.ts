@@ -1,7 +1,12 @@
 /** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
+import { maxOf, minOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import type { Rule } from '../../troubles/rule.ts';
-import { troubles } from '../../troubles/table.gen.ts';
+import { errorIn } from '../../troubles/find-trouble.ts';
+import type { Effect, Rule } from '../../troubles/rule.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { text as logText } from '../../troubles/text/log.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { type Answer, blockOf, type Reason, type TimedCause } from '../answer.ts';
 import type { Beside, LocalMemberEvidence } from '../beside.ts';
@@ -16,7 +21,9 @@ const dayMs = 24 * hourMs;
 const recentMs = 300_000;
 /** The same for a log that the check has read itself. */
 const liveMs = 60_000;
-/** A client that is rejected for less than this may be a port scan, or someone who tried the wrong certificate. */
+/** Fewer lines may be a port scan, a mistyped password, a notice at start-up, or the probes of this check. */
+const repeatedLinesMin = 10;
+/** A problem that denies service fails the check once it has lasted this long. */
 const persistentMs = 10_000;
 /** The start time of a process is known to the second. */
 const startMs = 2_000;
@@ -68,14 +75,26 @@ export class Logs {
 
   /** The problems of running members that continue at the time of the check. `ids` has the id of each member by its name. */
   currentClues(ids: ReadonlyMap<string, string | null>): readonly Clue[] {
+    // A log knows the other members only by their ids. An id that is not in the list belongs to a member that was removed.
+    const names = new Map(
+      [...ids].flatMap(([name, id]) => [
+        [name, name],
+        [logText.subject.byId({ id: id ?? name }), name],
+      ]),
+    );
     return this.causes
       .filter((cause) => !stops.has(troubles[cause.trouble].effect) && this.#isCurrent(cause, recentMs))
+      .filter(({ members }) => members.every((member) => names.has(member)))
       .flatMap((cause) => {
-        if (!rejections.test(cause.trouble)) return [this.#clueOf(cause, cause.members)];
-        // Clients are rejected for the same reasons as peers, so only a line about a peer can explain a partition.
-        const names = cause.members.length > 0 ? cause.members : [...ids.keys()];
-        const rejected = names.filter((name) => this.#isRejected(name, ids.get(name) ?? null));
-        return rejected.length === 0 ? [this.#clueOf(cause, [])] : rejected.map((name) => this.#clueOf(cause, [name]));
+        const members = cause.members.map((member) => names.get(member)!);
+        if (!rejections.test(cause.trouble)) return [this.#clueOf(cause, members, this.#findingOf(cause, members))];
+        // Clients are rejected for the same reasons as peers. Only a line about a peer can explain a partition, which the live
+        // checks see for themselves.
+        const rejected = (members.length > 0 ? members : [...ids.keys()]).filter((name) =>
+          this.#isRejected(name, ids.get(name) ?? null),
+        );
+        if (rejected.length === 0) return [this.#clueOf(cause, [], this.#findingOf(cause, members))];
+        return rejected.map((name) => this.#clueOf(cause, [name], null));
       });
   }
 
@@ -98,25 +117,49 @@ export class Logs {
     return !(this.#ageOf(to) > dayMs) || msOf(to) === 0;
   }
 
-  #clueOf(cause: TimedCause, members: readonly string[]): Clue {
+  #clueOf(cause: TimedCause, members: readonly string[], finding: Finding | null): Clue {
     const { trouble: problem, from, to } = cause;
     const reason = reasonOf(cause, members[0] ?? cause.members[0] ?? this.names[0]!);
-    const lead = effectOf(problem) === 'no-writes' ? text.clues.hangs : text.clues.partitioned;
-    const isLive = (this.#beside.local?.members ?? []).some(isRead);
-    const finding = findingFor(cause);
+    const effect = effectOf(problem);
+    const lead = effect === 'no-writes' ? text.clues.hangs : text.clues.partitioned;
     return {
       state: 'abnormal',
-      signal: finding.id,
+      signal: `log-${problem}`,
       problem,
-      effect: finding.effect,
-      fails: finding.status === 'fail',
+      effect,
+      fails: finding?.status === 'fail',
       members,
       interval: { fromMs: msOf(from), toMs: msOf(to), isOngoing: true },
       reason,
-      ...(finding.effect !== 'slow' &&
-        finding.effect !== 'later' && { summary: lead({ member: reason.member, reason: reason.words }) }),
-      ...(this.#isCurrent(cause, isLive ? liveMs : recentMs) && { finding }),
+      ...(deniesService(effect) && { summary: lead({ member: reason.member, reason: reason.words }) }),
+      ...(finding && { finding }),
     };
+  }
+
+  /** Null if the problem is not recent or not frequent enough to count for the verdict. */
+  #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
+    const withinMs = (this.#beside.local?.members ?? []).some(isRead) ? liveMs : recentMs;
+    if (!this.#isCurrent(cause, withinMs)) return null;
+    const lines = this.#linesOf(cause.trouble, withinMs);
+    if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
+    const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
+    const fails = deniesService(effectOf(cause.trouble)) && maxOf(times) - minOf(times) >= persistentMs;
+    return findingFor({ ...cause, members }, fails ? 'fail' : 'warn');
+  }
+
+  /** The recent lines, since the last start, of a problem that a log reports from the first line on. Null if its finder has thresholds of its own. */
+  #linesOf(problem: TroubleId, withinMs: number): readonly LogEntry[] | null {
+    const isRejection = /^(certificate|no-tls$|no-client-certificate$)/.test(problem);
+    const isIt = ({ kind, facts }: LogEntry): boolean =>
+      isRejection
+        ? kind === 'refused-connection' && errorIn(facts.why ?? '')?.id === problem
+        : kind === 'trouble' && facts.name === problem;
+    if (!isRejection && !this.#logs.some(({ entries }) => entries.some(isIt))) return null;
+    return this.#logs.flatMap((log) =>
+      log.entries.filter(
+        (each) => isIt(each) && each.toMs >= log.lives.at(-1)!.fromMs && this.#ageMs(each.toMs, log) < withinMs,
+      ),
+    );
   }
 
   /** Logs alone never count a mild warning as ongoing, so that it does not change their exit code. */
@@ -157,19 +200,16 @@ export class Logs {
   }
 }
 
-/** A problem in the logs as a finding. It fails if it has denied service for some time. */
-export function findingFor({ trouble, event, remedy, members, from, to }: TimedCause): Finding {
+function deniesService(effect: Effect): boolean {
+  return effect !== 'slow' && effect !== 'later';
+}
+
+export function findingFor({ trouble, event, remedy, members }: TimedCause, status: 'warn' | 'fail'): Finding {
   const { logTitle: title, logThreshold: threshold } = text.clues;
-  const effect = effectOf(trouble);
-  const rule: Rule = { id: `log-${trouble}`, title, threshold, trouble, effect, why: troubles[trouble].why };
-  const fails = effect !== 'slow' && effect !== 'later' && msOf(to) - msOf(from) >= persistentMs;
+  const { why } = troubles[trouble];
+  const rule: Rule = { id: `log-${trouble}`, title, threshold, trouble, effect: effectOf(trouble), why };
   const evidence = text.clues.logged({ event });
-  return findingOf(rule, {
-    status: fails ? 'fail' : 'warn',
-    evidence,
-    remedy,
-    members: members.map((name) => ({ name })),
-  });
+  return findingOf(rule, { status, evidence, remedy, members: members.map((name) => ({ name })) });
 }
 
 function causesOf(answer: Answer): readonly TimedCause[] {

@@ -43,14 +43,14 @@ export function judgeCluster(
   const evidence = withUniqueNames(gathered);
   // What a member cannot do yet, while it receives its first snapshot, is no problem of its own.
   const settled = withoutWaiting(evidence);
-  const { clues, logs, foreign } = gatherClues(evidence, beside);
+  const { stops, clues, logs, foreign } = gatherClues(evidence, beside);
   const measured = [
     ...liveFindings(evidence, settled, profile),
     ...(host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' })),
     ...backupFindings(evidence),
-    ...settingsFindings(beside, clues),
+    ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
-  const { causes, findings } = diagnoseFindings(measured, [...clusterSignals(settled, measured), ...clues]);
+  const { causes, findings } = diagnoseFindings(measured, [...stops, ...clusterSignals(settled, measured), ...clues]);
   const verdict = severityOf(findings);
   const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
   const answer = checkAnswer({

@@ -3,7 +3,7 @@ import { ExitCode } from '../../base/failure.ts';
 import type { LogStory } from '../../logs/story.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { type Answer, blockOf } from '../answer.ts';
-import type { Finding } from '../check.ts';
+import { type Finding, merged } from '../check.ts';
 import { exitCodes, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
@@ -33,10 +33,7 @@ export function combine(parts: readonly Answer[], story: LogStory | undefined): 
 
 /** The problems that continue until the logs end. They fail, as they do without other inputs. */
 function logFindings(logs: Answer): readonly Finding[] {
-  const ongoing = (blockOf(logs, 'members')?.causes ?? []).filter(({ holds }) => holds).map(findingFor);
-  return [...new Set(ongoing.map(({ id }) => id))].map((id) => {
-    const same = ongoing.filter((finding) => finding.id === id);
-    const [members, evidence] = [same.flatMap((each) => each.members ?? []), same.map((each) => each.evidence)];
-    return { ...same[0]!, status: 'fail', members, evidence: evidence.join('; ') };
-  });
+  const ongoing = (blockOf(logs, 'members')?.causes ?? []).filter(({ holds }) => holds);
+  const findings = ongoing.map((cause) => findingFor(cause, 'fail'));
+  return [...new Set(findings.map(({ id }) => id))].map((id) => merged(findings.filter((each) => each.id === id)));
 }

@@ -36,7 +36,12 @@ export function judgeSilence(seen: Seen): Answer {
   const isStopped = local?.startedAt === null && kind === 'refused';
   const hasExited = kind === 'refused' && (isStopped || clues.length > 0);
   const advice = hasExited ? text.silence.start : remedy && `${capital(remedy)}.`;
-  const finding = findingOf(unreachable, { status: 'fail', evidence, remedy: advice });
+  const finding = findingOf(unreachable, {
+    status: 'fail',
+    evidence,
+    remedy: advice,
+    trouble: isOfTls && clues.length === 0 ? 'certificate' : undefined,
+  });
   const state = isStopped
     ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
     : {};
