@@ -30,6 +30,27 @@ describe('the cause', () => {
     expect(judged({ failures }).causes).toMatchObject([{ id: 'request-too-large', explains: [{ share: 0.9 }] }]);
   });
 
+  it('is not found if the leader changes for no known reason', () => {
+    const { causes } = judged({ late, member: (second) => ({ leaderChangesTotal: second < 8 ? 1 : 2 }) });
+    expect(causes).toMatchObject([{ id: 'leader-changes', confidence: 'unknown' }]);
+  });
+
+  it('is a paused leader, also if it serves its metrics again before its clients', () => {
+    const silence = { endpoint: 'http://a:2379', connections: 2, words: '', fromMs: 7_100, toMs: 9_900 };
+    const result = runWith({
+      late,
+      phase: { connections: [{ ...silence, kind: 'silent' }] },
+      // The scrape of second 8 waits until the leader continues, and the next one is left out.
+      member: (second, url) => ({
+        leaderChangesTotal: second < 7 ? 1 : 2,
+        ...(url === silence.endpoint && (second === 7 || second === 8) && { atMs: 9_150 }),
+      }),
+    });
+    expect(documentOf(result).targets[0]!.causes).toMatchObject([
+      { id: 'member-silent', member: silence.endpoint, confidence: 'confirmed' },
+    ]);
+  });
+
   it('differs for failed and for late requests', () => {
     const failures = [{ message: 'etcdserver: request is too large', code: 'InvalidArgument' }];
     const { causes } = judged({ failures, late, member: during(7, 10)({ walFsyncP99Ms: 600 }) });

@@ -101,10 +101,10 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
     return { ...seen, toMs: after.atMs, kind: 'restarted' };
   if (!silent) return { ...seen, kind: 'cut' };
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
-  const isWithin = ({ atMs }: { atMs: number }): boolean =>
-    atMs > fromMs + scrapeMarginMs && atMs < toMs - scrapeMarginMs;
+  const isWithin = ({ atMs }: Timed): boolean => atMs > fromMs + scrapeMarginMs && atMs < toMs - scrapeMarginMs;
   const noneDue = samples.some(isWithin) || !round.host.samples.some(isWithin);
-  if (!noneDue || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
+  const isMissed = !noneDue || skippedScrape(samples, round.host.samples, seen);
+  if (isMissed || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
   return signs.some(({ kind }) => kind === 'lost') ? { ...seen, kind: 'cut' } : null;
 }
 
@@ -112,4 +112,23 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
 function isSilence(signs: readonly Sign[]): boolean {
   const silentMs = signs.find(({ kind }) => kind === 'silent')?.fromMs ?? Infinity;
   return signs.every(({ kind, fromMs }) => kind === 'silent' || fromMs - silentMs >= givenUpAfterMs);
+}
+
+/** Two intervals of one second, less the jitter of the timer. */
+const skippedGapMs = 1_900;
+
+/**
+ * Whether the member left out a scrape in this span, while bench itself was running. A leader that was paused serves its metrics at once
+ * when it continues, and its clients only after it has found the new leader.
+ */
+function skippedScrape(samples: readonly Timed[], ofHost: readonly Timed[], { fromMs, toMs }: Span): boolean {
+  return samples.slice(1).some(({ atMs: endMs }, i) => {
+    const startMs = samples[i]!.atMs;
+    const isBetween = ({ atMs }: Timed): boolean => atMs > startMs + scrapeMarginMs && atMs < endMs - scrapeMarginMs;
+    return endMs - startMs >= skippedGapMs && startMs < toMs && endMs > fromMs && ofHost.some(isBetween);
+  });
+}
+
+interface Timed {
+  readonly atMs: number;
 }
