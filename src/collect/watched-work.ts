@@ -36,9 +36,10 @@ export class WatchedWork {
     this.#works.clear();
   }
 
-  /** The evidence of an earlier check, with what the last look has seen. */
+  /** The evidence of an earlier check, with what the last look has seen in place of its own scrapes. */
   in(evidence: ClusterEvidence): ClusterEvidence {
-    return this.#with(evidence, (work) => [work]);
+    const members = evidence.members.map((member) => ({ ...member, scrapes: [] }));
+    return this.#with({ ...evidence, members }, (work) => [work]);
   }
 
   /** The same for a check that comes after the look. What it has seen itself of the disk is newer, if that was enough. */

@@ -9,6 +9,7 @@ partlyKnown: '{evidence}; unknown for {members}'
 
 cluster:
   PASS: healthy
+  past: healthy now, but was slow before
   WARNING: needs attention
   FAIL: needs immediate attention
   incomplete: '{isPass|no problem found, but|needs attention, and} {areas} could not be checked'

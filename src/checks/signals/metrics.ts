@@ -41,7 +41,9 @@ export function metricFindings({ members }: ClusterEvidence): readonly Finding[]
     const evidence = shown.map(({ name, facts }) => describe({ member: name, ...facts })).join('; ');
     return findingOf(
       rule,
-      abnormal.length > 0 ? { status: 'warn', evidence, members: abnormal } : { status: 'pass', evidence },
+      abnormal.length > 0
+        ? { status: 'warn', evidence, members: abnormal }
+        : { status: 'pass', evidence, isOver: true },
     );
   });
 }

@@ -55,7 +55,7 @@ export function judgeCluster(
   const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
   const answer = checkAnswer({
     verdict,
-    meaning: headline(evidence, verdict, unchecked),
+    meaning: headline(evidence, verdict === 'WARNING' && causes.length === 0 ? 'past' : verdict, unchecked),
     checkedAt: evidence.checkedAt,
     causes,
     findings,
@@ -101,7 +101,12 @@ function backupFindings(evidence: ClusterEvidence): Finding[] {
   return [...judgeAll(backupChecks, subject), ...restoreFindings(backup)];
 }
 
-function headline(evidence: ClusterEvidence, verdict: 'PASS' | 'WARNING' | 'FAIL', unchecked: Unchecked[]): string {
+/** `past`: the only warning is about history. */
+function headline(
+  evidence: ClusterEvidence,
+  verdict: 'PASS' | 'past' | 'WARNING' | 'FAIL',
+  unchecked: Unchecked[],
+): string {
   const { leader, lossesLeft } = quorumStateOf(evidence);
   const areas = unchecked.map(({ area }) => area).join(', ');
   return text.cluster.headline({

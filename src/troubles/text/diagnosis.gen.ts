@@ -11,6 +11,7 @@ export const text = {
   "partlyKnown": template<'evidence' | 'members', never>("{evidence}; unknown for {members}"),
   "cluster": {
     "PASS": "healthy",
+    "past": "healthy now, but was slow before",
     "WARNING": "needs attention",
     "FAIL": "needs immediate attention",
     "incomplete": template<'isPass' | 'areas', never>("{isPass|no problem found, but|needs attention, and} {areas} could not be checked"),

@@ -89,11 +89,11 @@ it.each(['busy', 'idle'])('--every tells when it began and when it is over, in a
   if (load === 'busy') write();
   await slowDown(slow);
   if (load === 'idle') write(); // the check does not, so it cannot know before
-  await told(new RegExp(`disk of ${slow.name} needs [\\d.]+ m?s for an fsync, since \\d\\d:\\d\\d:\\d\\d$`));
+  await told(new RegExp(`fsync takes [\\d.]+ m?s on ${slow.name}, since \\d\\d:\\d\\d:\\d\\d$`));
   await mend();
   await told(/Healthy/);
   expect(linesOf(text)).toHaveLength(4);
-  expect(linesOf(text)[2]).toMatch(new RegExp(`Over after [\\dms. ]+: .* disk of ${slow.name} needs`));
+  expect(linesOf(text)[2]).toMatch(new RegExp(`Over after [\\dms. ]+: .* on ${slow.name}`));
   watch.child.kill('SIGINT');
   expect((await watch.ended).code).toBe(0);
 });

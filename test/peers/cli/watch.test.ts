@@ -163,7 +163,10 @@ it('tells each change once', { timeout: 300_000 }, async () => {
     execFileSync('etcdctl', [...access(), 'put', 'key'], { input: Buffer.alloc(1_400_000, 'x'), stdio: 'pipe' });
   expect(() => Array.from({ length: 20 }, put)).toThrow('database space exceeded');
   // Before that it may tell that the quota is nearly full, and after it that so large values made commits slow.
-  await vi.waitFor(() => expect(text.lines().join('\n')).toMatch(/Every put is refused because the database/), patient);
+  await vi.waitFor(
+    () => expect(text.lines().join('\n')).toMatch(/All puts are rejected because the database/),
+    patient,
+  );
   expect((await bench('fix', 'space', ...access(), '--yes')).code).toBe(0);
   await vi.waitFor(() => expect(text.lines().at(-1)).toMatch(/Healthy/), patient);
 
