@@ -234,6 +234,7 @@ async function hashesOf(
   return Promise.all(
     known.map(async (member, i) => {
       if (looks[i]!.status === null) return tooLarge ? unseen('not asked') : hashWithoutLogin(member, revision, around);
+      if (hashedBytesMax === 0) return unseen('a repeated check compares no hashes', 'not-wanted');
       if (tooLarge) return unseen('each member would read its whole database: --hash allows it');
       try {
         const { compact_revision: compactRevision, hash } = await calls.onMember(

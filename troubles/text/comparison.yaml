@@ -102,7 +102,7 @@ gate:
 saved:
   title: Runs
   lead: 'The same {isSearch|search|workload}, at different times.'
-  sustains: sustains
+  sustains: passes at
   failsAt: fails at
   notAlternated: the runs did not alternate, so any change on the host between them also affects the result
   otherLength: '{after} was measured for {afterMs}, {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests'

@@ -40,7 +40,7 @@ unchecked:
     remedy: 'The alarm list could not be read ({why}). If authentication is enabled, pass --user root.'
   hashes:
     area: data consistency
-    remedy: 'The hashes of the members were not compared ({why}). Pass --hash, and --user root if authentication is enabled.'
+    remedy: 'The hashes of the members were not compared ({why}). Comparing them takes --hash for a large database, and --user root if authentication is enabled.'
 
 causes:
   certificateRejected: '{member} is partitioned because its certificate {fault}'

@@ -45,7 +45,7 @@ export function diagnose<Seen extends Abnormal>(
     .filter((each) => !links.explained.has(each))
     .map((root): Diagnosis<Seen> => {
       const found = { root, effects: links.effectsOf(root) };
-      if (root.problem === null || !graph.isSymptom(root.problem) || links.joint.has(root))
+      if (root.problem === null || root.isState === true || !graph.isSymptom(root.problem) || links.joint.has(root))
         return { ...found, confidence: 'confirmed', ruledOut: [], suspects: [] };
       const possible = graph.suspectsOf(root.problem).map((problem) => ({
         problem,

@@ -29,6 +29,8 @@ export interface Abnormal extends Signal {
   readonly roles?: readonly Role[];
   /** Absent if it holds at the time of the check, and its start is unknown. */
   readonly interval?: Interval;
+  /** It is a directly measured state, although the catalogue lists its problem as a symptom. */
+  readonly isState?: boolean;
   /** It was counted over an earlier period, so what is normal now rules out none of its causes. */
   readonly isCumulative?: boolean;
   /** The share of other signals that it explains, from 0 to 1, where the producer knows more than the catalogue. */

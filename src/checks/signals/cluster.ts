@@ -56,6 +56,8 @@ type Refinement = (evidence: ClusterEvidence, finding: Finding, all: readonly Fi
 
 /** By check id: what the diagnosis needs to know beyond the finding. */
 const refinements: Readonly<Record<string, Refinement>> = {
+  // The member list itself shows that named endpoints are not in it.
+  members: ({ strangers }, { members = [] }) => ({ isState: strangers.length > 0 && members.length === 0 }),
   'quorum-margin': (_, { evidence }) => ({ impact: evidence }),
   leader: (_, { evidence, members }) => (members === undefined ? { impact: evidence } : {}),
   elections: () => ({ impact: text.causes.elections, isCumulative: true }),

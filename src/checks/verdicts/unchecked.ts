@@ -21,7 +21,9 @@ export function uncheckedAreas({ members, alarms }: ClusterEvidence, findings: r
   if (alarms.missing !== null)
     areas.push({ area: text.unchecked.alarms.area, remedy: text.unchecked.alarms.remedy({ why: alarms.missing }) });
   const voters = started.filter(({ isLearner }) => !isLearner);
-  const why = voters.find(({ hash, status }) => hash.missing !== null && status.missing === null)?.hash.missing;
+  const why = voters.find(
+    ({ hash, status }) => hash.missing !== null && hash.code !== 'not-wanted' && status.missing === null,
+  )?.hash.missing;
   if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status === 'skip'))
     areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
   return areas;

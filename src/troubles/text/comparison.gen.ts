@@ -119,7 +119,7 @@ export const text = {
   "saved": {
     "title": "Runs",
     "lead": template<'isSearch', never>("The same {isSearch|search|workload}, at different times."),
-    "sustains": "sustains",
+    "sustains": "passes at",
     "failsAt": "fails at",
     "notAlternated": "the runs did not alternate, so any change on the host between them also affects the result",
     "otherLength": template<'after' | 'afterMs' | 'before' | 'beforeMs', never>("{after} was measured for {afterMs}, {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests"),

@@ -44,7 +44,7 @@ export const text = {
     },
     "hashes": {
       "area": "data consistency",
-      "remedy": template<'why', never>("The hashes of the members were not compared ({why}). Pass --hash, and --user root if authentication is enabled."),
+      "remedy": template<'why', never>("The hashes of the members were not compared ({why}). Comparing them takes --hash for a large database, and --user root if authentication is enabled."),
     },
   },
   "causes": {
