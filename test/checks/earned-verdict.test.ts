@@ -1,6 +1,7 @@
 /** A result claims no more than was measured: a symptom is no cause, and a PASS names what was not checked. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { blockOf } from '../../src/checks/answer.ts';
 import { Changes } from '../../src/checks/changes.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
@@ -48,11 +49,12 @@ it.each([
   { what: 'alarms', evidence: { ...healthy, alarms: unseen('HTTP 404') }, names: /alarms/ },
   { what: 'hashes', evidence: withAll(() => ({ hash: unseen('HTTP 404') })), names: /data consistency/ },
 ])('passes without $what, and says so in the headline', ({ evidence, names }) => {
-  const { verdict, exitCode, meaning, notes } = judgeCluster(evidence);
+  const answer = judgeCluster(evidence);
+  const { verdict, exitCode, meaning } = answer;
   expect([verdict, exitCode]).toEqual(['PASS', 0]);
   expect(meaning).toMatch(names);
   expect(meaning).not.toContain('healthy');
-  expect(notes).toEqual([expect.stringContaining('HTTP 404')]);
+  expect(blockOf(answer, 'remarks')!.lines).toEqual([expect.stringContaining('HTTP 404')]);
 });
 
 it('warns of a disk that was slow before, and starts no alert for it', () => {

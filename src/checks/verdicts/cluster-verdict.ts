@@ -63,11 +63,14 @@ export function judgeCluster(
     contents: clusterContents(evidence, findings),
     traffic: clusterTraffic(evidence, findings),
     clients: clusterClients(evidence),
-    notes: [...unchecked.map(({ remedy }) => remedy), ...upgradeNotes(evidence)],
+    notes: upgradeNotes(evidence),
     names: evidence.members.map(({ name }) => name),
   });
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  return { ...answer, blocks: [...remarksOn(causes, { ...beside, logs, foreign, names }), ...answer.blocks] };
+  return {
+    ...answer,
+    blocks: [...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }), ...answer.blocks],
+  };
 }
 
 function liveFindings(evidence: ClusterEvidence, settled: ClusterEvidence, profile: Profile): readonly Finding[] {

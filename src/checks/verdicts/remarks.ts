@@ -5,17 +5,19 @@ import type { Block, Cause, Reason, Remarks } from '../answer.ts';
 import type { Beside } from '../beside.ts';
 import type { Logs } from '../signals/logs.ts';
 import { risksIn } from '../signals/settings.ts';
+import type { Unchecked } from './unchecked.ts';
 
 interface Seen extends Beside {
   readonly logs: Logs;
   readonly foreign: readonly MemberLog[];
   /** The names of the members, by id. */
   readonly names: ReadonlyMap<string, string>;
+  readonly unchecked?: readonly Unchecked[];
 }
 
 export function remarksOn(causes: readonly Cause[], seen: Seen): readonly Block[] {
   const used = causes.flatMap(({ reasons = [] }) => reasons);
-  return [inLogs(seen, used), inSettings(seen, used), otherEtcds(seen)].filter(
+  return [inLogs(seen, used), inSettings(seen, used), notChecked(seen)].filter(
     ({ lines, more = [] }) => lines.length + more.length > 0,
   );
 }
@@ -59,7 +61,7 @@ function inSettings({ config, local }: Seen, used: readonly Reason[]): Remarks {
   return { kind: 'remarks', title: text.remarks.settings, isVerbatim: true, lines: [], more };
 }
 
-function otherEtcds({ local }: Seen): Remarks {
+function notChecked({ local, unchecked = [] }: Seen): Remarks {
   const others = local?.others ?? [];
   const etcds = others.map(({ name, pid }) =>
     pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
@@ -67,7 +69,10 @@ function otherEtcds({ local }: Seen): Remarks {
   return {
     kind: 'remarks',
     title: text.remarks.notChecked,
-    lines: others.length === 0 ? [] : [text.remarks.otherEtcds({ count: others.length, etcds })],
+    lines: [
+      ...unchecked.map(({ remedy }) => remedy),
+      ...(others.length === 0 ? [] : [text.remarks.otherEtcds({ count: others.length, etcds })]),
+    ],
     commands: others.map(({ command }) => command),
   };
 }

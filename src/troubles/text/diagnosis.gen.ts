@@ -36,7 +36,7 @@ export const text = {
   "unchecked": {
     "metrics": {
       "area": template<never, 'members'>("disk latency, quota and clients[ on {members}]"),
-      "remedy": template<'why', never>("To include them, let this host read /metrics at the client URL of each member ({why}). If etcd serves metrics on another port, pass --prometheus URL to check the disks and the quota over the last week."),
+      "remedy": template<'why', never>("To check disk latency, quota and clients, let this host read /metrics at the client URL of each member ({why}). If etcd serves metrics on another port, pass --prometheus URL to check the disks and the quota over the last week."),
     },
     "alarms": {
       "area": "alarms",
