@@ -51,9 +51,9 @@ export function hadLoad({ verdict }: ReportInput): boolean {
   return verdict.targets[0]?.rehearsal?.hadLoad ?? true;
 }
 
-const { interval, heartbeat, heartbeatGap, range } = text.column;
+const { interval, heartbeat, range } = text.column;
 /** What a narrow table leaves out, the first one first. */
-const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, heartbeatGap, range, 'offered', 'p50', 'slowest'];
+const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, range, 'offered', 'p50', 'slowest'];
 
 /** The variants, rates or runs that are compared, side by side. */
 export function variantTable({ title, of, outcome, columns, rows }: Recommendation): Table {

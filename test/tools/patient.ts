@@ -192,7 +192,8 @@ export class Patient {
     let hasTimedOut = false;
     for (let left = 10; ; left--) {
       const running = execute('sh', ['-c', command], { env, cwd: this.folder });
-      running.child.stdin!.end(input);
+      // A command that reads no input may have exited already.
+      running.child.stdin!.on('error', () => null).end(input);
       try {
         const { stdout } = await running;
         return stdout;

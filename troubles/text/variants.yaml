@@ -10,7 +10,7 @@ column:
   failover: failover
   range: range
   elections: spurious elections
-  heartbeatGap: longest heartbeat gap
+  heartbeatGap: longest gap
   oneRound: one round
   perSecond: '{noun} per second'
 ratio:

@@ -13,7 +13,7 @@ export const text = {
     "failover": "failover",
     "range": "range",
     "elections": "spurious elections",
-    "heartbeatGap": "longest heartbeat gap",
+    "heartbeatGap": "longest gap",
     "oneRound": "one round",
     "perSecond": template<'noun', never>("{noun} per second"),
   },

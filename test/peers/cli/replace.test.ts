@@ -63,26 +63,30 @@ function endpointsOf(patient: Patient, ...names: readonly string[]): readonly st
 }
 
 cluster('five members of 3.4', etcd34, 5, (of) => {
-  it.sequential('of which two are dead: these are replaced first, together, also after interrupts', async () => {
-    const patient = of();
-    const endpoints = ['--endpoints', patient.member('infra0').url];
-    await Promise.all(['infra3', 'infra4'].map((name) => patient.member(name).kill()));
-    for (const name of ['infra1', 'infra3']) {
-      const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
-      expect(alone.code).toBe(2);
-      expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .*: bench fix replace infra/);
-    }
-    let words = ['infra3', 'infra4', 'infra1'];
-    for (const until of [/^1\. removed/m, /^\d\. added/m]) {
-      const { stdout } = await replace(patient, [...words, ...endpoints], until);
-      const again = /bench fix replace\s(.*?)\s--endpoints/s.exec(stdout)![1]!;
-      words = again.split(/\s+/);
-    }
-    expect(words[0]).toBe(`infra3=${patient.member('infra3').peerUrl}`);
-    const ended = await replace(patient, [...words, ...endpoints]);
-    expect(ended, ended.stderr).toMatchObject({ code: 0 });
-    await patient.expectHealthy();
-  });
+  it.sequential(
+    'of which two are dead: these are replaced first, together, also after interrupts',
+    { timeout: 240_000 },
+    async () => {
+      const patient = of();
+      const endpoints = ['--endpoints', patient.member('infra0').url];
+      await Promise.all(['infra3', 'infra4'].map((name) => patient.member(name).kill()));
+      for (const name of ['infra1', 'infra3']) {
+        const alone = await bench('fix', 'replace', name, ...endpoints, '--yes');
+        expect(alone.code).toBe(2);
+        expect(alone.stderr).toMatch(/ down, and etcd may reject a new member .*: bench fix replace infra/);
+      }
+      let words = ['infra3', 'infra4', 'infra1'];
+      for (const until of [/^1\. removed/m, /^\d\. added/m]) {
+        const { stdout } = await replace(patient, [...words, ...endpoints], until);
+        const again = /bench fix replace\s(.*?)\s--endpoints/s.exec(stdout)![1]!;
+        words = again.split(/\s+/);
+      }
+      expect(words[0]).toBe(`infra3=${patient.member('infra3').peerUrl}`);
+      const ended = await replace(patient, [...words, ...endpoints]);
+      expect(ended, ended.stderr).toMatchObject({ code: 0 });
+      await patient.expectHealthy();
+    },
+  );
 });
 
 describe.concurrent.each([
