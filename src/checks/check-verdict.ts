@@ -35,7 +35,10 @@ export interface CheckVerdict {
 export interface CheckContents {
   /** A sentence about the largest prefix, or why the contents are unknown. */
   readonly words: string;
+  /** How to shrink that prefix, or to read more. */
   readonly remedy: string | null;
+  /** Whether the remedy applies now. The report of a cluster that has enough space does not show it. */
+  readonly isAdvised: boolean;
   /** How much was read; null if it was everything. */
   readonly note: string | null;
   /** The largest first, each with its share of the database from 0 to 1. */

@@ -36,8 +36,8 @@ export function contentsSection(contents: CheckContents): Markup {
   </section>`;
 }
 
-function sentences({ words, remedy, note }: CheckContents): string {
-  return [sentence(words), remedy, note].filter((each) => each !== null).join(' ');
+function sentences({ words, remedy, isAdvised, note }: CheckContents): string {
+  return [sentence(words), isAdvised ? remedy : null, note].filter((each) => each !== null).join(' ');
 }
 
 function cells({ prefixes }: CheckContents): string[][] {

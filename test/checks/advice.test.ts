@@ -1,6 +1,7 @@
 /** `--contents` and `--traffic` give advice only when a finding calls for it. */
 import { describe, expect, it } from 'vitest';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import type { CheckContents } from '../../src/checks/check-verdict.ts';
 import { clusterContents, judgeContents } from '../../src/checks/cluster/contents.ts';
 import { clusterTraffic } from '../../src/checks/cluster/traffic.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
@@ -35,11 +36,16 @@ describe('--contents', () => {
   const events = { prefix: '/registry/events', isKind: true, keys: 9_000, revisions: 9_000, bytes: 100 * mib };
   const read = { keys: 9_000, keysSeen: 9_000, stopped: null, prefixes: [events], largest: null };
   const contents = found(read);
+  const adviceIn = ({ remedy, isAdvised }: CheckContents) => (isAdvised ? remedy : null);
   const remedyFor = (cluster: ClusterEvidence) =>
-    clusterContents({ ...cluster, contents }, judgeCluster({ ...cluster, contents }).findings)!.remedy;
+    adviceIn(clusterContents({ ...cluster, contents }, judgeCluster({ ...cluster, contents }).findings)!);
 
   it('advises no deletion while there is enough space', () => {
-    expect([remedyFor(healthy), remedyFor(slowDisk), judgeContents(contents, 0)!.remedy]).toEqual([null, null, null]);
+    expect([remedyFor(healthy), remedyFor(slowDisk), adviceIn(judgeContents(contents, 0)!)]).toEqual([
+      null,
+      null,
+      null,
+    ]);
   });
 
   it('advises a deletion near the quota, and after NOSPACE', () => {

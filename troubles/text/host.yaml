@@ -16,7 +16,7 @@ verdict:
 table:
   title: Appends of 2 KB, each with an fsync
   window: window
-  rate: fsyncs/s
+  rate: syncs/s
   p99: p99
   longest: longest
   cpu: CPU busy

@@ -66,7 +66,7 @@ timeouts:
     elections: spurious elections
     gap: heartbeat gap too long
     roundTrips: under ten round trips
-    chosen: recommended
+    chosen: best
     stable: stable
   variables: 'as environment variables: {variables}'
   kubeadm: 'for kubeadm, etcd.local.extraArgs: {extraArgs}'

@@ -19,7 +19,7 @@ export function clusterContents(evidence: ClusterEvidence, findings: readonly Fi
 
 /** How to shrink the largest prefix. Empty without `--contents`. */
 export function contentsRemedy(evidence: ClusterEvidence): string {
-  return judgeContents(evidence.contents, inUseBytesOf(evidence), true)?.remedy ?? '';
+  return judgeContents(evidence.contents, inUseBytesOf(evidence))?.remedy ?? '';
 }
 
 function inUseBytesOf({ members }: ClusterEvidence): number {
@@ -43,12 +43,12 @@ export function judgeContents(
   const [largest] = prefixes;
   if (largest === undefined) {
     const words = text.contents.unknown({ why: contents.missing ?? text.contents.empty });
-    return { words, remedy: null, note: null, prefixes: [], restShare: null, largest: null };
+    return { words, remedy: null, isAdvised: false, note: null, prefixes: [], restShare: null, largest: null };
   }
   const readBytes = sum(prefixes, ({ bytes }) => bytes);
   const inUseBytes = Math.max(readBytes, usedBytes);
   const share = largest.bytes / inUseBytes;
-  const advice = isShort ? remedyFor(largest) : null;
+  const isKnown = stopped === null || share >= 0.5;
   return {
     words: text.contents.largest({
       prefix: largest.prefix || text.contents.unprefixed,
@@ -58,7 +58,8 @@ export function judgeContents(
       revisions: isMostlyHistory(largest) ? largest.revisions : null,
       valueBytes: Math.round(largest.bytes / largest.revisions),
     }),
-    remedy: stopped === null || share >= 0.5 ? advice : text.contents.readMore,
+    remedy: isKnown ? remedyFor(largest) : text.contents.readMore,
+    isAdvised: isShort || !isKnown,
     note: stopped === null ? null : text.contents.partial({ share: keysSeen / keys, keys, why: stopped }),
     prefixes: prefixes.map((prefix) => ({ ...prefix, share: prefix.bytes / inUseBytes })),
     restShare: stopped === null ? 1 - readBytes / inUseBytes : null,

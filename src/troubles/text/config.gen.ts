@@ -104,7 +104,7 @@ export const text = {
     "ignored": template<'name', 'meant'>("{name} is ignored[: did you mean {meant}?]"),
     "ignoredFix": "Correct or remove the ignored settings.",
     "removedFix": "Replace these flags before the next upgrade.",
-    "noneTwice": "no setting is both a flag and an environment variable",
+    "noneTwice": "none",
     "filesRead": "all referenced files were read",
   },
   "ignored": {

@@ -77,7 +77,7 @@ export const text = {
       "elections": "spurious elections",
       "gap": "heartbeat gap too long",
       "roundTrips": "under ten round trips",
-      "chosen": "recommended",
+      "chosen": "best",
       "stable": "stable",
     },
     "variables": template<'variables', never>("as environment variables: {variables}"),

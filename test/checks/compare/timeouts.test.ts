@@ -38,7 +38,7 @@ describe('timeouts', () => {
   ])('a pair with $why is out', ({ short, why }) => {
     const { advice, rows } = recommended(short, quiet);
     expect(advice).toMatch(/^Use --heartbeat-interval=100 --election-timeout=1000/);
-    expect(rows.map(({ cells }) => cells.at(-1))).toEqual([why, 'recommended']);
+    expect(rows.map(({ cells }) => cells.at(-1))).toEqual([why, 'best']);
   });
 
   it('an election that the drill has caused is none of the needless', () => {
