@@ -57,11 +57,13 @@ function byVotes(a: MemberLog, b: MemberLog): number | null {
 /** How far the voter is ahead, by each of its votes. */
 function votesOf(candidate: MemberLog, voter: MemberLog): readonly number[] {
   if (candidate.id === null || voter.id === null) return [];
+  const ballots = candidate.entries.filter(
+    ({ kind, facts }) => (kind === 'asked-for-vote' || kind === 'got-vote') && facts.peer === voter.id,
+  );
   const votes = voter.entries.filter(({ kind, facts }) => kind === 'gave-vote' && facts.peer === candidate.id);
-  // A crash loop has thousands of them, and each is looked up in all that the candidate told.
+  // A crash loop has thousands of votes, and each needs a search of the ballots.
   return votes.slice(0, votesMax).flatMap(({ fromMs, facts: { term } }) => {
-    const of = (kind: string) =>
-      candidate.entries.find((each) => each.kind === kind && each.facts.peer === voter.id && each.facts.term === term);
+    const of = (kind: string) => ballots.find((each) => each.kind === kind && each.facts.term === term);
     const [asked, got] = [of('asked-for-vote'), of('got-vote')];
     return asked === undefined || got === undefined ? [] : [fromMs - (asked.fromMs + got.fromMs) / 2];
   });
