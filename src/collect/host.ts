@@ -20,6 +20,7 @@ export interface Host {
     list(path: string): Promise<readonly string[]>;
     link(path: string): Promise<string>;
     stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid'>>;
+    /** Rejects if the file system does not report it. */
     freeBytes(path: string): Promise<number>;
     stream(path: string, range: { readonly start: number; readonly end: number }): Readable;
   };
@@ -39,7 +40,12 @@ export const localHost: Host = {
     list: readdir,
     link: readlink,
     stat,
-    freeBytes: (path) => statfs(path).then(({ bavail, bsize }) => bavail * bsize),
+    freeBytes: async (path) => {
+      const { bavail, bsize, blocks } = await statfs(path);
+      // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
+      if (blocks === 0) throw new Error(`${path}: the file system does not report its size`);
+      return bavail * bsize;
+    },
     stream: createReadStream,
   },
 };
