@@ -43,7 +43,8 @@ function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly 
   const [stoppedMs, hungMs, maxMs] = [worst('stoppedMs'), worst('hungMs'), summary.latency.summary.max];
   if (workload.events.some(({ member }) => member === 'each') && maxMs !== null) {
     const impact = summary.errors > 0 ? 'errors' : maxMs < stopMsMin ? 'unnoticed' : 'delays';
-    return [text.rollingRestart[impact]({ maxMs, stoppedMs })];
+    const facts = { maxMs, stoppedMs };
+    return [text.rollingRestart[impact](facts)];
   }
   const sides = describePartition(evidence);
   if (sides.length === 0 && effects.filter((effect) => effect.stoppedMs >= stopMsMin).length < 2) return [];
