@@ -14,7 +14,7 @@ export function combine(parts: readonly Answer[], story: LogStory | undefined): 
   const logs = story && judgeLogs(story);
   const logged = logs ? logFindings(logs) : [];
   const findings = [...logged, ...parts.flatMap((part) => part.findings)];
-  const all = [...parts, ...(logs ? [logs] : [])];
+  const all = [...(logs ? [logs] : []), ...parts];
   const severity = severityOf(findings);
   const isUnreadable = all.some(({ exitCode }) => exitCode === ExitCode.inconclusive);
   const verdict = isUnreadable && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
@@ -23,10 +23,10 @@ export function combine(parts: readonly Answer[], story: LogStory | undefined): 
     verdict,
     exitCode: exitCodes[verdict],
     meaning: text.files[verdict],
-    facts: all.flatMap((part) => (part === logs && logged.length > 0 ? [] : [part.meaning, ...part.facts])),
+    facts: all.flatMap(({ meaning, facts }) => [meaning, ...facts]),
     notes: all.flatMap(({ notes }) => notes),
     ...diagnoseFindings(findings),
-    blocks: all.flatMap(({ blocks }) => blocks),
+    blocks: [...parts.flatMap(({ blocks }) => blocks), ...(logs?.blocks ?? [])],
     names: all.flatMap(({ names }) => names),
   };
 }
