@@ -11,6 +11,7 @@ import type { ContentsEvidence } from './contents.ts';
 import type { KeyMark } from './distribution-marks.ts';
 import type { KeySetsEvidence } from './key-sets.ts';
 import type { PrefixEvidence } from './prefix-tallies.ts';
+import type { ResourceEvidence } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
 
 export interface ClusterEvidence {
@@ -134,6 +135,7 @@ export interface MemberEvidence {
   readonly cpuQuota?: number;
   /** Free space on the file system of its database; only known for a member on this host. */
   readonly diskFreeBytes?: number;
+  readonly resources?: ResourceEvidence;
   /** The certificates of its client port and its peer port, if they have TLS. */
   readonly certificates: readonly CertificateEvidence[];
 }

@@ -12,6 +12,8 @@ import { fullShares, type Measurement, measurementsOf } from '../diagnosis/cause
 import type { Normal } from '../diagnosis/observation.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
 import { isOutOfReach, quorumStateOf, runs } from '../state/member-state.ts';
+import type { Refinement } from './producer.ts';
+import { producers } from './producers.ts';
 import { spaceSignals } from './space.ts';
 
 export function clusterSignals(
@@ -52,10 +54,9 @@ function normalOf({ id, status, evidence: summary }: Finding, evidence: ClusterE
   return members.length === 0 ? [] : [{ state: 'normal', signal: id, members, summary }];
 }
 
-type Refinement = (evidence: ClusterEvidence, finding: Finding, all: readonly Finding[]) => Partial<Measurement>;
-
-/** By check id: what the diagnosis needs to know beyond the finding. */
+/** By check id. */
 const refinements: Readonly<Record<string, Refinement>> = {
+  ...Object.fromEntries(producers.flatMap((producer) => Object.entries(producer.refinements ?? {}))),
   // The member list itself shows that named endpoints are not in it.
   members: ({ strangers }, { members = [] }) => ({ isState: strangers.length > 0 && members.length === 0 }),
   'quorum-margin': (_, { evidence }) => ({ impact: evidence }),

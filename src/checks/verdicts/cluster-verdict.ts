@@ -13,6 +13,7 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
+import { producers } from '../signals/producers.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { remarksOn } from './remarks.ts';
 import { type Unchecked, uncheckedAreas } from './unchecked.ts';
@@ -44,8 +45,10 @@ export function judgeCluster(
   // What a member cannot do yet, while it receives its first snapshot, is no problem of its own.
   const settled = withoutWaiting(evidence);
   const { stops, clues, logs, foreign } = gatherClues(evidence, beside);
+  const live = liveFindings(evidence, settled, profile);
   const measured = [
-    ...liveFindings(evidence, settled, profile),
+    ...live,
+    ...producers.flatMap((producer) => producer.findings(settled, live, beside)),
     ...(host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' })),
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),

@@ -1,0 +1,3 @@
+import type { Producer } from './producer.ts';
+
+export const network: Producer = { findings: () => [] };

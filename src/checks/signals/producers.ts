@@ -1,0 +1,8 @@
+/** The producers that follow the basic checks of a live cluster. */
+import { followUps } from './follow-ups.ts';
+import { network } from './network.ts';
+import type { Producer } from './producer.ts';
+import { resources } from './resources.ts';
+import { rpcErrors } from './rpc-errors.ts';
+
+export const producers: readonly Producer[] = [resources, network, followUps, rpcErrors];
