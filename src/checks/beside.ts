@@ -1,5 +1,6 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
+import type { ProcessDrift } from '../collect/process-drift.ts';
 import type { Seen } from '../collect/seen.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
@@ -31,6 +32,8 @@ export interface LocalMemberEvidence {
   /** Where its log was read, up to the last line: a path, or a command. Null with `--log`. */
   readonly log: Seen<string> | null;
   readonly certificates: readonly CertificateFile[];
+  /** Absent if it does not run, and in older bundles. */
+  readonly drift?: ProcessDrift;
 }
 
 export interface CertificateFile {

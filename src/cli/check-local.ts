@@ -5,6 +5,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
 import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
+import { driftOf, type Started } from '../collect/process-drift.ts';
 import { found, type Seen } from '../collect/seen.ts';
 import { localHost } from '../collect/host.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
@@ -38,6 +39,7 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
       log: readsLogs ? await readLog(etcd, name, stories) : null,
       certificates: await certificatesOf(etcd, etcd === asked),
+      ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }) }),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));
@@ -65,6 +67,26 @@ async function memberOf(
   if (fitting !== null) return startOfMember(fitting) === null || same.includes(fitting) ? fitting : null;
   // Without root its variables are not known.
   return same.length === 1 && !isKnown(settings, 'advertise-client-urls') ? same[0]! : null;
+}
+
+function startedWith(
+  { pid, settings, launch, pathOf }: LocalMember,
+  member: MemberEvidence | null,
+  cluster: ClusterEvidence | null,
+): Omit<Started, 'startedMs'> {
+  const pathIn = (flag: string): readonly string[] => listOf(settings, flag).map(pathOf);
+  const own = listOf(settings, 'initial-advertise-peer-urls');
+  const initial = listOf(settings, 'initial-cluster').map((entry) => entry.replace(/^[^=]*=/, ''));
+  const listed = cluster?.members.flatMap((each) => (each === member ? [] : each.peerUrls));
+  return {
+    pid: pid!,
+    dataDirectory: isKnown(settings, 'data-dir') ? (pathIn('data-dir')[0] ?? null) : null,
+    files: [
+      ...['trusted-ca-file', 'peer-trusted-ca-file'].flatMap(pathIn).map((path) => ({ path, kind: 'ca' as const })),
+      ...(launch.configFile === null ? [] : [{ path: pathOf(launch.configFile.file), kind: 'configuration' as const }]),
+    ],
+    peerUrls: listed ?? initial.filter((url) => !own.includes(url)),
+  };
 }
 
 function nameOf({ settings }: LocalMember): string {

@@ -24,6 +24,7 @@ import {
   type StatusEvidence,
 } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
+import { flagsAt } from './member-flags.ts';
 import { certificateAt, isHanging } from './member-probe.ts';
 import { readPage, type Scrape, type Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
@@ -177,11 +178,11 @@ export function idsOf({ id }: Known, { clusterId }: Around['cluster']): ServerId
 
 type Probes = Pick<
   MemberEvidence,
-  'endpoint' | 'takesConnections' | 'clockAheadMs' | 'peerPortHasTls' | 'certificates'
+  'endpoint' | 'takesConnections' | 'clockAheadMs' | 'peerPortHasTls' | 'certificates' | 'flags'
 >;
 
 /** What it shows without a call: at its ports, if they are its own. */
-async function probe({ name, listed, places }: Known, { asked, tls, host }: Around): Promise<Probes> {
+async function probe({ id, name, listed, places }: Known, { asked, tls, host }: Around): Promise<Probes> {
   const urls = urlsOf(listed);
   const silent = places.length > 0 ? [] : urls.filter((url) => asked.failures.has(url));
   const shown = places[0]?.endpoint.url ?? silent[0];
@@ -190,7 +191,8 @@ async function probe({ name, listed, places }: Known, { asked, tls, host }: Arou
   const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
   const certificate = async (of: Endpoint | null, port: string, isPeer: boolean) =>
     of && certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts, host });
-  const [clockAheadMs, takes, ...certificates] = await Promise.all([
+  const [flags, clockAheadMs, takes, ...certificates] = await Promise.all([
+    places[0] === undefined ? null : flagsAt(places[0], id),
     peer === null ? unseen('it has no peer URL') : clockAhead(to(peer)),
     Promise.all(silent.map((url) => isHanging(to(parseEndpoint(url)), asked.failures.get(url)))),
     certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
@@ -202,6 +204,7 @@ async function probe({ name, listed, places }: Known, { asked, tls, host }: Arou
     clockAheadMs,
     peerPortHasTls: peer === null || clockAheadMs.value !== null ? null : await speaksTls(to(peer)),
     certificates: certificates.filter((certificate) => certificate !== null),
+    ...(flags && { flags }),
   };
 }
 

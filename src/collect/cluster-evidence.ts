@@ -10,6 +10,7 @@ import type { ClientsEvidence } from './client-tallies.ts';
 import type { ContentsEvidence } from './contents.ts';
 import type { KeyMark } from './distribution-marks.ts';
 import type { KeySetsEvidence } from './key-sets.ts';
+import type { MemberFlags } from './member-flags.ts';
 import type { PrefixEvidence } from './prefix-tallies.ts';
 import type { ResourceEvidence } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
@@ -124,6 +125,8 @@ export interface MemberEvidence {
   readonly metrics: Seen<MetricsEvidence>;
   /** The raw scrapes from which `metrics` is computed, oldest first. Absent without `metrics`, and before bundle format 5. */
   readonly scrapes?: readonly ScrapeArtifact[];
+  /** Absent if its command line does not show them. */
+  readonly flags?: MemberFlags;
   /** From its peer port, if it answers no client. */
   readonly hash: Seen<HashEvidence>;
   readonly reads?: Seen<ReadsEvidence>;

@@ -19,7 +19,7 @@ export interface Host {
   readonly files: {
     list(path: string): Promise<readonly string[]>;
     link(path: string): Promise<string>;
-    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid'>>;
+    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'ino' | 'uid'>>;
     /** Rejects if the file system does not report it. */
     freeBytes(path: string): Promise<number>;
     stream(path: string, range: { readonly start: number; readonly end: number }): Readable;

@@ -440,6 +440,15 @@ export const clusterRules = {
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   },
+  "detached-data": {
+    "id": "detached-data",
+    "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
+    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If it was deleted, replace the member, or restore that snapshot if it is the only one. If a restore replaced it, the restored data is used only after all members have been stopped and started from restored directories.",
+    "trouble": "detached-data",
+    "title": "The data directory has the files that etcd is using",
+    "threshold": "the open database and WAL of a local member are in its data directory",
+    "effect": "thin-margin"
+  },
   "slow-applies": {
     "id": "slow-applies",
     "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
@@ -468,6 +477,18 @@ export const clusterRules = {
     "source": "etcd-mixin (etcdHighFsyncDurations)",
     "evidence": "the WAL fsync p99 of {member} is {p99Ms} over {count} fsyncs since its start",
     "is-history": true
+  },
+  "unequal-flags": {
+    "id": "unequal-flags",
+    "why": "etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.",
+    "remedy": "Set the same value on all members, and restart the changed members one at a time.",
+    "trouble": "unequal-flags",
+    "title": "Members agree on timeouts, request limits and authentication",
+    "threshold": "equal limits, token type and compaction; every election timeout at least {ratioMin} times every heartbeat interval",
+    "limits": {
+      "ratioMin": 5
+    },
+    "source": "etcd tuning guide"
   }
 } as const satisfies Record<string, Rule>;
 

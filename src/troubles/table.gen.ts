@@ -34,6 +34,7 @@ export type TroubleId =
   | 'data-permission'
   | 'defragmentation-failed'
   | 'defragmentation'
+  | 'detached-data'
   | 'different-data'
   | 'discovery-used'
   | 'discovery'
@@ -155,6 +156,7 @@ export type TroubleId =
   | 'peer-away'
   | 'peer-cut-off'
   | 'peer-down'
+  | 'peer-proxy'
   | 'peer-refuses'
   | 'peer-url'
   | 'peer-without-name'
@@ -188,6 +190,7 @@ export type TroubleId =
   | 'small-quota'
   | 'snapshot-not-sent'
   | 'snapshot-without-database'
+  | 'stale-ca'
   | 'standstill-in-sync'
   | 'standstill'
   | 'stopped-once'
@@ -206,6 +209,7 @@ export type TroubleId =
   | 'unequal-clusters'
   | 'unequal-data'
   | 'unequal-files'
+  | 'unequal-flags'
   | 'unequal-releases'
   | 'unequal-users'
   | 'unfit-file-system'
@@ -881,6 +885,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "slow",
     "check": "\"bench check --log FILE\" on the member's log shows when each defragmentation ran and how long it took.",
     "says": "{who} {was} blocked by defragmentation for {time}"
+  },
+  "detached-data": {
+    "told": "the data files of a running member were deleted, moved or replaced",
+    "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
+    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If it was deleted, replace the member, or restore that snapshot if it is the only one. If a restore replaced it, the restored data is used only after all members have been stopped and started from restored directories.",
+    "effect": "ends",
+    "check": "\"ls -l /proc/PID/fd\" shows the open database and WAL, with \"(deleted)\" or another path."
   },
   "different-data": {
     "told": "the initial corruption check found that the member's data differs from its peers",
@@ -2936,6 +2947,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "members"
     ]
   },
+  "peer-proxy": {
+    "told": "etcd sends its peer traffic through an HTTP proxy",
+    "why": "etcd uses HTTP_PROXY and HTTPS_PROXY for connections to other members. Most proxies cannot reach them, or break the long-lived streams.",
+    "remedy": "Add the addresses of all members to NO_PROXY, or remove the proxy variables from the environment of etcd. Then restart the member.",
+    "effect": "away",
+    "check": "\"tr '\\0' '\\n' < /proc/PID/environ | grep -i proxy\" shows the variables of the etcd process.",
+    "explains": {
+      "member": [
+        "cut-off",
+        "member-apart",
+        "peer-url",
+        "peer-cut-off",
+        "member-hangs",
+        "never-started",
+        "followers-apart"
+      ],
+      "voter": [
+        "no-answer"
+      ]
+    }
+  },
   "peer-refuses": {
     "told": "a peer rejects this member's certificate",
     "why": "With mutual TLS, each side verifies the certificate of the other.",
@@ -3519,6 +3551,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "only-at-end": true
     }
   },
+  "stale-ca": {
+    "told": "the CA file changed after etcd started",
+    "why": "etcd reloads its certificate and key for each connection, but reads --trusted-ca-file and --peer-trusted-ca-file only at startup.",
+    "remedy": "Verify that the CA file contains every CA that is still in use, then restart the members one at a time.",
+    "effect": "away",
+    "check": "Compare the modification time of the CA file with the start time of the process.",
+    "explains": {
+      "member": [
+        "cut-off",
+        "member-apart",
+        "peer-url",
+        "peer-cut-off",
+        "member-hangs"
+      ]
+    }
+  },
   "standstill-in-sync": {
     "told": "a single WAL fsync stalled",
     "why": "Either the disk stalled, or the process or its VM was paused. A slow disk would normally cause more than one slow fsync.",
@@ -3806,6 +3854,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "only-at-end": true
     }
+  },
+  "unequal-flags": {
+    "told": "members run with different values of a flag that must be the same on all",
+    "why": "etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.",
+    "remedy": "Set the same value on all members, and restart the changed members one at a time.",
+    "effect": "later",
+    "check": "Compare the command lines: \"curl URL/debug/vars\" on the client URL of each member shows \"cmdline\"."
   },
   "unequal-releases": {
     "told": "members run incompatible etcd versions",

@@ -24,7 +24,6 @@ import { newSettings } from '../../src/checks/upgrade/new-settings.ts';
 import { replayedLog, v2Keys } from '../../src/checks/upgrade/replay-checks.ts';
 import { freshBackup, route, users } from '../../src/checks/upgrade/step-checks.ts';
 import { storedMembers } from '../../src/checks/upgrade/stored-members.ts';
-import type { Rule } from '../../src/troubles/rule.ts';
 import { clusterRules } from '../../src/troubles/rules.gen.ts';
 
 it('docs/check.md has a row for each check', async () => {
@@ -46,8 +45,8 @@ it('docs/check.md has a row for each check', async () => {
     ...[route, storedMembers, replayedLog, v2Keys, newSettings, users, freshBackup],
     ...[...configChecks, ...comparisonChecks, ...directoryChecks],
   ];
-  const ofMetrics = Object.values<Rule>(clusterRules).filter(({ evidence }) => evidence !== undefined);
-  expect(told.toSorted()).toEqual([...checks, ...ofMetrics].map(({ id }) => id).toSorted());
+  const ids = new Set([...checks.map(({ id }) => id), ...Object.keys(clusterRules)]);
+  expect(told.toSorted()).toEqual([...ids].toSorted());
 });
 
 it('each cause of a cluster has the id of a trouble in --json, unless it is about Prometheus', () => {

@@ -117,7 +117,9 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
   const measured = measurementsIn(group);
   const { signal: id, problem: trouble } = heads[0]!.measurement;
   const effect = measured.find((each) => each.impact && !heads.some((head) => head.measurement.signal === each.signal));
-  const summaries = heads.flatMap(({ measurement, clues }) =>
+  // A failed link has a head at each end, and the end with a clue is the cause.
+  const explainedFirst = heads.toSorted((a, b) => Number(b.clues.length > 0) - Number(a.clues.length > 0));
+  const summaries = explainedFirst.flatMap(({ measurement, clues }) =>
     clues.length === 0 ? measurement.summary : clues.map(({ summary = measurement.summary }) => summary),
   );
   const told = [...new Set(summaries)];

@@ -8,6 +8,7 @@ import { whoRuns } from '../repairs/who-runs-it.ts';
 import { runs } from '../state/member-state.ts';
 import { memberWith, sortLogs } from '../state/whose.ts';
 import { certificateClues } from './certificates.ts';
+import { driftClues } from './drift.ts';
 import { Logs } from './logs.ts';
 import { settingsClues } from './settings.ts';
 
@@ -46,6 +47,7 @@ export function gatherClues(evidence: ClusterEvidence, beside: Beside): Gathered
     ...ofSettings(each),
   ]);
   const clues = [
+    ...(local?.members ?? []).flatMap((member) => driftClues(member, current)),
     ...logs.electionClues(),
     ...running.flatMap(ofSettings),
     ...certificateClues(known, checkedAt),

@@ -50,14 +50,19 @@ export function metricFindings({ members }: ClusterEvidence): readonly Finding[]
 
 const parsed = new WeakMap<object, Exposition>();
 
+/** The oldest first. */
+export function scrapesOf({ scrapes = [] }: MemberEvidence): readonly Exposition[] {
+  return scrapes.map((scrape) => {
+    if (!parsed.has(scrape)) parsed.set(scrape, parseExposition(scrape.text, scrape.atMs));
+    return parsed.get(scrape)!;
+  });
+}
+
 /** By how much a counter rose between the first and the last scrape. Null if that is unknown, or if the member restarted. */
-function increase({ scrapes = [] }: MemberEvidence, counter: string): { count: number; ms: number } | null {
+function increase(member: MemberEvidence, counter: string): { count: number; ms: number } | null {
+  const scrapes = scrapesOf(member);
   const [first, last] = [scrapes[0], scrapes.at(-1)];
   if (first === undefined || last === undefined || first === last) return null;
-  const [before, after] = [first, last].map((scrape) => {
-    if (!parsed.has(scrape)) parsed.set(scrape, parseExposition(scrape.text));
-    return parsed.get(scrape)!.sum(counter);
-  });
-  const count = (after ?? NaN) - (before ?? NaN);
-  return count >= 0 ? { count, ms: last.atMs - first.atMs } : null;
+  const count = (last.sum(counter) ?? NaN) - (first.sum(counter) ?? NaN);
+  return count >= 0 ? { count, ms: last.readMs - first.readMs } : null;
 }

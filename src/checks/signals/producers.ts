@@ -1,8 +1,10 @@
 /** The producers that follow the basic checks of a live cluster. */
+import { drift } from './drift.ts';
+import { flags } from './flags.ts';
 import { followUps } from './follow-ups.ts';
 import { network } from './network.ts';
 import type { Producer } from './producer.ts';
 import { resources } from './resources.ts';
 import { rpcErrors } from './rpc-errors.ts';
 
-export const producers: readonly Producer[] = [resources, network, followUps, rpcErrors];
+export const producers: readonly Producer[] = [resources, network, followUps, rpcErrors, drift, flags];

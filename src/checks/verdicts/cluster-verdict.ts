@@ -15,6 +15,7 @@ import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
 import { producers } from '../signals/producers.ts';
 import { settingsFindings } from '../signals/settings.ts';
+import { leads } from './differences.ts';
 import { remarksOn } from './remarks.ts';
 import { type Unchecked, uncheckedAreas } from './unchecked.ts';
 import { clusterClients } from '../cluster/clients.ts';
@@ -72,7 +73,11 @@ export function judgeCluster(
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
   return {
     ...answer,
-    blocks: [...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }), ...answer.blocks],
+    blocks: [
+      ...leads(evidence, causes, beside.local),
+      ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
+      ...answer.blocks,
+    ],
   };
 }
 

@@ -10,6 +10,7 @@ import { checkAnswer } from '../check-verdict.ts';
 import { valueOf } from '../config/settings.ts';
 import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
 import { expiryClues } from '../signals/certificates.ts';
+import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
 import { settingsClues, settingsFindings } from '../signals/settings.ts';
 import { servesAt, sortLogs } from '../state/whose.ts';
@@ -102,5 +103,6 @@ function absences({ evidence: { kind, endpoints }, config, local }: Seen, logs: 
     });
   const stops = [...logged, ...configured];
   if (stops.length > 0 || kind !== 'timeout') return stops;
-  return logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+  const current = logs.currentClues(new Map(logs.names.map((name) => [name, null])));
+  return [...(local?.members ?? []).flatMap((member) => driftClues(member, current)), ...current];
 }

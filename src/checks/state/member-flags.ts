@@ -1,0 +1,31 @@
+/** The effective values of members' flags, in a form that can be compared. */
+import { type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { goDurationText, parseGoBool, parseGoDurationMs } from '../../flags/go-values.ts';
+import { defaultIn, releaseOf } from '../../flags/releases.ts';
+
+/** The default of the member's version if the flag is not set. Null if its flags are unknown. */
+export function flagOf(member: MemberEvidence, name: string): string | null {
+  const release = releaseOf(statusOf(member)?.version ?? '');
+  if (member.flags === undefined || release === null) return null;
+  const text = member.flags[name] ?? defaultIn(release, name);
+  switch (etcdFlags.get(name)?.kind) {
+    case 'bool':
+      return String(parseGoBool(text) ?? false);
+    case 'duration':
+      return goDurationText(parseGoDurationMs(text) ?? 0);
+    default:
+      return text;
+  }
+}
+
+/** The members whose flags are known, grouped by the value of this one. The largest group comes last. */
+export function groupByFlag(
+  members: readonly MemberEvidence[],
+  name: string,
+): readonly { readonly value: string; readonly members: readonly MemberEvidence[] }[] {
+  const values = new Set(members.flatMap((member) => flagOf(member, name) ?? []));
+  return [...values]
+    .map((value) => ({ value, members: members.filter((member) => flagOf(member, name) === value) }))
+    .sort((a, b) => a.members.length - b.members.length);
+}

@@ -1,0 +1,118 @@
+/** Compares a running etcd with what it was started with: the files on disk may no longer be those that it read or opened. */
+import { BlockList, isIP } from 'node:net';
+import { systemCodeOf } from '../base/failure.ts';
+import { type Host, localHost } from './host.ts';
+import { ownPath } from './local-etcds.ts';
+import { openFilesOf } from './tcp-sockets.ts';
+
+export interface ProcessDrift {
+  /** The files that etcd reads only at startup, and that were modified since. */
+  readonly changed: readonly ChangedFile[];
+  /** Null if the data directory has the database and the WAL that the process has open. */
+  readonly detached: { readonly path: string; readonly how: 'missing' | 'replaced' } | null;
+  /** Null unless the environment sends requests to peers through a proxy. */
+  readonly proxy: { readonly variable: string; readonly hosts: readonly string[] } | null;
+}
+
+export interface ChangedFile {
+  readonly path: string;
+  readonly kind: 'ca' | 'configuration' | 'binary';
+  /** An ISO instant. */
+  readonly changedAt: string;
+}
+
+/** Its paths are valid in our mount namespace. */
+export interface Started {
+  readonly pid: number;
+  readonly startedMs: number;
+  /** Null if it is unknown. */
+  readonly dataDirectory: string | null;
+  readonly files: readonly Omit<ChangedFile, 'changedAt'>[];
+  /** Those of the other members. */
+  readonly peerUrls: readonly string[];
+}
+
+/** The kernel reports the boot time, and so the start of a process, to the second. */
+const startSlackMs = 1_500;
+
+export async function driftOf(started: Started, host = localHost): Promise<ProcessDrift> {
+  const { pid, startedMs, files, peerUrls } = started;
+  const binary = await host.files.link(`/proc/${pid}/exe`).catch(() => null);
+  const all =
+    binary === null ? files : [...files, { path: `/proc/${pid}/root${kept(binary)}`, kind: 'binary' as const }];
+  const changed = await Promise.all(
+    all.map(async ({ path, kind }) => {
+      const { mtimeMs = 0 } = (await host.files.stat(path).catch(() => null)) ?? {};
+      const isNewer = mtimeMs > startedMs + startSlackMs && mtimeMs <= Date.now();
+      return isNewer ? [{ path: ownPath(path), kind, changedAt: new Date(mtimeMs).toISOString() }] : [];
+    }),
+  );
+  return {
+    changed: [...new Map(changed.flat().map((file) => [file.path, file])).values()],
+    detached: await detachedData(started, host),
+    proxy: proxyFor(peerUrls, await host.read(`/proc/${pid}/environ`)),
+  };
+}
+
+/** The kernel marks the link to a file that was unlinked. */
+function kept(link: string): string {
+  return link.replace(/ \(deleted\)$/, '');
+}
+
+/** While etcd installs a snapshot, it has both the old and the new database open. One that matches is enough. */
+async function detachedData({ pid, dataDirectory }: Started, host: Host): Promise<ProcessDrift['detached']> {
+  const open = (await openFilesOf(host, pid)) ?? [];
+  const databases = open.filter(([, link]) => kept(link).endsWith('/snap/db'));
+  if (dataDirectory === null || databases.length === 0) return null;
+  const wals = open.flatMap(([, link]) => (kept(link).endsWith('.wal') ? link : []));
+  const path = `${dataDirectory}/member/snap/db`;
+  try {
+    const [onDisk, ...inUse] = await Promise.all([
+      host.files.stat(path),
+      ...databases.map(([descriptor]) => host.files.stat(descriptor).catch(() => null)),
+    ]);
+    if (inUse.every((file) => file !== null && file.ino !== onDisk.ino))
+      return { path: ownPath(path), how: 'replaced' };
+  } catch (thrown) {
+    const isRunning = (await host.read(`/proc/${pid}/cmdline`)) !== '';
+    return isRunning && systemCodeOf(thrown) === 'ENOENT' ? { path: ownPath(path), how: 'missing' } : null;
+  }
+  const isUnlinked = wals.length > 0 && wals.every((link) => kept(link) !== link);
+  return isUnlinked ? { path: kept(wals.at(-1)!), how: 'missing' } : null;
+}
+
+/** The rules of Go's `httpproxy`, which etcd's peer transport uses. `environ` is NUL-separated. */
+export function proxyFor(peerUrls: readonly string[], environ: string): ProcessDrift['proxy'] {
+  const lookUp = (name: string): readonly [name: string, value: string] | undefined =>
+    [name, name.toLowerCase()]
+      .map((each) => [each, new RegExp(`(?:^|\0)${each}=([^\0]*)`).exec(environ)?.[1] ?? ''] as const)
+      .find(([, value]) => value !== '');
+  const exceptions = (lookUp('NO_PROXY')?.[1] ?? '').split(',').map((entry) => entry.trim().toLowerCase());
+  const proxied = peerUrls.flatMap((text) => {
+    if (!/^https?:/.test(text) || !URL.canParse(text)) return [];
+    const { protocol, hostname, port } = new URL(text);
+    const host = hostname.replace(/^\[|\]$/g, '');
+    const [variable] = lookUp(protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY') ?? [];
+    const isDirect = /^(localhost$|127\.|::1$)/.test(host) || exceptions.some((entry) => isExempt(host, port, entry));
+    return variable === undefined || isDirect ? [] : { variable, host };
+  });
+  if (proxied.length === 0) return null;
+  return { variable: proxied[0]!.variable, hosts: [...new Set(proxied.map(({ host }) => host))] };
+}
+
+function isExempt(host: string, port: string, entry: string): boolean {
+  if (entry === '*') return true;
+  const [, network = '', bits] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
+  if (bits !== undefined) {
+    const version = isIP(network);
+    if (version === 0 || version !== isIP(host) || Number(bits) > (version === 4 ? 32 : 128)) return false;
+    const family = version === 4 ? 'ipv4' : 'ipv6';
+    const subnet = new BlockList();
+    subnet.addSubnet(network, Number(bits), family);
+    return subnet.check(host, family);
+  }
+  const name = entry.replace(new RegExp(`:${port}$`), '').replace(/^\*(?=\.)|^\[|\]$/g, '');
+  return (
+    name !== '' && (host === name || (isIP(host) === 0 && host.endsWith(name.startsWith('.') ? name : `.${name}`)))
+  );
+}

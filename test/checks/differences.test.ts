@@ -1,0 +1,77 @@
+/** The member that differs, and what changed around a running member. */
+import { describe, expect, it } from 'vitest';
+import { blockOf } from '../../src/checks/answer.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import { type MemberFlags, tuningFlags } from '../../src/collect/member-flags.ts';
+import { proxyFor } from '../../src/collect/process-drift.ts';
+import { healthy, newMetrics, withAll } from './cluster-cases.ts';
+
+const listen = '--listen-peer-urls=https://10.0.0.1:2380';
+
+describe('the flags of a command line', () => {
+  it('are kept only if they tune etcd', () => {
+    const secrets = ['--discovery-password=hunter2', '--initial-cluster-token', 'hunter2', '--key-file=/hunter2'];
+    const tuning = ['--heartbeat-interval', '250', '-pre-vote', '--auth-token=jwt,priv-key=/hunter2'];
+    expect(tuningFlags(['etcd', listen, ...secrets, ...tuning])).toEqual({
+      'heartbeat-interval': '250',
+      'pre-vote': 'true',
+      'auth-token': 'jwt',
+    });
+  });
+
+  it.each([[['etcd']], [['etcd', listen, '--config-file=/etc/etcd.yml']], [['k3s', 'server', '--debug']]])(
+    'are unknown for %j',
+    (words) => expect(tuningFlags(words)).toBeNull(),
+  );
+});
+
+const withFlags = (third?: MemberFlags) =>
+  withAll(({ id }) => (id === 'a3' ? third && { flags: third } : { flags: {} }) ?? {});
+
+describe('unequal flags', () => {
+  it.each([
+    { third: { 'max-request-bytes': '10485760' }, says: '10485760 on infra3 and 1572864 on infra1 and infra2' },
+    { third: { 'auto-compaction-retention': '1h' }, says: 'which member is the leader' },
+    { third: { 'heartbeat-interval': '2000', 'election-timeout': '10000' }, says: 'whenever infra3 is the leader' },
+  ])('$third warns about the odd member', ({ third, says }) => {
+    const [cause] = judgeCluster(withFlags(third)).causes;
+    expect(cause).toMatchObject({ id: 'unequal-flags', members: ['infra3'], words: expect.stringContaining(says) });
+  });
+
+  it.each([{ 'max-txn-ops': '128' }, { 'election-timeout': '2000' }, { 'log-level': 'debug' }, undefined])(
+    '%j is no finding',
+    (third) => expect(judgeCluster(withFlags(third)).verdict).toBe('PASS'),
+  );
+});
+
+it('an unexplained symptom comes with the differences between the members', () => {
+  const evidence = withAll((member) => ({
+    ...newMetrics({ leaderChanges: 900 })(member),
+    flags: member.id === 'a3' ? { 'log-level': 'debug' } : {},
+  }));
+  expect(blockOf(judgeCluster(evidence), 'remarks')?.lines).toEqual([
+    'infra3: --log-level is debug (other members: info)',
+  ]);
+});
+
+it('a proxy that breaks nothing is no finding', () => {
+  const drift = { changed: [], detached: null, proxy: { variable: 'HTTPS_PROXY', hosts: ['infra2'] } };
+  const members = [{ id: 'a1', name: 'infra1', startedAt: null, log: null, certificates: [], drift }];
+  expect(judgeCluster(healthy, undefined, null, { local: { members, others: [] } }).causes).toEqual([]);
+});
+
+it.each([
+  ['https://10.0.0.2:2380', 'HTTPS_PROXY=http://p', true],
+  ['https://10.0.0.2:2380', 'HTTP_PROXY=http://p', false],
+  ['http://10.0.0.2:2380', 'HTTP_PROXY= http_proxy=http://p no_proxy=localhost', true],
+  ['http://127.0.0.2:2380', 'HTTP_PROXY=http://p', false],
+  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.0/8', false],
+  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.*,10.0.0.0/99', true],
+  ['http://10.0.0.2:2380', 'HTTP_PROXY=http://p NO_PROXY=10.0.0.2:2379', true],
+  ['http://[fd00::2]:2380', 'HTTP_PROXY=http://p NO_PROXY=fd00::/8', false],
+  ['http://b.example.com:2380', 'HTTP_PROXY=http://p NO_PROXY=a,*.example.com', false],
+  ['http://b.example.com:2380', 'HTTP_PROXY=http://p NO_PROXY=ample.com', true],
+  ['http://b:2380', 'HTTP_PROXY=http://p NO_PROXY=*', false],
+])('%s with %s goes through the proxy: %s', (url, variables, isProxied) => {
+  expect(proxyFor([url], variables.replaceAll(' ', '\0')) !== null).toBe(isProxied);
+});

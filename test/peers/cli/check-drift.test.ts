@@ -1,0 +1,53 @@
+/** `bench check --endpoints local` notices what changed around a real etcd, and how its members differ. */
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it, onTestFinished } from 'vitest';
+import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
+import { main } from '../../tools/bench.ts';
+import { etcd37 } from '../../tools/releases.ts';
+
+const namespaces = ['--map-root-user', '--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+
+/** Runs a script on a host of its own, and returns the result of each `check` in it. `member N FLAGS` starts one of `$cluster`. */
+async function checksIn(script: string): Promise<CheckVerdict[]> {
+  const cwd = await mkdtemp(join(tmpdir(), 'qb-drift-'));
+  onTestFinished(() => rm(cwd, { recursive: true }));
+  const all = `
+    ip link set lo up; ip addr add 192.0.2.1/24 dev lo
+    member() {
+      n=$1; shift; c=http://192.0.2.$n:2379; p=http://192.0.2.$n:2380
+      ${etcd37.etcd} --name m$n --data-dir $PWD/m$n --initial-cluster $cluster --unsafe-no-fsync "$@" \\
+        --listen-client-urls $c --advertise-client-urls $c --listen-peer-urls $p --initial-advertise-peer-urls $p >m$n.log 2>&1 &
+    }
+    ready() { until grep -qs 'ready to serve' m$1.log; do sleep 0.1; done; }
+    check() { node ${main} check --endpoints local --json | tr -d '\\n'; echo; }
+    ${script}`;
+  const { stdout } = await promisify(execFile)('unshare', [...namespaces, 'sh', '-c', all], { cwd, timeout: 60_000 });
+  return stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as CheckVerdict);
+}
+
+it('fails when the data directory is deleted or replaced under a running member', async () => {
+  const [intact, replaced, deleted] = await checksIn(`
+    cluster=m1=http://192.0.2.1:2380; member 1; ready 1; check
+    mv m1 old; cp -a old m1; check
+    rm -r m1 old; check`);
+  expect(intact!.causes.map(({ id }) => id)).not.toContain('detached-data');
+  expect(replaced!.causes[0]).toMatchObject({ id: 'detached-data', words: expect.stringContaining('was replaced') });
+  expect(deleted!.causes[0]).toMatchObject({ id: 'detached-data', words: expect.stringContaining('was deleted') });
+  expect(deleted!.verdict).toBe('FAIL');
+});
+
+it('names the proxy of one member, and the flag in which it differs', async () => {
+  const [result] = await checksIn(`
+    cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380
+    member 1; member 2; ready 1
+    (export HTTP_PROXY=http://192.0.2.1:3128; member 3 --max-txn-ops 1000); ready 3; check`);
+  expect(result!.causes[0]!.words).toMatch(/^m3 connects to 192.0.2.1 and 192.0.2.2 through a proxy/);
+  expect(result!.causes).toContainEqual(expect.objectContaining({ id: 'unequal-flags', members: ['m3'] }));
+});

@@ -1,0 +1,11 @@
+told: members run with different values of a flag that must be the same on all
+why: etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.
+check: 'Compare the command lines: "curl URL/debug/vars" on the client URL of each member shows "cmdline".'
+remedy: Set the same value on all members, and restart the changed members one at a time.
+effect: later
+rule:
+  title: Members agree on timeouts, request limits and authentication
+  threshold: equal limits, token type and compaction; every election timeout at least {ratioMin} times every heartbeat interval
+  limits: { ratioMin: 5 }
+  source: etcd tuning guide
+examples: []
