@@ -43,11 +43,14 @@ it('fails when the data directory is deleted or replaced under a running member'
   expect(deleted!.verdict).toBe('FAIL');
 });
 
-it('names the proxy of one member, and the flag in which it differs', async () => {
-  const [result] = await checksIn(`
-    cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380
-    member 1; member 2; ready 1
-    (export HTTP_PROXY=http://192.0.2.1:3128; member 3 --max-txn-ops 1000); ready 3; check`);
-  expect(result!.causes[0]!.words).toMatch(/^m3 connects to 192.0.2.1 and 192.0.2.2 through a proxy/);
+const three = 'cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380';
+
+it('names the flag in which one member differs', async () => {
+  const [result] = await checksIn(`${three}; member 1; member 2; member 3 --max-txn-ops 1000; ready 1; ready 3; check`);
   expect(result!.causes).toContainEqual(expect.objectContaining({ id: 'unequal-flags', members: ['m3'] }));
+});
+
+it('names the proxy that keeps members from forming a cluster', async () => {
+  const [result] = await checksIn(`${three}; (export HTTP_PROXY=http://192.0.2.1:3128; member 1); sleep 2; check`);
+  expect(result!.causes[0]!.words).toMatch(/^m1 connects to 192.0.2.2 and 192.0.2.3 through a proxy/);
 });
