@@ -114,8 +114,8 @@ const availability: readonly Alert[] = [
   {
     name: 'EtcdPeerUnreachable',
     severity: 'warning',
-    // A member that was removed stays in active_peers; etcd says so in known_peers, from 3.6 on.
-    value: `sum by (${ofCluster}, Remote) (1 - (etcd_network_active_peers unless on (${ofCluster}, instance, Remote) etcd_network_known_peers == 0))`,
+    // A member that was removed stays in active_peers; etcd says so in known_peers, from 3.6 on. The gauge can exceed 1.
+    value: `sum by (${ofCluster}, Remote) ((etcd_network_active_peers unless on (${ofCluster}, instance, Remote) etcd_network_known_peers == 0) < bool 1)`,
     limit: '> 0',
     for: '5m',
     summary: 'Member {{ $labels.Remote }} is unreachable for {{ $value }} others',

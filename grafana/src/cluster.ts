@@ -257,7 +257,7 @@ const consensus: Row = {
       title: 'Connected members',
       help: 'To how many others each member has a connection. One less than there are members is right; a drop is a member that is down or cut off.',
       unit: 'short',
-      lines: { '{{instance}}': `sum by (instance) (etcd_network_active_peers{${server}})` },
+      lines: { '{{instance}}': `sum by (instance) (etcd_network_active_peers{${server}} > bool 0)` },
       whenEmpty: singleMember,
     }),
     lines({

@@ -156,8 +156,9 @@ function roundTripTo(scrape: Exposition, id: string): PeerEvidence['roundTrip'] 
   return { ...latency, usualMs: usualSeconds * 1e3 };
 }
 
+/** The gauge is raised and lowered by each transport to the peer, and can exceed 1. */
 export function isConnected(scrape: Exposition, id: string): boolean {
-  return scrape.value('etcd_network_active_peers', { Remote: id }) === 1;
+  return (scrape.value('etcd_network_active_peers', { Remote: id }) ?? 0) > 0;
 }
 
 function latencyOf(histogram: Histogram | null): LatencyEvidence | null {

@@ -87,6 +87,15 @@ const fires: readonly Case[] = [
     minute: 7,
   },
   {
+    alert: 'EtcdPeerUnreachable',
+    when: 'another member counts its connection twice',
+    series: {
+      [`etcd_network_active_peers{${a},Remote="3"}`]: '0x9',
+      [`etcd_network_active_peers{${b},Remote="3"}`]: '2x9',
+    },
+    minute: 7,
+  },
+  {
     alert: 'EtcdLeaderUnstable',
     when: 'it changes every ten minutes',
     series: { [`etcd_server_leader_changes_seen_total{${a}}`]: '1x9 2x9 3x9 4x9 5x9 6x9 7x9' },
