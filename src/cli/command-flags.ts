@@ -55,6 +55,13 @@ export const runFlags: readonly Flag[] = [
   { name: 'user', value: 'NAME[:PASSWORD]', group: cluster, help: 'etcd user; without a password bench asks for it' },
   { name: 'password-file', value: 'FILE', group: cluster, help: 'read the password of --user from this file' },
   {
+    name: 'metrics-url',
+    value: 'URL,…',
+    group: target,
+    repeatable: true,
+    help: 'where members serve /metrics, if not on the client port, at a configured URL or on ports 2381 to 2383',
+  },
+  {
     name: 'prefix',
     value: 'KEY',
     group: target,
@@ -199,7 +206,7 @@ export const reportFlags: readonly Flag[] = [
   },
 ];
 
-const connection = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user', 'password-file'];
+const connection = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user', 'password-file', 'metrics-url'];
 /** For one cluster. */
 const connectionFlags: readonly Flag[] = [
   {

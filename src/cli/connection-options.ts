@@ -15,16 +15,18 @@ import type { OldLetters } from '../base/text-file.ts';
 import { withFlag, withoutFlag } from '../base/shell-line.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { parseEndpoints, type Endpoint } from '../client/endpoint.ts';
+import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
 import type { User } from '../client/token-source.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { LocalMember } from './local-members.ts';
+import { metricsFinderOf } from './metrics-sources.ts';
 
 /** Flags that etcdctl has too, and reads from variables: `--cacert` from ETCDCTL_CACERT. */
 const sharedFlags = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user'];
 /** All flags that need `--endpoints`. */
-const clusterFlags = [...sharedFlags, 'password-file'];
+const clusterFlags = [...sharedFlags, 'password-file', 'metrics-url'];
 
 const fileBytesMax = 1024 * 1024;
 
@@ -116,6 +118,7 @@ export interface ClusterAccess {
   readonly others: readonly (readonly Endpoint[])[];
   /** For all of them. */
   readonly tls: TlsSettings | null;
+  readonly metrics: MetricsFinder;
 }
 
 /** Also reads the TLS files. Null without `--endpoints`. Throws a Failure for the first error. */
@@ -124,6 +127,7 @@ export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAcces
   if (texts.length === 0) {
     const lost = clusterFlags.find((name) => flags.has(name));
     if (lost === undefined) return null;
+    if (lost === 'metrics-url') throw usage('--metrics-url needs --endpoints', 'name the cluster');
     throw usage(`--${lost} needs --endpoints`, 'a server that bench starts has no TLS and no users');
   }
   const files = await readPemFiles(flags);
@@ -135,7 +139,7 @@ export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAcces
   const serverName = flags.text('insecure-discovery') === 'false' ? flags.text('discovery-srv') : null;
   const tls = { ...pems, serverName, insecureSkipVerify };
   const [endpoints, ...others] = texts.map((text) => parseEndpoints(text, secure));
-  return { endpoints: endpoints!, others, tls: secure ? tls : null };
+  return { endpoints: endpoints!, others, tls: secure ? tls : null, metrics: metricsFinderOf(flags) };
 }
 
 type PemFiles = Pick<TlsSettings, 'caPem' | 'certPem' | 'keyPem'>;

@@ -1,18 +1,25 @@
 /** Scrapes one member. `etcd_server_id` identifies it, because behind a load balancer each connection may reach another one. */
+import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
 import { sleep } from '../base/clock.ts';
-import { messageOf } from '../base/failure.ts';
+import { messageOf, systemCodeOf } from '../base/failure.ts';
 import { httpRequest } from '../client/dial.ts';
 import { type Exposition, parseExposition } from '../metrics/exposition.ts';
 import { scrapeBytesMax as bytesMax, scrapeTlsOptions } from '../metrics/scrape.ts';
 import type { ScrapeArtifact } from './cluster-evidence.ts';
 import { localHost } from './host.ts';
-import { found, type Seen, unseen } from './seen.ts';
-import type { Place } from './server-calls.ts';
+import { found, type Missing, type Seen, unseen } from './seen.ts';
+import { type Answer, hex, type Route } from './server-calls.ts';
 
-/** A member that responds, and the places where it did. */
+/** A member that responds, and the client URLs at which it did. */
 export interface Witness {
   readonly id: string;
-  readonly places: readonly Place[];
+  readonly places: readonly Route[];
+  /** The URLs that it advertises. Any other place may be a load balancer or a tunnel. */
+  readonly listed?: Pick<Member, 'clientURLs' | 'peerURLs'> | undefined;
+}
+
+export function witnessOf({ memberId, place, list }: Answer): Witness {
+  return { id: memberId, places: [place], listed: list?.find(({ ID }) => hex(ID) === memberId) };
 }
 
 export type Scrape = Exposition & { readonly artifact: ScrapeArtifact };
@@ -21,28 +28,52 @@ export type Scrape = Exposition & { readonly artifact: ScrapeArtifact };
 const scrapesMax = 12;
 /** Jitter, so that searches for different members do not stay in step. */
 const pauseMsMax = 30;
+const timeoutMs = 2_000;
 
-/** Scrapes on new connections until the right member responds. */
+/** Scrapes the client URLs on new connections until the right member responds. MetricsFinder also knows the other ports. */
 export async function readPage({ id, places }: Witness): Promise<Seen<Scrape>> {
-  let why = '';
-  for (let i = 0; i < scrapesMax; i++) {
+  for (let i = 0; ; i++) {
     const place = places[i % places.length]!;
-    const { value, missing } = await scrapeAt(place).then(found, (thrown: unknown) => unseen(messageOf(thrown)));
-    const owner = value?.labelValue('etcd_server_id', 'server_id') ?? null;
-    if (value !== null && owner === id) return found(value);
-    const reason = missing ?? (owner === null ? 'not the page of an etcd' : 'the page of another member');
-    why = `${place.endpoint.url}/metrics: ${reason}`;
+    const scrape = await scrapeAt(place);
+    const own = ofMember(id, scrape, place);
     // The metrics are off, or on another port. One retry covers a dropped connection.
-    if (owner === null && i >= places.length) break;
+    const isAbsent = serverIdOf(scrape) === null && i >= places.length;
+    if (own.value !== null || isAbsent || i === scrapesMax - 1) return own;
     await sleep(Math.random() * pauseMsMax);
   }
-  return unseen(why);
 }
 
-async function scrapeAt({ endpoint, tls, host: { dial } = localHost }: Place): Promise<Scrape> {
-  const socket = { dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs: 2_000 };
-  const { status, body: text } = await httpRequest(endpoint, { ...socket, path: '/metrics', bytesMax });
-  if (status !== 200) throw new Error(`HTTP ${status}`);
-  const atMs = Date.now();
-  return Object.assign(parseExposition(text, atMs), { artifact: { atMs, text } });
+/** One GET on a new connection. It sends no password or token, and follows no redirect. */
+export async function scrapeAt({ endpoint, tls, host: { dial } = localHost }: Route): Promise<Seen<Scrape>> {
+  try {
+    const socket = { dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs };
+    const { status, body: text } = await httpRequest(endpoint, { ...socket, path: '/metrics', bytesMax });
+    if (status !== 200) return unseen(`${endpoint.url}/metrics: HTTP ${status}`);
+    const atMs = Date.now();
+    return found(Object.assign(parseExposition(text, atMs), { artifact: { atMs, text } }));
+  } catch (thrown) {
+    return failureAt(`${endpoint.url}/metrics`, thrown);
+  }
+}
+
+function failureAt(url: string, thrown: unknown): Missing {
+  const code = systemCodeOf(thrown) ?? '';
+  if (code === 'DIAL_TIMEOUT') return unseen(`${url}: ${messageOf(thrown)}`, 'timeout');
+  if (code === 'ECONNREFUSED') return unseen(`${url}: ${messageOf(thrown)}`, 'connection-refused');
+  if (/CERTIFICATE_REQUIRED|BAD_CERTIFICATE/.test(code))
+    return unseen(`${url}: the port requires a valid client certificate`, 'permission-denied');
+  // A port that serves only gRPC responds with an HTTP/2 frame.
+  return unseen(`${url}: ${code.startsWith('HPE_') ? 'the port does not serve HTTP/1.1' : messageOf(thrown)}`);
+}
+
+/** Null unless an etcd has responded. */
+export function serverIdOf({ value }: Seen<Scrape>): string | null {
+  return value?.labelValue('etcd_server_id', 'server_id') ?? null;
+}
+
+/** The scrape, if it is from this member. */
+export function ofMember(id: string, scrape: Seen<Scrape>, { endpoint }: Route): Seen<Scrape> {
+  const owner = serverIdOf(scrape);
+  if (scrape.value === null || owner === id) return scrape;
+  return unseen(`${endpoint.url}/metrics: ${owner === null ? 'not an etcd' : 'another member responds'}`);
 }

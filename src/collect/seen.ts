@@ -2,7 +2,7 @@
 import { formatList } from '../base/figures.ts';
 
 /** For code that depends on why evidence is missing. `password-withheld`: see `withheld` in server-calls.ts. `not-wanted`: by design, as with `--every`. */
-export type MissingCode = 'password-withheld' | 'permission-denied' | 'not-wanted';
+export type MissingCode = 'password-withheld' | 'permission-denied' | 'not-wanted' | 'timeout' | 'connection-refused';
 
 export interface Missing {
   readonly value: null;

@@ -57,6 +57,17 @@ async function lineOf(asked: Promise<unknown>): Promise<string> {
 
 const typed = (...words: readonly string[]) => ({ words: ['run', 's', ...words], ...parseWords(words, runFlags) });
 
+it.each([
+  { url: 'http://h:2381,https://i:2382/metrics', line: 'accepted' },
+  { url: 'http://h:2381/other', line: 'is not the URL of a metrics listener' },
+  { url: 'http://user:se,cret@h:2381', line: 'is not the URL of a metrics listener' },
+  { url: 'http://h:2381,', line: 'is not the URL of a metrics listener' },
+])('--metrics-url $url: $line', async ({ url, line }) => {
+  const told = await lineOf(readClusterAccess(typed('--endpoints', 'h:1', '--metrics-url', url).flags));
+  expect(told).toContain(line);
+  expect(told).not.toContain('cret');
+});
+
 describe('a certificate', () => {
   const read = (...files: readonly (readonly [flag: string, file: string])[]): Promise<string> => {
     const words = files.flatMap(([flag, file]) => [flag, join(folder, file)]);

@@ -32,7 +32,14 @@ export function fixLine(words: readonly string[], command: readonly string[]): s
   return shellLine(['bench', 'fix', ...words, ...connection]);
 }
 
-const connectionFlags: ReadonlySet<string> = new Set(['--endpoints', '--cacert', '--cert', '--key', '--user']);
+const connectionFlags: ReadonlySet<string> = new Set([
+  '--endpoints',
+  '--cacert',
+  '--cert',
+  '--key',
+  '--user',
+  '--metrics-url',
+]);
 
 /** Empty unless the other members are running and have equal data. A learner would come back as a voter. */
 export function guidedReplacement(evidence: ClusterEvidence, ...members: readonly MemberEvidence[]): readonly string[] {

@@ -1,0 +1,112 @@
+/**
+ * Finds and scrapes the metrics of members. With `--listen-client-http-urls` the client port serves only gRPC, and /metrics is on
+ * another port (metrics-routes.ts). One finder serves a whole command, and remembers what it has found.
+ *
+ * Promises: a scrape counts only if it has the member's `etcd_server_id`. A guessed port where no etcd responds gets one GET in the
+ * life of the finder, without credentials: on kops, 2381 is a peer port.
+ */
+import type { Dial } from '../client/dial.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import { isLocal } from './ask-servers.ts';
+import { localHost } from './host.ts';
+import { etcdAt, isHere, localEtcds } from './local-etcds.ts';
+import { ofMember, readPage, type Scrape, scrapeAt, serverIdOf, type Witness } from './member-witnesses.ts';
+import { type Listeners, type MetricsRoute, metricsRoutes } from './metrics-routes.ts';
+import { type Missing, type Seen, unseen } from './seen.ts';
+import type { Route } from './server-calls.ts';
+
+/** A firewall drops the connection attempts to a guessed port, and a healthy cluster must not wait for that. */
+const guessConnectMs = 400;
+/** For each search. */
+const routesMax = 24;
+
+export class MetricsFinder {
+  readonly #given: readonly Endpoint[];
+  readonly #readConfiguration: () => Promise<readonly Listeners[]>;
+  #configured: Promise<readonly Listeners[]> | undefined;
+  /** By member id, for the members whose metrics are not at a client URL. */
+  readonly #routes = new Map<string, Route>();
+  /** By URL: why a guess has failed, or null if an etcd has responded. */
+  readonly #guesses = new Map<string, Promise<Missing | null>>();
+  /** By URL: whether it leads to a process on this host. */
+  readonly #nearby = new Map<string, Promise<boolean>>();
+
+  /** `given` is from `--metrics-url`. `readConfiguration` is called at most once, and only if a client URL has no metrics. */
+  constructor(given: readonly Endpoint[] = [], readConfiguration = async (): Promise<readonly Listeners[]> => []) {
+    this.#given = given;
+    this.#readConfiguration = readConfiguration;
+  }
+
+  /** Never rejects. */
+  async scrape(member: Witness): Promise<Seen<Scrape>> {
+    const known = this.#routes.get(member.id);
+    if (known !== undefined) {
+      const scrape = ofMember(member.id, await scrapeAt(known), known);
+      if (scrape.value !== null || scrape.code === 'timeout') return scrape;
+      this.#routes.delete(member.id); // it may have restarted with other listeners
+    }
+    const atClientUrl = await readPage(member);
+    return atClientUrl.value === null ? this.#search(member, atClientUrl) : atClientUrl;
+  }
+
+  /** For a caller that scrapes by itself. The member's first place, unless its metrics are found elsewhere. */
+  async routeTo(member: Witness): Promise<Route> {
+    if (!this.#routes.has(member.id)) await this.scrape(member);
+    return this.#routes.get(member.id) ?? member.places[0]!;
+  }
+
+  async #search(member: Witness, atClientUrl: Missing): Promise<Seen<Scrape>> {
+    // A member that is stalled or down would fail at every other port too, and a guess is not repeated.
+    const isDown = atClientUrl.code === 'timeout' || atClientUrl.code === 'connection-refused';
+    const routes = isDown
+      ? metricsRoutes(member, { given: this.#given, configured: [], nearby: [] }).filter(({ isGuess }) => !isGuess)
+      : await this.#routesOf(member);
+    const reasons = [atClientUrl.missing];
+    for (const route of routes.slice(0, routesMax)) {
+      const scrape = ofMember(member.id, await (route.isGuess ? this.#guess(route) : scrapeAt(route)), route);
+      if (scrape.value !== null) {
+        this.#routes.set(member.id, route);
+        return scrape;
+      }
+      if (!route.isGuess || scrape.code === 'permission-denied') reasons.push(scrape.missing);
+    }
+    return unseen(reasons.slice(0, 3).join('; '));
+  }
+
+  async #routesOf(member: Witness): Promise<readonly MetricsRoute[]> {
+    const [configured, isNearby] = await Promise.all([
+      (this.#configured ??= this.#readConfiguration().catch(() => [])),
+      Promise.all(member.places.map((place) => this.#isNearby(place))),
+    ]);
+    const nearby = member.places.filter((_, i) => isNearby[i]);
+    return metricsRoutes(member, { given: this.#given, configured, nearby });
+  }
+
+  #isNearby(place: Route): Promise<boolean> {
+    const { url } = place.endpoint;
+    if (!this.#nearby.has(url)) this.#nearby.set(url, isOnThisHost(place));
+    return this.#nearby.get(url)!;
+  }
+
+  async #guess({ host = localHost, ...route }: Route): Promise<Seen<Scrape>> {
+    const { url } = route.endpoint;
+    const earlier = this.#guesses.get(url);
+    if (earlier !== undefined) return (await earlier) ?? scrapeAt({ ...route, host });
+    const dial: Dial = (address, signal) =>
+      host.dial(address, AbortSignal.any([signal, AbortSignal.timeout(guessConnectMs)]));
+    const scraping = scrapeAt({ ...route, host: { ...host, dial } });
+    this.#guesses.set(url, scraping.then(missOf));
+    return scraping;
+  }
+}
+
+function missOf(scrape: Seen<Scrape>): Missing | null {
+  if (scrape.value === null) return scrape;
+  return serverIdOf(scrape) === null ? unseen('not an etcd') : null;
+}
+
+/** An address of this host may be a tunnel or a load balancer, so an etcd has to listen there. */
+async function isOnThisHost({ endpoint, host = localHost }: Route): Promise<boolean> {
+  if (!isLocal(endpoint) && !isHere(endpoint)) return false;
+  return (await etcdAt(endpoint, await localEtcds(host), host)).value !== null;
+}

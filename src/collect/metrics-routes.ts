@@ -1,0 +1,93 @@
+/** Lists where a member may serve /metrics if its client port does not. A pure function: metrics-finder.ts tries the routes. */
+import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
+import { endpointOf, isLocal } from './ask-servers.ts';
+import type { Witness } from './member-witnesses.ts';
+import type { Route } from './server-calls.ts';
+
+/** The listeners in the configuration of one etcd. */
+export interface Listeners {
+  /** They decide which members it applies to. The members of a cluster usually have the same ports. */
+  readonly clientPorts: readonly number[];
+  /** `--listen-metrics-urls`, then `--listen-client-http-urls`. */
+  readonly metrics: readonly Endpoint[];
+}
+
+export interface MetricsRoute extends Route {
+  /** Nothing says that etcd listens there, so the route has no client certificate. */
+  readonly isGuess: boolean;
+}
+
+export interface RouteSources {
+  /** From `--metrics-url`. */
+  readonly given: readonly Endpoint[];
+  readonly configured: readonly Listeners[];
+  /** The places of the member that are known to be on this host. */
+  readonly nearby: readonly Route[];
+}
+
+/** `--listen-metrics-urls` of kubeadm, k3s, RKE2 and Kamaji. */
+const metricsPort = 2381;
+/** `--listen-client-http-urls` of k3s and RKE2, and of Talos. They use TLS if the client port does. */
+const clientHttpPorts = [2382, 2383];
+
+/** The most reliable first: `--metrics-url`, the configuration, and then guesses. */
+export function metricsRoutes(member: Witness, { given, configured, nearby }: RouteSources): readonly MetricsRoute[] {
+  const advertised = endpointsOf([...(member.listed?.clientURLs ?? []), ...(member.listed?.peerURLs ?? [])]);
+  const ownPorts = [...member.places.map(({ endpoint }) => endpoint), ...advertised].map(({ port }) => port);
+  const isAdvertised = (endpoint: Endpoint): boolean =>
+    !isLocal(endpoint) && advertised.some(({ host }) => host === endpoint.host);
+  // Any other place may be a load balancer or a tunnel.
+  const own = member.places.filter((place) => nearby.includes(place) || isAdvertised(place.endpoint));
+  const listeners = configured.flatMap((each) =>
+    each.clientPorts.some((port) => ownPorts.includes(port)) ? each.metrics : [],
+  );
+  const named = given.map((endpoint) => ({ ...member.places[0]!, endpoint, isGuess: false }));
+  const isOnOwnHost = ({ endpoint }: Route): boolean => own.some((place) => place.endpoint.host === endpoint.host);
+  const listenerRoute = (listener: Endpoint, place: Route): readonly MetricsRoute[] => {
+    const { host } = place.endpoint;
+    if (listener.host === '0.0.0.0' || listener.host === '::')
+      return [{ ...place, endpoint: endpointAt(host ?? 'localhost', listener), isGuess: false }];
+    // Otherwise it may be the listener of another member.
+    const isOwn = isLocal(listener) ? nearby.includes(place) : listener.host === host || isAdvertised(listener);
+    return isOwn ? [{ ...withServerName(place), endpoint: listener, isGuess: false }] : [];
+  };
+  const routes = [
+    ...named.filter(isOnOwnHost),
+    ...named.filter((route) => !isOnOwnHost(route)),
+    ...own.flatMap((place) => listeners.flatMap((listener) => listenerRoute(listener, place))),
+    ...own
+      .flatMap((place) => guesses([...given, ...listeners], place, nearby.includes(place)))
+      .filter(({ endpoint }) => !ownPorts.includes(endpoint.port)),
+  ];
+  return routes.filter(({ endpoint }, i) => routes.findIndex((other) => other.endpoint.url === endpoint.url) === i);
+}
+
+/** The ports of `known` URLs, and then the conventional ones, on the host of `place`. */
+function guesses(known: readonly Endpoint[], place: Route, isNearby: boolean): readonly MetricsRoute[] {
+  const { host, secure } = place.endpoint;
+  if (host === null) return [];
+  const ports = [
+    ...known.filter(({ socketPath }) => socketPath === null),
+    { port: metricsPort, secure: false },
+    ...clientHttpPorts.map((port) => ({ port, secure })),
+  ];
+  const hosts = isNearby && !isLocal(place.endpoint) ? [host, '127.0.0.1'] : [host];
+  const { tls } = withServerName(place);
+  const anonymous = { ...place, tls: tls && { ...tls, certPem: null, keyPem: null }, isGuess: true };
+  return ports.flatMap((port) => hosts.map((each) => ({ ...anonymous, endpoint: endpointAt(each, port) })));
+}
+
+/** All listeners of a member share one certificate, which is known to be valid for the host of its client URL. */
+function withServerName(place: Route): Route {
+  const { tls, endpoint } = place;
+  return { ...place, tls: tls && { ...tls, serverName: tls.serverName ?? endpoint.host } };
+}
+
+function endpointAt(host: string, { port, secure }: Pick<Endpoint, 'port' | 'secure'>): Endpoint {
+  return parseEndpoint(`${host.includes(':') ? `[${host}]` : host}:${port}`, secure);
+}
+
+/** Leaves out what is not a URL, such as a template. */
+export function endpointsOf(urls: readonly string[]): readonly Endpoint[] {
+  return urls.flatMap((url) => endpointOf(url) ?? []);
+}
