@@ -19,6 +19,7 @@ import type { User } from '../client/token-source.ts';
 import { readConfig } from './check-files.ts';
 import { type ClusterAccess, type NamedCluster, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
+import { metricsFinderOf } from './metrics-sources.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { repeatingCommand } from './run-finish.ts';
 
@@ -35,7 +36,8 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   const access = (await readClusterAccess(flags))!;
   const given = await readGiven(flags); // first, so that a wrong path is told at once
   const user = await readUser(flags, process.env);
-  const asked = await askCluster(access, typed, user).catch(async (thrown: unknown) => {
+  const metrics = metricsFinderOf(flags, given.config?.configurations);
+  const asked = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
     const isSilent = thrown instanceof Failure && thrown.exitCode === ExitCode.unreachable;
     if (!isSilent || (local === undefined && Object.keys(given).length === 0)) throw thrown;
     return { kind: 'silence', evidence: await silenceOf(thrown, access) } as const;
@@ -73,7 +75,7 @@ async function silenceOf(
 
 /** The cluster alone. `repeated` has the login of a check that is repeated. */
 export async function askCluster(
-  { endpoints, tls }: ClusterAccess,
+  { endpoints, tls, metrics }: ClusterAccess,
   { flags, words }: Typed,
   user: User | null,
   repeated?: ServerCalls,
@@ -89,6 +91,7 @@ export async function askCluster(
     tls,
     user,
     host,
+    metrics,
     ownCertificates: [
       ...newestIn(tls?.certPem ?? '', flags.shown('cert')),
       ...newestIn(tls?.caPem ?? '', flags.shown('cacert')),

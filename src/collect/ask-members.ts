@@ -26,8 +26,9 @@ import {
 import type { Host } from './host.ts';
 import { flagsAt } from './member-flags.ts';
 import { certificateAt, isHanging } from './member-probe.ts';
-import { readPage, type Scrape, type Witness } from './member-witnesses.ts';
+import type { Scrape, Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
+import type { MetricsFinder } from './metrics-finder.ts';
 import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
 import {
@@ -56,6 +57,7 @@ const hashTimeoutMs = 30_000;
 export interface Known extends Witness {
   readonly name: string;
   readonly listed: Member;
+  readonly places: readonly Place[];
   /** Null if it did not answer. */
   readonly status: Seen<StatusEvidence> | null;
   /** Its metrics at the start. */
@@ -69,6 +71,7 @@ export interface Around {
   readonly cluster: ChosenCluster<Server>;
   readonly tls: TlsSettings | null;
   readonly host: Host;
+  readonly metrics: MetricsFinder;
 }
 
 /** `known` and `members` are in the same order. */
@@ -151,12 +154,12 @@ function writerAmong(known: readonly Known[]): Known | undefined {
   return led.find(({ id, status }) => status?.value?.leaderId === id) ?? led[0];
 }
 
-function lookAt(known: readonly Known[], { calls, cluster }: Around): Promise<readonly Look[]> {
+function lookAt(known: readonly Known[], { calls, cluster, metrics }: Around): Promise<readonly Look[]> {
   return Promise.all(
     known.map(async (member): Promise<Look> => {
       if (member.places.length === 0) return { status: null, page: unseen('it does not answer') };
       const asking = calls.onMember(idsOf(member, cluster), member.places, async (_member, status) => status);
-      const [status, page] = await Promise.all([asking.catch(() => null), readPage(member)]);
+      const [status, page] = await Promise.all([asking.catch(() => null), metrics.scrape(member)]);
       return { status, page };
     }),
   );

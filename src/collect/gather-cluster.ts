@@ -33,7 +33,8 @@ import { type ContentsEvidence, type ContentsOptions, gatherContents } from './c
 import { apiServersAt, gatherClients } from './gather-clients.ts';
 import { type Host, localHost } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
-import { readPage, type Scrape } from './member-witnesses.ts';
+import { type Scrape, witnessOf } from './member-witnesses.ts';
+import { MetricsFinder } from './metrics-finder.ts';
 import { peerListAt } from './peer-port.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
@@ -46,6 +47,8 @@ export interface GatherOptions {
   readonly user: User | null;
   /** Reaches the members and Prometheus. Default: the local host. */
   readonly host?: Host;
+  /** Default: one without `--metrics-url` and configuration. */
+  readonly metrics?: MetricsFinder;
   /** See ClusterEvidence. */
   readonly ownCertificates: readonly CertificateEvidence[];
   /** See ClusterEvidence. */
@@ -71,14 +74,15 @@ export interface GatherOptions {
 export async function gatherCluster(options: GatherOptions): Promise<ClusterEvidence> {
   const { endpoints, tls, user, ownCertificates, command, repeated, host = localHost } = options;
   const calls = repeated ?? new ServerCalls(user, options.logsInAtEach);
+  const { metrics = new MetricsFinder() } = options;
   const asked = await askServers(endpoints, tls, calls, host);
   if (asked.answers.length === 0) {
     const failure = asked.failures.get(endpoints[0]!.url);
     throw (user === null ? null : withoutLogin(failure)) ?? targetFailure(failure) ?? failure;
   }
-  const cluster = chooseCluster(await Promise.all(asked.answers.map(withPage)));
+  const cluster = chooseCluster(await Promise.all(asked.answers.map((answer) => withPage(answer, metrics))));
   if (cluster === null) throw withoutList(asked.answers[0]!);
-  const around = { calls, asked, cluster, tls, host };
+  const around = { calls, asked, cluster, tls, host, metrics };
   const known = cluster.members
     .map((member) => knownMember(member, cluster))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -122,8 +126,8 @@ interface PagedServer extends Server {
   readonly page: Seen<Scrape>;
 }
 
-async function withPage(answer: Answer): Promise<PagedServer> {
-  const page = await readPage({ id: answer.memberId, places: [answer.place] });
+async function withPage(answer: Answer, metrics: MetricsFinder): Promise<PagedServer> {
+  const page = await metrics.scrape(witnessOf(answer));
   return { ...answer, page, startedAtSeconds: page.value?.value('process_start_time_seconds') ?? null };
 }
 

@@ -34,7 +34,7 @@ cluster:
 unchecked:
   metrics:
     area: 'disk latency, quota and clients[ on {members}]'
-    remedy: 'To check disk latency, quota and clients, let this host read /metrics at the client URL of each member ({why}). If etcd serves metrics on another port, pass --prometheus URL to check the disks and the quota over the last week.'
+    remedy: 'The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL in each member''s --listen-metrics-urls or --listen-client-http-urls. If that is a loopback URL, run "bench check --endpoints local" on the member''s host, or pass --prometheus URL to check the disks and the quota over the last week.'
   alarms:
     area: alarms
     remedy: 'The alarm list could not be read ({why}). If authentication is enabled, pass --user root.'
