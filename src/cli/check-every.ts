@@ -44,6 +44,7 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
   };
   const user = await readUser(flags, process.env);
   const calls = new ServerCalls(user);
+  const { metrics: finder } = access; // outlives each check, so that no port is guessed twice
   const readAccess = async (): Promise<ClusterAccess> =>
     (access = (await readClusterAccess(flags).catch(() => null)) ?? access);
   const work = new WatchedWork();
@@ -52,7 +53,7 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
   const check = async (): Promise<Answer> => {
     const current = await readAccess();
     const { endpoints, tls } = current;
-    const gathered = await askCluster(current, typed, user, calls);
+    const gathered = await askCluster({ ...current, metrics: finder }, typed, user, calls);
     const now = withoutSecrets(gathered) as ClusterSubject;
     const members = gathered.evidence.members.flatMap(({ id, endpoint: url, metrics }) => {
       const endpoint = url === null ? null : parseEndpoint(url);
@@ -65,11 +66,11 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
     const places = members.flatMap((member) => member.places);
     look = async () => {
       // First, so that an alarm is known before the writes that are refused because of it.
-      await work.look(paged);
+      await work.look(paged, finder);
       const seen = `${await quickLook(places, calls)}\n${(await readAccess()).tls?.certPem ?? ''}`;
       return { seen, answer: judgeEvidence({ ...now, evidence: work.in(now.evidence) }, profile) };
     };
-    if (last === null) await work.look(paged);
+    if (last === null) await work.look(paged, finder);
     // What was refused while there was an alarm says nothing about the time after it.
     if ((last?.evidence.alarms.value ?? []).length > 0) work.forget();
     last = now;

@@ -74,7 +74,15 @@ async function withTargets(
 function targetsOf({ workload, variants }: Experiment, options: RunOptions): readonly Target[] {
   const isDrill = networkOf(workload) !== null || workload.events.length > 0;
   const clusters = clustersOf(options);
-  const targets = chooseTargets({ targets: options.targets, clusters, variants, isDrill, random: Math.random });
+  const metrics = options.cluster?.metrics;
+  const targets = chooseTargets({
+    targets: options.targets,
+    clusters,
+    metrics,
+    variants,
+    isDrill,
+    random: Math.random,
+  });
   if (clusters.length === 0 || workload.tls !== true) return targets;
   throw new Failure('TARGET', 'tls: true is for servers that bench starts', {
     remedy: 'leave it out: https in --endpoints decides',

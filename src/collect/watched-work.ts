@@ -5,7 +5,8 @@
 import type { Exposition } from '../metrics/exposition.ts';
 import type { ClusterEvidence, WorkEvidence } from './cluster-evidence.ts';
 import { workSince } from './metrics-digest.ts';
-import { readPage, type Witness } from './member-witnesses.ts';
+import type { Witness } from './member-witnesses.ts';
+import type { MetricsFinder } from './metrics-finder.ts';
 import { found } from './seen.ts';
 
 /** Fewer are left for the next look: one that is slow or refused happens by chance. */
@@ -18,8 +19,8 @@ export class WatchedWork {
   readonly #works = new Map<string, WorkEvidence>();
 
   /** Costs each member one page. */
-  async look(members: readonly Witness[]): Promise<void> {
-    const pages = await Promise.all(members.map(readPage));
+  async look(members: readonly Witness[], metrics: MetricsFinder): Promise<void> {
+    const pages = await Promise.all(members.map((member) => metrics.scrape(member)));
     this.forget();
     for (const [i, { id }] of members.entries()) {
       const { value: page } = pages[i]!;

@@ -7,9 +7,9 @@ import type { TlsSettings } from '../../client/channel.ts';
 import type { Client } from '../../client/client.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { User } from '../../client/token-source.ts';
-import { Scraper } from '../../metrics/scrape.ts';
 import { endpointOf, isLocal, urlsOf } from '../../collect/ask-servers.ts';
-import { ServerCalls } from '../../collect/server-calls.ts';
+import { MetricsFinder } from '../../collect/metrics-finder.ts';
+import { hex, ServerCalls } from '../../collect/server-calls.ts';
 import { type Caller, type FullStatus, type MemberCaller, unanswered } from '../../client/control.ts';
 import { QuotaGuard, reportedQuota, withAssumedQuotas } from '../guards/quota-guard.ts';
 import { largestRecordBytes } from '../plan/planned-bytes.ts';
@@ -22,6 +22,7 @@ export interface QuotaRequest {
   readonly tls: TlsSettings | null;
   readonly user: User | null;
   readonly signal: AbortSignal;
+  readonly metrics?: MetricsFinder | undefined;
   /** One for each of `--endpoints`. The status is null if the member is down. */
   readonly named: readonly {
     readonly endpoint: Endpoint;
@@ -84,7 +85,8 @@ export class RoundQuota {
     for (const client of this.#clients) void client.close(); // a stalled member does not answer a close
   }
 
-  async #find(member: Member, { named, tls, user, signal }: QuotaRequest): Promise<Found | null> {
+  async #find(member: Member, request: QuotaRequest): Promise<Found | null> {
+    const { named, tls, user, signal, metrics = new MetricsFinder() } = request;
     // Seen from another host, a member's loopback URL leads to a different server.
     const isNearby = named.some(({ endpoint }) => isLocal(endpoint));
     const endpoints = urlsOf(member).flatMap((url) => endpointOf(url) ?? []);
@@ -97,9 +99,8 @@ export class RoundQuota {
         const limit = AbortSignal.any([signal, AbortSignal.timeout(findMsMax)]);
         const status = await caller.unary(Maintenance.Status, {}, { signal: limit }).catch(() => null);
         if (status?.header?.member_id !== member.ID) return null;
-        const scraper = new Scraper(endpoint, tls);
-        const { exposition } = await scraper.scrape().finally(() => scraper.close());
-        return { name: endpoint.url, caller, status, quotaBytes: reportedQuota(status, quotaMetric(exposition)) };
+        const scrape = await metrics.scrape({ id: hex(member.ID), places: [{ endpoint, tls }], listed: member });
+        return { name: endpoint.url, caller, status, quotaBytes: reportedQuota(status, quotaMetric(scrape.value)) };
       });
     return (await Promise.all(attempts)).find((each) => each !== null) ?? null;
   }

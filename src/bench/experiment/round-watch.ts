@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
+import type { Route } from '../../collect/server-calls.ts';
 import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
 import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.ts';
 import { lookMs, OtherCpuMeter } from '../../metrics/other-cpu.ts';
@@ -70,14 +71,17 @@ export class RoundWatch {
       workload,
       directory,
       meeting,
+      routes,
     }: {
       readonly workload: Workload;
       readonly directory: string;
       readonly meeting?: Meeting | undefined;
+      /** See ServerScraper. */
+      readonly routes: readonly Route[];
     },
   ): Promise<RoundWatch> {
     const scrapes = meeting === undefined || meeting.part === 1;
-    const scraper = new ServerScraper(running.endpoints, tls);
+    const scraper = new ServerScraper(running.endpoints, tls, routes);
     const [first, host, disks, cpuQuota] = await Promise.all([
       scraper.scrapeAll(),
       createHostSampler(directory),

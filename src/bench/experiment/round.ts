@@ -25,6 +25,7 @@ import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
 import { readLeadership } from './member-logs.ts';
 import { RoundQuota } from './round-quota.ts';
+import { scrapeRoutes } from './scrape-routes.ts';
 import { announce, targetInfo } from './target-info.ts';
 import { RoundWatch, type Watched } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
@@ -152,12 +153,16 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
   const { running, control } = driven;
   const { workload, channel, context, meeting } = spec;
   const { signal } = context;
-  const [watch, members] = await Promise.all([
-    RoundWatch.open(running, channel.tls, { workload, directory: context.directory, meeting }),
-    stateOfMembers(control.members(signal), (url, why) => {
-      context.log.warn(`${url} is away (${why}): the load begins without it`);
-    }),
-  ]);
+  const members = await stateOfMembers(control.members(signal), (url, why) => {
+    context.log.warn(`${url} is away (${why}): the load begins without it`);
+  });
+  const routes = await scrapeRoutes(running, channel.tls, members, control.members(signal));
+  const watch = await RoundWatch.open(running, channel.tls, {
+    workload,
+    directory: context.directory,
+    meeting,
+    routes,
+  });
   const quotaGuard = await quotaGuardOf(spec, driven, members, watch);
   const guards: Guards = { ...spec, disposable: running.disposable, runId: meeting?.runId };
   const plan = await preflight(guards, control.cluster(signal), {
@@ -186,7 +191,8 @@ async function quotaGuardOf(
   const named = control.members(signal).map((caller, i) => {
     return { caller, endpoint: running.endpoints[i]!, status: statuses[i]!, quotaMetric: quotas[i]! };
   });
-  const { guard, warnings } = await quota.open({ workload, parts: meeting?.parts ?? 1, tls, user, signal, named });
+  const request = { workload, parts: meeting?.parts ?? 1, tls, user, signal, named, metrics: running.metrics };
+  const { guard, warnings } = await quota.open(request);
   if (round === 0) for (const warning of warnings) log.warn(warning);
   return guard;
 }

@@ -5,6 +5,7 @@
 import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
+import type { Route } from '../../collect/server-calls.ts';
 import { type Exposition, type Histogram, histogramQuantile, histogramSince } from '../../metrics/exposition.ts';
 import { Scraper } from '../../metrics/scrape.ts';
 import type { ScrapeFailure, ServerSample, ServerSeries } from '../result/result.ts';
@@ -18,10 +19,12 @@ export class ServerScraper {
   readonly #members: readonly MemberSeries[];
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(endpoints: readonly Endpoint[], tls: TlsSettings | null) {
-    this.#members = endpoints.map(
-      (endpoint) => new MemberSeries(endpoint, new Scraper(endpoint, tls), new SmallCalls(endpoint, tls)),
-    );
+  /** `routes` say where each endpoint's member serves its metrics. Default: at the endpoint. */
+  constructor(endpoints: readonly Endpoint[], tls: TlsSettings | null, routes: readonly Route[] = []) {
+    this.#members = endpoints.map((endpoint, i) => {
+      const to = routes[i] ?? { endpoint, tls };
+      return new MemberSeries(endpoint, new Scraper(to.endpoint, to.tls), new SmallCalls(to.endpoint, to.tls));
+    });
   }
 
   start(): void {

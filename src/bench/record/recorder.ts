@@ -14,7 +14,8 @@ import type { User } from '../../client/token-source.ts';
 import { askServers } from '../../collect/ask-servers.ts';
 import { chooseCluster } from '../../collect/chosen-cluster.ts';
 import { readKeys } from '../../collect/contents.ts';
-import { readPage } from '../../collect/member-witnesses.ts';
+import { witnessOf } from '../../collect/member-witnesses.ts';
+import { MetricsFinder } from '../../collect/metrics-finder.ts';
 import { type Answer, ServerCalls } from '../../collect/server-calls.ts';
 import { targetFailure } from '../../client/control.ts';
 import type { Exposition } from '../../metrics/exposition.ts';
@@ -34,6 +35,7 @@ export interface RecordOptions {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsSettings | null;
   readonly user: User | null;
+  readonly metrics?: MetricsFinder;
   readonly durationMs: number;
   readonly bytesPerSecMax: number;
   /** URL of a Prometheus that scrapes the API servers. */
@@ -94,6 +96,8 @@ export async function record(options: RecordOptions): Promise<Recording> {
   if (options.prometheus !== null) await requireApiServers(options.prometheus);
   const calls = new ServerCalls(options.user);
   const { members, voterCount } = await membersOf(options, calls);
+  const { metrics = new MetricsFinder() } = options;
+  const scrapeAll = (): Promise<Pages> => pagesOf(members, metrics);
   const watchedMember = quietest(members);
   const { place } = watchedMember;
   const { endpoint } = place;
@@ -108,13 +112,13 @@ export async function record(options: RecordOptions): Promise<Recording> {
       throw new Failure('INTERRUPTED', 'interrupted before the recording began', { exitCode: ExitCode.interrupted });
     if (counted.value === null) throw new Failure('RECORD', `the keys cannot be counted: ${counted.missing}`);
     await sleep(pageAgeMs, options.signal); // the reads that count keys are none of the load
-    const before = await pagesOf(members);
+    const before = await scrapeAll();
     const fromMs = nowMs();
     const writes = new Writes(client, endpoint, stored.prefixes());
     const end = new AbortController();
-    const looking = looksAt(members, before, writes, end.signal);
+    const looking = looksAt(scrapeAll, before, writes, end.signal);
     const watched = await watchFor(client, endpoint, writes, options).finally(() => end.abort());
-    const [durationMs, after, looks] = [nowMs() - fromMs, await pagesOf(members), await looking];
+    const [durationMs, after, looks] = [nowMs() - fromMs, await scrapeAll(), await looking];
     const pairs = pairsOf(before, after);
     const seconds = durationMs / 1e3;
     const ownPage = before[members.indexOf(watchedMember)];
@@ -164,14 +168,19 @@ async function watchFor(
   return watching;
 }
 
-async function looksAt(members: readonly Answer[], first: Pages, writes: Writes, signal: AbortSignal): Promise<Look[]> {
+async function looksAt(
+  scrapeAll: () => Promise<Pages>,
+  first: Pages,
+  writes: Writes,
+  signal: AbortSignal,
+): Promise<Look[]> {
   const looks: Look[] = [];
   let last = { pages: first, ...writes.sums };
   while (looks.length < looksMax) {
     await sleep(lookMs, signal);
     if (signal.aborted) break;
     if (writes.sums.count - last.count < lookWritesMin) continue;
-    const now = { pages: await pagesOf(members), ...writes.sums };
+    const now = { pages: await scrapeAll(), ...writes.sums };
     const count = now.count - last.count;
     looks.push({
       counts: countsBetween(pairsOf(last.pages, now.pages)),
@@ -275,8 +284,6 @@ function pairsOf(before: Pages, after: Pages): PagePair[] {
   });
 }
 
-function pagesOf(members: readonly Answer[]): Promise<Pages> {
-  return Promise.all(
-    members.map(async ({ memberId, place }) => (await readPage({ id: memberId, places: [place] })).value),
-  );
+function pagesOf(members: readonly Answer[], metrics: MetricsFinder): Promise<Pages> {
+  return Promise.all(members.map(async (member) => (await metrics.scrape(witnessOf(member))).value));
 }

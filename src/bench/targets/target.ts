@@ -5,6 +5,7 @@
  */
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
+import type { MetricsFinder } from '../../collect/metrics-finder.ts';
 import type { Storage, TargetInfo } from '../result/result.ts';
 import type { UpgradeFault, UpgradeResult, UpgradeStage } from '../result/upgrade-result.ts';
 import type { NetworkPlan, Variant } from '../workload/workload.ts';
@@ -83,6 +84,8 @@ export interface RunningTarget {
   readonly endpoints: readonly Endpoint[];
   /** For servers that bench has started with TLS; null for the settings of the user. */
   readonly tls: TlsSettings | null;
+  /** Only for a user's cluster, whose metrics may not be at the endpoints. */
+  readonly metrics?: MetricsFinder | undefined;
   /** The command of the first member that bench has started; null for others. */
   readonly serverCommand: readonly string[] | null;
   readonly storage: Storage | null;

@@ -6,6 +6,7 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Failure } from '../../base/failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
+import type { MetricsFinder } from '../../collect/metrics-finder.ts';
 import { embeddedKind, etcdKind } from './server-kind.ts';
 import { membersMax } from './started-cluster.ts';
 import { StartedTarget, type StartedTargetSpec } from './started-target.ts';
@@ -20,6 +21,8 @@ export interface TargetChoice {
   readonly targets: readonly string[];
   /** The endpoints of each cluster that runs already. */
   readonly clusters: readonly (readonly Endpoint[])[];
+  /** Finds the metrics of those clusters. */
+  readonly metrics?: MetricsFinder | undefined;
   /** The variants of the workload. Each is a target. */
   readonly variants: readonly Variant[];
   /** The workload has events or a simulated network, which only work with a cluster that bench starts. */
@@ -53,7 +56,9 @@ export function chooseTargets(choice: TargetChoice): Target[] {
       remedy: `write --target ${alone.replace(/^(\w+)(:1\b)?/, '$1:3')}`,
     });
   return [
-    ...choice.clusters.map((endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index))),
+    ...choice.clusters.map(
+      (endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice.metrics),
+    ),
     ...typed.map((text, index) => targetOf(text, { name: uniqueName(typed, index), variant: null }, choice.random)),
   ];
 }
@@ -106,8 +111,10 @@ export class EndpointsTarget implements Target {
   readonly variant = null;
   readonly name: string;
   readonly #endpoints: readonly Endpoint[];
+  readonly #metrics: MetricsFinder | undefined;
 
-  constructor(endpoints: readonly Endpoint[], name = nameOf(endpoints)) {
+  constructor(endpoints: readonly Endpoint[], name = nameOf(endpoints), metrics?: MetricsFinder) {
+    this.#metrics = metrics;
     this.#endpoints = endpoints;
     this.name = name;
   }
@@ -118,6 +125,7 @@ export class EndpointsTarget implements Target {
     return {
       endpoints: this.#endpoints,
       tls: null,
+      metrics: this.#metrics,
       serverCommand: null,
       storage: null,
       sharesHost: this.#endpoints.some(isOnThisHost),

@@ -5,6 +5,7 @@ import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { MetricsFinder } from '../../../src/collect/metrics-finder.ts';
 import { quickLook } from '../../../src/collect/quick-look.ts';
 import { ServerCalls } from '../../../src/collect/server-calls.ts';
 import { WatchedWork } from '../../../src/collect/watched-work.ts';
@@ -100,13 +101,13 @@ it('costs a member less than 30 ms of CPU for a look, and writes nothing', async
     );
   const sockets = (): number => process.getActiveResourcesInfo().filter((kind) => kind.startsWith('TCP')).length;
   const looks = new Set<string>();
-  const work = new WatchedWork();
+  const [work, finder] = [new WatchedWork(), new MetricsFinder()];
   const witnesses = await Promise.all(
     places.map(async (each) => ({ id: (await calls.identify(each)).memberId, places: [each] })),
   );
   const [seconds, entries, open] = [spent(), index(), sockets()];
   for (let i = 0; i < 100; i++) {
-    await work.look(witnesses);
+    await work.look(witnesses, finder);
     looks.add(await quickLook(places, calls));
   }
   expect(looks.size).toBe(1);
