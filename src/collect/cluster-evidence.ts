@@ -367,6 +367,8 @@ export interface ServiceEvidence {
   readonly lately: readonly ServiceCounts[];
   /** The leader was moved away from this member by a command. */
   readonly leaderMoves: number;
+  /** Requests since the start that the gRPC counters have missed. Absent if those are complete. */
+  readonly uncounted?: number;
 }
 
 export interface ServiceCounts {
