@@ -15,7 +15,22 @@ export function serviceOf(pages: readonly Exposition[]): ServiceEvidence | null 
     sinceStart: countsBetween(nothing, all.at(-1)!),
     lately,
     leaderMoves: last.value(handled, { grpc_method: 'MoveLeader', grpc_code: 'OK' }) ?? 0,
+    ...uncountedIn(last),
   };
+}
+
+/** The two counters are not read at the same instant. */
+const uncountedMin = 5;
+const uncountedShareMin = 0.1;
+
+/**
+ * With several client listeners, as on kubeadm, etcd 3.6.4 exports the gRPC counters of only one ("failed to register grpc metrics").
+ * Its own request counter covers all listeners.
+ */
+function uncountedIn(scrape: Exposition): Pick<ServiceEvidence, 'uncounted'> {
+  const received = scrape.sum('etcd_server_client_requests_total', { type: 'unary' }) ?? 0;
+  const uncounted = received - (scrape.sum('grpc_server_started_total', { grpc_type: 'unary' }) ?? received);
+  return uncounted >= Math.max(uncountedMin, received * uncountedShareMin) ? { uncounted } : {};
 }
 
 /** The writes of clients between two pages of a member. */

@@ -1,14 +1,14 @@
 /**
  * Writes that etcd rejects. Its metrics count them by gRPC code, not by message, so one code covers several reasons.
  *
- * Reads are left out: every healthy Kubernetes cluster rejects health checks and expired list tokens. So are the codes for
- * timeouts and elections, which clients retry.
+ * signals/rpc-errors.ts covers all other methods and codes.
  */
 import type { CallsEvidence } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { text } from '../../troubles/text/clients.gen.ts';
+import { text as rpc } from '../../troubles/text/rpc.gen.ts';
 import { allOf, check } from '../check.ts';
 import { type ClusterCheck, services } from './needs.ts';
 import { isOutOfSpace } from '../state/quota.ts';
@@ -39,6 +39,10 @@ const reasons: readonly Reason[] = [
     onlyLately: true,
   },
 ];
+
+export function isWriteRefusal({ method, code }: Call): boolean {
+  return Object.hasOwn(rejections.requests, method) && reasons.some((reason) => reason.code === code);
+}
 
 /** Since startup. Fewer or rarer rejections may be old typing errors. */
 const countMin = 20;
@@ -80,15 +84,22 @@ export const refusals: ClusterCheck = check({
         return [{ trouble: reason.trouble, seen, remedy }];
       }),
     );
-    const isCalm = looks.length > 0 && lately.length > 0 && lately.every(({ code }) => code === 'OK');
+    const isCalm = looks.length > 0 && lately.length > 0 && lately.every(isAccepted);
     const rejected = sum(total, ({ code, count }) => (code === 'OK' ? 0 : count));
     const passed = rejections.passed({ rejected, all: sum(total, ({ count }) => count) });
+    const blind = all.flatMap(([member, { uncounted }]) => (uncounted === undefined ? [] : [member]));
+    if (troubles.length === 0 && blind.length > 0)
+      return { status: 'skip', evidence: rpc.uncounted({ members: blind }), isOver: lately.every(isAccepted) };
     return { ...allOf(troubles, passed), isOver: troubles.length === 0 && isCalm };
   },
 });
 
 type Call = Pick<CallsEvidence, 'method' | 'code'>;
 type Calls = readonly CallsEvidence[];
+
+function isAccepted({ code }: Call): boolean {
+  return code === 'OK';
+}
 
 function countOf(calls: Calls, { method, code }: Partial<Call>): number {
   const counted = calls.filter((call) => call.method === method && (code === undefined || call.code === code));
