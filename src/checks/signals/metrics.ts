@@ -1,10 +1,10 @@
 /** The checks that a problem's own catalogue file declares under `rule`, with one signal function for each. */
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import { type Exposition, parseExposition } from '../../metrics/exposition.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { template } from '../../troubles/template.ts';
 import { type Finding, findingOf } from '../check.ts';
+import { increase, windowOf } from '../state/scrape-window.ts';
 
 /** `facts` fill the rule's `evidence`. */
 interface Reading {
@@ -21,8 +21,10 @@ const signals = {
     return { isAbnormal: fsync.p99Ms > p99Ms, facts: { ...fsync } };
   },
   'slow-applies': (member: MemberEvidence): Reading | null => {
-    const facts = increase(member, 'etcd_server_slow_apply_total');
-    return facts && { isAbnormal: facts.count >= clusterRules['slow-applies'].limits.countMin, facts };
+    const [window, counter] = [windowOf(member), 'etcd_server_slow_apply_total'];
+    if (window === null || window.last.sum(counter) === null) return null;
+    const facts = { count: increase(window, counter), ms: window.ms };
+    return { isAbnormal: facts.count >= clusterRules['slow-applies'].limits.countMin, facts };
   },
 } satisfies Partial<Record<keyof typeof clusterRules, (member: MemberEvidence) => Reading | null>>;
 
@@ -46,23 +48,4 @@ export function metricFindings({ members }: ClusterEvidence): readonly Finding[]
         : { status: 'pass', evidence, isOver: true },
     );
   });
-}
-
-const parsed = new WeakMap<object, Exposition>();
-
-/** The oldest first. */
-export function scrapesOf({ scrapes = [] }: MemberEvidence): readonly Exposition[] {
-  return scrapes.map((scrape) => {
-    if (!parsed.has(scrape)) parsed.set(scrape, parseExposition(scrape.text, scrape.atMs));
-    return parsed.get(scrape)!;
-  });
-}
-
-/** By how much a counter rose between the first and the last scrape. Null if that is unknown, or if the member restarted. */
-function increase(member: MemberEvidence, counter: string): { count: number; ms: number } | null {
-  const scrapes = scrapesOf(member);
-  const [first, last] = [scrapes[0], scrapes.at(-1)];
-  if (first === undefined || last === undefined || first === last) return null;
-  const count = (last.sum(counter) ?? NaN) - (first.sum(counter) ?? NaN);
-  return count >= 0 ? { count, ms: last.readMs - first.readMs } : null;
 }

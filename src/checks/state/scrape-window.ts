@@ -1,0 +1,33 @@
+/** A member's metrics between the first and the last scrape of a check. */
+import type { MemberEvidence, ScrapeArtifact } from '../../collect/cluster-evidence.ts';
+import { type Exposition, type Labels, parseExposition } from '../../metrics/exposition.ts';
+
+export interface ScrapeWindow {
+  readonly member: MemberEvidence;
+  readonly first: Exposition;
+  readonly last: Exposition;
+  readonly ms: number;
+}
+
+/** Null without two scrapes of one process, as in older bundles and after a restart. */
+export function windowOf(member: MemberEvidence): ScrapeWindow | null {
+  const { scrapes = [] } = member;
+  if (scrapes.length < 2) return null;
+  const [first, last] = [parsed(scrapes[0]!), parsed(scrapes.at(-1)!)];
+  const startOf = (scrape: Exposition): number => scrape.value('process_start_time_seconds') ?? 0;
+  // The start time is derived from the kernel's boot time, which jitters by a second.
+  const hasRestarted = Math.abs(startOf(last) - startOf(first)) > 1;
+  return hasRestarted ? null : { member, first, last, ms: last.readMs - first.readMs };
+}
+
+/** A series appears with its first event, so a missing one counts as zero. */
+export function increase({ first, last }: ScrapeWindow, counter: string, labels?: Labels): number {
+  return Math.max(0, (last.sum(counter, labels) ?? 0) - (first.sum(counter, labels) ?? 0));
+}
+
+const cache = new WeakMap<ScrapeArtifact, Exposition>();
+
+function parsed(scrape: ScrapeArtifact): Exposition {
+  if (!cache.has(scrape)) cache.set(scrape, parseExposition(scrape.text, scrape.atMs));
+  return cache.get(scrape)!;
+}

@@ -1,0 +1,41 @@
+told: client requests fail or hang inside etcd
+why: A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.
+remedy: Run "bench check --endpoints local" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.
+effect: slow
+symptom: true
+caused-by:
+  cluster:
+    [
+      slow-disk,
+      slow-commits,
+      cpu,
+      cpu-quota,
+      large-reads,
+      defragmentation,
+      many-logins,
+      heavy-client,
+      heavy-writer,
+      slow-network,
+      far-apart,
+      few-descriptors,
+      elections,
+      member-behind,
+      slow-applies,
+      peer-errors,
+    ]
+rule:
+  title: Requests complete
+  threshold: less than {shareMin} of the calls of each gRPC method fail, and none hang
+  warns: '{shareMin} of the calls of a gRPC method or of Raft proposals fail, requests hang, or health probes fail'
+  limits:
+    countMin: 5
+    shareMin: 0.05
+    canceledShareMin: 0.2
+    # Requests that wait from the first scrape to the last. A single one counts after singleHangMs.
+    hangingMin: 3
+    singleHangMs: 2500
+    readIndexesMin: 3
+  source: etcd mixin, etcdHighNumberOfFailedGRPCRequests
+  effect: slow
+  evidence: '{method} requests fail on {members} with {code}[ ({meaning})]: {counts}'
+examples: []

@@ -1,0 +1,16 @@
+told: Raft messages or snapshots between two running members fail
+why: The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.
+remedy: Run "bench check --log FILE" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them ("ping", "iperf3").
+effect: slow
+symptom: true
+caused-by:
+  cluster: [slow-disk, cpu, cpu-quota, slow-network, far-apart, heavy-writer, member-behind]
+rule:
+  title: Members deliver their Raft messages
+  threshold: fewer than {countMin} failed messages on each link, and no failed snapshot
+  warns: '{countMin} Raft messages or a snapshot between two running members fail during the check'
+  limits: { countMin: 5 }
+  source: own; etcd_network_peer_sent_failures_total
+  effect: slow
+  evidence: '{member} failed to {action} in {ms}'
+examples: []

@@ -1,0 +1,19 @@
+told: etcd rejects many client requests
+why: etcd rejects these requests because of what the client sends, so retrying them does not help.
+remedy: Find the error in the client's log, and pass it to "bench explain".
+effect: none
+rule:
+  title: etcd accepts reads, lease requests and logins
+  threshold: less than {shareMin} of the calls of each gRPC method are rejected with one status code
+  warns: '{shareMin} of the calls of a gRPC method, or {perSecMin}, are rejected with one status code'
+  limits:
+    # During the check.
+    countMin: 5
+    shareMin: 0.2
+    perSecMin: 20
+    # Since startup, if at least one was rejected during the check.
+    chronicCountMin: 20
+  source: own; etcd's gRPC status codes
+  effect: slow
+  evidence: 'etcd rejects {method} requests on {members} {reason} ({code}): {counts}'
+examples: []
