@@ -449,6 +449,59 @@ export const clusterRules = {
     "threshold": "the open database and WAL of a local member are in its data directory",
     "effect": "thin-margin"
   },
+  "failing-requests": {
+    "id": "failing-requests",
+    "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
+    "remedy": "Run \"bench check --endpoints local\" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.",
+    "trouble": "failing-requests",
+    "title": "Requests complete",
+    "threshold": "less than {shareMin} of the calls of each gRPC method fail, and none hang",
+    "warns": "{shareMin} of the calls of a gRPC method or of Raft proposals fail, requests hang, or health probes fail",
+    "limits": {
+      "countMin": 5,
+      "shareMin": 0.05,
+      "canceledShareMin": 0.2,
+      "hangingMin": 3,
+      "singleHangMs": 2500,
+      "readIndexesMin": 3
+    },
+    "source": "etcd mixin, etcdHighNumberOfFailedGRPCRequests",
+    "effect": "slow",
+    "evidence": "{method} requests fail on {members} with {code}[ ({meaning})]: {counts}"
+  },
+  "peer-errors": {
+    "id": "peer-errors",
+    "why": "The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
+    "remedy": "Run \"bench check --log FILE\" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
+    "trouble": "peer-errors",
+    "title": "Members deliver their Raft messages",
+    "threshold": "fewer than {countMin} failed messages on each link, and no failed snapshot",
+    "warns": "{countMin} Raft messages or a snapshot between two running members fail during the check",
+    "limits": {
+      "countMin": 5
+    },
+    "source": "own; etcd_network_peer_sent_failures_total",
+    "effect": "slow",
+    "evidence": "{member} failed to {action} in {ms}"
+  },
+  "rejected-requests": {
+    "id": "rejected-requests",
+    "why": "etcd rejects these requests because of what the client sends, so retrying them does not help.",
+    "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
+    "trouble": "rejected-requests",
+    "title": "etcd accepts reads, lease requests and logins",
+    "threshold": "less than {shareMin} of the calls of each gRPC method are rejected with one status code",
+    "warns": "{shareMin} of the calls of a gRPC method, or {perSecMin}, are rejected with one status code",
+    "limits": {
+      "countMin": 5,
+      "shareMin": 0.2,
+      "perSecMin": 20,
+      "chronicCountMin": 20
+    },
+    "source": "own; etcd's gRPC status codes",
+    "effect": "slow",
+    "evidence": "etcd rejects {method} requests on {members} {reason} ({code}): {counts}"
+  },
   "slow-applies": {
     "id": "slow-applies",
     "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",

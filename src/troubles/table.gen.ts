@@ -52,6 +52,7 @@ export type TroubleId =
   | 'even-voters'
   | 'failed-probe'
   | 'failed-reads'
+  | 'failing-requests'
   | 'far-apart'
   | 'few-descriptors'
   | 'first-snapshot'
@@ -156,6 +157,7 @@ export type TroubleId =
   | 'peer-away'
   | 'peer-cut-off'
   | 'peer-down'
+  | 'peer-errors'
   | 'peer-proxy'
   | 'peer-refuses'
   | 'peer-url'
@@ -169,6 +171,7 @@ export type TroubleId =
   | 'quota'
   | 'refused-connections'
   | 'refused-writes'
+  | 'rejected-requests'
   | 'removed-and-started'
   | 'removed-data'
   | 'removed-while-away'
@@ -1467,6 +1470,33 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "member": [
         "slow-disk",
         "few-descriptors"
+      ]
+    }
+  },
+  "failing-requests": {
+    "told": "client requests fail or hang inside etcd",
+    "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
+    "remedy": "Run \"bench check --endpoints local\" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.",
+    "effect": "slow",
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "slow-disk",
+        "slow-commits",
+        "cpu",
+        "cpu-quota",
+        "large-reads",
+        "defragmentation",
+        "many-logins",
+        "heavy-client",
+        "heavy-writer",
+        "slow-network",
+        "far-apart",
+        "few-descriptors",
+        "elections",
+        "member-behind",
+        "slow-applies",
+        "peer-errors"
       ]
     }
   },
@@ -2947,6 +2977,24 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "members"
     ]
   },
+  "peer-errors": {
+    "told": "Raft messages or snapshots between two running members fail",
+    "why": "The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
+    "remedy": "Run \"bench check --log FILE\" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
+    "effect": "slow",
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "slow-disk",
+        "cpu",
+        "cpu-quota",
+        "slow-network",
+        "far-apart",
+        "heavy-writer",
+        "member-behind"
+      ]
+    }
+  },
   "peer-proxy": {
     "told": "etcd sends its peer traffic through an HTTP proxy",
     "why": "etcd uses HTTP_PROXY and HTTPS_PROXY for connections to other members. Most proxies cannot reach them, or break the long-lived streams.",
@@ -3175,6 +3223,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "refused-writes": {
     "told": "etcd rejects many client writes",
     "why": "A rejected write is not stored, and retrying it does not help.",
+    "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
+    "effect": "none"
+  },
+  "rejected-requests": {
+    "told": "etcd rejects many client requests",
+    "why": "etcd rejects these requests because of what the client sends, so retrying them does not help.",
     "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
     "effect": "none"
   },

@@ -7,8 +7,8 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { text } from '../../troubles/text/differences.gen.ts';
 import type { Cause, Remarks } from '../answer.ts';
 import type { LocalEvidence } from '../beside.ts';
-import { scrapesOf } from '../signals/metrics.ts';
 import { flagOf } from '../state/member-flags.ts';
+import { windowOf } from '../state/scrape-window.ts';
 
 /** Without a cause there are none. Once all causes are confirmed, they need `--all`. */
 export function leads(evidence: ClusterEvidence, causes: readonly Cause[], local?: LocalEvidence): readonly Remarks[] {
@@ -32,7 +32,7 @@ const issuerAt =
   ({ certificates }) =>
     certificates.find((each) => each.port === port)?.issuer;
 
-const metricOf = (member: MemberEvidence, name: string): number | null => scrapesOf(member).at(-1)?.sum(name) ?? null;
+const metricOf = (member: MemberEvidence, name: string): number | null => windowOf(member)?.last.sum(name) ?? null;
 
 /** Any difference counts. */
 const traits: Readonly<Record<keyof typeof text.traits, Trait>> = {

@@ -36,7 +36,7 @@ export const text = {
   "unchecked": {
     "metrics": {
       "area": template<never, 'members'>("disk latency, quota and clients[ on {members}]"),
-      "remedy": template<'why', never>("To check disk latency, quota and clients, let this host read /metrics at the client URL of each member ({why}). If etcd serves metrics on another port, pass --prometheus URL to check the disks and the quota over the last week."),
+      "remedy": template<'why', never>("The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL in each member's --listen-metrics-urls or --listen-client-http-urls. If that is a loopback URL, run \"bench check --endpoints local\" on the member's host, or pass --prometheus URL to check the disks and the quota over the last week."),
     },
     "alarms": {
       "area": "alarms",
