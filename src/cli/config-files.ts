@@ -171,7 +171,7 @@ export async function launchesBelow(
     try {
       const launches = await launchesIn(text, path, filesAround(path, named));
       // Many files of a project have a setting of etcd somewhere.
-      const started = launches.filter(({ format }) => format !== plainSight);
+      const started = launches.filter(({ format, rejected }) => format !== plainSight || rejected !== undefined);
       found.push({ real: await realpath(path), launches: started });
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;

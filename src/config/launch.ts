@@ -3,6 +3,7 @@
  * settings.ts makes the settings.
  */
 import { etcdFlags } from '../flags/flag-table.ts';
+import type { Deployment, UnitService } from './deployment.ts';
 
 /** A text, and where it stands. */
 export interface Placed {
@@ -61,6 +62,10 @@ export interface Launch {
   /** How many are started with the same settings: the replicas of a StatefulSet. */
   readonly copies?: number;
   readonly gate?: Gate;
+  readonly deployment?: Deployment;
+  readonly unit?: UnitService;
+  /** Why the file is rejected before etcd starts, such as invalid YAML. The texts quote names, but no values. */
+  readonly rejected?: readonly Placed[];
   /** kubeadm gives the same flags to each node of the control plane. */
   readonly isForAllNodes?: boolean;
   /** Files that it names and that could not be read, with the reason. */
@@ -119,6 +124,7 @@ export interface Container {
   readonly sharesNetwork?: boolean;
   /** Said of a configuration file that it does not get. */
   readonly whyMissing?: string;
+  readonly deployment?: Deployment;
 }
 
 /** A file or folder that a container sees. */
@@ -156,6 +162,9 @@ export interface Kind {
 
 /** Stands for a program in `noProgram`, where a quote of the command has no end. */
 export const unclosed = 'ExecStart=';
+
+/** The format of a file that has nothing but its syntax errors. */
+export const unparsed = 'a YAML file that does not parse';
 
 /** Of what runs another program. */
 export const giveItsScript = 'give the script that it runs, if that starts one';

@@ -12,6 +12,7 @@ import {
 import { dotenvVariables, interpolated, type KnownValues } from '../text/compose-variables.ts';
 import { dockerVariables, isShared, passedVariable, storageOf } from '../text/docker-options.ts';
 import { merged, wordsIn } from '../text/words.ts';
+import { composeDeployment, type Neighbors, neighborsIn } from './compose-deployment.ts';
 import { isOfRke } from './kubernetes-tools.ts';
 import { type YamlEntry, type YamlPart, yamlParts } from '../text/yaml-part.ts';
 
@@ -26,6 +27,7 @@ interface Project {
   /** From the file `.env`. */
   readonly known: KnownValues;
   readonly others: OtherFiles;
+  readonly neighbors: Neighbors;
 }
 
 /** Null for another document. */
@@ -34,7 +36,12 @@ export async function readCompose(document: YamlPart, others: OtherFiles): Promi
   const services = servicesIn(document);
   if (services.length === 0) return null;
   const dotenv = dotenvVariables((await others.read('.env', [])) ?? '', '.env', new Map());
-  const project = { document, known: new Map(dotenv.map(({ name, text }) => [name, text])), others };
+  const project = {
+    document,
+    known: new Map(dotenv.map(({ name, text }) => [name, text])),
+    others,
+    neighbors: neighborsIn(document),
+  };
   const overrides = await overridesOf(document, others);
   const starts: Start[] = [];
   for (const { key, value } of services) {
@@ -48,7 +55,7 @@ export async function readCompose(document: YamlPart, others: OtherFiles): Promi
 async function readTasks(document: YamlPart, others: OtherFiles): Promise<Reading | null> {
   const tasks = document.items().flatMap((item) => [item, ...item.at('tasks').items()]);
   const containers = tasks.flatMap((task) => task.entries().filter(({ key }) => containerModule.test(key.text)));
-  const project = { document, known: new Map<string, string>(), others };
+  const project = { document, known: new Map<string, string>(), others, neighbors: neighborsIn(document) };
   const starts = containers
     .filter(({ value }) => !/^(absent|stopped)$/.test(value.text('state') ?? ''))
     .map(({ value }) => startOf({ name: value.text('name') ?? 'etcd', parts: [value] }, project));
@@ -104,6 +111,13 @@ async function startOf({ name, parts }: Service, project: Project): Promise<Star
   const ofFiles = await variablesOfFiles(parts, project, unread);
   const image = interpolated(last('image')?.scalar()?.text ?? '', known);
   const storage = storageIn(parts, known);
+  const configs = parts.flatMap((part) => configsOf(part, document));
+  const variables = merged(
+    ofFiles,
+    ...parts.map((part) => environmentOf(part.at('environment'), known)),
+    ...parts.map((part) => environmentOf(part.at('env'), known)),
+  );
+  const files = configs.map(({ target }) => target);
   return {
     format: 'a compose file',
     what: `the service ${name}`,
@@ -118,13 +132,17 @@ async function startOf({ name, parts }: Service, project: Project): Promise<Star
       entrypoint: wordsOf('entrypoint'),
       command: wordsOf('command'),
       sharesNetwork: isShared((last('network_mode') ?? last('network'))?.text() ?? ''),
-      variables: merged(
-        ofFiles,
-        ...parts.map((part) => environmentOf(part.at('environment'), known)),
-        ...parts.map((part) => environmentOf(part.at('env'), known)),
-      ),
+      variables,
       ...storage,
-      mounts: [...storage.mounts, ...parts.flatMap((part) => configsOf(part, document))],
+      mounts: [
+        ...storage.mounts,
+        ...configs.flatMap(({ target, source }) => (source === null ? [] : [{ target, source }])),
+      ],
+      deployment: composeDeployment(
+        // An image that the file builds may contain anything.
+        { name, parts, files, image: last('build') ? '' : image, variables: unread.length > 0 ? null : variables },
+        project,
+      ),
     },
   };
 }
@@ -182,17 +200,21 @@ function storageIn(parts: readonly YamlPart[], known: KnownValues): ReturnType<t
   return storageOf({ volumes, mounts, tmpfs: texts('tmpfs') });
 }
 
-/** `configs` and `secrets`, which the file defines at its end: a path, or the text itself. */
-function configsOf(service: YamlPart, document: YamlPart): readonly Mount[] {
+/** `configs` and `secrets`, which the file defines at its end: a path, the text itself, or null for an external one. */
+function configsOf(
+  service: YamlPart,
+  document: YamlPart,
+): readonly { target: string; source: Mount['source'] | null }[] {
   return ['configs', 'secrets'].flatMap((kind) =>
     service
       .at(kind)
       .items()
-      .flatMap((item) => {
+      .map((item) => {
         const name = item.text() ?? item.text('source') ?? '';
-        const target = item.text('target') ?? (kind === 'secrets' ? `/run/secrets/${name}` : `/${name}`);
+        const path = item.text('target') ?? name;
+        const target = path.startsWith('/') ? path : `${kind === 'secrets' ? '/run/secrets' : ''}/${path}`;
         const source = document.text(kind, name, 'file') ?? document.at(kind, name, 'content').scalar();
-        return source === null ? [] : [{ target, source }];
+        return { target, source };
       }),
   );
 }

@@ -13,8 +13,16 @@ import { Failure } from '../../base/failure.ts';
 import { type PastedSign, readPasted } from '../../base/text-file.ts';
 import { parseConfigYaml } from '../../flags/config-yaml.ts';
 import { excessIn } from '../../flags/yaml-limits.ts';
-import type { Kind, Launch, OtherFiles, Placed, Reading, WrittenFile } from '../launch.ts';
-import { launchesOf } from '../start/launches.ts';
+import {
+  type Kind,
+  type Launch,
+  type OtherFiles,
+  type Placed,
+  type Reading,
+  unparsed,
+  type WrittenFile,
+} from '../launch.ts';
+import { emptyLaunch, launchesOf } from '../start/launches.ts';
 import { withoutTemplates } from '../text/templates.ts';
 import { amongFiles, filesInScript } from '../text/written-files.ts';
 import { isDockerfile, readDockerfile } from './dockerfile.ts';
@@ -22,7 +30,7 @@ import { isQuadlet, isUnit, readQuadlet, readUnit } from './systemd-unit.ts';
 import { flagsStart, isFlags, isScript, isSupervisor, readScript, readSupervisor } from './shell-script.ts';
 import { startsInPlainSight } from './plain-sight.ts';
 import { isVariables, variablesStart } from './variables-file.ts';
-import { readYaml } from './yaml-formats.ts';
+import { readYaml, syntaxErrors } from './yaml-formats.ts';
 import { nomadJob } from './yaml-kinds.ts';
 
 const accepted =
@@ -43,9 +51,19 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
   }
   const { text: plain, signs } = readPasted(text);
   const { launches, kind } = await find(plain, path, others);
+  const isOfEtcd = /etcd|listen-client-urls|initial-cluster/i.test(plain);
+  // etcd's own file has a reader that reports syntax errors in etcd's words.
+  const isReported = launches.some(({ configFile }) => configFile?.file === path && configFile.line === 1);
+  const errors = isOfEtcd && !isReported && !isScript(plain, path) ? syntaxErrors(plain, path) : [];
+  if (launches.length === 0 && errors.length > 0)
+    return [{ ...emptyLaunch, format: unparsed, file: path, partOf: path, rejected: errors }];
   if (launches.length > 0) {
     const pasted = droppedSigns(text, path, signs);
-    return launches.map((launch) => ({ ...launch, dropped: [...launch.dropped, ...pasted] }));
+    return launches.map((launch) => ({
+      ...launch,
+      dropped: [...launch.dropped, ...pasted],
+      ...(errors.length > 0 && { rejected: [...errors, ...(launch.rejected ?? [])] }),
+    }));
   }
   if (kind === null) throw new Failure('CONFIG', `${path} is no configuration of etcd`, { remedy: accepted });
   throw new Failure('CONFIG', `${path} starts no etcd: it is ${kind.what}`, { remedy: kind.instead ?? accepted });
@@ -153,6 +171,8 @@ async function launchesWritten(files: readonly WrittenFile[], path: string): Pro
   const paths = new Set(files.map((file) => file.path));
   // Their lines are those of the file that writes them.
   const placed = <T extends Placed>(part: T): T => (paths.has(part.file) ? { ...part, file: path } : part);
+  const placedWithin = <T>(data: T): T =>
+    JSON.parse(JSON.stringify(data), (key, value: string) => (key === 'file' && paths.has(value) ? path : value)) as T;
   const order = [...files].sort((a, b) => Number(isUnit(b.text)) - Number(isUnit(a.text)));
   for (const file of order) {
     // The unit reads its drop-ins, if it is written too.
@@ -168,6 +188,9 @@ async function launchesWritten(files: readonly WrittenFile[], path: string): Pro
         variables: launch.variables.map(placed),
         configFile: launch.configFile && placed(launch.configFile),
         dropped: launch.dropped.map(placed),
+        ...(launch.rejected && { rejected: launch.rejected.map(placed) }),
+        ...(launch.deployment && { deployment: placedWithin(launch.deployment) }),
+        ...(launch.unit && { unit: placedWithin(launch.unit) }),
       }));
   }
   return [];

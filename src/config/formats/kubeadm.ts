@@ -13,6 +13,7 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
   }
   const local = configuration.at('etcd', 'local');
   const own = all.find((each) => each.text('kind') === 'InitConfiguration') ?? document;
+  const dataDir = local.text('dataDir') || '/var/lib/etcd';
   const start = {
     format,
     what,
@@ -22,11 +23,13 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
       .namedValues()
       .map(({ name, ...value }) => ({ ...value, text: `--${name}=${value.text}` })),
     variables: local.at('extraEnvs').namedValues(),
-    version: local.text('imageTag'),
+    version: local.text('imageTag') ?? bundledEtcd(configuration.text('kubernetesVersion')),
+    // kubeadm mounts `dataDir`, whatever `extraArgs` says.
+    volumes: [dataDir],
     added: addedByKubeadm({
       address: own.text('localAPIEndpoint', 'advertiseAddress') ?? '<address>',
       name: own.text('nodeRegistration', 'name') ?? '<node>',
-      dataDir: local.text('dataDir') ?? '/var/lib/etcd',
+      dataDir,
       certificates: configuration.text('certificatesDir') ?? '/etc/kubernetes/pki',
     }),
     ofKubernetes: true,
@@ -35,6 +38,13 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
     dropped: [...ofOtherVersion(configuration), ...misplaced(configuration)],
   };
   return { starts: [start], kind: null };
+}
+
+/** From SupportedEtcdVersion in kubeadm's constants. */
+function bundledEtcd(kubernetesVersion: string | null): string | null {
+  const minor = Number(/^v?1\.(\d+)/.exec(kubernetesVersion ?? '')?.[1]);
+  if (!(minor >= 17 && minor <= 35)) return null;
+  return minor >= 34 ? '3.6' : minor >= 22 ? '3.5' : '3.4';
 }
 
 /** `extraArgs` is a map, and from v1beta4 on a list of `name` and `value`. kubeadm stops at the other one. */

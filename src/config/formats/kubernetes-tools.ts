@@ -88,13 +88,40 @@ const talos: Reader = (document) => {
   const isTalos =
     !document.at('machine').isMissing() || ['extraArgs', 'image'].some((key) => !etcd.at(key).isMissing());
   if (!isTalos || etcd.isMissing()) return null;
+  return talosStart(etcd.at('extraArgs').namedValues(), etcd.text('image'));
+};
+
+/** A JSON patch (RFC 6902) may set the section, its `extraArgs`, or one of them. */
+const talosPatch: Reader = (document) => {
+  const operations = document.items().filter((operation) => operation.text('path')?.startsWith('/cluster/etcd'));
+  if (operations.length === 0) return null;
+  const args = operations.flatMap((operation) => {
+    const [key, name] = operation.text('path')!.split('/').slice(3);
+    const value = operation.at('value');
+    if (key === undefined) return value.at('extraArgs').namedValues();
+    if (key !== 'extraArgs') return [];
+    const scalar = value.scalar();
+    return name === undefined ? value.namedValues() : scalar === null ? [] : [{ ...scalar, name }];
+  });
+  return { ...talosStart(args, null), format: 'a Talos patch' };
+};
+
+/** The flags that Talos' configuration reference lists as not allowed in `extraArgs`. */
+const managedByTalos =
+  /^(name|data-dir|initial-cluster-state|listen-(peer|client)-urls|(peer-)?(cert|key|trusted-ca)-file|peer-client-cert-auth)$/;
+
+function talosStart(extraArgs: readonly Variable[], image: string | null): Found {
+  const rejected = extraArgs
+    .filter(({ name }) => managedByTalos.test(name))
+    .map(({ name, file, line }) => ({ file, line, text: `Talos sets ${name} itself, and rejects it in extraArgs` }));
   return {
     format: "Talos' machine configuration",
-    args: flagsOf(etcd.at('extraArgs').namedValues()),
-    version: tagOf(etcd.text('image')),
+    args: flagsOf(extraArgs),
+    version: tagOf(image),
     partOf: 'Talos',
+    ...(rejected.length > 0 && { rejected }),
   };
-};
+}
 
 const k0s: Reader = (document) => {
   const config = document.at('spec', 'k0s', 'config').isMissing() ? document : document.at('spec', 'k0s', 'config');
@@ -154,7 +181,18 @@ const coreos: Reader = (document) => {
   };
 };
 
-const readers: readonly Reader[] = [coreos, rancher, rancherCluster, rke, rke2ControlPlane, talos, k0s, kops, operator];
+const readers: readonly Reader[] = [
+  coreos,
+  rancher,
+  rancherCluster,
+  rke,
+  rke2ControlPlane,
+  talos,
+  talosPatch,
+  k0s,
+  kops,
+  operator,
+];
 
 /** `name=value` with or without dashes, or a name and its value. */
 function flagsOf(words: readonly (Placed & { readonly name?: string })[]): readonly Placed[] {

@@ -9,6 +9,9 @@ import {
   type Start,
 } from '../launch.ts';
 import { nameOf, type YamlPart } from '../text/yaml-part.ts';
+import { toLocation, type Probe } from '../deployment.ts';
+import { podDeployment, relatedObjects } from './pod-deployment.ts';
+import { rejectedInPod } from './pod-validation.ts';
 import { type ConfigMaps, expandedIn, type Mounted, mountPoints, mountsOf, variablesOf } from './pod-variables.ts';
 
 interface Pod {
@@ -24,13 +27,26 @@ export function readPods(objects: readonly YamlPart[], isDraft: boolean): Readin
   if (first === undefined) return null;
   const maps = configMapsIn(objects);
   const hasApiServer = pods.some(({ spec }) => containersOf(spec).some(isApiServer));
+  const related = relatedObjects(objects);
   const starts = pods.flatMap((pod) =>
     containersOf(pod.spec).flatMap((container): Start[] => {
       const start = startOf({ container, spec: pod.spec, podName: firstName(pod), maps, isDraft });
       if (start === null) return [];
       const ofKubernetes = hasApiServer || servesKubernetes(pod, start.container);
-      const gate = gateOf(pod, container, objects);
-      return [{ ...start, ...namesOf(pod, container, ofKubernetes), ofKubernetes, ...(gate && { gate }) }];
+      const whole = { ...pod, container, related };
+      const deployment = podDeployment(whole, start.partOf === null ? start.container.variables : null);
+      const gate = gateOf(pod, deployment.probes, objects);
+      const rejected = rejectedInPod(whole);
+      return [
+        {
+          ...start,
+          ...namesOf(pod, container, ofKubernetes),
+          container: { ...start.container, deployment },
+          ofKubernetes,
+          ...(gate && { gate }),
+          ...(rejected.length > 0 && { rejected }),
+        },
+      ];
     }),
   );
   return { starts, kind: { what: `a Kubernetes ${first.kind} that names no etcd`, instead: giveItsScript } };
@@ -95,8 +111,8 @@ function firstName({ kind, object }: Pod): string | null {
 }
 
 /** Null if no pod waits for another one. What is not in the file counts as right. */
-function gateOf({ kind, object }: Pod, container: YamlPart, objects: readonly YamlPart[]): Gate | null {
-  const probe = ['startupProbe', 'readinessProbe'].map((name) => container.at(name)).find(needsMajority);
+function gateOf({ kind, object }: Pod, probes: readonly Probe[], objects: readonly YamlPart[]): Gate | null {
+  const probe = probes.find((each) => each.kind !== 'liveness' && each.needsQuorum);
   if (kind !== 'StatefulSet' || probe === undefined) return null;
   const service = objects.find(
     (each) => each.text('kind') === 'Service' && each.text('metadata', 'name') === object.text('spec', 'serviceName'),
@@ -106,19 +122,7 @@ function gateOf({ kind, object }: Pod, container: YamlPart, objects: readonly Ya
     service.text('spec', 'publishNotReadyAddresses') === 'true' ||
     service.text('metadata', 'annotations', 'service.alpha.kubernetes.io/tolerate-unready-endpoints') === 'true';
   const isInOrder = object.text('spec', 'podManagementPolicy') !== 'Parallel';
-  return isInOrder || !isShown ? { file: probe.file, line: probe.line(), isInOrder, isHidden: !isShown } : null;
-}
-
-/** etcd answers these only with a leader; a serializable read needs none. */
-function needsMajority(probe: YamlPart): boolean {
-  const command = probe
-    .at('exec', 'command')
-    .scalars()
-    .map(({ text }) => text)
-    .join(' ');
-  const path = probe.text('httpGet', 'path') ?? '';
-  const asks = /^\/?(health|readyz)\b/.test(path) || /\betcdctl\b.*\b(endpoint health|get|put)\b/s.test(command);
-  return asks && !/serializable|consistency[= ]"?s\b/.test(path + command);
+  return isInOrder || !isShown ? { ...toLocation(probe), isInOrder, isHidden: !isShown } : null;
 }
 
 const podPaths = [

@@ -16,6 +16,8 @@ import {
 import { lostAssignments, systemdWords, type UnitLine, unitLines, valuesOf, variablesOf } from '../text/unit-lines.ts';
 import { optionsIn, type VariableLines, variablesIn } from '../text/variable-lines.ts';
 import { isScriptFile, isShell, merged, programOf, wordsIn } from '../text/words.ts';
+import { dockerDeployment } from '../text/docker-deployment.ts';
+import { unitService } from './unit-service.ts';
 import { isShared, passedVariable, storageOf } from '../text/docker-options.ts';
 
 /** systemd.unit(5): if two drop-ins have the same name, the one in the first of these folders counts. */
@@ -60,6 +62,7 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
     variables,
     otherwise: setsEtcd ? (unit ?? (hasScript ? 'the script that it starts' : undefined)) : undefined,
     partOf: unit,
+    unit: unitService(lines),
     noProgram: isFinal ? await missingProgram(given.at(-1), isInstalled ? others : null) : null,
     unread,
     dropped: [
@@ -255,6 +258,21 @@ export function isQuadlet(text: string): boolean {
   return /^[ \t]*\[Container\]/m.test(text);
 }
 
+/** By the option of `podman run`. A secret may be mounted anywhere, like the volumes of another container. */
+const quadletKeys: Readonly<Record<string, string>> = {
+  network: 'Network',
+  pod: 'Pod',
+  ip: 'IP',
+  publish: 'PublishPort',
+  volume: 'Volume',
+  mount: 'Mount',
+  tmpfs: 'Tmpfs',
+  'volumes-from': 'Secret',
+  user: 'User',
+  memory: 'Memory',
+  ulimit: 'Ulimit',
+};
+
 /** Podman's *.container files: podman-systemd.unit(5). */
 export async function readQuadlet(text: string, path: string, others: OtherFiles): Promise<Reading> {
   const { lines, dropped } = unitLines(text, path);
@@ -265,8 +283,12 @@ export async function readQuadlet(text: string, path: string, others: OtherFiles
   };
   const words = (key: string): Placed[] => all(key).flatMap((value) => wordsIn(value));
   const texts = (key: string): string[] => all(key).map((value) => value.text.trim());
+  const image = await imageOf(all('Image').at(-1)?.text.trim() ?? '', others);
+  const deployment = dockerDeployment(image, (option) => words(quadletKeys[option] ?? ''), []);
   const container = {
-    image: await imageOf(all('Image').at(-1)?.text.trim() ?? '', others),
+    image,
+    // PodmanArgs= may hold any option.
+    ...(all('PodmanArgs').length === 0 && { deployment }),
     entrypoint: last('Entrypoint'),
     command: last('Exec'),
     sharesNetwork: words('Network').some(({ text: network }) => isShared(network)),

@@ -1,12 +1,14 @@
 /** Everything that is written in YAML, or in JSON. */
 import type { OtherFiles, Placed, Reading, Start } from '../launch.ts';
-import { filledTemplate } from '../text/templates.ts';
+import { filledLine, filledTemplate } from '../text/templates.ts';
 import { filesInYaml } from '../text/written-files.ts';
 import { nameOf, objectsIn, parseYaml, type YamlPart, yamlParts } from '../text/yaml-part.ts';
 import { readCompose } from './compose.ts';
+import { startsInHelmValues } from './helm-values.ts';
 import { readKubeadm } from './kubeadm.ts';
 import { readPods } from './kubernetes.ts';
 import { startsOfTools } from './kubernetes-tools.ts';
+import { startsInPlainSight } from './plain-sight.ts';
 import { chartTemplate, kindOfDocuments, kindOfText, template } from './yaml-kinds.ts';
 import { parseConfigYaml } from '../../flags/config-yaml.ts';
 import { fileEntries, foldKey, isMap } from '../../flags/file-keys.ts';
@@ -21,6 +23,7 @@ export async function* readYaml(text: string, path: string, others: OtherFiles):
   const all = await readDocuments(parts, objects, others);
   yield { starts: all.flatMap(({ starts = [] }) => starts), unread };
   yield { starts: startsInConfigMaps(objects), unread };
+  yield { starts: parts.flatMap((part) => startsInHelmValues(part, () => startsInPlainSight(text, path)[0])), unread };
   const kind = kindOfText(text, faults) ?? all.find((each) => each.kind)?.kind ?? kindOfDocuments(parts);
   yield kind === null && isEtcdFile(text) ? { starts: [ofEtcdFile(placed)] } : { kind };
   const filled = kind === template || kind === chartTemplate ? filledTemplate(text) : text;
@@ -29,10 +32,22 @@ export async function* readYaml(text: string, path: string, others: OtherFiles):
     for await (const reading of readYaml(filled, path, others))
       yield {
         ...reading,
-        starts: (reading.starts ?? []).map((start) => ({ ...start, partOf: start.partOf ?? partOf })),
+        starts: (reading.starts ?? []).map((start) => ({ ...start, partOf: start.partOf ?? partOf, rejected: [] })),
       };
   }
   yield { files: parts.flatMap(filesInYaml) };
+}
+
+/** The syntax errors of a file that is meant as YAML. In a template, only tabs are wrong however it is rendered. */
+export function syntaxErrors(text: string, path: string): readonly Placed[] {
+  const isMeant = /\.(ya?ml|json)$/.test(path) || /^(apiVersion|services):/m.test(text);
+  if (!isMeant || /^[ \t]*```/m.test(text)) return [];
+  const isTemplate = /\{\{|\{%|<%/.test(text) || text.search(filledLine) !== -1;
+  const { faults } = parseYaml({ text: isTemplate ? filledTemplate(text) : text, file: path, line: 1 });
+  // The rest of the parser's message quotes the file.
+  return faults
+    .filter((fault) => !isTemplate || fault.text.startsWith('Tabs'))
+    .map((fault) => ({ ...fault, text: `invalid YAML (${fault.text.replace(/: .*/s, '')})` }));
 }
 
 async function readDocuments(

@@ -1,9 +1,11 @@
 /** Which etcd a container starts: the same rules for compose files, `docker run`, quadlets and Pods. */
 import { type Command, type Container, type Launch, type Placed, type Variable, variableOf } from '../launch.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
+import { type Deployment, toLocation } from '../deployment.ts';
+import { dockerDeployment, healthCheck } from '../text/docker-deployment.ts';
 import { etcdCommand } from './command-line.ts';
 import { isShared, passedVariable, storageOf } from '../text/docker-options.ts';
-import { merged, programOf } from '../text/words.ts';
+import { isShell, merged, programOf } from '../text/words.ts';
 
 interface ContainerStart extends Pick<
   Launch,
@@ -17,6 +19,7 @@ interface ContainerStart extends Pick<
   | 'scratch'
   | 'addsNoMembers'
   | 'noProgram'
+  | 'deployment'
 > {
   /** Where the image looks for etcd's own configuration file, if nothing else names one. */
   readonly defaultConfigFile: string | null;
@@ -54,10 +57,30 @@ export function etcdIn(container: Container): ContainerStart | null {
     // Its configuration file and its scripts are there.
     addsNoMembers: isSetByBitnami && !container.volumes.some((path) => path.startsWith('/opt/bitnami')),
     ...(isOfImage && words[0] !== undefined && withoutEntrypoint.test(image ?? '') && { noProgram: words[0] }),
+    ...(container.deployment && {
+      deployment: {
+        ...container.deployment,
+        ...startedWith(words, variables, isSetByBitnami && (words.length === 0 || runsScript)),
+      },
+    }),
     isBoxed: !sharesNetwork,
     volumes: container.volumes,
     scratch: container.scratch ?? [],
     defaultConfigFile: isBitnami ? '/opt/bitnami/etcd/conf/etcd.yaml' : null,
+  };
+}
+
+/** What the command needs from the image. Bitnami's setup script validates the authentication settings. */
+function startedWith(
+  [program]: readonly Placed[],
+  variables: readonly Variable[],
+  runsBitnamiSetup: boolean,
+): Pick<Deployment, 'shell' | 'lacksRootPassword'> {
+  const decidesAuth = ({ name, text }: Variable): boolean =>
+    /^(ETCD_ROOT_PASSWORD|ALLOW_NONE_AUTHENTICATION)(_FILE)?$/.test(name) && !/^(no|false|)$/i.test(text);
+  return {
+    ...(program && isShell(programOf(program)) && { shell: { ...toLocation(program), program: programOf(program) } }),
+    ...(runsBitnamiSetup && !variables.some(decidesAuth) && { lacksRootPassword: true }),
   };
 }
 
@@ -120,6 +143,14 @@ const switches = new Set(
   ).split(' '),
 );
 
+const shortOptions: Readonly<Record<string, string>> = {
+  publish: 'p',
+  volume: 'v',
+  memory: 'm',
+  user: 'u',
+  network: 'net',
+};
+
 /**
  * `docker run` and its kind: `podman`, `nerdctl`, `docker create` and `docker service create`. What stands before the
  * image is for docker, and what follows it for the container. Null for any other command line.
@@ -134,7 +165,7 @@ export function containerRun({ words, known }: Command): Container | null {
   while (words[at]?.text.startsWith('-')) {
     const { name, value } = optionIn(words[at]!);
     const isSeparate = value === null && !switches.has(name);
-    const given = isSeparate ? words[at + 1] : value;
+    const given = isSeparate ? words[at + 1] : (value ?? { ...words[at]!, text: 'true' });
     if (given) options.push({ name, value: given });
     at += isSeparate ? 2 : 1;
   }
@@ -149,12 +180,17 @@ export function containerRun({ words, known }: Command): Container | null {
   const textsOf = (...names: readonly string[]): string[] => valuesOf(...names).map(({ text }) => text);
   const entrypoint = valuesOf('entrypoint').at(-1);
   const storage = storageOf({ volumes: textsOf('v', 'volume'), mounts: textsOf('mount'), tmpfs: textsOf('tmpfs') });
+  // A name alone passes on the variable of docker itself.
+  const variables = merged(valuesOf('e', 'env').map((word) => passedVariable(word, known)));
+  const test = valuesOf('health-cmd').flatMap((script) => [{ ...script, text: 'CMD-SHELL' }, script]);
+  const probes = healthCheck(test, textsOf('env-file').length > 0 ? null : variables);
+  const deployment = dockerDeployment(image.text, (name) => valuesOf(name, shortOptions[name] ?? name), probes);
   return {
+    ...(unknown.length === 0 && { deployment }),
     image: image.text,
     entrypoint: entrypoint === undefined ? null : [entrypoint],
     command: words.slice(at + 1),
-    // A name alone passes on the variable of docker itself.
-    variables: merged(valuesOf('e', 'env').map((word) => passedVariable(word, known))),
+    variables,
     variableFiles: textsOf('env-file'),
     sharesNetwork: textsOf('net', 'network').some(isShared),
     ...storage,

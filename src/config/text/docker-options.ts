@@ -23,7 +23,7 @@ export function storageOf(options: MountOptions): Required<Pick<Container, 'moun
 }
 
 /** `type=bind,source=/etc/etcd,target=/etc/etcd` as `-v` has it. */
-function volumeOf(mount: string): string {
+export function volumeOf(mount: string): string {
   const part = (names: string): string => new RegExp(`(?:^|,)(?:${names})=([^,]*)`).exec(mount)?.[1] ?? '';
   return `${part('source|src')}:${part('target|destination|dst')}`;
 }
@@ -35,7 +35,7 @@ function mountIn(volume: string): Mount | null {
 }
 
 /** The path in the container, also of a volume without a source, and of a folder of Windows. */
-function targetOf(volume: string): string {
+export function targetOf(volume: string): string {
   return /^(?:(?:[A-Za-z]:(?=[\\/]))?(?:\$\{[^}]*\}|[^:])*:)?([^:]+)/.exec(volume)?.[1] ?? '';
 }
 

@@ -49,7 +49,17 @@ export function unitLines(text: string, file: string): UnitLines {
   const dropped = lost.map(({ line, texts }) => {
     return { text: `${withoutValues(texts.join(' '))}: ${whyDropped(typed[line - 2])}`, file, line };
   });
-  return { lines, dropped };
+  const misplaced = lines
+    .filter(
+      (each) =>
+        /^(Unit|Install)$/.test(each.section) && /^(ExecStart|Environment(File)?|User|LimitNOFILE)$/.test(each.key),
+    )
+    .map((each) => ({
+      text: `systemd ignores ${each.key}= in [${each.section}]: it belongs in [Service]`,
+      file,
+      line: each.line,
+    }));
+  return { lines, dropped: [...misplaced, ...dropped] };
 }
 
 /** A template puts lines of its own there. */

@@ -1,5 +1,6 @@
 /** A part of a YAML file that knows its line. What is not there has no text, no items and no entries. */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments, Scalar } from 'yaml';
+import type { Location } from '../deployment.ts';
 import type { Placed, Variable } from '../launch.ts';
 
 export interface YamlSource {
@@ -100,6 +101,10 @@ export class YamlPart {
     return this.#lineOf(node?.range?.[0]);
   }
 
+  location(): Location {
+    return { file: this.file, line: this.line() };
+  }
+
   text(...path: readonly string[]): string | null {
     return this.at(...path).scalar()?.text ?? null;
   }
@@ -132,6 +137,10 @@ export class YamlPart {
 
   isMissing(): boolean {
     return this.#node === null || this.#node === undefined;
+  }
+
+  isNumberOrBoolean(): boolean {
+    return isScalar(this.#node) && ['number', 'boolean'].includes(typeof this.#node.value);
   }
 
   isList(): boolean {
