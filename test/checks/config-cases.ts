@@ -29,6 +29,7 @@ spec:
         - --peer-client-cert-auth=true
         - --peer-key-file=/etc/kubernetes/pki/etcd/peer.key
         - --snapshot-count=10000
+        - --trusted-ca-file=/etc/kubernetes/pki/etcd/ca.crt
       volumeMounts: [{ mountPath: /var/lib/etcd, name: etcd-data }]
 `;
 
@@ -61,7 +62,7 @@ quota-backend-byte: 8589934592
 auto-compaction-mode: periodic
 auto-compaction-retention: 1h
 `,
-    says: { 'known-flags': 'warn', 'listen-urls': 'fail' },
+    says: { 'known-flags': 'warn', 'listen-urls': 'fail', 'tls-settings': 'warn' },
   },
   {
     what: "OpenShift's static pod, with a quota in a variable",
@@ -75,7 +76,7 @@ spec:
         - /bin/sh
         - -c
         - |
-          exec nice -n -19 ionice -c2 -n0 etcd --client-cert-auth=True --cert-file=/a.crt --key-file=/a.key \\
+          exec nice -n -19 ionice -c2 -n0 etcd --client-cert-auth=True --cert-file=/a.crt --key-file=/a.key --trusted-ca-file=/ca.crt \\
             --advertise-client-urls=https://\${NODE_IP}:2379 --listen-client-urls=https://0.0.0.0:2379 \\
             --metrics=extensive
       volumeMounts: [{ mountPath: /var/lib/etcd/, name: data-dir }]

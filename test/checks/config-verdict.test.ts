@@ -3,6 +3,7 @@ import { configChecks } from '../../src/checks/config/config-checks.ts';
 import { type Settings, settingsOf } from '../../src/checks/config/settings.ts';
 import { upgradeEvidence } from '../../src/checks/evidence/migrate.ts';
 import { launchesOf } from '../config/launches.ts';
+import { brokenDeployments } from './config/deployment-cases.ts';
 import { configCases, verdictOn } from './config-cases.ts';
 
 describe('a configuration', () => {
@@ -13,7 +14,10 @@ describe('a configuration', () => {
   });
 
   it('fails every check at least once', () => {
-    const failed = new Set(configCases.flatMap(({ says }) => Object.keys(says)));
+    const failed = new Set([
+      ...configCases.flatMap(({ says }) => Object.keys(says)),
+      ...brokenDeployments.map(({ first }) => first[1]),
+    ]);
     expect(configChecks.map(({ id }) => id).filter((id) => !failed.has(id))).toEqual([]);
   });
 

@@ -8,6 +8,36 @@ verdict:
   FAIL: this configuration is unsafe for production
   noStart: etcd does not start with this configuration
   neverForms: the cluster cannot bootstrap with this configuration
+  nothingChecked: no setting of etcd could be checked
+  # By the check of the first finding.
+  failed:
+    valid-file: this file is invalid
+    image: the container does not start with this configuration
+    listeners: etcd does not listen where it is advertised
+    peer-urls: the members cannot form a cluster with this configuration
+    one-cluster: the members cannot form a cluster with this configuration
+    distinct-members: the members conflict with each other
+    probes: a probe of etcd can never pass
+    paths: the replicas share one data directory
+    service-unit: systemd does not keep etcd running with this unit
+    resource-limits: etcd's memory limit is too low
+    value-units: etcd's quota is too small to accept writes
+  warned:
+    listen-urls: clients may be unable to reach etcd
+    listeners: clients or peers may be unable to reach etcd
+    advertised-urls: etcd may be unreachable at its advertised address
+    initial-cluster: --initial-cluster may not match the members
+    peer-urls: the members may be unable to form a cluster
+    distinct-members: the members may be unable to form a cluster
+    ignored-settings: some settings do not reach etcd as written
+    tls-settings: the TLS settings are inconsistent
+    probes: the liveness probe may restart a working etcd
+    paths: etcd's files are in an unsuitable location
+    volume-owner: etcd may be unable to write to its data volume
+    data-volume: etcd loses its data when the container is recreated
+    resource-limits: the resource limits are too low for etcd
+    value-units: a value seems to be in the wrong unit
+    service-unit: the unit does not fit how etcd starts
   partlyRead: part of this configuration could not be checked
   one: '{format} with {count} {count|setting|settings} for etcd {version}'
   several: with {count} etcd {count|instance|instances} in {formats}
@@ -30,6 +60,7 @@ initialCluster:
   oddUrl: the URL of {pod} in --initial-cluster does not follow the pattern of {first}
   podsWhy: A new cluster waits for a quorum of the listed members, and a pod that is not listed does not start.
   fix: Correct --initial-cluster.
+  sameName: '--initial-cluster gives {count} members the same name, {name}, so etcd treats them as one member and does not start'
   unset: --initial-cluster is not set
   separateClusters: '--initial-cluster is not set: each of the {copies} replicas starts its own single-member cluster'
 
@@ -65,6 +96,186 @@ advertised:
   advertiseFix: Advertise this host's own address.
   listenFix: Listen on the advertised address, or on 0.0.0.0.
 
+noMismatch: no mismatch found
+
+quoting:
+  merged: the value also contains the next setting, {next}, because of wrong quoting or indentation
+  comment: the value includes the comment after it, unless a shell reads this file
+  quotes: the quotes are part of the value, because no shell removes them
+
+listeners:
+  conflict: '{url} in --{flag} and {other} in --{otherFlag} use the same port (bind: address already in use)'
+  conflictFix: Give each listener its own port. 0.0.0.0 already includes every address of the host.
+  foreignAddress: >-
+    etcd listens on {host}, but its container has its own network namespace and is not assigned this address[, only {addresses}]
+    (bind: cannot assign requested address)
+  foreignAddressFix: Listen on 0.0.0.0 and only advertise the outside address, or use the host's network.
+  swappedPort: the advertised {kind} URL {url} has the port of --{other}; --{flag} is {listening}
+  otherPort: the advertised {kind} URL {url} has a port that etcd does not listen on; --{flag} is {listening}
+  portFix: Use the same port in --{advertise} and --{listen}.
+  otherScheme: 'the advertised {kind} URL {url} and --{flag} {listening} disagree on TLS: connections to the advertised URL fail'
+  schemeFix: Use the same scheme in --{advertise} and --{listen}.
+  otherAddress: 'etcd advertises {url}, but listens only on {listening}: connections to the advertised URL are refused'
+  addressFix: Add the advertised address to --{listen}, or listen on 0.0.0.0.
+  unpublished: the advertised {kind} URL {url} leads to the host, but the container does not publish this port
+  unpublishedFix: Publish port {port}, or use the host's network.
+  deadPort: traffic is forwarded to port {port} of the container, but etcd listens for clients on {listening}
+  deadPortFix: Forward client traffic to port {port}.
+  clientLoopback: the service {service} looks for etcd at {endpoint}, which is its own container
+  clientPort: the service {service} connects to {endpoint}, but inside the Compose network etcd listens on {listening}
+  clientFix: Connect to {url}. Published ports apply only to connections from the host.
+
+peers:
+  otherScheme: --initial-cluster lists {name} at {url}, but this member uses another scheme ({own})
+  otherSchemeFix: Use the same scheme for all peer URLs, unless you are migrating to TLS.
+  clientPort: --initial-cluster lists {name} at {url}, which has the client port instead of the peer port
+  clientPortFix: List each member with its peer URL.
+  otherService: the service {service} advertises {url} to its peers, which is the name of another service
+  ownNameFix: Advertise each service under its own name.
+  unknownHosts: --initial-cluster uses the {hosts|hostname|hostnames} {hosts}, which no service in this file has (it defines {services})
+  unknownHostsFix: Use the service names in the peer URLs, and list only members that exist.
+  barePodName: --initial-cluster uses the pod name {host}, which other pods cannot resolve without a Service of that name
+  otherSubdomain: '{host} in --initial-cluster does not resolve: the serviceName of the StatefulSet is {service}, not {subdomain}'
+  otherNamespace: '{host} in --initial-cluster does not lead to these pods: the StatefulSet is in the namespace {namespace}'
+  podNameFix: Use hostnames such as {host} in --initial-cluster and in the advertised URLs.
+  otherServiceName: 'the headless Service is named {other}, but the serviceName of the StatefulSet is {name}: the peer URLs do not resolve'
+  noEndpoints: 'the selector of the Service {name} does not match the labels of the pods: the peer URLs do not resolve'
+  notHeadless: 'the Service {name} lacks clusterIP: None, and Kubernetes guarantees DNS names for pods only with a headless Service'
+  serviceFix: 'Define a Service named {name} with clusterIP: None, publishNotReadyAddresses: true, and a selector that matches the pods.'
+  identical: all {copies} replicas start as the same member, {name}
+  identicalFix: Use a StatefulSet, and derive --name and the advertised URLs from metadata.name.
+  allJoin: 'all members have --initial-cluster-state=existing: without data, none of them bootstraps the cluster'
+  allJoinFix: Use --initial-cluster-state=new for the first start. A member that has data ignores this setting.
+  twoMembers: 'the cluster has two members: no fault tolerance'
+  twoMembersFix: Add a third member.
+
+distinct:
+  sameName: '{both} have the same member name, {name}'
+  nameFix: Give each member its own --name from --initial-cluster.
+  samePort: '{both} both bind port {port} on the host (address already in use)'
+  portFix: Give each member its own host ports.
+  sameData: '{both} share the data directory {path}, which only one etcd can lock'
+  dataFix: Give each member its own volume or --data-dir.
+  noNetwork: '{both} have no network in common, so they cannot reach each other'
+  networkFix: Attach all members to one network.
+
+probes:
+  fails: '{probe} always fails, so {effect}: {reason}'
+  names:
+    liveness: the liveness probe
+    startup: the startup probe
+    readiness: the readiness probe
+    healthcheck: the health check
+  effects:
+    liveness: the kubelet keeps restarting etcd
+    startup: the kubelet keeps restarting etcd
+    readiness: the pod never becomes ready
+    healthcheck: the container never becomes healthy
+  podAddress: the pod's IP address
+  noProgram: it runs {program}, which the image {image} does not contain
+  execFormFix: 'Run etcdctl without a shell. In Compose, use the list CMD, etcdctl, endpoint, health as the test.'
+  httpGetFix: Use an httpGet probe, or run etcdctl without a shell.
+  nodeLoopback: the kubelet connects to {host} on the node, and the pod does not use the host's network
+  nodeLoopbackFix: Remove "host" from the probe, and let etcd listen on 0.0.0.0 for this port.
+  noListener: it connects to port {port}, but etcd listens on {listening}
+  noListenerFix: Point the probe at a port in --listen-metrics-urls, such as http://0.0.0.0:2381.
+  otherAddress: it connects to {host} on port {port}, but etcd listens only on {listening}
+  loopbackHostFix: 'Set "host: 127.0.0.1" in the probe.'
+  wildcardFix: Listen on 0.0.0.0 in --{flag}.
+  otherScheme: it sends {scheme} to {url}
+  plainFix: Use plain HTTP in the probe.
+  noCertificate: it sends no client certificate, which {url} requires because of --{flag}
+  commandTlsFix: Use the https:// endpoint in the command, with --cacert, --cert and --key.
+  metricsFix: Set --listen-metrics-urls=http://0.0.0.0:2381, and point an HTTP probe at that port.
+  grpcOnly: '{url} serves only gRPC, because --listen-client-http-urls is set'
+  noPath: '{url} does not serve {path} (404)'
+  pathFix: Probe /health on the client or metrics port, or /livez and /readyz from etcd 3.5.11 on.
+  newerPath: etcd {version} does not serve {path} (404), which was added in 3.4.29 and 3.5.11
+  newerPathFix: Probe /health instead, or upgrade etcd.
+  needsQuorum: 'the liveness probe needs a quorum: after {seconds} s without one, the kubelet also restarts the healthy members'
+  needsQuorumFix: Point the liveness probe at /livez, or at /health?serializable=true before etcd 3.5.11.
+  tight: the liveness probe restarts etcd after only {seconds} s of failures, which a defragmentation or a slow start can exceed
+  tightFix: Raise failureThreshold and periodSeconds. kubeadm uses 8 and 10.
+
+image:
+  noShell: 'the command starts {program}, but the image {image} is distroless and has no shell (exec: no such file or directory)'
+  noShellFix: Start /usr/local/bin/etcd directly. Kubernetes expands $(VARIABLE) in arguments without a shell.
+  noPassword: Bitnami's image requires ETCD_ROOT_PASSWORD or ALLOW_NONE_AUTHENTICATION=yes, and neither is set
+  noPasswordFix: Set ETCD_ROOT_PASSWORD, or ALLOW_NONE_AUTHENTICATION=yes for development.
+
+paths:
+  notMounted: '{paths} {paths|is|are} not mounted into the container[, which has only {targets}] (no such file or directory)'
+  notAnItem: '{path} does not exist: the volume at {target} has only {items}'
+  notMountedFix: Mount the TLS files, and use their paths inside the container.
+  readOnly: the directory {path} is mounted read-only (read-only file system)
+  readOnlyRoot: the directory {path} is on the container's read-only root file system
+  writableFix: Mount a writable volume at {path}.
+  nfs: the directory {path} is on a network file system, where fsync is slow and file locks are unreliable
+  nfsFix: Use a local SSD or block storage.
+  sharedClaim: all {copies} replicas use the same data directory on the claim {claim}, which only one etcd can lock
+  sharedClaimFix: Use a StatefulSet with volumeClaimTemplates.
+  noFsGroup: etcd runs as user {user} without an fsGroup, and a new persistent volume usually belongs to root
+  noFsGroupFix: 'Set "fsGroup: {user}" in the securityContext of the pod.'
+  hostOwner: etcd runs as user {user}, and the host directory {source} belongs to root if it was created automatically
+  hostOwnerFix: Make user {user} the owner of the directory, or use a named volume.
+  volatile: the data is in {path}, which a reboot or a cleanup of temporary files deletes
+  volatileFix: Keep the data in a persistent directory such as /var/lib/etcd. Stop etcd before you move existing data.
+  protectSystem: ProtectSystem={mode} makes the directory {path} read-only for etcd
+  protectSystemFix: Add ReadWritePaths={path} to the unit.
+  protectHome: '{setting} is in a home directory, which ProtectHome= hides from etcd'
+  rootHome: "{setting} is in root's home directory, which the user {user} normally cannot access"
+  moveFix: Move TLS files to /etc/etcd and data to /var/lib/etcd.
+  noDirectory: without an absolute --data-dir or WorkingDirectory=, etcd creates its data directory in /, where the user {user} cannot write
+  noDirectoryFix: Set --data-dir to a directory that this user owns.
+
+tls:
+  keyAsCertificate: '{setting} names a private key instead of a certificate'
+  certificateAsKey: '{setting} does not name a private key'
+  filesFix: Pass the certificate to --{prefix}cert-file and its private key to --{prefix}key-file.
+  unused: '--{prefix}cert-file is ignored: etcd serves plain HTTP on {urls}'
+  unusedFix: Use https:// in the listen URLs and in the advertised URLs.
+  noCertificate: '{url} needs {variables}, which this file does not set: etcd does not start unless {partOf} does'
+  noCertificateFix: Set {variables}, or use http://.
+  noCa: '--{flag} is not set: etcd trusts only the system CAs, and rejects certificates from a private CA'
+  noCaFix: Set --{flag} to the CA that signed the certificates.
+
+service:
+  forking: Type=forking waits for the process to exit, but etcd stays in the foreground, so systemd kills it at the start timeout
+  oneshot: Type=oneshot waits for the process to exit, so "systemctl start" never returns
+  notifyInDocker: Type=notify waits for a readiness notification that "docker run" does not forward, so the start never completes
+  detached: '"docker run -d" exits at once, so systemd considers the service stopped'
+  detachedFix: Remove -d from "docker run".
+  simpleFix: Set Type=simple.
+  notifyFix: Set Type=notify.
+  watchdog: etcd sends no watchdog notifications, so WatchdogSec= kills it after {seconds} s
+  watchdogFix: Remove WatchdogSec=.
+  shortTimeout: etcd reports readiness only once it has a quorum, and systemd kills it after waiting {seconds} s
+  timeoutFix: Set TimeoutStartSec=0.
+
+resources:
+  memoryUnit: 'the memory limit is {limitBytes}: the unit is missing or wrong'
+  memoryUnitFix: Use a unit such as 512Mi in Kubernetes, where "m" means thousandths of a byte, or 512M elsewhere.
+  lowMemory: the memory limit is only {limitBytes}, so etcd is OOM-killed under load
+  belowQuota: the memory limit of {limitBytes} is below the quota of {quotaBytes}, so a growing database leads to OOM kills
+  memoryFix: Raise the memory limit to at least the quota (2 GiB by default), or remove it.
+  lowCpu: the CPU limit is only {millis}m, so throttling delays heartbeats and requests
+  cpuFix: Remove the CPU limit, or raise it to at least one core.
+  fewDescriptors: the limit of {count} file descriptors caps the number of client connections (too many open files)
+  descriptorsFix: Raise the limit to 65536.
+  smallVolume: the data volume has only {sizeBytes}, and each WAL segment takes 64 MB (no space left on device)
+  volumeBelowQuota: the data volume of {sizeBytes} is smaller than the quota of {quotaBytes}, so the disk fills up first
+  volumeFix: Use a volume of at least twice the quota, to leave space for the WAL and for defragmentation.
+
+units:
+  quota: '{setting} is a quota of only {value} bytes, beyond which etcd rejects writes (database space exceeded)'
+  quotaFix: Give the quota in bytes, such as 2147483648 for 2 GiB.
+  request: '{setting} rejects every request above {value} bytes (request is too large)'
+  requestFix: Give the request limit in bytes. The default is 1572864.
+  heartbeat: '{setting} is {value} ms, not seconds'
+  heartbeatFix: Give the heartbeat interval and the election timeout in milliseconds. The defaults are 100 and 1000.
+  snapshots: '{setting} takes a Raft snapshot every {value} entries; it is not the number of snapshots to keep'
+  snapshotsFix: Set --snapshot-count=10000. --max-snapshots sets how many are kept.
+
 podOrder:
   pass: no readiness probe blocks the bootstrap
   deadlock: 'the first pod needs a quorum to become ready, but {blockers}: the cluster cannot bootstrap'
@@ -83,7 +294,7 @@ volume:
   noContainer: this configuration defines no container
   pass: the data is on a persistent volume
   defaultDirectory: the data directory is not on a persistent volume
-  directory: the data directory {folder} is not on a persistent volume
+  directory: 'the data directory {folder} is not on a persistent volume[, unlike {volumes}]'
   mountFix: Mount a volume at {folder}, the data directory of this image.
   moveFix: Put --data-dir on a volume.
   fix: '{fix} If etcd already has data, save a snapshot before you change the container, and restore it on the volume.'
@@ -95,11 +306,13 @@ volume:
 
 timeouts:
   values: the heartbeat interval is {heartbeat} ms and the election timeout is {election} ms[, unless {partOf} overrides them]
+  ratio: '{values}: etcd does not start with an election timeout of fewer than five heartbeats'
   fix: Set --election-timeout={value} on every member.
 
 sizes:
   quota: the quota is {quotaBytes}
   noQuota: the quota is disabled
+  request: requests may be as large as {requestBytes}
   snapshotCount: a Raft snapshot is taken only every {count} entries
   fix: Set {flags}, or lower.
 
@@ -107,6 +320,7 @@ flags:
   pass: etcd recognizes every setting
   removed: '--{flag} is removed after etcd {lastIn}[: use {successor}]'
   ignored: '{name} is ignored[: did you mean {meant}?]'
+  notInVersion: '{name} is ignored: etcd {version} has no such setting'
   ignoredFix: Correct or remove the ignored settings.
   removedFix: Replace these flags before the next upgrade.
   noneTwice: none
@@ -155,7 +369,8 @@ members:
 
 start:
   pass: etcd accepts every value
-  fault: '{place}{setting}: {who} {isOne|expects|expect} {wants}[ {when}] ({message})'
+  validFile: the file is valid
+  fault: '{place}{setting}: {who} {isOne|expects|expect} {wants}[ {when}][, but {mistake}] ({message})'
   firstStart: on its first start
   since: etcd {version} or later
   container: the container runtime

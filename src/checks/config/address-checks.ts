@@ -58,10 +58,15 @@ function podMismatches(settings: Settings): readonly string[] {
   ];
 }
 
-function withoutList({ settings, copies = 1, partOf, entrypoint, addsNoMembers }: Settings): CheckJudgement {
+function hasAllPeerSettings({ partOf, entrypoint, addsNoMembers }: Settings): boolean {
+  return partOf === null || (addsNoMembers === true && partOf === entrypoint);
+}
+
+function withoutList(all: Settings): CheckJudgement {
+  const { settings, copies = 1 } = all;
   const usesDiscovery = settings.some(({ name }) => name.startsWith('discovery'));
-  const isComplete = partOf === null || (addsNoMembers === true && partOf === entrypoint);
-  if (copies === 1 || !isComplete || usesDiscovery) return { status: 'skip', evidence: text.initialCluster.unset };
+  if (copies === 1 || !hasAllPeerSettings(all) || usesDiscovery)
+    return { status: 'skip', evidence: text.initialCluster.unset };
   return { status: 'fail', evidence: text.initialCluster.separateClusters({ copies }), ...about('clusters-of-one') };
 }
 
@@ -204,7 +209,7 @@ function notListening(settings: Settings): Problem[] {
 /** The advertised peer URLs of a member that listens only on loopback. */
 export function unboundPeerUrls(settings: Settings): readonly string[] {
   const advertised = listOf(settings, 'initial-advertise-peer-urls').filter((url) => !isLoopback(url));
-  const isElsewhere = settingOf(settings, 'listen-peer-urls') === null && settings.partOf !== null;
+  const isElsewhere = settingOf(settings, 'listen-peer-urls') === null && !hasAllPeerSettings(settings);
   const isAlone = listOf(settings, 'initial-cluster').length === 1;
   return isElsewhere || isAlone || !listOf(settings, 'listen-peer-urls').every(isLoopback) ? [] : advertised;
 }

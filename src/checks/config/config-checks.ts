@@ -1,5 +1,5 @@
 /** Checks of etcd's settings. A missing setting has the default of its version. */
-import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
+import { flagsByVariable, hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { hasFlag, isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
@@ -7,8 +7,16 @@ import { text } from '../../troubles/text/config.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import { fileLines, flagWords, hourlyCompaction } from '../setting-words.ts';
 import { addressChecks, type ConfigCheck, isOnOneHost } from './address-checks.ts';
+import { listenerCheck } from './listener-checks.ts';
+import { ownerCheck, pathCheck } from './path-checks.ts';
+import { clusterSizeCheck, peerCheck } from './peer-checks.ts';
+import { imageCheck, probeCheck } from './probe-checks.ts';
+import { quotingMistake } from './quoting.ts';
+import { resourceCheck, unitsCheck } from './resource-checks.ts';
+import { serviceCheck } from './service-checks.ts';
+import { tlsCheck } from './tls-checks.ts';
 import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
-import { isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
+import { isKnown, isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { meantFlag, possibleReleases } from './start-faults.ts';
 
 const unknown: CheckJudgement = { status: 'skip', evidence: text.unknown };
@@ -18,6 +26,14 @@ function ifSet(settings: Settings, name: string, isWrong: boolean, words: string
   const at = settingOf(settings, name);
   return !isWrong || at === null || isOpen(at) ? [] : [{ at, words }];
 }
+
+const validFile: ConfigCheck = {
+  ...configRules['valid-file'],
+  judge: ({ rejected = [] }) => {
+    const problems = rejected.map((at) => ({ at, words: at.text }));
+    return judgeProblems(problems, 'fail', text.start.validFile, { effect: 'no-writes' });
+  },
+};
 
 const dangerousFlags: ConfigCheck = {
   ...configRules['dangerous-flags'],
@@ -49,7 +65,7 @@ const dataVolume: ConfigCheck = {
     if ((partOf !== null && !isOfImage) || (hasBlank(folder) && volumes.length > 0)) return unknown;
     const remedy = text.volume.fix({ fix: isOfImage ? text.volume.mountFix({ folder }) : text.volume.moveFix });
     if (isOfImage || at === null) return warnAt(null, text.volume.defaultDirectory, { remedy });
-    return warnAt(at, text.volume.directory({ folder }), { remedy });
+    return warnAt(at, text.volume.directory({ folder, volumes }), { remedy });
   },
 };
 
@@ -75,10 +91,15 @@ const timeouts: ConfigCheck = {
     const names = ['heartbeat-interval', 'election-timeout'];
     const [heartbeat, election] = names.map((name) => Number(valueOf(settings, name))) as [number, number];
     if (Number.isNaN(heartbeat + election)) return unknown;
-    if (election >= Math.min(minMs, 10 * heartbeat))
-      return { status: 'pass', evidence: text.timeouts.values({ heartbeat, election }) };
     const at = names.flatMap((name) => settingOf(settings, name) ?? [])[0] ?? null;
     const words = text.timeouts.values({ heartbeat, election, partOf: settings.partOf });
+    // With both values known, this is a start fault.
+    if (election < 5 * heartbeat && !names.every((name) => isKnown(settings, name)))
+      return warnAt(at, text.timeouts.ratio({ values: words }), {
+        remedy: text.timeouts.fix({ value: String(10 * heartbeat) }),
+      });
+    if (election >= Math.min(minMs, 10 * heartbeat))
+      return { status: 'pass', evidence: text.timeouts.values({ heartbeat, election }) };
     return warnAt(at, words, { remedy: text.timeouts.fix({ value: String(minMs) }) });
   },
 };
@@ -86,18 +107,26 @@ const timeouts: ConfigCheck = {
 const sizes: ConfigCheck = {
   ...configRules.sizes,
   judge: (settings) => {
-    const { quotaGiB, entries } = configRules.sizes.limits;
+    const { quotaGiB, requestMiB, entries } = configRules.sizes.limits;
     const quotaMax = quotaGiB * 1024 ** 3;
     const quota = Number(valueOf(settings, 'quota-backend-bytes'));
     const count = Number(valueOf(settings, 'snapshot-count'));
     const seen = quota < 0 ? text.sizes.noQuota : text.sizes.quota({ quotaBytes: quota || 2 * 1024 ** 3 });
     const ofQuota = ifSet(settings, 'quota-backend-bytes', quota < 0 || quota > quotaMax, seen);
     const ofCount = ifSet(settings, 'snapshot-count', count > entries, text.sizes.snapshotCount({ count }));
+    const [requestBytes, requestMax] = [Number(valueOf(settings, 'max-request-bytes')), requestMiB * 1024 ** 2];
+    const ofRequest = ifSet(
+      settings,
+      'max-request-bytes',
+      requestBytes > requestMax,
+      text.sizes.request({ requestBytes }),
+    );
     const flags = [
+      ...ofRequest.map(() => `--max-request-bytes=${requestMax}`),
       ...ofQuota.map(() => `--quota-backend-bytes=${quotaMax}`),
       ...ofCount.map(() => '--snapshot-count=10000'),
     ];
-    return judgeProblems([...ofQuota, ...ofCount], 'warn', seen, { remedy: text.sizes.fix({ flags }) });
+    return judgeProblems([...ofRequest, ...ofQuota, ...ofCount], 'warn', seen, { remedy: text.sizes.fix({ flags }) });
   },
 };
 
@@ -111,7 +140,9 @@ export const ofKubeadm = new Set([
 const knownFlags: ConfigCheck = {
   ...configRules['known-flags'],
   judge: (settings) => {
-    const ignored = settings.passedOver.filter((each) => each.why === 'unknown').flatMap(unrecognized);
+    const ignored = settings.passedOver
+      .filter((each) => each.why === 'unknown')
+      .flatMap((at) => unrecognized(at, settings.version));
     const removed = settings.settings.flatMap((at) => {
       const flag = etcdFlags.get(at.name);
       if (flag === undefined || at.from !== 'flag' || !isRemovedLater(flag, settings)) return [];
@@ -129,8 +160,9 @@ function isRemovedLater(flag: EtcdFlag, { release, ofKubernetes }: Settings): bo
 }
 
 /** Scripts have their own variables, such as ETCD_IMAGE, so only a name that resembles one of etcd's counts as a typo. */
-function unrecognized(at: PassedOver): Problem[] {
+function unrecognized(at: PassedOver, version: string | null): Problem[] {
   const { name, from, isWritten = false } = at;
+  if (version !== null && flagsByVariable.has(name)) return [{ at, words: text.flags.notInVersion({ name, version }) }];
   // Nested under the wrong key: `peer-client-cert-auth` in `peer-transport-security`.
   const key = etcdFlags.get(name.slice(name.lastIndexOf('.') + 1))?.key ?? name;
   if (from === 'file' && !isWritten && key !== name) return [{ at, words: text.flags.ignored({ name, meant: key }) }];
@@ -148,9 +180,19 @@ const ignoredSettings: ConfigCheck = {
       ({ why, name, text: value }) => why === 'file' && settings.find((each) => each.name === name)?.text !== value,
     );
     const final = settings.filter((each) => each.final !== undefined);
+    const misquoted = settings.flatMap((at) => {
+      const isTyped =
+        (at.from === 'flag' || at.from === 'variable') && /^name$|-(dir|file|urls|cluster)$/.test(at.name);
+      const mistake = isTyped && !isOpen(at) ? quotingMistake(at.text) : null;
+      return mistake === null ? [] : [{ at, words: `--${at.name}: ${mistake}` }];
+    });
     const hasDefaults = dropped.length > 0 && settings.length === 0 && partOf === null;
     const remedy = [
-      ...(final.length > 0 ? [say.placeholderFix] : dropped.length + overridden.length > 0 ? [say.fix] : []),
+      ...(final.length > 0
+        ? [say.placeholderFix]
+        : dropped.length + overridden.length + misquoted.length > 0
+          ? [say.fix]
+          : []),
       ...(exported === undefined ? [] : [say.exportedFix]),
       ...(hasDefaults ? [say.defaultsFix] : []),
     ].join(' ');
@@ -159,6 +201,7 @@ const ignoredSettings: ConfigCheck = {
       ...dropped.map((at) => ({ at, words: at.text })),
       ...(exported === undefined ? [] : [{ at: exported, words: say.exported }]),
       ...final.map((at) => ({ at, words: `--${at.name}: ${at.final}` })),
+      ...misquoted,
       ...overridden.map((at) => ({ at, words: say.overridden({ setting: asWritten(at) }) })),
     ];
     // With its defaults etcd is unreachable, whatever else is wrong.
@@ -221,6 +264,7 @@ function byHours(at: Setting): CheckJudgement {
 
 /** judgeWithFaults adds each start fault to the check of its theme. `start` and `set-twice` have no other findings. */
 export const configChecks: readonly ConfigCheck[] = [
+  validFile,
   {
     ...configRules['named-files'],
     judge: ({ unread }) => judgeProblems(unread.map(unplaced), 'warn', text.flags.filesRead),
@@ -235,4 +279,6 @@ export const configChecks: readonly ConfigCheck[] = [
   compaction,
   knownFlags,
   ignoredSettings,
+  ...[imageCheck, listenerCheck, peerCheck, probeCheck, pathCheck, ownerCheck, tlsCheck],
+  ...[serviceCheck, resourceCheck, unitsCheck, clusterSizeCheck],
 ];

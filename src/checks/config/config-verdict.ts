@@ -4,10 +4,12 @@ import { effects } from '../../troubles/rule.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
-import type { Answer, Table } from '../answer.ts';
+import type { Answer, Cause, Table } from '../answer.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { isOldVersion } from '../../flags/releases.ts';
+import { isOpen, unparsed } from '../../config/launch.ts';
+import { distinctMembers } from './distinct-members.ts';
 import { configChecks } from './config-checks.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
@@ -29,27 +31,71 @@ export interface ConfigEvidence {
 
 export function judgeSettings({ configurations, name, checkedAt, leftOut }: ConfigEvidence): Answer {
   const faultsOf = new Map(configurations.map((settings) => [settings, startFaults(settings)]));
-  const checks = configChecks.map((check) => ofEach(check, faultsOf));
+  // Nothing else is known of a file that does not parse.
+  const isUnparsed = configurations.every(({ format }) => format === unparsed);
+  const checks = configChecks
+    .filter(({ id }) => !isUnparsed || id === 'valid-file')
+    .map((check) => ofEach(check, faultsOf));
   const findings = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
-  const verdict = severityOf(findings);
+  const severity = severityOf(findings);
+  const verdict = severity === 'PASS' && configurations.every(isUnchecked) ? 'INCONCLUSIVE' : severity;
   const contents = describeContents(configurations);
+  const troubles = byImpact(findings, configurations);
+  const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
   return checkAnswer({
     verdict,
-    meaning: text.verdict.headline({ meaning: meaningOf(findings, verdict), name, contents, leftOut }),
+    meaning: text.verdict.headline({ meaning: meaningOf(troubles, verdict), name, contents, leftOut }),
     checkedAt,
-    causes: diagnoseFindings(findings).causes,
+    causes: diagnoseFindings(findings).causes.toSorted((a, b) => rankOf(a) - rankOf(b)),
     findings,
     table: tableOf(configurations),
   });
 }
 
-function meaningOf(findings: readonly Finding[], verdict: ReturnType<typeof severityOf>): string {
-  const troubles = findings.filter(({ status }) => status === 'warn' || status === 'fail');
-  const failed = troubles.filter(({ status }) => status === 'fail');
-  if (failed.some(({ effect }) => effect === 'no-writes')) return text.verdict.noStart;
-  if (failed.some(({ id }) => neverForms.has(id))) return text.verdict.neverForms;
-  const isUnread = troubles.length > 0 && troubles.every(({ id }) => id === 'named-files');
-  return isUnread ? text.verdict.partlyRead : text.verdict[verdict];
+/** The settings are all elsewhere, or all placeholders. What kubeadm and k3s add is known, and is checked. */
+function isUnchecked({ settings, partOf }: Settings): boolean {
+  return settings.length === 0 ? partOf !== null : settings.every((each) => isOpen(each) && !each.text.includes(':'));
+}
+
+/** Among findings of the same severity: what keeps etcd from running, then what degrades it, then hardening. */
+const impactOrder = [
+  ...['valid-file', 'image', 'start', 'set-twice', 'dangerous-flags', 'distinct-members', 'ignored-settings'],
+  ...['initial-cluster', 'listen-urls', 'one-cluster', 'advertised-urls', 'listeners', 'peer-urls', 'pod-order'],
+  ...['tls-settings', 'service-unit', 'paths', 'value-units', 'probes', 'resource-limits', 'election-ratio'],
+  ...['known-flags', 'volume-owner', 'same-settings', 'data-volume', 'cluster-size', 'sizes', 'named-files'],
+  ...['auto-compaction', 'open-ports'],
+];
+
+/** The findings that need attention, starting with the one that breaks the deployment. */
+function byImpact(findings: readonly Finding[], configurations: readonly Settings[]): readonly Finding[] {
+  const severityRank = ({ status, effect }: Finding): number =>
+    status !== 'fail' ? 2 : effect === 'no-writes' ? 0 : 1;
+  // A retention that is set but wrong is a mistake, while a missing one is only a default.
+  const hasRetention = configurations.some((settings) => settingOf(settings, 'auto-compaction-retention') !== null);
+  // Without peers, only clients that sync their endpoints use the advertised URLs.
+  const hasPeers = configurations.some((settings) => listOf(settings, 'initial-cluster').length > 1);
+  const rankedAs: Readonly<Record<string, string>> = {
+    ...(hasRetention && { 'auto-compaction': 'value-units' }),
+    ...(!hasPeers && { 'advertised-urls': 'volume-owner' }),
+  };
+  const idRank = ({ id }: Finding): number => impactOrder.indexOf(rankedAs[id] ?? id);
+  return findings
+    .filter(({ status }) => status !== 'pass' && status !== 'skip')
+    .toSorted((a, b) => severityRank(a) - severityRank(b) || idRank(a) - idRank(b));
+}
+
+function meaningOf(troubles: readonly Finding[], verdict: ReturnType<typeof severityOf> | 'INCONCLUSIVE'): string {
+  const [first] = troubles;
+  if (verdict === 'INCONCLUSIVE') return text.verdict.nothingChecked;
+  if (first?.status !== 'fail') {
+    const isUnread = troubles.length > 0 && troubles.every(({ id }) => id === 'named-files');
+    const byCheck: Readonly<Record<string, string>> = text.verdict.warned;
+    return isUnread ? text.verdict.partlyRead : (byCheck[first?.id ?? ''] ?? text.verdict[verdict]);
+  }
+  if (first.effect === 'no-writes' && first.id !== 'valid-file' && first.id !== 'image') return text.verdict.noStart;
+  if (neverForms.has(first.id)) return text.verdict.neverForms;
+  const byCheck: Readonly<Record<string, string>> = text.verdict.failed;
+  return byCheck[first.id] ?? text.verdict.FAIL;
 }
 
 type ComparisonCheck = Check<readonly Settings[]>;
@@ -100,6 +146,7 @@ function describeContents(configurations: readonly Settings[]): string {
   const [only, ...others] = configurations;
   const formats = [...new Set(configurations.map(({ format }) => format))];
   if (only === undefined || others.length > 0) return text.verdict.several({ count: configurations.length, formats });
+  if (only.format === unparsed) return only.format;
   const possible = possibleReleases(only);
   const range = text.verdict.versionRange({ first: possible[0]!, last: possible.at(-1)! });
   const version = isOldVersion(only.version)
@@ -160,7 +207,13 @@ const oneCluster: ComparisonCheck = {
       const differences = ['initial-cluster', 'initial-cluster-token'].flatMap((name) => differenceIn(fresh, name));
       return isLoopbackOnly ? [text.members.allLoopback, ...differences] : differences;
     });
-    return judgeProblems(problems.map(unplaced), 'fail', text.members.oneCluster);
+    const isHidden = clustersIn(all).some((cluster) => cluster.every((each) => unboundPeerUrls(each).length > 0));
+    return judgeProblems(
+      problems.map(unplaced),
+      'fail',
+      text.members.oneCluster,
+      isHidden ? { remedy: text.advertised.listenFix } : {},
+    );
   },
 };
 
@@ -177,4 +230,4 @@ const alike: ComparisonCheck = {
   },
 };
 
-export const comparisonChecks: readonly ComparisonCheck[] = [oneCluster, alike];
+export const comparisonChecks: readonly ComparisonCheck[] = [oneCluster, alike, distinctMembers];

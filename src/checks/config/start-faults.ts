@@ -13,10 +13,12 @@ import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
-import type { Check, CheckJudgement } from '../check.ts';
+import { about, type Check, type CheckJudgement } from '../check.ts';
 import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
-import { asWritten, locationOf } from './places.ts';
-import { type BadWord, isKnown, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
+import { asWritten, locationOf, report } from './places.ts';
+import { quotingMistake } from './quoting.ts';
+import { hasAllUrls, membersOf } from './urls.ts';
+import { type BadWord, isKnown, listOf, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 
 export interface StartFault {
@@ -78,8 +80,13 @@ export function possibleReleases({ release, settings }: Settings): readonly Rele
 
 function faultsIn(settings: Settings, release: Release): readonly Fault[] {
   const { values, faults } = readValues(settings, release);
+  // A unit does not set the state for a file of variables that lists the members.
+  const isDefault = (name: string): boolean =>
+    name === 'initial-cluster-state' && settings.isVariables === true && settingOf(settings, name) === null;
   const isFound = ({ names, byPresence = false }: ValueFault): boolean =>
-    names.every((name) => isKnown(settings, name) || (byPresence && settingOf(settings, name) !== null));
+    names.every(
+      (name) => isKnown(settings, name) || isDefault(name) || (byPresence && settingOf(settings, name) !== null),
+    );
   // The default of --initial-cluster is made of --name, so it can be wrong without being set.
   const toFault = ({ names, wants, message }: ValueFault): Fault =>
     faultOf(placeOf([...names, 'name'].flatMap((name) => settingOf(settings, name) ?? [])[0]!), wants, message, names);
@@ -117,8 +124,10 @@ function walFaults(settings: Settings): readonly Fault[] {
 function http2Faults(values: FlagValues): readonly ValueFault[] {
   const names = values.list('cipher-suites');
   const isServed = names.some((name) => /^TLS_ECDHE_(RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/.test(name));
+  // With TLS 1.3 alone, etcd has already rejected the list.
+  const hasList = names.length > 0 && values.text('tls-min-version') !== 'TLS1.3';
   return faultIf(
-    names.length > 0 && !isServed && values.text('cert-file') !== '',
+    hasList && !isServed && values.text('cert-file') !== '',
     ['cipher-suites', 'cert-file'],
     'http2: TLSConfig.CipherSuites is missing an HTTP/2-required AES_128_GCM_SHA256 cipher',
     expects.http2Cipher,
@@ -270,6 +279,8 @@ export function judgeWithFaults(
   settings: Settings,
   all: readonly StartFault[],
 ): CheckJudgement {
+  const repeated = check.id === 'initial-cluster' ? repeatedName(settings) : null;
+  if (repeated !== null) return repeated;
   const faults = all.filter(({ theme }) => theme === check.id);
   const rest = check.judge(settings);
   if (faults.length === 0) return rest;
@@ -290,6 +301,18 @@ export function judgeWithFaults(
   };
 }
 
+/** etcd's own error for members with one name is about missing peer URLs. */
+function repeatedName(settings: Settings): CheckJudgement | null {
+  const name = valueOf(settings, 'name');
+  const own = membersOf(settings).filter((member) => member.name === name);
+  const count = new Set(own.map(({ url }) => url.host)).size;
+  const advertisesOne =
+    hasAllUrls(settings, 'initial-advertise-peer-urls') && listOf(settings, 'initial-advertise-peer-urls').length === 1;
+  if (count < 2 || !advertisesOne || valueOf(settings, 'initial-cluster-state') !== 'new') return null;
+  const problem = { at: settingOf(settings, 'initial-cluster'), words: text.initialCluster.sameName({ count, name }) };
+  return report('fail', [problem], { ...about('equal-names'), effect: 'no-writes' });
+}
+
 function describeFault(fault: StartFault, possible: readonly Release[], isNew: boolean): string {
   const { at, wants, message, releases: rejecting, by } = fault;
   const isOfAll = rejecting.length === possible.length;
@@ -297,7 +320,9 @@ function describeFault(fault: StartFault, possible: readonly Release[], isNew: b
   const who = by === 'container' ? text.start.container : (by ?? (isOfAll ? ofAll : `etcd ${formatList(rejecting)}`));
   const when = fault.isOfFirstStart ? text.start.firstStart : null;
   const isOne = isOfAll || rejecting.length === 1;
-  return text.start.fault({ place: locationOf(at), setting: at.text, who, isOne, wants, when, message });
+  // In etcd's own file, quotes are YAML's.
+  const mistake = quotingMistake(/^[\w-]+=(.*)/s.exec(at.text)?.[1] ?? '');
+  return text.start.fault({ place: locationOf(at), setting: at.text, who, isOne, wants, when, mistake, message });
 }
 
 /** The known flag that is most similar to `typed`; null if none is. */

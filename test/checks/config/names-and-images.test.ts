@@ -23,9 +23,9 @@ spec: { replicas: ${replicas}, template: { spec: { containers: [{ image: etcd, c
 `;
 const podName = ', env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]';
 const contents = unit(`ExecStart=/bin/etcd --listen-peer-urls https://\${ip}:2380 ${retention}`);
-const kvMembers = "'--initial-cluster=kv-0=http://kv-0.kv:2380,kv-1=http://kv-1.kv:2380'";
+const kvMembers = "'--initial-cluster=kv-0=https://kv-0.kv:2380,kv-1=https://kv-1.kv:2380'";
 const kvMember =
-  "--name=$(POD), '--initial-advertise-peer-urls=http://$(POD).kv:2380', '--listen-peer-urls=https://0.0.0.0:2380', --peer-cert-file=/c, --peer-key-file=/k, --peer-client-cert-auth";
+  "--name=$(POD), '--initial-advertise-peer-urls=https://$(POD).kv:2380', '--listen-peer-urls=https://0.0.0.0:2380', --peer-trusted-ca-file=/ca, --peer-cert-file=/c, --peer-key-file=/k, --peer-client-cert-auth";
 const dbMembers = "'--initial-cluster=db-0=http://db-0.kv:2380,db-1=http://db-1.kv:2380'";
 
 const kept: readonly Kept[] = [
@@ -103,7 +103,7 @@ const kept: readonly Kept[] = [
     what: 'all pods of a StatefulSet listen at localhost',
     path: 'kv.yaml',
     text: pods(
-      `[etcd, --name=$(POD), '--initial-advertise-peer-urls=http://$(POD).kv:2380', ${kvMembers}, ${retention}]`,
+      `[etcd, --name=$(POD), '--initial-advertise-peer-urls=http://$(POD).kv:2380', ${kvMembers.replaceAll('https', 'http')}, ${retention}]`,
       podName,
       2,
     ),
@@ -231,7 +231,7 @@ const kept: readonly Kept[] = [
   {
     what: 'the certificates are those of a Kubernetes cluster, which compacts',
     path: 'kv.service',
-    text: '[Service]\nExecStart=/bin/etcd --name a --cert-file=/etc/etcd/kubernetes.pem --key-file=/etc/etcd/kubernetes-key.pem\n',
+    text: '[Service]\nExecStart=/bin/etcd --name a --listen-client-urls https://127.0.0.1:2379 --advertise-client-urls https://127.0.0.1:2379 --cert-file=/etc/etcd/kubernetes.pem --key-file=/etc/etcd/kubernetes-key.pem\n',
     says: {},
   },
   {
@@ -273,7 +273,7 @@ const kept: readonly Kept[] = [
   {
     what: 'what stands there stays wrong',
     path: 'compose.yml',
-    text: 'services: { kv: { image: bitnami/etcd, environment: [ETCD_ELECTION_TIMEOUT=60000], volumes: [/bitnami] } }',
+    text: 'services: { kv: { image: bitnami/etcd, environment: [ETCD_ELECTION_TIMEOUT=60000, ETCD_ROOT_PASSWORD=a], volumes: [/bitnami] } }',
     says: { 'election-ratio': 'is too long', 'open-ports': 'has no TLS' },
   },
   {
@@ -291,13 +291,13 @@ const kept: readonly Kept[] = [
   {
     what: 'members at 127.0.0.1 are a test on one machine',
     path: 'Procfile',
-    text: `a: etcd --name a ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
+    text: `a: etcd --name a --listen-peer-urls http://127.0.0.1:1 ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
     says: {},
   },
   {
     what: 'each container has a 127.0.0.1 of its own',
     path: 'kv.sh',
-    text: `docker run -v /d:/var/lib/etcd etcd etcd --name a ${retention} ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
+    text: `docker run -v /d:/var/lib/etcd etcd etcd --name a --listen-peer-urls http://127.0.0.1:1 ${retention} ${local} --initial-advertise-peer-urls http://127.0.0.1:1\n`,
     says: {
       'advertised-urls': 'connect to their own host',
       'listen-urls': 'only on http://localhost:2379, which',
@@ -332,7 +332,8 @@ const kept: readonly Kept[] = [
 describe('a configuration where', () => {
   it.each(kept)('$what', async ({ path, text, says }) => {
     const { findings } = await verdictOn(text, path);
-    const troubles = findings.filter(({ status }) => status === 'warn' || status === 'fail');
+    // The lists have two members for brevity.
+    const troubles = findings.filter(({ id, status }) => id !== 'cluster-size' && /warn|fail/.test(status));
     expect(troubles.map(({ id }) => id).sort()).toEqual(Object.keys(says).sort());
     for (const { id, evidence } of troubles) expect(evidence).toContain(says[id]);
   });

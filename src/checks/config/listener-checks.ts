@@ -1,0 +1,169 @@
+/** Compares the URLs that etcd listens on with each other, with those that it advertises, and with forwarded ports. */
+import { configRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/config.gen.ts';
+import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
+import { isOn, listOf, settingOf, type Settings } from './settings.ts';
+import {
+  hasAllUrls,
+  isInterfaceAddress,
+  isLoopbackHost,
+  isWildcardHost,
+  type Listener,
+  listenersOf,
+  overlaps,
+  textsOf,
+  type Url,
+  urlsOf,
+} from './urls.ts';
+
+const say = text.listeners;
+
+/** etcd opens one socket for the URLs of a flag that differ only in their scheme. */
+function portConflicts(settings: Settings): readonly Mismatch[] {
+  if (isOn(settings, 'socket-reuse-port')) return [];
+  const all = listenersOf(settings);
+  return all.flatMap((listener, i) => {
+    const sharesSocket = (other: Listener): boolean => other.flag === listener.flag && other.host === listener.host;
+    const other = all.slice(0, i).find((each) => overlaps(each, listener) && !sharesSocket(each));
+    if (other === undefined) return [];
+    const words = say.conflict({ url: listener.text, flag: listener.flag, other: other.text, otherFlag: other.flag });
+    return [mismatch('no-start', listener.at ?? other.at, words, say.conflictFix)];
+  });
+}
+
+/** A container on a Docker network gets an address from this range, so it may happen to have the one in the file. */
+const dockerRange = /^172\.(1[6-9]|2\d|3[01])\./;
+
+function foreignAddresses(settings: Settings): readonly Mismatch[] {
+  const { deployment } = settings;
+  if (deployment?.network !== 'own') return [];
+  return listenersOf(settings)
+    .filter(({ host }) => isInterfaceAddress(host) && !deployment.addresses.includes(host))
+    .map(({ at, host }) => {
+      const mayBeOwn = deployment.platform === 'docker' && deployment.addresses.length === 0 && dockerRange.test(host);
+      const words = say.foreignAddress({ host, addresses: deployment.addresses });
+      return mismatch(mayBeOwn ? 'risk' : 'no-start', at, words, say.foreignAddressFix);
+    });
+}
+
+const kinds = {
+  client: { advertise: 'advertise-client-urls', listen: 'listen-client-urls', other: 'listen-peer-urls' },
+  peer: { advertise: 'initial-advertise-peer-urls', listen: 'listen-peer-urls', other: 'listen-client-urls' },
+} as const;
+type Kind = keyof typeof kinds;
+
+function advertisedUrls(settings: Settings): readonly Mismatch[] {
+  const hasPeers = listOf(settings, 'initial-cluster').length > 1;
+  return (hasPeers ? (['peer', 'client'] as const) : (['client'] as const)).flatMap((kind) => {
+    const { advertise, listen } = kinds[kind];
+    const isSet = (flag: string): boolean => (settingOf(settings, flag)?.from ?? 'added') !== 'added';
+    if (settingOf(settings, advertise) === null || !hasAllUrls(settings, listen)) return [];
+    if (!isSet(advertise) && !isSet(listen)) return [];
+    const found = urlsOf(settings, advertise).map((url) => unserved(settings, kind, url));
+    // Clients and peers try the other URLs, and old guides advertise the legacy ports 4001 and 7001 too.
+    return found.includes(null) ? [] : found.filter((each) => each !== null);
+  });
+}
+
+/** Why no listener serves an advertised URL; null if one does, or may. */
+function unserved(settings: Settings, kind: Kind, url: Url): Mismatch | null {
+  const { advertise, listen, other } = kinds[kind];
+  const own = settingOf(settings, advertise)!;
+  const at = own.from === 'added' ? settingOf(settings, listen) : own;
+  const listeners = listenersOf(settings, [listen]);
+  const isDirect = leadsToContainer(settings, url);
+  const forwarded = settings.deployment?.ports.find(({ outer }) => outer === url.port);
+  const port = isDirect ? url.port : (forwarded?.inner ?? url.port);
+  const atPort = listeners.filter((each) => each.port === port);
+  const facts = { kind, url: url.text, flag: listen, listening: textsOf(listeners) };
+  // A proxy or NAT may lead from any other address to etcd.
+  const outcome = isDirect && !settings.deployment?.hasSidecars ? 'broken' : 'risk';
+  if (atPort.length === 0) {
+    const isSwapped = listenersOf(settings, [other]).some((each) => each.port === port);
+    if (isSwapped)
+      return mismatch('broken', at, say.swappedPort({ ...facts, other }), say.portFix({ advertise, listen }));
+    return mismatch(kind === 'peer' ? outcome : 'risk', at, say.otherPort(facts), say.portFix({ advertise, listen }));
+  }
+  if (atPort.every(({ scheme }) => scheme !== url.scheme)) {
+    const isSure = kind === 'peer' || atPort.some(({ host }) => host === url.host);
+    return mismatch(isSure ? 'broken' : outcome, at, say.otherScheme(facts), say.schemeFix({ advertise, listen }));
+  }
+  if (isLoopbackHost(url.host) || isWildcardHost(url.host)) return null;
+  // `advertised-urls` reports loopback listeners for peers.
+  const isHidden = kind === 'client' && atPort.every(({ host }) => isLoopbackHost(host));
+  if (isHidden || isOtherAddress(url, atPort)) {
+    return mismatch('risk', settingOf(settings, listen) ?? at, say.otherAddress(facts), say.addressFix({ listen }));
+  }
+  const isUnpublished = kind === 'peer' && forwarded === undefined && leadsToDockerHost(settings, url);
+  return isUnpublished
+    ? mismatch('risk', at, say.unpublished(facts), say.unpublishedFix({ port: String(port) }))
+    : null;
+}
+
+/** Whether the host is a name or address of the container itself, so that no port mapping applies. */
+function leadsToContainer({ deployment, statefulSet }: Settings, { host }: Url): boolean {
+  if (deployment === undefined) return false;
+  const isPod = statefulSet !== undefined && host.startsWith(`${statefulSet}-0.${deployment.pods?.subdomain}`);
+  return isPod || [...deployment.addresses, ...(deployment.compose?.names ?? [])].includes(host);
+}
+
+function leadsToDockerHost({ deployment }: Settings, { host }: Url): boolean {
+  const isBridged = deployment?.platform === 'docker' && deployment.network === 'own';
+  return isBridged && isInterfaceAddress(host) && !dockerRange.test(host) && !deployment.addresses.includes(host);
+}
+
+/** A cloud VM advertises a public address and listens on a private one. */
+function isOtherAddress({ host }: Url, listeners: readonly Listener[]): boolean {
+  const isPrivate = (address: string): boolean => /^(10|192\.168)\./.test(address) || dockerRange.test(address);
+  const exposed = listeners.map((each) => each.host).filter((each) => !isLoopbackHost(each));
+  const differs = (each: string): boolean =>
+    isInterfaceAddress(each) && each !== host && isPrivate(each) === isPrivate(host);
+  return isInterfaceAddress(host) && exposed.length > 0 && exposed.every(differs);
+}
+
+/** Unused ports are common, so they count only if no forwarded port reaches a client listener. */
+function forwardedPorts(settings: Settings): readonly Mismatch[] {
+  const { deployment } = settings;
+  if (deployment?.network !== 'own' || deployment.hasSidecars || !hasAllUrls(settings, 'listen-client-urls')) return [];
+  const clients = listenersOf(settings, ['listen-client-urls']);
+  if (deployment.ports.some(({ inner }) => clients.some(({ port }) => port === inner))) return [];
+  const isServed = (inner: number): boolean => listenersOf(settings).some(({ port }) => port === inner);
+  return deployment.ports
+    .filter(({ inner, outer }) => outer === 2379 || (!isServed(inner) && (inner === 2379 || outer !== inner)))
+    .slice(0, 1)
+    .map((port) => {
+      const words = say.deadPort({ port: String(port.inner), listening: textsOf(clients) });
+      return mismatch('risk', port, words, say.deadPortFix({ port: String(clients[0]?.port) }));
+    });
+}
+
+function composeClients(settings: Settings): readonly Mismatch[] {
+  const { compose, ports = [], network } = settings.deployment ?? {};
+  const listeners = listenersOf(settings, ['listen-client-urls', 'listen-client-http-urls']);
+  const [first] = listeners;
+  if (compose === undefined || network !== 'own' || first === undefined) return [];
+  const fix = say.clientFix({ url: `${first.scheme}://${compose.names[0]}:${first.port}` });
+  return compose.endpoints.flatMap((at) => {
+    const { service, scheme, host, port } = at;
+    const facts = {
+      service,
+      endpoint: `${scheme === null ? '' : `${scheme}://`}${host}:${port}`,
+      listening: textsOf(listeners),
+    };
+    const isOwnPort = port === first.port || ports.some(({ outer }) => outer === port);
+    if (isLoopbackHost(host)) return isOwnPort ? [mismatch('risk', at, say.clientLoopback(facts), fix)] : [];
+    const isServed = listenersOf(settings).some(
+      (each) => each.port === port && (scheme ?? each.scheme) === each.scheme,
+    );
+    return compose.names.includes(host) && !isServed ? [mismatch('risk', at, say.clientPort(facts), fix)] : [];
+  });
+}
+
+export const listenerCheck = mismatchCheck(
+  configRules.listeners,
+  portConflicts,
+  foreignAddresses,
+  advertisedUrls,
+  forwardedPorts,
+  composeClients,
+);

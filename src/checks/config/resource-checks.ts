@@ -1,0 +1,81 @@
+/** Compares resource limits with what etcd needs, and finds numbers that were meant in another unit. */
+import type { Limits } from '../../config/deployment.ts';
+import { configRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/config.gen.ts';
+import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
+import { mountOf } from './path-checks.ts';
+import { asWritten } from './places.ts';
+import { settingOf, type Settings, valueOf } from './settings.ts';
+
+const say = text.resources;
+const { cpuMillis, idleMiB, memoryMiB, descriptors: descriptorsMin } = configRules['resource-limits'].limits;
+const mib = 1024 ** 2;
+
+/** The limits of a unit that runs `docker run` apply only to Docker's client. */
+function limitsOf({ deployment, unit }: Settings): Limits {
+  return deployment?.limits ?? (unit?.runs === 'etcd' ? unit.limits : {});
+}
+
+function memory(settings: Settings): readonly Mismatch[] {
+  const limit = limitsOf(settings).memoryBytes;
+  if (limit === undefined) return [];
+  const limitBytes = limit.value;
+  const quotaBytes = Number(settingOf(settings, 'quota-backend-bytes')?.text);
+  if (limitBytes < mib) return [mismatch('no-start', limit, say.memoryUnit({ limitBytes }), say.memoryUnitFix)];
+  if (limitBytes < idleMiB * mib) return [mismatch('broken', limit, say.lowMemory({ limitBytes }), say.memoryFix)];
+  if (limitBytes < quotaBytes)
+    return [mismatch('risk', limit, say.belowQuota({ limitBytes, quotaBytes }), say.memoryFix)];
+  return limitBytes < memoryMiB * mib ? [mismatch('risk', limit, say.lowMemory({ limitBytes }), say.memoryFix)] : [];
+}
+
+function cpu(settings: Settings): readonly Mismatch[] {
+  const limit = limitsOf(settings).cpuCores;
+  if (limit === undefined || limit.value * 1000 >= cpuMillis) return [];
+  return [mismatch('risk', limit, say.lowCpu({ millis: Math.round(limit.value * 1000) }), say.cpuFix)];
+}
+
+function descriptors(settings: Settings): readonly Mismatch[] {
+  const limit = limitsOf(settings).descriptors;
+  if (limit === undefined || limit.value >= descriptorsMin) return [];
+  return [mismatch('risk', limit, say.fewDescriptors({ count: limit.value }), say.descriptorsFix)];
+}
+
+function volumeSize(settings: Settings): readonly Mismatch[] {
+  const mount = mountOf(valueOf(settings, 'data-dir'), settings);
+  if (mount?.sizeBytes === undefined) return [];
+  const { sizeBytes } = mount;
+  const quotaBytes = Number(settingOf(settings, 'quota-backend-bytes')?.text);
+  if (sizeBytes < configRules['resource-limits'].limits.volumeMiB * mib)
+    return [mismatch('risk', mount, say.smallVolume({ sizeBytes }), say.volumeFix)];
+  return sizeBytes < quotaBytes
+    ? [mismatch('risk', mount, say.volumeBelowQuota({ sizeBytes, quotaBytes }), say.volumeFix)]
+    : [];
+}
+
+function units(settings: Settings): readonly Mismatch[] {
+  const { quotaMiB, requestKiB, heartbeatMs, entries } = configRules['value-units'].limits;
+  const say = text.units;
+  const below = (
+    name: string,
+    min: number,
+    outcome: Mismatch['outcome'],
+    words: typeof say.quota,
+    remedy: string,
+  ): Mismatch[] => {
+    const at = settingOf(settings, name);
+    const value = Number(at?.text);
+    return at !== null && value > 0 && value < min
+      ? [mismatch(outcome, at, words({ setting: asWritten(at), value }), remedy)]
+      : [];
+  };
+  return [
+    ...below('quota-backend-bytes', mib, 'broken', say.quota, say.quotaFix),
+    ...below('quota-backend-bytes', quotaMiB * mib, 'risk', say.quota, say.quotaFix),
+    ...below('max-request-bytes', requestKiB * 1024, 'risk', say.request, say.requestFix),
+    ...below('heartbeat-interval', heartbeatMs, 'risk', say.heartbeat, say.heartbeatFix),
+    ...below('snapshot-count', entries, 'risk', say.snapshots, say.snapshotsFix),
+  ];
+}
+
+export const resourceCheck = mismatchCheck(configRules['resource-limits'], memory, cpu, descriptors, volumeSize);
+export const unitsCheck = mismatchCheck(configRules['value-units'], units);

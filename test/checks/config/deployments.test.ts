@@ -1,0 +1,27 @@
+import { describe, expect, it } from 'vitest';
+import { troublesOf } from '../../../src/report/answer-words.ts';
+import { launchesOf } from '../../config/launches.ts';
+import { verdictOn } from '../config-cases.ts';
+import { brokenDeployments, correctDeployments } from './deployment-cases.ts';
+
+describe('a deployment', () => {
+  it.each(Object.entries(correctDeployments))('gets only hardening advice if it is correct: %s', async (path, text) => {
+    const ids = troublesOf(await verdictOn(text, path)).map(({ id }) => id);
+    expect(ids.filter((id) => id !== 'open-ports' && id !== 'auto-compaction')).toEqual([]);
+  });
+
+  it.each(brokenDeployments)('reports its fault first: $what', async ({ text, path, first: [status, id, word] }) => {
+    const [first] = troublesOf(await verdictOn(text, path));
+    expect(first).toMatchObject({ status, id, evidence: expect.stringContaining(word) as string });
+  });
+
+  it('is inconclusive if all its settings are placeholders', async () => {
+    const { verdict } = await verdictOn('ETCD_NAME={{ name }}\nETCD_DATA_DIR={{ directory }}\n', 'etcd.env.j2');
+    expect(verdict).toBe('INCONCLUSIVE');
+  });
+
+  it('keeps the command of a health check out of the evidence', async () => {
+    const text = correctDeployments['milvus.yaml'].replace('etcdctl,', "etcdctl, '--user=root:hunter2',");
+    expect(JSON.stringify(await launchesOf('compose.yaml', text))).not.toContain('hunter2');
+  });
+});
