@@ -641,12 +641,13 @@ export const configRules = {
   },
   "sizes": {
     "id": "sizes",
-    "why": "A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory.",
+    "why": "A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory, and a large request delays heartbeats.",
     "title": "The quota and the snapshot count are within etcd's limits",
     "threshold": "a quota of at most {quotaGiB} GiB, and a Raft snapshot at least every {entries} entries",
-    "warns": "a quota above {quotaGiB} GiB or disabled, or more than {entries} entries between Raft snapshots",
+    "warns": "a quota above {quotaGiB} GiB or disabled, requests above {requestMiB} MiB, or more than {entries} entries between Raft snapshots",
     "limits": {
       "quotaGiB": 8,
+      "requestMiB": 10,
       "entries": 100000
     },
     "source": "etcd's system limits and tuning guide"
@@ -696,6 +697,131 @@ export const configRules = {
     "threshold": "no difference",
     "warns": "members differ in timeouts, quota or version",
     "source": "etcd's tuning guide; own"
+  },
+  "distinct-members": {
+    "id": "distinct-members",
+    "why": "The affected members cannot start or join, so the cluster has no quorum or no fault tolerance.",
+    "title": "The members in one file can run side by side",
+    "threshold": "distinct names, host ports and data directories, and a common network",
+    "warns": "two members share a name, a host port or a data directory, have no common network, or all want to join",
+    "source": "etcd's clustering guide"
+  },
+  "valid-file": {
+    "id": "valid-file",
+    "why": "The file is rejected, so etcd does not start with it. For a static pod, only the kubelet's log has the error.",
+    "remedy": "Correct the file, and check it again.",
+    "title": "The file is valid",
+    "threshold": "valid YAML that Kubernetes or Talos accepts",
+    "warns": "invalid YAML, or a manifest that Kubernetes or Talos rejects",
+    "source": "the YAML specification; Kubernetes' API validation; Talos' configuration reference"
+  },
+  "image": {
+    "id": "image",
+    "why": "The container exits before etcd starts.",
+    "title": "The image can run the command",
+    "threshold": "no shell in a distroless image, and an authentication setting for Bitnami's image",
+    "warns": "a shell command in a distroless image, or Bitnami's image without an authentication setting",
+    "source": "etcd's changelog; Bitnami's README"
+  },
+  "listeners": {
+    "id": "listeners",
+    "why": "Clients and peers can connect only to an address, port and scheme that etcd listens on.",
+    "title": "The listeners match the advertised URLs and forwarded ports",
+    "threshold": "a listener for each advertised address, port and scheme, and no port used twice",
+    "warns": "a port used twice, a host's address in a container, or an advertised URL, forwarded port or client endpoint without a listener",
+    "source": "etcd's configuration guide"
+  },
+  "peer-urls": {
+    "id": "peer-urls",
+    "why": "A cluster elects a leader only when a quorum of its members can reach each other.",
+    "title": "The peer URLs lead to the other members",
+    "threshold": "the same scheme, peer ports, and names that Kubernetes or Compose resolve",
+    "warns": "a peer URL with a client port, another scheme or a name without DNS record; replicas that all have one name or all join",
+    "source": "etcd's clustering guide; Kubernetes' guide to DNS for pods"
+  },
+  "probes": {
+    "id": "probes",
+    "why": "A failing probe takes a working member out of service.",
+    "title": "The probes can pass",
+    "threshold": "an address, port, scheme and path that etcd serves, and a liveness probe that tolerates {toleranceSec} s of failures",
+    "warns": "a probe that can never pass, or a liveness probe that tolerates less than {toleranceSec} s, or {quorumToleranceSec} s without a quorum",
+    "limits": {
+      "toleranceSec": 15,
+      "quorumToleranceSec": 60
+    },
+    "source": "Kubernetes' guide to probes; etcd's monitoring guide"
+  },
+  "paths": {
+    "id": "paths",
+    "why": "etcd needs its TLS files at startup, and exclusive, durable storage for its data.",
+    "title": "etcd can read its TLS files and write its data",
+    "threshold": "mounted TLS files, and a writable data directory on a local disk",
+    "warns": "a TLS file that is not mounted; a data directory that is read-only, shared, temporary or on NFS",
+    "source": "Docker's and Kubernetes' guides to volumes; systemd.exec(5)"
+  },
+  "volume-owner": {
+    "id": "volume-owner",
+    "why": "Unless the owner was changed, etcd exits with \"permission denied\".",
+    "title": "etcd's user can write to the data volume",
+    "threshold": "an fsGroup for a pod that does not run as root, and no bind mount for Bitnami's image",
+    "warns": "a non-root container with a volume that root owns by default",
+    "source": "Kubernetes' guide to security contexts; Bitnami's README"
+  },
+  "tls-settings": {
+    "id": "tls-settings",
+    "why": "TLS connections to this member fail.",
+    "title": "The TLS settings agree",
+    "threshold": "https URLs for a certificate, a CA to verify with, and no key in place of a certificate",
+    "warns": "a certificate with only `http` URLs, verification without a CA, or a swapped key and certificate",
+    "source": "etcd's transport security guide"
+  },
+  "service-unit": {
+    "id": "service-unit",
+    "why": "systemd then stops a working etcd, or reports the wrong state.",
+    "title": "systemd keeps etcd running",
+    "threshold": "a Type= that fits the command, no watchdog, and a start timeout of at least {startSec} s",
+    "warns": "a `Type=` that does not fit the command, `WatchdogSec=`, or a start timeout below {startSec} s",
+    "limits": {
+      "startSec": 30
+    },
+    "source": "systemd.service(5)"
+  },
+  "resource-limits": {
+    "id": "resource-limits",
+    "why": "A member that reaches a limit is throttled, is OOM-killed or stops serving, and the cluster may lose its leader.",
+    "title": "The resource limits leave etcd enough headroom",
+    "threshold": "at least {cpuMillis}m CPU, {memoryMiB} MiB of memory and {descriptors} file descriptors; memory and a volume no smaller than the quota",
+    "warns": "less than {cpuMillis}m CPU, {memoryMiB} MiB of memory or {descriptors} file descriptors; memory or a volume below the configured quota",
+    "limits": {
+      "cpuMillis": 250,
+      "idleMiB": 32,
+      "memoryMiB": 256,
+      "descriptors": 2048,
+      "volumeMiB": 256
+    },
+    "source": "etcd's hardware recommendations; own"
+  },
+  "value-units": {
+    "id": "value-units",
+    "why": "etcd accepts the value, but it was probably meant in a larger unit.",
+    "title": "The values are plausible in etcd's units",
+    "threshold": "a quota of at least {quotaMiB} MiB, requests of {requestKiB} KiB, heartbeats of {heartbeatMs} ms, and {entries} entries between Raft snapshots",
+    "warns": "a quota below {quotaMiB} MiB, a request limit below {requestKiB} KiB, heartbeats below {heartbeatMs} ms, or fewer than {entries} entries between Raft snapshots",
+    "limits": {
+      "quotaMiB": 64,
+      "requestKiB": 64,
+      "heartbeatMs": 10,
+      "entries": 100
+    },
+    "source": "etcd's configuration guide"
+  },
+  "cluster-size": {
+    "id": "cluster-size",
+    "why": "A quorum of two members is two, so writes stop whenever either member is down.",
+    "title": "The cluster does not have exactly two members",
+    "threshold": "one member, or at least three",
+    "warns": "a new cluster of two members",
+    "source": "etcd FAQ, \"What is failure tolerance?\""
   }
 } as const satisfies Record<string, Rule>;
 
