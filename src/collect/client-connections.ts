@@ -6,11 +6,12 @@ import { basename } from 'node:path';
 import type { Host, RunError } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import {
+  namespaceOf,
   openFilesOf,
-  plainAddress,
+  pairOf,
   processIds,
   socketsAmong,
-  type SocketEnd,
+  ssRecords,
   type TcpSocket,
   tcpSockets,
 } from './tcp-sockets.ts';
@@ -59,10 +60,6 @@ export async function connectionsTo(host: Host, pid: number, ports: ReadonlySet<
   return { connections, withoutBytes: bytes.missing };
 }
 
-function pairOf(from: SocketEnd, to: SocketEnd): string {
-  return `${from.address} ${from.port} ${to.address} ${to.port}`;
-}
-
 /** A machine with more containers than this has those of its Kubernetes' host among the first. */
 const namespacesMax = 200;
 
@@ -89,11 +86,6 @@ async function otherEnds(host: Host, pid: number, pairs: ReadonlySet<string>): P
     }
   }
   return sockets.size === 0 ? new Map() : ownersOf(host, sockets, pids);
-}
-
-/** '' if this user does not see it. */
-function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
-  return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
 }
 
 /** `sockets` by inode. Looks at one process after the other, because there may be thousands. */
@@ -147,20 +139,12 @@ async function bytesAt(
   }
 }
 
-/**
- * By `pairOf`, from the client to etcd. Releases of iproute2 differ in the columns before and after the two addresses, in the brackets of IPv6,
- * and in whether the figures have a line of their own. A figure that is 0 is left out.
- */
+/** By `pairOf`, from the client to etcd. `ss` omits a counter that is 0. */
 export function parseBytes(text: string): ReadonlyMap<string, Carried> {
-  const records = text.split(/\n(?=\S)/).flatMap((record): [string, Carried][] => {
-    const [, local, localPort, remote, remotePort] = /(\S+):(\d+)\s+(\S+):(\d+)(?=\s|$)/.exec(record) ?? [];
-    if (local === undefined || remote === undefined) return [];
-    const end = (address: string, port = ''): SocketEnd => {
-      return { address: plainAddress(address.replace(/[[\]]/g, '')), port: Number(port) };
-    };
-    const count = (name: string): number => Number(new RegExp(`\\b${name}:(\\d+)`).exec(record)?.[1] ?? 0);
-    const carried = { in: count('bytes_received'), out: count('bytes_acked') };
-    return [[pairOf(end(remote, remotePort), end(local, localPort)), carried]];
-  });
-  return new Map(records);
+  return new Map(
+    ssRecords(text).map(({ local, remote, record }) => {
+      const count = (name: string): number => Number(new RegExp(`\\b${name}:(\\d+)`).exec(record)?.[1] ?? 0);
+      return [pairOf(remote, local), { in: count('bytes_received'), out: count('bytes_acked') }];
+    }),
+  );
 }

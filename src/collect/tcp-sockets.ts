@@ -59,6 +59,34 @@ export function plainAddress(text: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
+/** Identifies a connection within a network namespace. */
+export function pairOf(from: SocketEnd, to: SocketEnd): string {
+  return `${from.address} ${from.port} ${to.address} ${to.port}`;
+}
+
+/**
+ * Splits the output of `ss -tin` into connections. Versions of iproute2 differ in the columns around the two addresses, in the
+ * brackets of IPv6, and in whether the counters have their own line.
+ */
+export function ssRecords(
+  text: string,
+): readonly (Pick<TcpSocket, 'local' | 'remote'> & { readonly record: string })[] {
+  const end = (address: string, port = ''): SocketEnd => ({
+    address: plainAddress(address.replace(/[[\]]/g, '')),
+    port: Number(port),
+  });
+  return text.split(/\n(?=\S)/).flatMap((record) => {
+    const [, local, localPort, remote, remotePort] = /(\S+):(\d+)\s+(\S+):(\d+)(?=\s|$)/.exec(record) ?? [];
+    if (local === undefined || remote === undefined) return [];
+    return { local: end(local, localPort), remote: end(remote, remotePort), record };
+  });
+}
+
+/** The network namespace of a process; '' if this user cannot see it. */
+export function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
+  return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
+}
+
 /** Path and target of each. Null if this user does not see them. */
 export async function openFilesOf({ files }: Host, pid: number): Promise<(readonly [string, string])[] | null> {
   const paths = (await files.list(`/proc/${pid}/fd`).catch(() => null))?.map((name) => `/proc/${pid}/fd/${name}`);
