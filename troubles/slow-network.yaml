@@ -3,6 +3,14 @@ why: Every write needs a round trip from the leader to a quorum, and heartbeats 
 check: Ping the peer addresses from each member, and compare the result with the round trips that etcd reports.
 remedy: Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten, on all members.
 effect: slow
+observed-by: [slow-network]
 explains:
   cluster: [far-apart, member-behind]
+rule:
+  title: The network between members is fast
+  threshold: a round trip of {roundTripMsMax} ms, without the time that etcd takes
+  warns: the network itself adds {roundTripMsMax} ms between members
+  limits: { roundTripMsMax: cluster.round-trip.roundTripMsMax }
+  source: etcd tuning guide
+  effect: slow
 examples: []

@@ -4,7 +4,7 @@ import { type Fault, cutOff, several } from '../fault.ts';
 export const bandwidth: Fault = {
   id: 'bandwidth',
   from: 'Chaos Mesh: NetworkChaos bandwidth',
-  is: [...cutOff, 'far-apart', 'dropped-messages'],
+  is: [...cutOff, 'far-apart', 'dropped-messages', 'low-bandwidth', 'slow-network', 'packet-loss'],
   looks: { live: ['no-client-served'], log: ['clock-or-network'] },
   fits: several,
   tool: 'tc',

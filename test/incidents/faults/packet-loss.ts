@@ -5,7 +5,7 @@ import { addressesOf } from '../scene.ts';
 export const packetLoss: Fault = {
   id: 'packet-loss',
   from: 'Chaos Mesh: NetworkChaos loss',
-  is: [...cutOff, 'far-apart', 'dropped-messages'],
+  is: [...cutOff, 'far-apart', 'dropped-messages', 'packet-loss'],
   fits: several,
   tool: 'nft',
   inflict: (victim, scene) =>

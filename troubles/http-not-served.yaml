@@ -1,0 +1,12 @@
+told: a member serves gRPC, but its HTTP endpoints hang or fail
+why: Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.
+remedy: Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.
+effect: away
+caused-by:
+  member: [few-descriptors, cpu, cpu-quota, certificate, path-mtu, packet-loss, low-bandwidth]
+rule:
+  title: Members respond on every protocol
+  threshold: /version, /readyz, /health and the JSON gateway respond, if gRPC does
+  warns: an HTTP endpoint hangs or fails twice while gRPC responds
+  effect: slow
+examples: []

@@ -1,0 +1,16 @@
+told: a member is slow to respond, although the network is fast
+why: The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.
+remedy: Run "bench check --endpoints local" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.
+effect: slow
+symptom: true
+explains:
+  cluster: [far-apart]
+caused-by:
+  member: [cpu, cpu-quota, any-slow]
+rule:
+  title: Members respond as quickly as the network allows
+  threshold: fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link
+  warns: '{stallsMin} of 40 trivial requests take {stallMs} ms on a fast link, and none at another member'
+  limits: { stallsMin: 5, stallMs: 60 }
+  effect: slow
+examples: []

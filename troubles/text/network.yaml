@@ -1,0 +1,69 @@
+# The network probes of a running cluster. Every probe starts on the host that runs the check.
+here: 'this host[ ({local})]'
+
+mtu:
+  passed: '{largeBytes} requests arrive at {members}'
+  found: 'large packets between {here} and {members|member|members} {members} are lost while small ones arrive, so the MTU is too large for the path: {proofs}'
+  sizeLimit: 'on the {ports} {ports|port|ports}, packets of {delivered} bytes arrive and packets of {lost} bytes never do'
+  handshake: the TLS handshake stalls on its first full-size packet
+  responses: large HTTP responses never arrive
+  stuck: '{queuedBytes} of Raft messages are stuck in the send queue of {member}'
+  ports: { peer: peer, client: client }
+
+loss:
+  passed: 'no significant retransmissions to {members}'
+  found: 'the network loses packets between {here} and {member}: {retransmits} of {segments} TCP segments ({share}) were retransmitted, and a request took up to {slowestMs}'
+
+bandwidth:
+  passed: 'large requests are not delayed, and no Raft traffic is queued'
+  probe: 'the bandwidth from {here} to {member} is only about {rateBytes}/s: a {bytes} request takes {ms}, and a small one {smallMs}'
+  backlog: 'the link from {member} to {peer} is saturated: it delivers {rateBytes}/s, and {queuedBytes} of Raft messages wait in the send queue[ ({retransmits} TCP segments retransmitted)]'
+  somePeer: a peer
+
+latency:
+  passed: 'round trips from {here} to the peer ports take at most {ms}'
+  found: 'network latency is high: a round trip from {here} to the peer port takes {times}'
+  congested: 'the network is congested: packets queue up, and a round trip from {here} to the peer port takes {times}'
+  toMember: '{ms} for {member}'
+  timeouts: 'Find what delays packets on that path ("mtr", "tc -s qdisc"). If the latency is expected, as between regions, set --heartbeat-interval={heartbeat} and --election-timeout={election} on all members.'
+  notDistance: Distance does not explain this latency. Look for a saturated link or traffic shaping on that path ("mtr", "tc -s qdisc", "iperf3").
+  fastLink: '{seen}, but a TCP handshake from this host to either member takes at most {ms}'
+  slowMember: 'The network is fast now, so do not raise the timeouts. Check {members} for CPU starvation or throttling: run "bench check --endpoints local" on each host.'
+
+slowMember: 'etcd on {member} stalls although the network is fast: {stalls} of {count} trivial requests took between {stallMs} and {slowestMs}, and a TCP round trip takes {connectMs}'
+
+clientUrl:
+  passed: every advertised client URL works
+  found: '{member} is running, but its advertised client URL does not work: {fault}'
+
+peerPort:
+  passed: every peer port accepts connections
+  found: 'new peer connections to {members} fail: {faults}'
+
+protocols:
+  passed: '{members} {members|responds|respond} on every protocol'
+  hangs: '{member} serves gRPC at {url}, but HTTP requests to {paths} hang'
+  fails: '{member} serves gRPC at {url}, but HTTP requests to {paths} fail with status 503'
+
+conntrack:
+  passed: '{count} of {max} entries in use'
+  found: 'the connection tracking table of this host is full ({count} of {max} entries), and the kernel has dropped {drops} {drops|packet|packets} of new connections'
+
+# How a URL fails from this host.
+faults:
+  unresolved: 'the hostname in {urls} does not resolve in DNS on this host'
+  dnsTimeout: 'DNS lookups for {urls} fail on this host: the name server does not respond'
+  refused: '{urls} {urls|refuses|refuse} connections: etcd does not listen there, or a firewall rejects them'
+  listensElsewhere: 'nothing listens at {urls}: etcd listens on {listeners} instead'
+  rejected: 'a firewall rejects connections to {urls}, although etcd listens there'
+  firewall: 'a firewall drops packets to {urls}: connections from this host time out, while the {isPeer|client|peer} port responds'
+  dropped: 'packets from this host to {urls} get no reply: the host is down or has another address, or a firewall drops them'
+  droppedOnTheWay: 'a firewall or a wrong route drops packets from this host to {urls}'
+  noRoute: 'there is no route from this host to {urls}'
+  reset: '{urls} {urls|resets|reset} connections from this host'
+  tlsAlert: '{urls} {urls|rejects|reject} the TLS handshake from this host[ ({alert})]'
+  grpcOnly: 'only gRPC hangs: {urls} {urls|responds|respond} to HTTP requests'
+  acceptQueue: '{queued} connections wait in the listen queue of {urls}, and etcd does not accept them'
+  wrongAddress: 'the hostname in {urls} resolves to the address of {other}'
+  resolved: '{url}[ (resolves to {addresses})]'
+  firewallRemedy: 'Allow TCP traffic to the peer port between all members, in both directions. Check the firewall on each host ("nft list ruleset", "iptables-save"), and any security group or network policy.'
