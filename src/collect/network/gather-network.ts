@@ -1,0 +1,86 @@
+/** Probes every member's URLs as a client or peer would, and reads the sockets of members on this host. It never rejects. */
+import { nowMs } from '../../base/clock.ts';
+import type { Endpoint } from '../../client/endpoint.ts';
+import { type Around, idsOf, type Known } from '../ask-members.ts';
+import { endpointOf, urlsOf } from '../ask-servers.ts';
+import type { Host } from '../host.ts';
+import { etcdAt, isHere, type LocalEtcd, localEtcds } from '../local-etcds.ts';
+import { probeClientPort } from './client-probe.ts';
+import { conntrackOf, localSockets, type PeerAddress } from './local-sockets.ts';
+import type { ClientProbe, MemberNetwork, NetworkEvidence } from './network-evidence.ts';
+import { probePeer } from './peer-probe.ts';
+import { addressesOf, type HostRoute, probeUrl } from './url-fault.ts';
+
+const clientUrlsMax = 4;
+/** No probe opens a connection later. Those in progress end within a few seconds. */
+const budgetMs = 6_000;
+
+export async function gatherNetwork(known: readonly Known[], given: Around): Promise<NetworkEvidence> {
+  const around = { ...given, host: withDeadline(given.host, nowMs() + budgetMs) };
+  const { host, tls, asked } = around;
+  const routeTo = (endpoint: Endpoint): HostRoute => ({ endpoint, tls, host });
+  const isNear = known.some(({ places }) => places.some(({ endpoint }) => isHere(endpoint)));
+  const etcds = isNear ? localEtcds(host) : Promise.resolve([]);
+  const addresses = isNear ? peerAddresses(known, routeTo) : Promise.resolve([]);
+
+  const probeMember = async (member: Known): Promise<MemberNetwork> => {
+    const peerUrl = peerEndpointOf(member);
+    const failed = urlsOf(member.listed).filter((url) => asked.failures.has(url));
+    const finding = etcds.then((all) => processOf(member, all, around));
+    const [peer, failedClientUrls, client, local] = await Promise.all([
+      peerUrl && probePeer(routeTo(peerUrl)),
+      Promise.all(failed.slice(0, clientUrlsMax).map((url) => probeUrl(routeTo(endpointOf(url)!)))),
+      finding.then((etcd) => probeOwnClientPort(member, etcd !== null, around)),
+      finding.then(async (etcd) => etcd && localSockets(host, etcd, { ownId: member.id, peers: await addresses })),
+    ]);
+    return { id: member.id, peer, failedClientUrls, client, local };
+  };
+  const members = await Promise.all(known.map(probeMember));
+  const conntrack = members.some(({ local }) => local !== null) ? await conntrackOf(host) : undefined;
+  return { members, ...(conntrack && { conntrack }) };
+}
+
+function withDeadline(host: Host, endMs: number): Host {
+  const dial: Host['dial'] = (address, signal) =>
+    nowMs() < endMs ? host.dial(address, signal) : Promise.reject(new Error('the time for probes is over'));
+  return { ...host, dial };
+}
+
+function peerEndpointOf({ listed }: Known): Endpoint | null {
+  return endpointOf(listed.peerURLs[0] ?? '');
+}
+
+async function peerAddresses(
+  known: readonly Known[],
+  routeTo: (endpoint: Endpoint) => HostRoute,
+): Promise<readonly PeerAddress[]> {
+  const all = known.map(async (member) => {
+    const endpoint = peerEndpointOf(member);
+    if (endpoint === null || endpoint.host === null) return [];
+    const resolved = (await addressesOf(routeTo(endpoint))) ?? [];
+    const addresses = resolved.length > 0 ? resolved : [endpoint.host];
+    return addresses.map((address) => ({ id: member.id, address, port: endpoint.port }));
+  });
+  return (await Promise.all(all)).flat();
+}
+
+/** The process that owns the listener at which the member responded. */
+async function processOf({ places }: Known, etcds: readonly LocalEtcd[], { host }: Around): Promise<LocalEtcd | null> {
+  const place = places.find(({ endpoint }) => isHere(endpoint));
+  return place === undefined || etcds.length === 0 ? null : (await etcdAt(place.endpoint, etcds, host)).value;
+}
+
+/** Not through a proxy or load balancer, where each connection may reach another member. */
+async function probeOwnClientPort(member: Known, isLocal: boolean, around: Around): Promise<ClientProbe | null> {
+  const { asked, calls, cluster, host } = around;
+  const isOwn = (url: string): boolean =>
+    (isLocal || urlsOf(member.listed).includes(url)) &&
+    asked.answers.every(
+      ({ place, memberId, isProxied, status }) =>
+        place.endpoint.url !== url || (memberId === member.id && !isProxied && status.value !== null),
+    );
+  const place = member.places.find(({ endpoint }) => isOwn(endpoint.url));
+  if (place === undefined) return null;
+  const isScraped = member.page.value !== null;
+  return probeClientPort({ ids: idsOf(member, cluster), place: { ...place, host }, calls, isScraped });
+}

@@ -1,0 +1,71 @@
+/** The network probes, on simulated links and on the kernel's output. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { localHost } from '../../src/collect/host.ts';
+import { conntrackOf } from '../../src/collect/network/local-sockets.ts';
+import { parseCounters } from '../../src/collect/network/tcp-counters.ts';
+import { measureTransfer } from '../../src/collect/network/transfer.ts';
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['performance', 'hrtime'] }));
+afterEach(() => void vi.useRealTimers());
+
+/** The response time of a request on the nth connection. */
+type Link = (bytes: number, connection: number) => number;
+
+function measure(link: Link): ReturnType<typeof measureTransfer> {
+  let connections = 0;
+  return measureTransfer((use) => {
+    const connection = connections++;
+    return use((bytes, timeoutMs) => {
+      const ms = link(bytes, connection);
+      vi.advanceTimersByTime(Math.min(ms, timeoutMs));
+      return Promise.resolve(ms < timeoutMs);
+    });
+  }, 40);
+}
+
+const mtu = (max: number) => (bytes: number) => (bytes > max ? Infinity : 1);
+
+it.each<[string, Link, [number, number] | null]>([
+  ['a healthy link', () => 1, null],
+  ['VXLAN under Ethernet', mtu(1_450), [1_450, 1_500]],
+  ['jumbo frames on a switch without them', mtu(1_500), [1_500, 4_000]],
+  ['5 kB/s', (bytes) => 1 + bytes / 5, null],
+  ['random loss', (bytes, connection) => mtu(connection === 1 ? 1_300 : 4_000)(bytes), null],
+  ['a member that pauses', (bytes, connection) => (bytes > 0 || connection > 0 ? Infinity : 1), null],
+])('size limit of %s', async (_, link, limit) => {
+  const expected = limit && { deliveredBytes: limit[0], lostBytes: limit[1] };
+  expect((await measure(link))!.sizeLimit).toEqual(expected);
+});
+
+it('a silent port has no measurement', async () => {
+  expect(await measure(() => Infinity)).toBeNull();
+});
+
+it('one slow large request is repeated', async () => {
+  const times = [900, 3];
+  expect((await measure((bytes) => (bytes > 0 ? times.shift()! : 1)))!.large).toEqual({ bytes: 32_768, ms: 3 });
+});
+
+it('reads the counters of ss', () => {
+  const text = `State Recv-Q Send-Q Local Address:Port Peer Address:Port
+ESTAB 0 5120 [::ffff:10.0.0.1]:2380 [::ffff:10.0.0.2]:41000
+\t cubic rto:204 rtt:1.5/0.7 bytes_acked:9000 segs_out:90 data_segs_out:70 rwnd_limited:12ms(1.0%) retrans:1/7 rcv_rtt:9 minrtt:0.05
+`;
+  expect(Object.fromEntries(parseCounters(text))).toEqual({
+    '10.0.0.1 2380 10.0.0.2 41000': {
+      ...{ rttMs: 1.5, minRttMs: 0.05, segments: 70, retransmits: 7 },
+      ...{ ackedBytes: 9_000, receiverLimitedMs: 12 },
+    },
+  });
+});
+
+it('sums the conntrack drops of all CPUs', async () => {
+  const files: Record<string, string> = {
+    '/proc/sys/net/netfilter/nf_conntrack_count': '65536\n',
+    '/proc/sys/net/netfilter/nf_conntrack_max': '65536\n',
+    '/proc/net/stat/nf_conntrack': 'entries drop early_drop\n00010000 0000000a 00000001\n00010000 00000010 00000000\n',
+  };
+  const hostWith = (all: typeof files) => ({ ...localHost, read: (path: string) => Promise.resolve(all[path] ?? '') });
+  expect(await conntrackOf(hostWith(files))).toEqual({ count: 65_536, max: 65_536, drops: 26 });
+  expect(await conntrackOf(hostWith({}))).toBeUndefined();
+});
