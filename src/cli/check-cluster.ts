@@ -97,6 +97,7 @@ export async function askCluster(
       ...newestIn(tls?.caPem ?? '', flags.shown('cacert')),
     ],
     command: repeatingCommand(words, undefined),
+    probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
     prometheus: flags.text('prometheus'),
     backup: flags.text('backup'),

@@ -11,6 +11,7 @@ import type { ContentsEvidence } from './contents.ts';
 import type { KeyMark } from './distribution-marks.ts';
 import type { KeySetsEvidence } from './key-sets.ts';
 import type { MemberFlags } from './member-flags.ts';
+import type { NetworkEvidence } from './network/network-evidence.ts';
 import type { PrefixEvidence } from './prefix-tallies.ts';
 import type { ResourceEvidence } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
@@ -28,6 +29,8 @@ export interface ClusterEvidence {
   readonly downgrade?: Seen<{ readonly to: string | null }>;
   /** Keys that say which Kubernetes runs it. Bundles of older releases do not have it. */
   readonly keyMarks?: Seen<readonly KeyMark[]>;
+  /** Absent with `--every`, in `bench fix`, and in older bundles. */
+  readonly network?: NetworkEvidence;
   /** From `--prometheus`; null without it. */
   readonly history: HistoryEvidence | null;
   /** From `--contents`; null without it. */

@@ -35,6 +35,7 @@ import { type Host, localHost } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
+import { gatherNetwork } from './network/gather-network.ts';
 import { peerListAt } from './peer-port.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
@@ -65,6 +66,8 @@ export interface GatherOptions {
   readonly traffic?: (client: Client, endpoint: Endpoint) => Promise<Seen<TrafficEvidence>>;
   /** For how long the connections of clients are watched, to members on this machine. */
   readonly clientsMs?: number;
+  /** Sends small and large requests to every member, on each protocol. */
+  readonly probesNetwork?: boolean;
   /** See ServerCalls. */
   readonly logsInAtEach?: boolean;
   /** Of a check that is repeated: it has their login, asks for no hashes, and nothing that goes through etcd's log. */
@@ -90,6 +93,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   const backup = options.backup === null ? null : await gatherBackup(options.backup);
   const urls = new Set(cluster.members.flatMap(urlsOf));
   const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
+  const probing = options.probesNetwork === true ? gatherNetwork(known, around) : undefined;
   const [{ members, alarms: firstAlarms }, more] = await Promise.all([
     askMembers(known, { hashedBytesMax, writesLog: repeated === undefined }, around),
     Promise.all(known.map((member) => outsiderInPlaceOf(member, around))),
@@ -110,6 +114,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     alarms,
     downgrade,
     keyMarks,
+    ...(probing && { network: await probing }),
     history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members, host),
     backup,
     keySets: await gatherKeySets(surveyed),

@@ -3,6 +3,7 @@
  * Files that the user names, such as backups and `--log`, are always local.
  */
 import { execFile } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
 import { createReadStream, type Stats } from 'node:fs';
 import { readdir, readFile, readlink, stat, statfs } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
@@ -11,6 +12,8 @@ import { type Dial, dialDirectly } from '../client/dial.ts';
 
 export interface Host {
   readonly dial: Dial;
+  /** The addresses of a hostname. Rejects with the resolver's error code. */
+  resolve(name: string): Promise<readonly string[]>;
   /** Runs a program without a shell, and returns its stdout. Rejects with a RunError. */
   run(words: readonly string[], timeoutMs: number): Promise<Buffer>;
   /** '' if this user cannot read the file. */
@@ -33,6 +36,7 @@ const outputBytesMax = 256 * 2 ** 20;
 
 export const localHost: Host = {
   dial: dialDirectly,
+  resolve: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
   run: async ([program, ...args], timeout) =>
     (await promisify(execFile)(program!, args, { encoding: 'buffer', maxBuffer: outputBytesMax, timeout })).stdout,
   read: (path) => readFile(path, 'utf8').catch(() => ''),

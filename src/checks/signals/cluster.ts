@@ -64,7 +64,6 @@ const refinements: Readonly<Record<string, Refinement>> = {
   elections: () => ({ impact: text.causes.elections, isCumulative: true }),
   // Nothing that is measured now explains an hour of the last week.
   'worst-hour-elections': () => ({ isCumulative: true, interval: { fromMs: 0, toMs: 0, isOngoing: false } }),
-  'round-trip': () => ({ isCumulative: true }),
   cpu: (cluster, { evidence, members = [] }) => {
     const [slowest] = roundTrips(cluster).value ?? [];
     const isOnLink = members.some((name) => name === slowest?.from || name === slowest?.to);
