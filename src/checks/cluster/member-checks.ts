@@ -6,6 +6,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubleIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/members.gen.ts';
+import { text as network } from '../../troubles/text/network.gen.ts';
 import { check, type Problem } from '../check.ts';
 import { refusedMembers } from './certificate-checks.ts';
 import { compareData } from '../state/data-comparison.ts';
@@ -25,6 +26,7 @@ import {
 import { commonReason, stateWords, whoWords } from './member-words.ts';
 import { alone, type ClusterCheck, told } from './needs.ts';
 import { isLocalUrl, newUrlsOf } from './peer-address.ts';
+import { describeAbsence, describePeerFaults, hasWrongClientUrl, isPeerPortBlocked } from './url-faults.ts';
 import { onMachine } from '../repairs/plain.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import type { PrintedStep } from '../repairs/repair.ts';
@@ -45,7 +47,11 @@ export const membersRun: ClusterCheck = {
       .map(({ state, members }) => ({ state, members: members.filter(({ name }) => !refused.has(name)) }))
       .filter(({ members }) => members.length > 0);
     const unlisted = strangerProblems(evidence);
-    const seen = groups.map(({ state, members }) => stateWords(state, members, evidence));
+    const seen = groups.flatMap(({ state, members }) => [
+      stateWords(state, members, evidence),
+      ...describeAbsence(members, evidence),
+      ...(state === 'hangs' ? describePeerFaults(members, evidence) : []),
+    ]);
     const advice = helped.map((group) => remedyFor(group, evidence));
     const isMild = (group: Group): boolean =>
       group.members.every(({ isLearner }) => isLearner) || (group.state === 'unreached' && !isFull(group));
@@ -72,6 +78,7 @@ function troubleOf(group: Group, evidence: ClusterEvidence): TroubleId | undefin
   if (group.state === 'hangs') return group.members.every(isAwake) ? 'member-apart' : 'member-hangs';
   if (group.members.every((member) => isWaiting(member, evidence))) return 'no-majority';
   if (group.members.every(hasUnknownName)) return 'unknown-name';
+  if (group.members.every((member) => hasWrongClientUrl(member, evidence))) return 'wrong-client-url';
   return isFull(group) ? 'no-client-served' : undefined;
 }
 
@@ -154,6 +161,7 @@ function remedyFor({ state, members }: Group, evidence: ClusterEvidence): string
   if (state === 'hangs') return troubles[members.every(isAwake) ? 'member-apart' : 'member-hangs'].remedy;
   if (state === 'unreached') {
     if (members.every((member) => isWaiting(member, evidence))) return remedies.waiting({ members });
+    if (members.every((member) => hasWrongClientUrl(member, evidence))) return troubles['wrong-client-url'].remedy;
     return isFull({ state, members }) ? troubles['no-client-served'].remedy : remedies.firewall({ members });
   }
   if (mayWorkApart(evidence)) return remedies.partitioned;
@@ -190,8 +198,15 @@ export const peerConnections: ClusterCheck = check({
       effect: leader === null ? 'no-writes' : lossesLeft === 0 ? 'thin-margin' : 'later',
       members: away,
       trouble: away.every(hasUnknownName) ? 'unknown-name' : undefined,
-      evidence: [...describeUnreachable(away, leader !== null), ...away.flatMap(describeMismatch)].join('; '),
-      remedy: leader === null ? connections.remedy.withoutQuorum : [...new Set(away.map(connectRemedy))].join(' '),
+      evidence: [
+        ...describeUnreachable(away, leader !== null),
+        ...away.flatMap(describeMismatch),
+        ...describePeerFaults(
+          helped.filter((member) => describeMismatch(member).length === 0),
+          evidence,
+        ),
+      ].join('; '),
+      remedy: [...new Set(away.map((member) => connectRemedy(member, evidence)))].join(' '),
       commands: leader === null ? [] : helped.flatMap((member) => connectCommands(member, evidence)),
     };
   },
@@ -219,7 +234,9 @@ function isAtPeerUrl({ clockAheadMs, peerUrls }: MemberEvidence): boolean {
   return clockAheadMs.value !== null && !peerUrls.some(isLocalUrl);
 }
 
-function connectRemedy(member: MemberEvidence): string {
+function connectRemedy(member: MemberEvidence, evidence: ClusterEvidence): string {
+  if (isPeerPortBlocked(member, evidence)) return network.faults.firewallRemedy;
+  if (quorumStateOf(evidence).leader === null) return connections.remedy.withoutQuorum;
   const hasTls = otherTls(member);
   if (hasTls !== null) return connections.remedy[hasTls ? 'hasTls' : 'hasNoTls'];
   return isAtPeerUrl(member) ? connections.remedy.blocked : clusterRules['peer-connections'].remedy;
@@ -228,7 +245,7 @@ function connectRemedy(member: MemberEvidence): string {
 function connectCommands(member: MemberEvidence, evidence: ClusterEvidence): readonly string[] {
   const hasTls = otherTls(member);
   if (hasTls !== null) return hasTls ? printSteps(evidence, tlsSteps(member, evidence)) : [];
-  if (isAtPeerUrl(member)) return [];
+  if (isAtPeerUrl(member) || isPeerPortBlocked(member, evidence)) return [];
   const moved = { ...member, peerUrls: newUrlsOf(member) };
   if (!member.isLearner) return printSteps(evidence, [{ do: 'update', member, peerUrls: moved.peerUrls }]);
   // Before 3.5.31 and 3.6.12, `member update` turns a learner into a voter. Replacing a learner loses no data.

@@ -13,6 +13,7 @@ import { marginWords, observerNames, whoWords } from './member-words.ts';
 import { type ClusterCheck, leaderless, statuses, told, type Told, withLeader } from './needs.ts';
 import { isHidden, showSteps } from './peer-address.ts';
 import { namesOf } from './remedies.ts';
+import { describePeerFaults } from './url-faults.ts';
 
 export const quorumMargin: ClusterCheck = {
   ...clusterRules['quorum-margin'],
@@ -71,7 +72,8 @@ export const leader: ClusterCheck = check({
     }
     // A member that is stalled on its disk keeps reporting its previous leader.
     const trouble = apart.some((member) => statusOf(member)?.leaderId === null) ? 'cut-off' : 'member-apart';
-    const seen = apart.map((member) => describeApart(member, first, evidence)).join('; ');
+    const faults = isExplained ? [] : describePeerFaults(apart, evidence);
+    const seen = [...apart.map((member) => describeApart(member, first, evidence)), ...faults].join('; ');
     return { ...failed, effect: 'thin-margin', trouble, members: apart, evidence: seen };
   },
 });
@@ -154,11 +156,13 @@ export const peerLinks: ClusterCheck = check({
     const names = pairs.map(namesOf).join(', and ');
     const { leader, voters, majority } = quorumStateOf(evidence);
     const isTight = voters.length - 1 - pairs.length < majority;
+    const members = followers.filter((each) => pairs.some((pair) => pair.includes(each)));
+    const seen = text.links.broken({ pairs: names, leader: leader!, critical: isTight ? leader : null });
     return {
       status: 'warn',
-      members: followers.filter((each) => pairs.some((pair) => pair.includes(each))),
+      members,
       effect: isTight ? 'thin-margin' : 'later',
-      evidence: text.links.broken({ pairs: names, leader: leader!, critical: isTight ? leader : null }),
+      evidence: [seen, ...describePeerFaults(members, evidence)].join('; '),
     };
   },
 });

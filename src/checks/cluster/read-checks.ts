@@ -18,6 +18,7 @@ import { quorumStateOf, viewsOf } from '../state/member-state.ts';
 import { whoWords } from './member-words.ts';
 import { type ClusterCheck, services, told, withLeader } from './needs.ts';
 import { isNamed } from './remedies.ts';
+import { describePeerFaults } from './url-faults.ts';
 
 type Trouble = Exclude<ReadEvidence['outcome'], 'answered'>;
 
@@ -71,9 +72,9 @@ function lateTrouble(members: readonly MemberEvidence[], evidence: ClusterEviden
   const { leader } = quorumStateOf(evidence);
   const isUnheard = (member: MemberEvidence): boolean =>
     viewsOf(member, evidence.members).some(({ by, heard }) => by === leader && heard === false);
-  return members.every(isUnheard)
-    ? { trouble: 'member-apart', seen: text.reads.unheard({ seen, members }), remedy: text.reads.unheardRemedy }
-    : { trouble: 'stuck-reads', seen, remedy: text.reads.hangRemedy };
+  if (!members.every(isUnheard)) return { trouble: 'stuck-reads', seen, remedy: text.reads.hangRemedy };
+  const clauses = [text.reads.unheard({ seen, members }), ...describePeerFaults(members, evidence)];
+  return { trouble: 'member-apart', seen: clauses.join('; '), remedy: text.reads.unheardRemedy };
 }
 
 function readOf(seen: { readonly linearizable: ReadEvidence | null; readonly serializable: ReadEvidence } | null) {

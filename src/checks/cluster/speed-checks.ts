@@ -4,9 +4,11 @@ import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collec
 import { type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as network } from '../../troubles/text/network.gen.ts';
 import { hourWords } from './member-words.ts';
 import { nameWithId } from '../state/member-state.ts';
-import { check, warnIf } from '../check.ts';
+import { peerLatencies, slowLinks } from '../state/network-state.ts';
+import { check, type CheckJudgement, warnIf } from '../check.ts';
 import { alone, type ClusterCheck, compared, inMetrics } from './needs.ts';
 
 export const elections: ClusterCheck = check({
@@ -68,7 +70,7 @@ export function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
 export const roundTrip: ClusterCheck = check({
   ...clusterRules['round-trip'],
   needs: roundTrips,
-  judge: (trips) => {
+  judge: (trips, evidence) => {
     const longest = trips[0]!;
     const unstable = trips.find(
       ({ count, p99Ms, usualMs }) =>
@@ -77,21 +79,36 @@ export const roundTrip: ClusterCheck = check({
     const shown = longest.usualMs > roundTripMsMax ? longest : (unstable ?? longest);
     const seen = text.network.roundTrip({ ...shown, p99Ms: shown.count < probesForP99Min ? null : shown.p99Ms });
     if (longest.usualMs <= roundTripMsMax && unstable === undefined) return { status: 'pass', evidence: seen };
-    return { status: 'warn', evidence: seen, remedy: timeoutRemedy(shown) };
+    return { status: 'warn', ...explainTrip(shown, seen, evidence) };
   },
 });
+
+/** Longer timeouts help only if the link itself is slow, and then the check of the network advises them. */
+function explainTrip(trip: Trip, seen: string, evidence: ClusterEvidence): Pick<CheckJudgement, 'evidence' | 'remedy'> {
+  if (slowLinks(evidence).length > 0) return { evidence: seen, remedy: null };
+  const ends = peerLatencies(evidence).filter(({ member: { name } }) => name === trip.from || name === trip.to);
+  if (ends.length === 2 && ends.every(({ isFast }) => isFast)) {
+    const ms = Math.max(...ends.map(({ connectMs }) => connectMs));
+    const remedy = network.latency.slowMember({ members: [trip.from, trip.to] });
+    return { evidence: network.latency.fastLink({ seen, ms }), remedy };
+  }
+  const timeouts = timeoutsFor(trip);
+  return { evidence: seen, remedy: timeouts === null ? text.network.tooFar : text.network.timeouts(timeouts) };
+}
 
 const electionMsMax = 50_000;
 
 /**
  * etcd's tuning guide: the heartbeat interval is about the round trip, and the election timeout at least ten round
- * trips. If only a few round trips are long, only the election timeout must be longer.
+ * trips. If only a few round trips are long, only the election timeout must be longer. Null if etcd accepts no such timeout.
  */
-function timeoutRemedy({ usualMs, p99Ms }: { readonly usualMs: number; readonly p99Ms: number }): string {
+export function timeoutsFor({
+  usualMs,
+  p99Ms,
+}: Pick<Trip, 'usualMs' | 'p99Ms'>): { readonly heartbeat: string; readonly election: string } | null {
   const heartbeatMs = Math.max(100, Math.ceil(Math.min(p99Ms, 2 * usualMs) / 50) * 50);
   const electionMs = Math.max(10 * heartbeatMs, Math.ceil((3 * p99Ms) / 100) * 100);
-  if (electionMs > electionMsMax) return text.network.tooFar;
-  return text.network.timeouts({ heartbeat: String(heartbeatMs), election: String(electionMs) });
+  return electionMs > electionMsMax ? null : { heartbeat: String(heartbeatMs), election: String(electionMs) };
 }
 
 export const clocks: ClusterCheck = check({

@@ -1,0 +1,68 @@
+/** The network probes of each member, and what they say about the latency between members. */
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { MemberNetwork } from '../../collect/network/network-evidence.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import { viewsOf } from './member-state.ts';
+
+export interface Probed extends MemberNetwork {
+  readonly member: MemberEvidence;
+  /** It responds, or a peer receives its messages. An open connection is not enough, because it outlives a host. */
+  readonly isRunning: boolean;
+}
+
+/** Empty if the network was not probed. */
+export function probedMembers({ members, network }: ClusterEvidence): readonly Probed[] {
+  return members.flatMap((member) => {
+    const probes = network?.members.find(({ id }) => id === member.id);
+    const isRunning = member.status.value !== null || viewsOf(member, members).some(({ heard }) => heard === true);
+    return probes === undefined ? [] : { ...probes, member, isRunning };
+  });
+}
+
+/** Probes from the host of a member take the same path as its Raft messages. */
+export function localMembers(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  return probedMembers(evidence).flatMap(({ member, local }) => (local === null ? [] : member));
+}
+
+export interface PeerLatency {
+  readonly member: MemberEvidence;
+  readonly connectMs: number;
+  /** The round trip from this host to its peer port, without the time that etcd takes. */
+  readonly linkMs: number;
+  /** No delay on the way can be hidden: even the whole request was fast at least once. */
+  readonly isFast: boolean;
+  /** Most of `linkMs` is spent in queues, and is not the length of the path. */
+  readonly isCongested: boolean;
+}
+
+const { roundTripMsMax } = clusterRules['slow-network'].limits;
+/** Below this, the kernel's smoothed round trip may consist of delayed ACKs. */
+const smoothedMsMin = 150;
+
+export function peerLatencies(evidence: ClusterEvidence): readonly PeerLatency[] {
+  return probedMembers(evidence).flatMap(({ member, peer, client }) => {
+    if (!peer?.transfer || peer.connectMs === null) return [];
+    const { tcp } = peer;
+    const { fastestMs } = peer.transfer.small;
+    // The kernel's own measurement excludes the time that this process waited for a CPU.
+    const connectMs = Math.min(peer.connectMs, tcp?.minRttMs ?? Infinity);
+    // A proxy completes the TCP handshake itself. If the process responds quickly on its other port, the delay is still on the way.
+    const isProcessFast = (client?.grpc?.small.slowestMs ?? Infinity) < fastestMs / 2;
+    const baseMs = isProcessFast ? fastestMs : Math.min(connectMs, fastestMs);
+    // On a congested link, some packets find the queue empty.
+    const linkMs = tcp !== null && tcp.rttMs >= smoothedMsMin ? Math.max(baseMs, tcp.rttMs) : baseMs;
+    const isFast = Math.max(connectMs, fastestMs, linkMs) <= roundTripMsMax / 2;
+    return { member, connectMs, linkMs, isFast, isCongested: linkMs > 2 * baseMs };
+  });
+}
+
+/**
+ * The members that are far from the nearest one. Two members are at least as far apart as the difference of their distances from
+ * this host, so a slow link of this host alone does not count.
+ */
+export function slowLinks(evidence: ClusterEvidence): readonly PeerLatency[] {
+  const all = peerLatencies(evidence);
+  const nearestMs = Math.min(...all.map(({ linkMs }) => linkMs));
+  const isInside = localMembers(evidence).length > 0 && evidence.members.length > 1;
+  return all.filter(({ linkMs }) => linkMs - (isInside ? 0 : nearestMs) > roundTripMsMax);
+}

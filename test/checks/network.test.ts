@@ -1,0 +1,116 @@
+/** What the network probes of a cluster lead to, and what must not raise a finding. */
+import { expect, it } from 'vitest';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import type { MemberNetwork, PeerProbe, Transfer, UrlFault } from '../../src/collect/network/network-evidence.ts';
+import { away, healthy, newMetrics, withAll, withMember } from './cluster-cases.ts';
+
+const small = { count: 40, stalls: 0, fastestMs: 0.3, medianMs: 0.4, slowestMs: 2 };
+const fast: Transfer = { small, large: { bytes: 32_768, ms: 1 }, sizeLimit: null };
+const tcp = { rttMs: 0.3, minRttMs: 0.1, segments: 70, retransmits: 0, ackedBytes: 40_000, receiverLimitedMs: 0 };
+
+type Change = (probes: MemberNetwork) => Partial<MemberNetwork>;
+type Changes = Partial<Record<'infra1' | 'infra2' | 'infra3' | 'all', Change>>;
+
+function probed(changes: Changes, evidence = healthy): ClusterEvidence {
+  const members = evidence.members.map(({ id, name, peerUrls, clientUrls }) => {
+    const plain: MemberNetwork = {
+      id,
+      peer: { url: peerUrls[0]!, fault: null, addresses: [], connectMs: 0.2, transfer: fast, tcp: null },
+      failedClientUrls: [],
+      client: { url: clientUrls[0]!, grpc: fast, failedPaths: [], losesLargeResponses: false },
+      local: null,
+    };
+    return { ...plain, ...changes.all?.(plain), ...changes[name as keyof Changes]?.(plain) };
+  });
+  return { ...evidence, network: { members } };
+}
+
+const peer =
+  (change: Partial<PeerProbe>): Change =>
+  (probes) => ({ peer: { ...probes.peer!, ...change } });
+const local: Change = () => ({ local: { listeners: [], backlogs: [] } });
+const failing = (fault: UrlFault): Change => peer({ fault, connectMs: null, transfer: null });
+const clientUrl =
+  (fault: UrlFault): Change =>
+  ({ client }) => ({ failedClientUrls: [{ url: client!.url, fault, addresses: [] }] });
+const backlog =
+  (counters: Partial<typeof tcp>): Change =>
+  () => {
+    const backlogs = [{ peerId: 'a2', queuedBytes: 900_000, intervalMs: 800, tcp: { ...tcp, ...counters } }];
+    return { local: { listeners: [], backlogs } };
+  };
+
+const blackHole = peer({ transfer: { small, large: null, sizeLimit: { deliveredBytes: 1_450, lostBytes: 1_500 } } });
+const stalling = { ...fast, small: { ...small, stalls: 8, slowestMs: 420 } };
+const lossy = peer({ transfer: stalling, tcp: { ...tcp, retransmits: 8 } });
+const starved = peer({ transfer: stalling, tcp });
+const narrow = peer({ transfer: { ...fast, large: { bytes: 32_768, ms: 600 } } });
+const distant = {
+  ...fast,
+  small: { ...small, stalls: 17, fastestMs: 120, medianMs: 121, slowestMs: 125 },
+  large: { bytes: 32_768, ms: 370 },
+};
+const far = peer({ connectMs: 120, transfer: distant });
+const hangs: Change = ({ client }) => ({ client: { ...client!, failedPaths: [{ path: '/version', status: null }] } });
+
+it.each<[string, Changes]>([
+  ['nothing is wrong', { infra1: local }],
+  ['this host is far from all members', { all: far }],
+  ['the link of this host loses packets', { all: lossy }],
+  ['the link of this host is narrow', { all: narrow }],
+  ['this process stalls', { all: starved }],
+  ['a firewall admits only members to the peer ports', { all: failing('dropped') }],
+  ['the peer ports trust another CA', { all: failing('tls-alert'), infra1: local }],
+  ['a client URL is behind NAT', { infra1: clientUrl('dropped') }],
+  ['one connection took long to open', { infra1: local, infra2: peer({ connectMs: 300 }) }],
+  ['a peer does not read', { infra1: backlog({ receiverLimitedMs: 700 }) }],
+  ['a fast link is busy', { infra1: backlog({ ackedBytes: 80e6 }) }],
+])('no cause if %s', (_, changes) => {
+  expect(judgeCluster(probed(changes)).causes).toEqual([]);
+});
+
+it.each<[string, string[], Changes]>([
+  ['path-mtu', ['infra1', 'infra2', 'infra3'], { infra1: local, infra2: blackHole, infra3: blackHole }],
+  ['path-mtu', ['infra3'], { infra3: failing('handshake-lost') }],
+  ['packet-loss', ['infra2'], { infra2: lossy }],
+  ['low-bandwidth', ['infra2'], { infra2: narrow }],
+  ['low-bandwidth', ['infra1', 'infra2'], { infra1: backlog({}) }],
+  ['low-bandwidth', ['infra2'], { infra1: local, infra2: peer({ tcp: { ...tcp, rttMs: 900 } }) }],
+  ['slow-network', ['infra3'], { infra1: local, infra3: far }],
+  ['slow-network', ['infra3'], { infra1: local, infra3: peer({ transfer: distant, tcp }) }], // behind a proxy
+  ['slow-member', ['infra2'], { infra2: starved }],
+  ['peer-port-unreachable', ['infra3'], { infra3: failing('dropped') }],
+  ['wrong-client-url', ['infra1'], { all: local, infra1: clientUrl('refused') }],
+  ['http-not-served', ['infra2'], { infra2: hangs }],
+])('%s on %j', (trouble, members, changes) => {
+  expect(judgeCluster(probed(changes)).causes).toMatchObject([{ trouble, members }]);
+});
+
+it('a full conntrack table is a cause only if packets were dropped', () => {
+  const evidence = probed({ infra1: local });
+  const causes = (drops: number) =>
+    judgeCluster({ ...evidence, network: { ...evidence.network!, conntrack: { count: 1e3, max: 1e3, drops } } }).causes;
+  expect([causes(0), causes(9)]).toMatchObject([[], [{ trouble: 'conntrack-full' }]]);
+});
+
+it('a firewall in front of the client port is a cause', () => {
+  const evidence = withMember(2, () => away);
+  const { causes } = judgeCluster(probed({ infra3: clientUrl('dropped') }, evidence));
+  expect(causes).toMatchObject([{ trouble: 'wrong-client-url', members: ['infra3'], confidence: 'confirmed' }]);
+});
+
+const slowTrips = withAll((member) => {
+  const roundTrip = { count: 500, usualMs: 250, p99Ms: 300 };
+  return newMetrics({ peers: member.metrics.value!.peers.map((each) => ({ ...each, roundTrip })) })(member);
+});
+
+it.each<[string, Changes, boolean]>([
+  ['a slow link', { infra1: local, infra3: far }, true],
+  ['a slow member', { infra1: local, infra3: starved }, false],
+  ['a link that is fast again', { infra1: local }, false],
+])('timeouts are advised only for a slow link: %s', (_, changes, isAdvised) => {
+  const { findings } = judgeCluster(probed(changes, slowTrips));
+  expect(findings.some(({ remedy }) => remedy?.includes('--election-timeout='))).toBe(isAdvised);
+  expect(findings.find(({ id }) => id === 'slow-network')!.status).toBe(isAdvised ? 'warn' : 'pass');
+});
