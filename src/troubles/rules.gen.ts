@@ -440,6 +440,19 @@ export const clusterRules = {
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   },
+  "conntrack-full": {
+    "id": "conntrack-full",
+    "why": "The kernel drops the packets of new connections, so clients and peers time out while existing connections work.",
+    "remedy": "Raise net.netfilter.nf_conntrack_max with sysctl. Find what opens so many connections with \"conntrack -L\".",
+    "trouble": "conntrack-full",
+    "title": "The connection tracking table has free entries",
+    "threshold": "less than {usedShareMax} in use, or no dropped packets",
+    "warns": "on a member's host: the table is {usedShareMax} full, and packets were dropped",
+    "limits": {
+      "usedShareMax": 0.95
+    },
+    "effect": "slow"
+  },
   "detached-data": {
     "id": "detached-data",
     "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
@@ -469,6 +482,55 @@ export const clusterRules = {
     "effect": "slow",
     "evidence": "{method} requests fail on {members} with {code}[ ({meaning})]: {counts}"
   },
+  "http-not-served": {
+    "id": "http-not-served",
+    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.",
+    "remedy": "Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.",
+    "trouble": "http-not-served",
+    "title": "Members respond on every protocol",
+    "threshold": "/version, /readyz, /health and the JSON gateway respond, if gRPC does",
+    "warns": "an HTTP endpoint hangs or fails twice while gRPC responds",
+    "effect": "slow"
+  },
+  "low-bandwidth": {
+    "id": "low-bandwidth",
+    "why": "The leader sends every write to every follower. On a saturated link, writes and heartbeats wait in the same queue.",
+    "remedy": "Check for traffic shaping (\"tc -s qdisc\"), bandwidth limits of the instance or pod, and other traffic on the link. Measure the link with \"iperf3\". Give etcd more bandwidth, or write less.",
+    "trouble": "low-bandwidth",
+    "title": "The links between members have enough bandwidth",
+    "threshold": "data waits less than {delayMs} ms for the link",
+    "warns": "a large request, or the send queue to a peer, takes {delayMs} ms to transmit",
+    "limits": {
+      "delayMs": 200
+    },
+    "effect": "slow"
+  },
+  "packet-loss": {
+    "id": "packet-loss",
+    "why": "TCP resends a lost packet after 200 ms or more. That stalls writes and heartbeats, and can trigger elections.",
+    "remedy": "Locate the loss with \"mtr ADDRESS\" between the members. Check both hosts for interface errors and drops (\"ip -s link\", \"tc -s qdisc\"), and for firewall rate limits.",
+    "trouble": "packet-loss",
+    "title": "The network loses no packets",
+    "threshold": "less than {lossShareMin} of TCP segments retransmitted",
+    "warns": "{lossShareMin} of the TCP segments to a peer port are retransmitted",
+    "limits": {
+      "lossShareMin": 0.03,
+      "retransmitsMin": 3
+    },
+    "effect": "slow"
+  },
+  "path-mtu": {
+    "id": "path-mtu",
+    "why": "A tunnel, VPN or overlay network drops packets above its MTU without reporting it. Heartbeats and health checks still work, but large writes, snapshots and TLS handshakes hang.",
+    "remedy": "Find the path MTU with \"ping -M do -s SIZE ADDRESS\", which sends SIZE + 28 bytes. Set the MTU of the interfaces on all members to that value or less, and allow ICMP \"fragmentation needed\" between them.",
+    "trouble": "path-mtu",
+    "title": "Large packets reach every member",
+    "threshold": "a {largeBytes} request gets a response, if a small one does",
+    "warns": "requests above some size never get a response",
+    "limits": {
+      "largeBytes": 32768
+    }
+  },
   "peer-errors": {
     "id": "peer-errors",
     "why": "The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
@@ -483,6 +545,15 @@ export const clusterRules = {
     "source": "own; etcd_network_peer_sent_failures_total",
     "effect": "slow",
     "evidence": "{member} failed to {action} in {ms}"
+  },
+  "peer-port-unreachable": {
+    "id": "peer-port-unreachable",
+    "why": "The member still replicates over connections that are already open, or that it opens itself. But it cannot receive a snapshot, and two such members cannot reach each other.",
+    "remedy": "Compare the peer URL in \"etcdctl member list\" with --listen-peer-urls on that member. If they match, check the DNS record, the route and the firewall from each of the other members (\"nc -zv HOST 2380\").",
+    "trouble": "peer-port-unreachable",
+    "title": "Peer ports accept new connections",
+    "threshold": "each running member at its peer URL, unless this host reaches no peer port and runs no member",
+    "warns": "the peer URL of a running member does not resolve, refuses connections, or times out"
   },
   "rejected-requests": {
     "id": "rejected-requests",
@@ -531,6 +602,34 @@ export const clusterRules = {
     "evidence": "the WAL fsync p99 of {member} is {p99Ms} over {count} fsyncs since its start",
     "is-history": true
   },
+  "slow-member": {
+    "id": "slow-member",
+    "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
+    "remedy": "Run \"bench check --endpoints local\" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.",
+    "trouble": "slow-member",
+    "title": "Members respond as quickly as the network allows",
+    "threshold": "fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link",
+    "warns": "{stallsMin} of 40 trivial requests take {stallMs} ms on a fast link, and none at another member",
+    "limits": {
+      "stallsMin": 5,
+      "stallMs": 60
+    },
+    "effect": "slow"
+  },
+  "slow-network": {
+    "id": "slow-network",
+    "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
+    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten, on all members.",
+    "trouble": "slow-network",
+    "title": "The network between members is fast",
+    "threshold": "a round trip of {roundTripMsMax} ms, without the time that etcd takes",
+    "warns": "the network itself adds {roundTripMsMax} ms between members",
+    "limits": {
+      "roundTripMsMax": 50
+    },
+    "source": "etcd tuning guide",
+    "effect": "slow"
+  },
   "unequal-flags": {
     "id": "unequal-flags",
     "why": "etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.",
@@ -542,6 +641,15 @@ export const clusterRules = {
       "ratioMin": 5
     },
     "source": "etcd tuning guide"
+  },
+  "wrong-client-url": {
+    "id": "wrong-client-url",
+    "why": "Clients that discover endpoints from the member list connect to that URL, as do \"etcdctl --cluster\" and kubeadm.",
+    "remedy": "Check that the member's --listen-client-urls include the address in --advertise-client-urls. If they do, check the DNS record and the firewall between the clients and the member.",
+    "trouble": "wrong-client-url",
+    "title": "Advertised client URLs work",
+    "threshold": "each accepts connections, if the member responds at another URL",
+    "warns": "a member responds, but not at a client URL that it advertises"
   }
 } as const satisfies Record<string, Rule>;
 

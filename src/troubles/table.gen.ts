@@ -21,6 +21,7 @@ export type TroubleId =
   | 'clusters-of-one'
   | 'compacted-revision'
   | 'compaction-failed'
+  | 'conntrack-full'
   | 'cpu-or-disk'
   | 'cpu-quota'
   | 'cpu'
@@ -66,6 +67,7 @@ export type TroubleId =
   | 'hidden-from-api'
   | 'hidden-in-container'
   | 'host-refused'
+  | 'http-not-served'
   | 'io-priority'
   | 'k0s-join'
   | 'k3s-join-unanswered'
@@ -98,6 +100,7 @@ export type TroubleId =
   | 'lost-leader'
   | 'lost-lease'
   | 'lost-passwords'
+  | 'low-bandwidth'
   | 'many-leases'
   | 'many-logins'
   | 'many-pings'
@@ -153,11 +156,14 @@ export type TroubleId =
   | 'other-release'
   | 'other-writers'
   | 'out-of-memory'
+  | 'packet-loss'
+  | 'path-mtu'
   | 'patroni-alone'
   | 'peer-away'
   | 'peer-cut-off'
   | 'peer-down'
   | 'peer-errors'
+  | 'peer-port-unreachable'
   | 'peer-proxy'
   | 'peer-refuses'
   | 'peer-url'
@@ -187,6 +193,7 @@ export type TroubleId =
   | 'slow-commits'
   | 'slow-disk-history'
   | 'slow-disk'
+  | 'slow-member'
   | 'slow-network'
   | 'slow-requests'
   | 'slow-watcher'
@@ -225,7 +232,8 @@ export type TroubleId =
   | 'unreadable-members'
   | 'upgrade-left'
   | 'url-not-listed'
-  | 'wal-mount';
+  | 'wal-mount'
+  | 'wrong-client-url';
 
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
   "address-of-one-node": {
@@ -532,6 +540,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "follows": [
         "compaction encountered error"
+      ]
+    }
+  },
+  "conntrack-full": {
+    "told": "the kernel's connection tracking table is full",
+    "why": "The kernel drops the packets of new connections, so clients and peers time out while existing connections work.",
+    "remedy": "Raise net.netfilter.nf_conntrack_max with sysctl. Find what opens so many connections with \"conntrack -L\".",
+    "effect": "away",
+    "explains": {
+      "member": [
+        "member-silent",
+        "no-client-served",
+        "peer-url",
+        "cut-off",
+        "wrong-client-url",
+        "peer-port-unreachable",
+        "http-not-served"
       ]
     }
   },
@@ -1604,6 +1629,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "http-not-served": {
+    "told": "a member serves gRPC, but its HTTP endpoints hang or fail",
+    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.",
+    "remedy": "Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.",
+    "effect": "away",
+    "caused-by": {
+      "member": [
+        "few-descriptors",
+        "cpu",
+        "cpu-quota",
+        "certificate",
+        "path-mtu",
+        "packet-loss",
+        "low-bandwidth"
+      ]
+    }
+  },
   "io-priority": {
     "told": "etcd runs with a low I/O priority",
     "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
@@ -2024,6 +2066,37 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
     "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "effect": "later"
+  },
+  "low-bandwidth": {
+    "told": "the link between members has too little bandwidth",
+    "why": "The leader sends every write to every follower. On a saturated link, writes and heartbeats wait in the same queue.",
+    "remedy": "Check for traffic shaping (\"tc -s qdisc\"), bandwidth limits of the instance or pod, and other traffic on the link. Measure the link with \"iperf3\". Give etcd more bandwidth, or write less.",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "member-silent",
+        "member-down",
+        "member-hangs",
+        "member-apart",
+        "no-client-served",
+        "cut-off",
+        "peer-url",
+        "followers-apart",
+        "failed-reads",
+        "member-behind",
+        "first-snapshot"
+      ],
+      "cluster": [
+        "far-apart",
+        "elections",
+        "no-leader",
+        "stuck-reads",
+        "slow-requests",
+        "timed-out-requests",
+        "dropped-messages",
+        "slow-network"
+      ]
+    }
   },
   "many-leases": {
     "told": "clients are leaking leases",
@@ -2869,6 +2942,70 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "packet-loss": {
+    "told": "the network loses packets",
+    "why": "TCP resends a lost packet after 200 ms or more. That stalls writes and heartbeats, and can trigger elections.",
+    "remedy": "Locate the loss with \"mtr ADDRESS\" between the members. Check both hosts for interface errors and drops (\"ip -s link\", \"tc -s qdisc\"), and for firewall rate limits.",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "member-silent",
+        "member-down",
+        "member-hangs",
+        "member-apart",
+        "no-client-served",
+        "cut-off",
+        "peer-url",
+        "followers-apart",
+        "failed-reads",
+        "member-behind",
+        "first-snapshot"
+      ],
+      "cluster": [
+        "far-apart",
+        "elections",
+        "no-leader",
+        "stuck-reads",
+        "slow-requests",
+        "timed-out-requests",
+        "dropped-messages",
+        "low-bandwidth",
+        "slow-network"
+      ]
+    }
+  },
+  "path-mtu": {
+    "told": "large packets are lost while small ones arrive, because the MTU is too large for the path",
+    "why": "A tunnel, VPN or overlay network drops packets above its MTU without reporting it. Heartbeats and health checks still work, but large writes, snapshots and TLS handshakes hang.",
+    "remedy": "Find the path MTU with \"ping -M do -s SIZE ADDRESS\", which sends SIZE + 28 bytes. Set the MTU of the interfaces on all members to that value or less, and allow ICMP \"fragmentation needed\" between them.",
+    "effect": "away",
+    "explains": {
+      "member": [
+        "member-silent",
+        "member-down",
+        "member-hangs",
+        "member-apart",
+        "no-client-served",
+        "cut-off",
+        "peer-url",
+        "followers-apart",
+        "failed-reads",
+        "member-behind",
+        "first-snapshot"
+      ],
+      "cluster": [
+        "far-apart",
+        "elections",
+        "no-leader",
+        "stuck-reads",
+        "slow-requests",
+        "timed-out-requests",
+        "refused-writes",
+        "dropped-messages",
+        "packet-loss"
+      ]
+    }
+  },
   "patroni-alone": {
     "told": "Patroni cannot reach any etcd member",
     "why": "Patroni tried every member that it knows, and none responded. Without etcd, PostgreSQL becomes read-only unless failsafe_mode is enabled.",
@@ -2992,6 +3129,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "far-apart",
         "heavy-writer",
         "member-behind"
+      ]
+    }
+  },
+  "peer-port-unreachable": {
+    "told": "a member's peer port accepts no new connections",
+    "why": "The member still replicates over connections that are already open, or that it opens itself. But it cannot receive a snapshot, and two such members cannot reach each other.",
+    "remedy": "Compare the peer URL in \"etcdctl member list\" with --listen-peer-urls on that member. If they match, check the DNS record, the route and the firewall from each of the other members (\"nc -zv HOST 2380\").",
+    "effect": "later",
+    "explains": {
+      "member": [
+        "member-behind",
+        "first-snapshot"
       ]
     }
   },
@@ -3489,6 +3638,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "slow-member": {
+    "told": "a member is slow to respond, although the network is fast",
+    "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
+    "remedy": "Run \"bench check --endpoints local\" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.",
+    "effect": "slow",
+    "symptom": true,
+    "explains": {
+      "cluster": [
+        "far-apart"
+      ]
+    },
+    "caused-by": {
+      "member": [
+        "cpu",
+        "cpu-quota",
+        "any-slow"
+      ]
+    }
+  },
   "slow-network": {
     "told": "the network between the members is slow",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
@@ -3500,7 +3668,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "far-apart",
         "member-behind"
       ]
-    }
+    },
+    "observed-by": [
+      "slow-network"
+    ]
   },
   "slow-requests": {
     "told": "requests were slow",
@@ -4132,6 +4303,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "only-at-end": true
     }
+  },
+  "wrong-client-url": {
+    "told": "a member is running, but its advertised client URL does not work",
+    "why": "Clients that discover endpoints from the member list connect to that URL, as do \"etcdctl --cluster\" and kubeadm.",
+    "remedy": "Check that the member's --listen-client-urls include the address in --advertise-client-urls. If they do, check the DNS record and the firewall between the clients and the member.",
+    "effect": "later"
   }
 };
 
