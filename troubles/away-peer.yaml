@@ -15,8 +15,6 @@ log:
     - failed to reach the peerURL(…) of member … (…)
   follows:
     - failed to decode Raft message
-    - failed to find member … in cluster …
-    - failed to find remote peer in cluster
     - failed to parse from … into ID (…)
     - failed to parse path into ID
     - failed to read Raft message

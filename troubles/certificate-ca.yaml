@@ -8,6 +8,10 @@ effect: away
 error:
   - unknown authority
   - unknown certificate authority
+log:
+  errors:
+    - 'signed by unknown authority'
+    - 'tls: unknown certificate authority'
 examples:
   - 'tls: failed to verify certificate: x509: certificate signed by unknown authority'
   - 'x509: certificate signed by unknown authority'

@@ -3,6 +3,17 @@ why: With TLS enabled, etcd reads the certificate, the key and the CA file at st
 remedy: Check that the file exists, that the etcd user can read it, and that the key matches the certificate.
 effect: does-not-start
 log:
+  follows:
+    - 'a changed TLS file cannot be used'
+  errors:
+    - 'open {what.pem}: no such file or directory'
+    - 'open {what.crt}: no such file or directory'
+    - 'open {what.key}: no such file or directory'
+    - 'open {what.pem}: permission denied'
+    - 'open {what.crt}: permission denied'
+    - 'open {what.key}: permission denied'
+    - 'private key does not match public key'
+    - 'failed to find any PEM data'
   only-at-end: true
   last-words:
     - 'open {what.pem}: no such file or directory'

@@ -6,10 +6,17 @@ check: '"openssl x509 -noout -ext subjectAltName -in FILE" lists the hostnames a
 remedy: Reissue the certificate with all client and peer addresses and hostnames of this member in subjectAltName. {look-at-certificates}
 effect: away
 error:
+  - 'certificate relies on legacy Common Name field'
+  - 'does not match any of'
   - doesn't contain any IP SANs
   - not valid for any names
   - certificate is valid for …, not
-  - does not match any of DNSNames
+log:
+  errors:
+    - "doesn't contain any IP SANs"
+    - 'not valid for any names'
+    - 'certificate is valid for …, not'
+    - 'certificate relies on legacy Common Name field'
 examples:
   - "x509: cannot validate certificate for 10.0.0.5 because it doesn't contain any IP SANs"
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"endpoint://client/10.0.0.5:2379","attempt":0,"error":"x509: certificate is valid for infra1.example.com, not infra2.example.com"}'

@@ -1,5 +1,5 @@
 told: a certificate has expired or is not yet valid
-says: '{whose} was rejected because it has expired or is not yet valid[: {error}]'
+says: '{whose} was rejected because it {validity}[: {error}]'
 cause: certificate
 why: Certificates expire; those issued by kubeadm do so after one year. A wrong system clock has the same effect.
 check: '"openssl x509 -noout -dates -in FILE" shows the validity period, and "date" shows the system clock.'
@@ -9,6 +9,10 @@ error:
   - certificate has expired
   - expired certificate
   - not yet valid
+log:
+  errors:
+    - 'certificate has expired'
+    - 'tls: expired certificate'
 examples:
   - 'tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z'
   - 'x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z'

@@ -7,5 +7,8 @@ remedy: Issue peer certificates with both serverAuth and clientAuth, because eac
 effect: away
 error:
   - incompatible key usage
+log:
+  errors:
+    - 'incompatible key usage'
 examples:
   - 'x509: certificate specifies an incompatible key usage'

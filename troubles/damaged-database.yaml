@@ -7,6 +7,8 @@ effect: wrong-data
 log:
   only-at-end: true
   last-words:
+    - "runtime error: …out of range… in etcd's bbolt."
+    - "runtime error: …out of range… in etcd's bolt."
     - 'freepages:'
     - page … already freed
     - 'page …: multiple references'

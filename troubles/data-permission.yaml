@@ -7,6 +7,9 @@ run:
   says: '{who} lacks permission to use its files or ports'
   remedy: Give the user who runs bench write access to the data directory, or choose another directory with --out.
 log:
+  errors:
+    - 'member/…: permission denied'
+    - 'member/…: operation not permitted'
   only-at-end: true
   last-words:
     - cannot access data directory

@@ -7,4 +7,11 @@ effect: ends
 run:
   says: the disk of {who} is failing
   remedy: Check `dmesg` for disk errors, and replace the disk.
+log:
+  errors:
+    - 'input/output error'
+    - 'structure needs cleaning'
+    - 'stale NFS file handle'
+    - 'stale file handle'
+    - 'transport endpoint is not connected'
 examples: []

@@ -7,4 +7,8 @@ effect: ends
 run:
   says: the disk of {who} is full
   remedy: Free space on the data disk, or choose a directory on another disk with --out.
+log:
+  errors:
+    - 'no space left on device'
+    - 'disk quota exceeded'
 examples: []

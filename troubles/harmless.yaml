@@ -1,4 +1,5 @@
-# Warnings and errors of a healthy etcd. Each needs a proof: the place in etcd's source where it goes on, or a healthy log that has it.
+# Warnings and errors that a healthy etcd logs now and then. Each needs a proof: the place in etcd's source where it continues, or a healthy
+# log that has it. Only the message is harmless: its error is still classified, and a flood of it is reported (src/checks/log/errors.ts).
 - message: failed to apply request
   proof: 'txn/util.go: the caller gets the error'
 - message: failed to apply request "…" with response "…" took (…) to execute, err is …
@@ -57,10 +58,6 @@
   proof: auth/store.go answers that the user has the role already
 - message: user … is already granted role …
   proof: auth/store.go answers that the user has the role already
-- message: ignoring common name in gRPC-gateway proxy request
-  proof: auth/store.go asks callers of the HTTP gateway for a token, because the certificate is its own
-- message: ignoring common name in gRPC-gateway proxy request …
-  proof: auth/store.go asks callers of the HTTP gateway for a token, because the certificate is its own
 - message: simple token is not cryptographically signed
   proof: auth/store.go warns whenever users are possible, and tokens work
 - message: check file permission
@@ -275,8 +272,6 @@
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: a user does not have root role for resource
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
-- message: 'auth: incorrect password for user: …'
-  proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: 'auth: invalid access for unauthenticated user on resource ….'
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: 'auth: invalid access for user … on key ….'
@@ -307,8 +302,6 @@
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: forUser error encoding on …
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
-- message: incorrect password
-  proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: invalid access for a guest role on key
   proof: 'etcdserver/api/v2http: the caller of the API v2 gets the error'
 - message: invalid access for user on key
@@ -321,8 +314,6 @@
   proof: etcdserver/api/v2stats leaves out the statistics in one answer
 - message: 'Failed to close conn to …: …'
   proof: 'etcdserver/api/v3lock: the gateway ends, and closes its connection'
-- message: 'etcdserver: failed to register grpc metrics'
-  proof: etcdserver/api/v3rpc/grpc.go serves without these metrics
 - message: grpc service status changed
   proof: etcdserver/api/v3rpc/health.go says so while it defragments, and when it stops
 - message: failed to receive lease keepalive request from gRPC stream
@@ -375,12 +366,6 @@
   proof: etcdserver/bootstrap.go has found its data, and does not need to discover others
 - message: discovery token ignored since a cluster has already been initialized. Valid log found at "…"
   proof: etcdserver/bootstrap.go has found its data, and does not need to discover others
-- message: member … has a higher version …
-  proof: 'etcdserver/version/monitor.go: some members have the newer release during an upgrade'
-- message: the local etcd version … is not up-to-date
-  proof: 'etcdserver/version/monitor.go: some members have the newer release during an upgrade'
-- message: leader found higher-versioned member
-  proof: 'etcdserver/version/monitor.go: some members have the newer release during an upgrade'
 - message: Skipped peer's hash
   proof: etcdserver/corrupt.go compares the data again later
 - message: cannot fetch hash from remote peer; local member is behind
@@ -473,10 +458,6 @@
   proof: 'etcdserver/version/monitor.go tries again: there is no snapshot of the log yet'
 - message: remotes server has mismatching etcd version
   proof: etcdserver/version/monitor.go waits until all members have the older release
-- message: snapshotting is taking more than … seconds to finish transferring … MB [started at …]
-  proof: storage/backend/backend.go goes on sending
-- message: snapshotting taking too long to transfer
-  proof: storage/backend/backend.go goes on sending
 - message: cannot detach …
   proof: 'storage/mvcc/kvstore_txn.go goes on: the old lease has ended'
 - message: 'unexpected error from lease detach: …'
@@ -509,8 +490,6 @@
   proof: raft/raft.go leaves out a request that etcd never makes
 - message: pending MsgReadIndex should be released only after first commit in current term
   proof: raft/raft.go answers reads when the leader has written its first entry
-- message: … appending new entries to log would exceed uncommitted entry size limit; dropping proposal
-  proof: raft/raft.go drops the write, and the client repeats it
 - message: … attempted to restore snapshot as leader; should never happen
   proof: raft/raft.go leaves the snapshot out, and follows another leader
 - message: … cannot campaign at term … since there are still pending configuration changes to apply
@@ -581,8 +560,6 @@
   proof: 'src/node/peer/peers.ts: "bench node" goes on'
 - message: failed to revoke expired leases
   proof: 'src/node/duties/lease-expiry.ts: "bench node" goes on'
-- message: a changed TLS file cannot be used
-  proof: 'src/node/http/tls.ts: "bench node" goes on with the files that it has'
 - message: the backup has no sha256, so nothing shows whether its values have changed
   proof: 'src/node/start/restore.ts: "bench node" starts with the backup'
 - message: the log beside the backup begins later, so the writes between are missing
@@ -599,21 +576,7 @@
   proof: 'src/node/disk/wal-recovery.ts: "bench node" goes on'
 - message: cut a torn record off the log
   proof: 'src/node/disk/wal-recovery.ts: "bench node" goes on'
-- message: dropped a Raft message that is too long
-  proof: 'src/node/peer/peers.ts: "bench node" goes on'
-- message: no more client connections are accepted until others end; new clients have to wait
-  proof: 'src/node/http/connection-room.ts: "bench node" serves those that are there'
-- message: failed to raise the alarm CORRUPT
-  proof: 'src/node/duties/corruption-check.ts: "bench node" goes on'
 - message: request sent was ignored by remote peer
   proof: 'src/node/peer/remote-member.ts: "bench node" goes on'
-- message: 'found hash mismatch: the data of a member differ from those of the others'
-  proof: 'src/node/duties/corruption-check.ts: "bench node" goes on'
-- message: rejected stream from remote peer because it was removed
-  proof: 'etcdserver/api/rafthttp/http.go: another member was removed, and hears of it'
-- message: rejected the stream from peer … since it was removed
-  proof: 'etcdserver/api/rafthttp/http.go: another member was removed, and hears of it'
-- message: reject message from removed member …
-  proof: 'etcdserver/api/rafthttp/http.go: another member was removed, and hears of it'
-- message: rejected Raft message from removed member
-  proof: 'etcdserver/api/rafthttp/http.go: another member was removed, and hears of it'
+- message: forgot to set Type=notify in systemd service file?
+  proof: etcdmain/main.go of 3.2 serves by then

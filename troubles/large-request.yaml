@@ -9,6 +9,12 @@ error:
   - 'etcdserver: request is too large'
   - received message larger than max
   - trying to send message larger than max
+log:
+  follows:
+    - 'dropped a Raft message that is too long'
+  errors:
+    - 'etcdserver: request is too large'
+    - 'received message larger than max'
 examples:
   - 'Error: etcdserver: request is too large'
   - 'rpc error: code = ResourceExhausted desc = grpc: received message larger than max (3000008 vs. 2097152)'

@@ -7,6 +7,8 @@ log:
     - invalid authentication request to user … was issued
     - invalid authentication was requested
   follows:
+    - 'incorrect password'
+    - 'auth: incorrect password for user: …'
     - failed to create a merged permission
     - user doesn't exist
     - "'has-role' requested for non-existing user"

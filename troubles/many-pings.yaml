@@ -3,6 +3,8 @@ why: By default, etcd accepts at most one keepalive ping every 5 s (--grpc-keepa
 remedy: Increase the client's keepalive interval, or lower --grpc-keepalive-min-time.
 effect: later
 log:
+  errors:
+    - 'too_many_pings'
   tells:
     - '…transport: Got too many pings from the client, closing the connection.'
     - …Client received GoAway with error code ENHANCE_YOUR_CALM and debug data equal to ASCII "too_many_pings".

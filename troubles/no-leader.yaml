@@ -17,6 +17,7 @@ log:
     - serving /health false; no leader
     - … stepped down to follower since quorum is not active
 error:
+  - 'RAFT NO LEADER'
   - 'etcdserver: no leader'
 examples:
   - 'Error: etcdserver: no leader'

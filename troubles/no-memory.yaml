@@ -6,6 +6,8 @@ run:
   says: '{who} ran out of memory'
   remedy: Stop other processes, or use a host with more memory.
 log:
+  errors:
+    - 'cannot allocate memory'
   last-words:
     - cannot allocate memory
     - 'runtime: out of memory'

@@ -5,6 +5,8 @@ check: '"journalctl -k" shows "Killed process" for etcd at that time.'
 remedy: Give etcd more memory, or find out what else uses the host's memory.
 effect: ends
 log:
+  errors:
+    - OOMKilled
   outside:
     - 'Killed process … (etcd'
     - 'Kill process … (etcd'

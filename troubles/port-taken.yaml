@@ -7,6 +7,9 @@ run:
   says: a port of {who} is already in use
   remedy: 'Repeat the run: it picks different ports.'
 log:
+  errors:
+    - 'address already in use'
+    - 'listen tcp… {what}: bind: address already in use'
   only-at-end: true
   last-words:
     - address already in use

@@ -9,6 +9,9 @@ run:
   says: the database has reached its quota (NOSPACE alarm), and the server rejects writes
   remedy: 'Raise --quota-backend-bytes or write less data. To clear the alarm on your own cluster, run `bench fix space`.'
 log:
+  errors:
+    - 'ALARM NOSPACE'
+    - 'database space exceeded'
   follows:
     - /health error due to …
     - applying raft message exceeded backend quota

@@ -4,6 +4,9 @@ why: etcd scans its data directory every 30 s to purge old files, and exits if t
 remedy: 'Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup ("bench fix restore FILE"). In a larger cluster: {replace}'
 effect: ends
 log:
+  errors:
+    - 'member/wal: no such file or directory'
+    - 'member/snap: no such file or directory'
   only-at-end: true
   last-words:
     - 'member/wal: no such file or directory'

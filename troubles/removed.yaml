@@ -7,6 +7,8 @@ run:
   says: '{who} was removed from the cluster'
   remedy: Find out who else is changing the membership of this cluster.
 log:
+  errors:
+    - 'permanently removed from the cluster'
   last-words:
     - permanently removed from the cluster
   follows:

@@ -4,5 +4,8 @@ remedy: Use http:// in the client's endpoints or, better, give etcd a certificat
 effect: away
 error:
   - 'authentication handshake failed: tls: first record does not look like a TLS handshake'
+log:
+  errors:
+    - 'received bogus greeting from client: …x16…x03'
 examples:
   - 'transport: authentication handshake failed: tls: first record does not look like a TLS handshake'

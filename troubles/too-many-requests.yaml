@@ -7,5 +7,10 @@ run:
   remedy: Lower the rate or --clients. Slow backend commits make requests queue up.
 error:
   - 'etcdserver: too many requests'
+log:
+  follows:
+    - '… appending new entries to log would exceed uncommitted entry size limit; dropping proposal'
+  errors:
+    - 'etcdserver: too many requests'
 examples:
   - 'Error: etcdserver: too many requests'

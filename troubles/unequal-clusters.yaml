@@ -3,6 +3,8 @@ why: The member was once bootstrapped as a new cluster, or started with the data
 remedy: '{find-stranger}'
 effect: does-not-start
 log:
+  errors:
+    - 'cluster ID mismatch'
   last-words:
     - cluster ID mismatch
   follows:

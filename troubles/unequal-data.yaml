@@ -10,5 +10,11 @@ run:
   remedy: Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one.
 error:
   - 'etcdserver: corrupt cluster'
+log:
+  follows:
+    - 'found hash mismatch: the data of a member differ from those of the others'
+    - 'failed to raise the alarm CORRUPT'
+  errors:
+    - 'etcdserver: corrupt cluster'
 examples:
   - 'Error: etcdserver: corrupt cluster'

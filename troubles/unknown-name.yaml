@@ -4,6 +4,15 @@ check: '"getent hosts NAME" on that host returns nothing.'
 remedy: Resolve the hostname on that host with "getent hosts". In Kubernetes, set publishNotReadyAddresses on the members' Service.
 effect: does-not-start
 log:
+  errors:
+    - 'no such host'
+    - 'lookup {what}: no such host'
+    - 'lookup {what} …: no such host'
+    - 'lookup {what} …server misbehaving'
+    - 'lookup {what} on …i/o timeout'
+    - 'lookup {what} on …connection refused'
+    - 'lookup {what}: i/o timeout'
+    - 'Temporary failure in name resolution'
   last-words:
     - no such host
     - 'lookup {what}: no such host'

@@ -45,7 +45,7 @@ bridge: First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and res
 # A release replays the log from the newest raft snapshot on, and ends at an entry that it does not know.
 raft-snapshot: 'Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.'
 
-outside: 'Find out what stopped etcd: "kubectl describe pod" shows failed probes, and "journalctl -u etcd" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.'
+outside: 'Find out what stopped etcd: "kubectl describe pod" shows failed probes, and "journalctl -u etcd" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.'
 
 # For a member of another cluster, if nothing tells which one it is.
 find-stranger: 'First find out which member is in the wrong cluster: "etcdctl endpoint status -w json", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. {join}'

@@ -34,7 +34,7 @@ const tabbed = new RegExp(
 const behindError = /^Write error: [^{]*(\{"level":"fatal",.*)$/s;
 /** 2.x before 2.2, and 3.x where the time was cut off. */
 const packages =
-  '(?:etcdserver|etcdmain|etcdhttp|embed|rafthttp|raft|wal|snap|snapshot|mvcc|backend|auth|pkg)(?:/[\\w/]+)?';
+  '(?:etcdserver|etcdmain|etcdhttp|embed|rafthttp|raft|wal|snap|snapshot|mvcc|backend|auth|pkg|http)(?:/[\\w/]+)?';
 const bare = new RegExp(
   String.raw`^(?:(${stampPattern}) )?(?:([CEWNID]) \| )?(?:${packages}|(?<=^\S+ \S+ )etcd): (.*)$`,
   's',

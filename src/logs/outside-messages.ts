@@ -34,7 +34,7 @@ export type OutsideKind = (typeof kinds)[keyof typeof kinds] | keyof typeof rows
 
 /** Nearly all lines of other programs have none of these, so most are left after one look. */
 const telling =
-  /etcd|Killed process|I\/O error|-fs error|XFS \(|read-only|^Linux version|^flag provided|Datastore using/;
+  /etcd|ETCD join|Killed process|I\/O error|-fs error|XFS \(|read-only|^Linux version|^flag provided|Datastore using/;
 
 export function readOutsideMessage({
   text,

@@ -2,6 +2,7 @@
  * Mends what pasting does to the lines of a log: quoted mail has `> ` before them, and terminals break long ones anywhere. Only short
  * texts are pasted, so all of it is here.
  */
+import { lastWordsIn } from '../troubles/find-trouble.ts';
 import { noFields } from './etcd-line.ts';
 import { readMessage } from './messages.ts';
 import { stampPattern } from './timestamps.ts';
@@ -31,9 +32,24 @@ function unglued(text: string): string {
   return (flat.match(glued)?.length ?? 0) > begun ? flat.replace(glued, '\n') : text;
 }
 
+const jsonToken = /"(?:[^"\\\n]|\\.)*"|[{}]/g;
+
+/** Puts each record of a JSON array on its own line, as log viewers and `jq -s` export them. The array may be cut off. */
+function withoutArray(text: string): string {
+  if (!/^\s*\[\s*\{\s*"/.test(text)) return text;
+  const records: string[] = [];
+  let [depth, from] = [0, 0];
+  for (const { 0: token, index } of text.matchAll(jsonToken)) {
+    if (token === '{' && depth++ === 0) from = index;
+    if (token === '}' && --depth === 0) records.push(text.slice(from, index + 1));
+  }
+  if (depth > 0) records.push(text.slice(from));
+  return records.map((record) => record.replace(/\r?\n[ \t]*/g, '').replace(/^\{\s+/, '{')).join('\n');
+}
+
 /** One line for each line of the program that wrote the log. */
 export function mendPaste(text: string): string {
-  const plain = unglued(text.replace(noBreakSpaces, ' '));
+  const plain = unglued(withoutArray(text.replace(noBreakSpaces, ' ')));
   const lines = plain.split(/\r\n?|\n/).map((line) => line.replace(quoted, ''));
   const whole: string[] = [];
   let lastPiece = '';
@@ -44,7 +60,18 @@ export function mendPaste(text: string): string {
     else whole.push(line);
     lastPiece = line;
   }
-  return (whole.some((line) => head.test(line)) ? whole : whole.map(withHead)).join('\n');
+  return (whole.some((line) => head.test(line)) ? whole.map(withFrame) : whole.map(withHead)).join('\n');
+}
+
+const etcdFrame = /(?:^|\s)[\w./-]*(?:etcd|bolt)[\w./%-]*?\/([\w%]+\.(?:\(\*?\w+\)\.)?[\w.]+)\(/;
+const frameLinesMax = 20;
+
+/** Only the stack shows that an unknown panic is etcd's, and where it happened. */
+function withFrame(line: string, at: number, lines: readonly string[]): string {
+  if (!/(?:^|\]: )(?:panic|fatal error): /.test(line) || line.includes('[recovered') || lastWordsIn(line) !== null)
+    return line;
+  const frames = lines.slice(at + 1, at + frameLinesMax).flatMap((each) => etcdFrame.exec(each)?.[1] ?? []);
+  return frames.length === 0 ? line : `${line} in etcd's ${frames[0]!}`;
 }
 
 /** Somebody who pastes a single message may leave out all before it. */

@@ -38,6 +38,7 @@ const single: ReadonlySet<LogEntry['kind']> = new Set<LogEntry['kind']>([
   ...(['started', 'asked-to-stop', 'stopped', 'panicked', 'ended', 'peer-active', 'peer-inactive'] as const),
   ...(['has-leader', 'lost-leader', 'leads', 'took-over', 'asked-for-vote', 'gave-vote', 'got-vote'] as const),
   ...(['alarm-raised', 'alarm-disarmed', 'voters', 'serves', 'member-removed', 'member-added'] as const),
+  ...(['bootstrapped', 'resumed', 'database-opened'] as const),
 ]);
 
 /** Without lines of etcd, these are no basis for a diagnosis. */
@@ -96,7 +97,7 @@ export class ProcessLog implements ProcessPart {
   wrappedLaterMs: number | null = null;
 
   constructor(first: LogEvent | null) {
-    this.first = structuredClone(first); // see `add`
+    this.first = first && { kind: first.kind, facts: detached(first.facts) };
   }
 
   join(part: ProcessPart): void {
@@ -182,8 +183,7 @@ export class ProcessLog implements ProcessPart {
       if (facts.sizeBytes !== undefined)
         last.facts = { ...facts, sizeBytes: Math.max(facts.sizeBytes, last.facts.sizeBytes ?? 0) };
     } else if (this.entries.length < 2 * entriesMax) {
-      // A part of a line would keep all that was read with it in memory.
-      const entry = isOwn ? more : { ...more, facts: structuredClone(facts) };
+      const entry = isOwn ? more : { ...more, facts: detached(facts) };
       this.entries.push(entry);
       const entries = this.#last.get(alike) ?? new Map<string | undefined, LogEntry>();
       this.#last.set(alike, entries.set(aboutOf(kind, entry.facts), entry));
@@ -191,10 +191,29 @@ export class ProcessLog implements ProcessPart {
   }
 }
 
-/** What tells events of one kind apart. Each caller has another port, and each error may have another cause. */
-function aboutOf(kind: LogEntry['kind'], { peer, name, why }: Facts): string | undefined {
-  return kind === 'refused-connection' ? why?.replace(/\d+/g, '') : (peer ?? name);
+/** A substring keeps all the text that was read with it in memory. Concatenation copies it, and is much faster than `structuredClone`. */
+function detached(facts: Facts): Facts {
+  const copy: Record<string, unknown> = { ...facts };
+  for (const name in copy) {
+    const value = copy[name];
+    if (typeof value === 'string') copy[name] = ` ${value}`.slice(1);
+  }
+  return copy;
 }
+
+/** What tells events of one kind apart. Each caller has another port, and each error may have another cause. */
+function aboutOf(kind: LogEntry['kind'], { peer, name, why, port }: Facts): string | undefined {
+  if (kind === 'refused-connection') return (port ?? '') + (why ?? '').replace(/\d+/g, '');
+  return why !== undefined && byError.has(kind)
+    ? (name ?? '') + why.slice(-errorEndChars).replace(/[\da-f]+/g, '')
+    : (peer ?? name);
+}
+
+const byError: ReadonlySet<LogEntry['kind']> = new Set([
+  ...(['routine', 'sign', 'trouble', 'unknown-error', 'unknown-warning', 'write-refused'] as const),
+]);
+/** The end of an error is its innermost part. */
+const errorEndChars = 24;
 
 export function entryOf({ kind, facts }: Pick<LogEntry, 'kind' | 'facts'>, atMs: number): LogEntry {
   return { kind, fromMs: atMs, toMs: atMs, count: 1, seconds: facts.seconds ?? null, facts };

@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
-import { isLastWord, troubleIn } from '../troubles/find-trouble.ts';
+import { isLastWord, rootErrorIn, troubleIn } from '../troubles/find-trouble.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
 import { text as logText } from '../troubles/text/log.gen.ts';
 import { readEtcdLine } from './etcd-line.ts';
@@ -36,7 +36,7 @@ export interface LogStory {
   readonly otherLines: number;
   /** What most of them are, if they are about etcd and none is of its log. */
   readonly otherForm?: OtherForm;
-  /** What one of them says of a trouble with etcd, if none is of its log. */
+  /** What one of them says of a problem with etcd, if the input is short or has no line of etcd. */
   readonly otherTold?: OtherTold;
   /** Lines that are too long, of which only the beginning was read. */
   readonly cutLines?: number;
@@ -44,6 +44,8 @@ export interface LogStory {
 
 /** So many lines tell what a file is. */
 const formLinesMax = 1_000;
+/** An input with no more lines of etcd is an excerpt, in which the lines of clients and wrappers were also selected. */
+const excerptLinesMax = 100;
 
 /** The last words of Go and of V8 have no time. */
 const crash = /^(panic|fatal error|FATAL ERROR|flag provided but not defined): /;
@@ -91,13 +93,13 @@ export class LogStoryReader {
     const line = readEtcdLine(unwrapped, needsFields);
     if (line === null) {
       if (unwrapped.program === '' && crash.test(unwrapped.text)) {
-        const process =
-          this.#origins.get(origin)?.at(-1) ?? (isLastWord(unwrapped.text) ? this.#processAt(origin, null) : undefined);
+        const isOwn = isLastWord(unwrapped.text) || unwrapped.text.includes('etcd');
+        const process = this.#origins.get(origin)?.at(-1) ?? (isOwn ? this.#processAt(origin, null) : undefined);
         if (process !== undefined) return process.addCrash(unwrapped.text);
         this.#isLoose = true;
       }
       this.#otherLines++;
-      if (this.#lines === 0 && this.#otherLines <= formLinesMax) this.#countForm(unwrapped.text);
+      if (this.#lines <= excerptLinesMax && this.#otherLines <= formLinesMax) this.#countForm(unwrapped);
       const event = readOutsideMessage(unwrapped);
       if (event !== null && unwrapped.stamp !== null) {
         const process = this.#processAt(origin, null);
@@ -114,8 +116,11 @@ export class LogStoryReader {
     process.wrappedLaterMs ??= zoneBetween(line.stamp, unwrapped.stamp);
   }
 
-  #countForm(line: string): void {
-    if (this.#otherTold === null || isVague(this.#otherTold)) this.#otherTold = otherToldIn(line) ?? this.#otherTold;
+  #countForm({ text: line, program }: Unwrapped): void {
+    if (this.#otherTold === null || isVague(this.#otherTold)) {
+      const told = otherToldIn(line, program);
+      if (this.#otherTold === null || told?.trouble !== 'wrapper-error') this.#otherTold = told ?? this.#otherTold;
+    }
     const form = otherFormOf(line);
     if (form !== null) this.#otherForms.set(form, (this.#otherForms.get(form) ?? 0) + 1);
   }
@@ -178,7 +183,7 @@ export class LogStoryReader {
       lines: this.#lines,
       otherLines: this.#otherLines,
       ...this.#otherForm,
-      ...(this.#lines === 0 && this.#otherTold !== null ? { otherTold: this.#otherTold } : {}),
+      ...(this.#lines <= excerptLinesMax && this.#otherTold !== null ? { otherTold: this.#otherTold } : {}),
     };
   }
 }
@@ -301,18 +306,25 @@ export interface OtherTold {
 }
 
 /** Clients say so of whatever keeps them from etcd. A later line may say more. */
-const vague: ReadonlySet<TroubleId> = new Set(['no-answer', 'no-listener'] as const);
+const vague: ReadonlySet<TroubleId> = new Set(['no-answer', 'no-listener', 'k3s-own-etcd', 'wrapper-error'] as const);
 
 function isVague({ trouble }: OtherTold): boolean {
   return vague.has(trouble);
 }
 
 /** Other servers have the same errors, so the line must be about etcd. */
-const isOfClient = /etcd|:2379\b|port=2379\b/i;
+const isOfClient = /etcd|:23(?:79|80)\b|port=2379\b|data ?store/i;
 
-function otherToldIn(line: string): OtherTold | null {
-  const found = isOfClient.test(line) ? troubleIn(line) : null;
-  return found === null ? null : { trouble: found.id, what: found.what, line };
+/** Of k3s and RKE2, Bitnami's scripts, etcdctl, systemd and "kubectl describe". */
+const fatalOfWrapper =
+  /^starting kubernetes: |^etcd .*\bERROR +==> |^Error: |^etcd\S*\.service: Failed (?!with)|Reason: +OOMKilled/;
+
+function otherToldIn(line: string, program: string): OtherTold | null {
+  const isFatal = fatalOfWrapper.test(line);
+  const found =
+    isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? troubleIn(line)) : null;
+  if (found !== null) return { trouble: found.id, what: found.what, line };
+  return isFatal ? { trouble: 'wrapper-error', what: '', line } : null;
 }
 
 interface OtherForm {

@@ -1,46 +1,59 @@
-/** Warnings and errors that no finder looks for: those of which a file of `troubles` tells, and those that nobody knows. */
-import { meaningOf } from '../troubles/meanings.ts';
+/** Warnings and errors that have no row in messages.ts. They are kept with their error, which the diagnosis classifies. */
+import { type Meaning, meaningOf } from '../troubles/meanings.ts';
 import { troubles } from '../troubles/table.gen.ts';
-import { fullDisk } from './disk-errors.ts';
-import type { EtcdLine } from './etcd-line.ts';
+import { abridged } from '../troubles/tell.ts';
+import { type EtcdLine, noFields } from './etcd-line.ts';
 import type { Facts } from './messages.ts';
 
 /**
- * `trouble`: the name is its id. `sign`: something is wrong with a start, if it does not get on; the name is the id of the trouble, or ''.
- * `unknown-…`: the name is the kind of message. `why` is the error, and for an unknown one the message too.
+ * - `trouble`: the message indicates the problem whose id is `name`. `why` is its error.
+ * - `sign`: it explains a start that does not complete. `name` is the id of the problem, or ''.
+ * - `routine`: it is harmless by itself, or accompanies a problem. `name` is the message as the catalogue has it.
+ * - `unknown-…`: `name` is the message without its variable parts.
+ *
+ * For all but the first, `why` is the message with its error.
  */
-export type UnknownKind = 'trouble' | 'sign' | 'unknown-warning' | 'unknown-error';
+export type UnknownKind = 'trouble' | 'sign' | 'routine' | 'unknown-warning' | 'unknown-error';
 
-/** Null if the message is harmless, or others tell the same better. */
-function kindOf(message: string, level: string): UnknownKind | null {
-  if ((level !== 'warn' && level !== 'error') || message === '') return null;
-  const meaning = meaningOf(message);
-  if (meaning === null) return level === 'warn' ? 'unknown-warning' : 'unknown-error';
-  if (meaning.how === 'tells') return 'trouble';
-  if (meaning.how === 'by-error') return 'sign';
-  return meaning.trouble !== null && troubles[meaning.trouble].effect === 'does-not-start' ? 'sign' : null;
+/** Before 3.5, etcd leaves the level to the journal, whose usual output omits it. */
+const failure = /\b(?:error|failed|cannot|could not|unable|rejected|dropped|taking more)\b/i;
+
+function isWarning(message: string, level: string): boolean {
+  return message !== '' && (level === 'warn' || level === 'error' || (level === '' && failure.test(message)));
 }
+
+function kindOf(meaning: Meaning | null, level: string): UnknownKind {
+  if (meaning === null) return level === 'error' ? 'unknown-error' : 'unknown-warning';
+  if (meaning.how === 'tells') return 'trouble';
+  const blocksStart = meaning.trouble !== null && troubles[meaning.trouble].effect === 'does-not-start';
+  return meaning.how === 'by-error' || blocksStart ? 'sign' : 'routine';
+}
+
+/** It accompanies every slow request, so a loaded member logs little else. */
+const requestStats = 'request stats';
 
 /** Whether the fields of such a line are needed. */
 export function isUnclear(message: string, level: string): boolean {
-  return kindOf(message, level) !== null;
+  return isWarning(message, level) && message !== requestStats;
 }
 
-/** For lines of which `readMessage` says nothing. */
+/** For lines that `readMessage` does not recognize. */
 export function readUnclear(line: EtcdLine): { readonly kind: UnknownKind; readonly facts: Facts } | null {
   const { level, message, fields } = line;
-  const kind = kindOf(message, level);
-  if (kind === null) return null;
-  const error = typeof fields['error'] === 'string' ? fields['error'] : '';
-  const quote = (error === '' ? message : `${message}: ${error}`).slice(0, quoteCharsMax);
-  // Text logs have no error field: the error is part of the message.
-  const why = error || (fullDisk.exec(message)?.[0] ?? '');
-  if (kind === 'trouble') return { kind, facts: { name: meaningOf(message)!.trouble!, why } };
-  if (kind === 'sign') return { kind, facts: { name: meaningOf(message)!.trouble ?? '', why: quote } };
-  return { kind, facts: { name: message.replace(variable, '…'), why: quote } };
+  if (!isUnclear(message, level)) return null;
+  const meaning = meaningOf(message);
+  const kind = kindOf(meaning, level);
+  const field = fields['error'] ?? fields['err'] ?? fields['reason'] ?? fields['output'];
+  const error = typeof field === 'string' ? field : '';
+  const quote = abridged(error === '' ? message : `${message}: ${error}`, quoteCharsMax);
+  if (meaning === null)
+    return { kind, facts: { name: message.slice(0, quoteCharsMax).replace(variable, '…'), why: quote } };
+  if (kind === 'routine') return { kind, facts: { name: meaning.message, why: quote } };
+  // In a text log, the error is a variable part of the message.
+  const hasOwnError = kind === 'trouble' && (fields !== noFields || !meaning.message.includes('…'));
+  return { kind, facts: { name: meaning.trouble ?? '', why: hasOwnError ? error : quote } };
 }
 
 /** Ids, addresses, times and the like, which differ from line to line. */
 const variable = /\S*\d\S*/g;
-/** Nobody reads more of it. */
-const quoteCharsMax = 300;
+const quoteCharsMax = 400;

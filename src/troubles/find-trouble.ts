@@ -12,7 +12,29 @@ function indexOf(wordsOf: (trouble: Omit<Trouble, 'examples'>) => readonly strin
 const lastWords = indexOf(({ log = {} }) => [...(log['last-words'] ?? []), ...(log.outside ?? [])]);
 const outside = indexOf(({ log }) => log?.outside);
 const errors = indexOf(({ error }) => error);
-const all = indexOf(({ log = {}, error = [] }) => [...(log['last-words'] ?? []), ...(log.outside ?? []), ...error]);
+const rootErrors = indexOf(({ log }) => log?.errors);
+const all = indexOf(({ log = {}, error = [] }) => [
+  ...(log['last-words'] ?? []),
+  ...(log.outside ?? []),
+  ...error,
+  ...(log.errors ?? []),
+]);
+
+/** Go wraps errors with colons, and text logs put them in parentheses. */
+const errorStart = /: | \(/g;
+const wrappersMax = 12;
+
+/** The problem that the innermost known error in this text proves. Null if it has none. */
+export function rootErrorIn(text: string): FoundWords<TroubleId> | null {
+  const outermost = rootErrors.find(text);
+  if (outermost === null) return null;
+  for (const { index } of [...text.matchAll(errorStart)].slice(-wrappersMax).reverse()) {
+    const inner = rootErrors.find(text.slice(index));
+    // The whole text also has the name or path that the error is about.
+    if (inner !== null) return inner.id === outermost.id ? outermost : inner;
+  }
+  return outermost;
+}
 
 /** Why an etcd that has ended could not go on. Null for words that are not known. */
 export function lastWordsIn(text: string): FoundWords<TroubleId> | null {

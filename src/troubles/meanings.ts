@@ -9,6 +9,8 @@ export interface Meaning {
   readonly how: 'tells' | 'follows' | 'harmless' | 'by-error';
   /** Null for the last two. */
   readonly trouble: TroubleId | null;
+  /** As the catalogue has it, with `…` for the parts that vary. */
+  readonly message: string;
 }
 
 /** Their error says what has failed. */
@@ -28,8 +30,9 @@ const plain = new Map<string, Meaning>();
 /** The others by their first word, which is '' if anything may stand there. */
 const patterns = new Map<string, Pattern[]>();
 
-function add(texts: readonly string[], meaning: Meaning): void {
+function add(texts: readonly string[], kind: Omit<Meaning, 'message'>): void {
   for (const text of texts) {
+    const meaning = { ...kind, message: text };
     const word = firstWord(text);
     const key = word.includes('…') ? '' : word;
     if (!text.includes('…')) plain.set(text.toLowerCase(), meaning);

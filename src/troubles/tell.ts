@@ -58,11 +58,16 @@ function formatOf(limit: string): (value: number) => string {
   return limit.includes('Bytes') ? formatBytes : formatNumber;
 }
 
-const evidenceCharsMax = 160;
+const evidenceCharsMax = 240;
+
+/** Cuts the middle out of a long text: its start says what failed, and its end has the innermost error. */
+export function abridged(text: string, charsMax: number): string {
+  return text.length > charsMax ? `${text.slice(0, charsMax / 2)}…${text.slice(1 - charsMax / 2)}` : text;
+}
 
 /** etcd's own words, behind what they mean: ` (listen tcp 10.0.0.5:2380: bind: address already in use)`. */
 export function evidence(why: string | undefined): string {
   if (why === undefined || why === '') return '';
-  const text = why.replace(/\s+/g, ' ').trim();
-  return ` (${text.length > evidenceCharsMax ? `${text.slice(0, evidenceCharsMax)}…` : text})`;
+  const text = why.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+  return ` (${abridged(text, evidenceCharsMax)})`;
 }

@@ -67,6 +67,11 @@ export interface LogWords {
   readonly tells?: readonly string[];
   /** Messages that come with it, and are told better by others. */
   readonly follows?: readonly string[];
+  /**
+   * Parts of errors that prove the problem whichever message wraps them, also in the log of a running member: those of Go, the kernel,
+   * gRPC and bbolt. Errors that healthy members log now and then belong in the top-level `error`, which counts only in a flood.
+   */
+  readonly errors?: readonly string[];
   /** A part of a line of systemd, the kernel or Kubernetes that tells why etcd ended. */
   readonly outside?: readonly string[];
   /** A part of the last words of an etcd that has ended, or of their error. The longest that fit count. */

@@ -48,6 +48,7 @@ const trouble = z.strictObject({
       ...{
         tells: texts.exactOptional(),
         follows: texts.exactOptional(),
+        errors: texts.exactOptional(),
         'last-words': texts.exactOptional(),
         outside: texts.exactOptional(),
       },

@@ -8,6 +8,9 @@ subject:
   anotherMember: another member
   allMembers: the members
   caller: a client or peer[ at {address}]
+  client: a client[ at {address}]
+  peer: a peer[ at {address}]
+  presented: the certificate that {by} presented to {to}
   someCertificate: a certificate
   certificateOf: the certificate of {member}
 # Values for {how}, as in "infra1 did not start: the data directory is locked by another process".
@@ -17,6 +20,36 @@ how:
   exited: exited
   crashed: crashed
   warned: warned
+  killed: was killed or crashed
+  reset: dropped its peer connections abruptly (it may have exited or stalled, or the network reset them)
+# Values for {validity}.
+validity:
+  after: expired on {date}
+  before: is not valid until {date}
+  unknown: has expired or is not yet valid
+clientCertificate: "Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. The certificates of etcd are not at fault, unless --trusted-ca-file lacks that client's CA. {remedy}"
+# Problems that are known only from an error. {quote} is the line, in parentheses.
+errors:
+  logged: '{member} logged an error[ {count} times][, about every {everyMs}]: {problem}{quote}'
+  fatal: '{member} {how}: {problem}{quote}'
+  noPeer: '{member} did not start: it could not fetch the cluster from its peers, because {problem}{quote}'
+  rejected: 'rejected connection[ from {address}][: {error}]'
+  notApplied: 'failed to apply request[: {error}]'
+# What changed shortly before a problem began, and whether it recurs. They are appended to its sentence.
+circumstances:
+  preceded: '; it began {afterMs} after {change}'
+  changedStart: '; just before, {member} had restarted, and {differences}'
+  differs: '{name} changed from {before} to {after}'
+  version: the etcd version
+  cluster: the cluster ID
+  member-added: '{peer} was added to the cluster'
+  member-removed: '{peer} was removed from the cluster'
+  backed-up: '{member} began to stream a backup'
+  defragmenting: '{member} began to defragment'
+  sends-snapshot: '{member} began to send a snapshot to {peer}'
+  periodic: '; it recurred {count} times at intervals of {everyMs}, which points to a scheduled job or a probe'
+restarts:
+  revisionFell: '{member} restarted with older data: its revision fell from {before} to {after}, as it does after a restore from a backup'
 # Values for the placeholders of the same name.
 was: '{members|was|were}'
 syncs: '{hasOne|only one|no}'
@@ -42,10 +75,13 @@ managed:
 # The result when no cause was found.
 quiet:
   healthy: No problems found {period} ({read}).
-  noKnownProblem: No known problems found {period} ({read}). {caveats}
+  unexplained: '{observations} Nothing else in the etcd log explains this ({read}, {period}).'
+  stopped: '{when} {member} was stopped by an external signal (SIGTERM)[ {upMs} after startup], and did not restart in this log; etcd itself did not fail.'
+  other: 'A client or wrapper of etcd reports: {problem}{evidence}.'
   notReady: '{member} was still not ready at the end of its log, {afterMs} after it started.'
-  unknownMessage: 'The log has an unrecognized {isError|error|warning}[ that occurred {count} times]{message}.'
-  moreUnknown: It has {count} more {count|kind|kinds} of unrecognized message.
+  unknownMessage: '{member} logged an unrecognized {isError|error|warning}[ {count} times][, about every {everyMs}]{quote}.'
+  knownMessage: '{member} logged a warning[ {count} times][, about every {everyMs}]{quote}.'
+  more: '{count} more {count|kind of message is|kinds of message are} unexplained.'
 # Input that is not an etcd log: what it is (after "these are"), and what to provide instead.
 otherInput:
   metrics:

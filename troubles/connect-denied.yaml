@@ -1,0 +1,9 @@
+told: a firewall or security policy on this host blocks outgoing connections
+why: The kernel returns this error when a local packet filter, SELinux or a network policy rejects a connection.
+remedy: Check the host's firewall rules, network policies and SELinux denials ("ausearch -m avc") for the address in the error.
+effect: away
+log:
+  errors:
+    - 'connect: permission denied'
+    - 'connect: operation not permitted'
+examples: []

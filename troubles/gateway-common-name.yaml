@@ -1,0 +1,10 @@
+told: etcd does not authenticate clients of the HTTP gateway by the Common Name of their certificate
+why: The gateway connects to etcd with the server's own certificate, so etcd ignores that Common Name.
+remedy: Authenticate with a user name and password and a client certificate without a Common Name, or use gRPC.
+effect: none
+log:
+  tells:
+    - 'ignoring common name in gRPC-gateway proxy request'
+    - 'ignoring common name in gRPC-gateway proxy request …'
+examples:
+  - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1020","msg":"ignoring common name in gRPC-gateway proxy request","common-name":"etcd"}'

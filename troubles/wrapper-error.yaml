@@ -1,0 +1,6 @@
+told: an error that bench does not recognize
+why: The line was written by a program that starts or uses etcd, not by etcd.
+remedy: Fix the problem in that message. If etcd did start, provide its own log too.
+effect: none
+symptom: true
+examples: []
