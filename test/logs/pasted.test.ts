@@ -145,7 +145,7 @@ describe('names the cause', () => {
         '`node-7 etcd[2443]: rejected connection from "10.0.0.9:45644" (error "remote error: tls: bad certificate", ServerName "")`',
       ],
       'certificate',
-      /^In these lines a certificate /,
+      /^In these lines the certificate that node-7 presented /,
     ],
     [
       'without anything before the message',

@@ -18,26 +18,26 @@ function told(...lines: readonly string[]): LogDocument {
 }
 
 it.each([
-  { what: 'a message', lines: [frob(2)], says: /unrecognized warning \(failed to frob: no frob 2\)\.$/ },
+  { what: 'a message', lines: [frob(2)], says: /unrecognized warning \(failed to frob: no frob 2\)\./ },
   {
     what: 'equal ones',
     lines: [frob(2), frob(3), frob(4)],
-    says: /unrecognized warning that occurred 3 times \(failed to frob: /,
+    says: /unrecognized warning 3 times \(failed to frob: /,
   },
   {
     what: 'several, the error first',
     lines: [frob(2), frob(3), line(4, 'error', 'frobbed 17 in vain'), line(5, 'warn', 'odd')],
-    says: /unrecognized error \(frobbed 17 in vain\)\. .* 2 more kinds/,
+    says: /unrecognized error \(frobbed 17 in vain\)\. 2 more kinds/,
   },
   {
     what: 'text of 3.4',
     lines: ['2026-12-20 18:45:20.000000 W | etcdserver: failed to frob 12 (no frob)'],
-    says: /unrecognized warning \(failed to frob 12 \(no frob\)\)\.$/,
+    says: /unrecognized warning \(failed to frob 12 \(no frob\)\)\./,
   },
 ])('tells that it does not know $what', ({ lines, says }) => {
   const { answer, exitCode, causes } = told(start, ready, ...lines);
   expect({ exitCode, causes }).toEqual({ exitCode: 0, causes: [] });
-  expect(answer).toMatch(/^No known problems found /);
+  expect(answer).toMatch(/^infra1 logged an unrecognized .* Nothing else in the etcd log /);
   expect(answer).toMatch(says);
 });
 
@@ -53,7 +53,7 @@ it('knows the warnings of a healthy etcd', () => {
 it('tells that a member was not ready', () => {
   expect(told(start, line(9, 'info', 'opened backend db')).answer).toMatch(/infra1 was still not ready .*, 9 s after/);
   const stopped = line(9, 'info', 'received signal; shutting down', { signal: 'terminated' });
-  expect(told(start, stopped).answer).toMatch(/^No problems found/);
+  expect(told(start, stopped).answer).toMatch(/^At 18:45:19 infra1 was stopped by .* 9 s after startup/);
 });
 
 it('tells what a start waits for, and nothing if it got on', () => {

@@ -32,7 +32,7 @@ export interface Seen
   extends
     Sighting,
     Pick<LogCause, 'fromMs' | 'toMs' | 'holds' | 'stops'>,
-    Partial<Pick<LogCause, 'id' | 'effect' | 'remedy'>> {
+    Partial<Pick<LogCause, 'id' | 'effect' | 'words' | 'remedy'>> {
   /** How it went on: `, and started again 5 s later`. */
   readonly after?: string;
   /** The remedy is this one, where the logs tell which of those of the trouble fits. */
@@ -56,7 +56,11 @@ export function causeOf(seen: Seen): LogCause {
   const remedy = way === undefined ? usual : ways[way];
   return {
     ...{ id: seen.id ?? cause, trouble, member: members[0] ?? null, fromMs, toMs, holds, ...(stops && { stops }) },
-    ...{ effect: seen.effect ?? effectOf(trouble), words: words + after, remedy: seen.remedy ?? remedy },
+    ...{
+      effect: seen.effect ?? effectOf(trouble),
+      words: (seen.words ?? words) + after,
+      remedy: seen.remedy ?? remedy,
+    },
   };
 }
 
@@ -109,8 +113,8 @@ const sorted = new WeakMap<readonly Told[], Map<MemberLog, ByKind>>();
 export function about(member: MemberLog, kinds: readonly Told['kind'][], entries: readonly Told[]): readonly Told[] {
   const known = sorted.get(entries) ?? byMemberAndKind(entries);
   sorted.set(entries, known);
-  const found = kinds.flatMap((kind) => known.get(member)?.get(kind) ?? []);
-  return kinds.length === 1 ? found : found.sort((a, b) => a.fromMs - b.fromMs);
+  const found = kinds.map((kind) => known.get(member)?.get(kind) ?? []);
+  return kinds.length === 1 ? found[0]! : found.flat().sort((a, b) => a.fromMs - b.fromMs);
 }
 
 function byMemberAndKind(entries: readonly Told[]): Map<MemberLog, ByKind> {

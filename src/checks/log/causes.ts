@@ -4,14 +4,24 @@
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { about, type Finder, type LogCause, type Seen, spanOf } from './cause.ts';
+import { withCircumstances } from './circumstances.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { cutOffs } from './cut-offs.ts';
 import { damagedData, differentData } from './damage.ts';
 import { endings, leftStopped, stoppedFromOutside, lockedStarts } from './endings.ts';
+import { frequentWarnings, loggedErrors } from './errors.ts';
 import { missingMajorities, namelessMembers, unreachedMembers, unseenMembers } from './reach.ts';
-import { callersWithoutTls, foreignMembers, mistakenMembers, refusedCertificates, removedMembers } from './refusals.ts';
+import {
+  callersWithoutTls,
+  foreignMembers,
+  mistakenMembers,
+  plainPeers,
+  refusedCertificates,
+  removedMembers,
+} from './refusals.ts';
 import { withOwnWay } from './own-way.ts';
 import { fullQuota } from './quota.ts';
+import { emptyRestarts, revisionFalls } from './restarts.ts';
 import {
   defragmentations,
   heavyReads,
@@ -25,12 +35,18 @@ import { givenUpStarts, vainSearches, waitingStarts } from './waiting.ts';
 import { warnings } from './warnings.ts';
 
 export function causesIn(story: ClusterStory): readonly LogCause[] {
-  const found = finders.flatMap((find) => find(story));
-  return (found.length > 0 ? found : vainSearches(story)).map((seen) => withOwnWay(seen, story));
+  const failures = failureFinders.flatMap((find) => find(story));
+  const others = otherFinders.flatMap((find) => find(story));
+  const found = [...failures, ...loggedErrors(story, [...failures, ...others]), ...others];
+  if (found.length === 0) found.push(...vainSearches(story));
+  if (found.length === 0) found.push(...frequentWarnings(story));
+  return found.map((seen) => withOwnWay(withCircumstances(seen, story), story));
 }
 
-const finders: readonly Finder[] = [
+/** These say more than the error of a single line does. */
+const failureFinders: readonly Finder[] = [
   damagedData,
+  emptyRestarts,
   differentData,
   removedMembers,
   foreignMembers,
@@ -39,6 +55,10 @@ const finders: readonly Finder[] = [
   fullQuota,
   endings,
   lockedStarts,
+  plainPeers,
+];
+
+const otherFinders: readonly Finder[] = [
   stoppedFromOutside,
   leftStopped,
   unseenMembers,
@@ -58,6 +78,7 @@ const finders: readonly Finder[] = [
   wrongClocks,
   waitingStarts,
   givenUpStarts,
+  revisionFalls,
   warnings,
 ];
 

@@ -1,13 +1,17 @@
 /** Unplanned exits, crash loops, and members that are stopped by a probe or by systemd. */
 import { formatDurationMs } from '../../base/duration.ts';
-import { maxOf } from '../../base/extremes.ts';
-import { lastWordsIn } from '../../troubles/find-trouble.ts';
+import { maxOf, minOf } from '../../base/extremes.ts';
+import { readOnlyDisk } from '../../logs/disk-errors.ts';
+import { lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { evidence, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
+import type { FoundWords } from '../../troubles/word-index.ts';
 import { about, endMs, longestMs, type Seen, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { isDamage } from './damage.ts';
 import type { ProcessEnd } from './ends.ts';
+import { lastProof, toldOf } from './errors.ts';
 import { between } from './sorted.ts';
 
 /** The problem for each kind of final log entry. */
@@ -17,22 +21,57 @@ const byKind: Partial<Readonly<Record<Told['kind'], TroubleId>>> = {
 };
 
 /** Null for corrupt data, which damage.ts reports. */
-function troubleOf({ last, hasServed, backMs }: ProcessEnd): EndTrouble | null {
+function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble | null {
   if (last === null) return { trouble: backMs === null ? 'silent' : 'killed-unseen' };
   const { kind, facts } = last;
   if (isDamage(last)) return null;
-  const reason = kind === 'ended' || kind === 'panicked' ? lastWordsIn(facts.why ?? '') : null;
+  const reason = kind === 'ended' || kind === 'panicked' ? reasonIn(facts.why ?? '') : null;
   const error = ['ended', 'panicked', 'disk-failed'].includes(kind) ? facts.why : undefined;
+  if (kind === 'disk-failed' && readOnlyDisk.test(error ?? '')) {
+    // The disk may be intact, and only mounted read-only.
+    const { told: problem, remedy } = troubles['read-only-disk'];
+    return {
+      trouble: kind,
+      words: text.errors.fatal({ member, how: text.how.exited, problem, quote: evidence(error) }),
+      remedy,
+    };
+  }
   if (reason === null) return { trouble: byKind[kind] ?? 'killed', facts: { error } };
   const { crashed, exited, didNotStart } = text.how;
   const [id, how] = kind === 'panicked' ? ['crash', crashed] : ['start', hasServed ? exited : didNotStart];
-  return { trouble: reason.id, id, facts: { how, error, what: reason.what } };
+  const seen = { trouble: reason.id, id, facts: { how, error, what: reason.what } };
+  if (lastWordsIn(error ?? '')?.id === reason.id) return seen;
+  // The sentence of such a problem may be about a running member.
+  return { ...seen, words: text.errors.fatal({ member, how, problem: toldOf(reason), quote: evidence(error) }) };
 }
 
-type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts'>;
+/** These say only what etcd was doing when it failed. */
+const vagueEnds: ReadonlySet<TroubleId | undefined> = new Set([
+  undefined,
+  'etcd-bug',
+  'disk-write',
+  'listener-failed',
+  'discovery',
+] as const);
+
+function reasonIn(error: string): FoundWords<TroubleId> | null {
+  const known = lastWordsIn(error);
+  return vagueEnds.has(known?.id) ? (rootErrorIn(error) ?? known) : known;
+}
+
+type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy'>;
 
 function idOf({ id, trouble }: EndTrouble): string {
   return id ?? troubles[trouble].cause ?? trouble;
+}
+
+/** A member that cannot join logs why in a warning, and then exits with an error that only says so. */
+function withEarlierError(trouble: EndTrouble, { member, life }: ProcessEnd, story: ClusterStory): EndTrouble {
+  const proof = trouble.trouble === 'no-other-member' ? lastProof(member, life, story) : null;
+  if (proof === null) return trouble;
+  const { problem, quote } = proof;
+  const { remedy } = tell({ trouble: problem.id, members: [], facts: { what: problem.what } });
+  return { ...trouble, words: text.errors.noPeer({ member, problem: toldOf(problem), quote }), remedy };
 }
 
 export function endings(story: ClusterStory): readonly Seen[] {
@@ -40,7 +79,7 @@ export function endings(story: ClusterStory): readonly Seen[] {
     const own = story.ends.filter((end) => end.member === member && !end.isPlanned && !isClockArtifact(end, story));
     const told = own.flatMap((end) => {
       const trouble = troubleOf(end);
-      return trouble === null ? [] : [{ end, trouble }];
+      return trouble === null ? [] : [{ end, trouble: withEarlierError(trouble, end, story) }];
     });
     return runsOf(told).flatMap((run) =>
       run.length >= loopMin ? [loopCause(story, run)] : run.map((each) => endCause(story, each)),
@@ -141,26 +180,41 @@ function describeRestart({ atMs, backMs, isExact }: ProcessEnd): string {
 
 /** The range of typical probe and systemd startup timeouts. */
 const outsideMs = { min: 25_000, max: 180_000 };
+/** Other uptimes count if they are this similar, because an operator's restarts are not. */
+const regularMs = { min: 3_000, max: 600_000, spread: 1_000 };
+
+function uptimeMs({ life }: ProcessEnd): number {
+  return life.toMs - life.fromMs;
+}
 
 /** Members that are signaled to stop soon after each start, other than by Ctrl-C. */
 export function stoppedFromOutside(story: ClusterStory): readonly Seen[] {
   return story.members.flatMap((member): readonly Seen[] => {
-    const stops = story.ends.filter((end) => {
-      const upMs = end.life.toMs - end.life.fromMs;
-      const isSignal = end.isPlanned && end.last?.kind !== 'removed' && end.last?.facts.why !== 'interrupt';
-      const isAtTimeout = upMs >= outsideMs.min && upMs <= outsideMs.max;
-      return end.member === member && isSignal && isAtTimeout && hasStartup(end, story);
+    const early = story.ends.filter((end) => {
+      const isEarly = uptimeMs(end) >= regularMs.min && uptimeMs(end) <= regularMs.max;
+      return end.member === member && isTerminated(end, story) && isEarly && hasStartup(end, story);
     });
+    const uptimes = early.map(uptimeMs);
+    const isRegular = maxOf(uptimes, 0) - minOf(uptimes, Infinity) <= regularMs.spread;
+    const stops = early.filter(
+      (end) => isRegular || (uptimeMs(end) >= outsideMs.min && uptimeMs(end) <= outsideMs.max),
+    );
     const last = stops.at(-1);
     if (last === undefined) return [];
     const stop = { members: [member.name], fromMs: last.life.toMs, toMs: last.life.toMs, holds: false };
     const time = formatDurationMs(Math.round((last.life.toMs - last.life.fromMs) / 1e3) * 1e3);
     if (stops.length < loopMin)
       return isExcerpt(story, last) ? [{ ...stop, trouble: 'stopped-once', facts: { time } }] : [];
-    const holds = last.backMs === null || story.toMs - last.backMs < outsideMs.max;
+    const holds = last.backMs === null || story.toMs - last.backMs < 3 * maxOf(uptimes);
     const span = { fromMs: stops[0]!.life.toMs, toMs: holds ? story.toMs : last.backMs, holds };
     return [{ ...stop, ...span, trouble: 'stopped', facts: { time, count: String(stops.length) } }];
   });
+}
+
+/** Whether it got a signal other than Ctrl-C. */
+export function isTerminated({ member, life, isPlanned, last }: ProcessEnd, { entries }: ClusterStory): boolean {
+  const signal = between(about(member, ['asked-to-stop'], entries), life.fromMs, life.toMs + 1).at(-1);
+  return isPlanned && last?.kind !== 'removed' && signal !== undefined && signal.facts.why !== 'interrupt';
 }
 
 /** The full log of a healthy member also ends with a shutdown. A user who passes only these lines wants to know its cause. */
@@ -172,6 +226,6 @@ function isExcerpt({ members, entries }: ClusterStory, { member, backMs }: Proce
 }
 
 /** Without the startup lines, the uptime is unknown. */
-function hasStartup({ member, life }: ProcessEnd, { entries }: ClusterStory): boolean {
+export function hasStartup({ member, life }: ProcessEnd, { entries }: ClusterStory): boolean {
   return between(about(member, ['started', 'serves'], entries), life.fromMs, life.fromMs + 10_000).length > 0;
 }

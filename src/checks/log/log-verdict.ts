@@ -48,13 +48,14 @@ function judgeLines({ members: logs, lines, otherLines, otherForm, otherTold }: 
   const diagnosed = diagnoseStory(story);
   const causes = diagnosed.map((cause) => timedCause(cause, { story, time }));
   const read = text.logs.read({ lines, members: members.length });
+  const other = otherTold && clientError(otherTold);
   return {
     ...common,
     names: members.map(({ name }) => name),
     exitCode: causes.some(({ holds }) => holds) ? ExitCode.fail : ExitCode.pass,
     meaning:
       causes[0]?.words ??
-      text.logs.moments({ answer: quietAnswer(story, time.period, read), moments: momentsIn(story) }),
+      text.logs.moments({ answer: quietAnswer(story, { time, read, other }), moments: momentsIn(story) }),
     facts: [],
     causes,
     blocks: [

@@ -1,32 +1,44 @@
-/** The result if no cause was found. It is clean only if every member became ready and every message was recognized. */
-import { evidence } from '../../troubles/tell.ts';
+/** The result if no cause was found. It is clean only if no warning, stop or incomplete start is left unexplained. */
 import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory } from './cluster-story.ts';
+import { hasStartup, isTerminated } from './endings.ts';
+import { notableWarnings, quoteOf, repeatsOf } from './errors.ts';
+import type { TimeWords } from './timeline.ts';
 import { unreadyStarts } from './waiting.ts';
 
-/** `period` is the time that the logs cover, and `read` their size: `83 lines of 1 member`. */
-export function quietAnswer(story: ClusterStory, period: string, read: string): string {
+interface Context {
+  readonly time: TimeWords;
+  /** The size of the logs: `83 lines of 1 member`. */
+  readonly read: string;
+  /** What a line of another program reports about etcd. */
+  readonly other: { readonly problem: string; readonly evidence: string } | undefined;
+}
+
+export function quietAnswer(story: ClusterStory, { time, read, other }: Context): string {
   const unready = unreadyStarts(story).map(({ by, fromMs }) =>
     text.quiet.notReady({ member: by, afterMs: Math.max(0, by.toMs - fromMs) }),
   );
-  const caveats = [...unready, ...describeUnknown(story)].join(' ');
-  return caveats === '' ? text.quiet.healthy({ period, read }) : text.quiet.noKnownProblem({ period, read, caveats });
+  const reported = other === undefined ? [] : [text.quiet.other(other)];
+  const observations = [...reported, ...describeWarnings(story), ...unready, ...describeStop(story, time)].join(' ');
+  const { period } = time;
+  return observations === ''
+    ? text.quiet.healthy({ period, read })
+    : text.quiet.unexplained({ observations, period, read });
 }
 
-/** Quotes the most important unrecognized message: errors before warnings, then the most frequent. */
-function describeUnknown({ entries }: ClusterStory): readonly string[] {
-  const kinds = new Map<string, { readonly why: string; readonly isError: boolean; count: number }>();
-  for (const { kind, facts, count } of entries) {
-    if (kind !== 'unknown-error' && kind !== 'unknown-warning') continue;
-    const known = kinds.get(facts.name!);
-    if (known === undefined) kinds.set(facts.name!, { why: facts.why!, isError: kind === 'unknown-error', count });
-    else known.count += count;
-  }
-  const [first, ...others] = [...kinds.values()].sort(
-    (a, b) => Number(b.isError) - Number(a.isError) || b.count - a.count,
-  );
-  if (first === undefined) return [];
-  const { isError, count, why } = first;
-  const quoted = text.quiet.unknownMessage({ isError, count: count > 1 ? count : null, message: evidence(why) });
-  return others.length === 0 ? [quoted] : [quoted, text.quiet.moreUnknown({ count: others.length })];
+function describeWarnings(story: ClusterStory): readonly string[] {
+  const [warnings, ...others] = notableWarnings(story);
+  if (warnings === undefined) return [];
+  const { by: member, kind } = warnings[0]!;
+  const describe = kind.startsWith('unknown-') ? text.quiet.unknownMessage : text.quiet.knownMessage;
+  const values = { member, isError: kind === 'unknown-error', ...repeatsOf(warnings), quote: quoteOf(warnings[0]!) };
+  return others.length === 0 ? [describe(values)] : [describe(values), text.quiet.more({ count: others.length })];
+}
+
+/** The only log ends with SIGTERM. If the logs of several members do, the cluster was shut down. */
+function describeStop(story: ClusterStory, time: TimeWords): readonly string[] {
+  const end = story.ends.at(-1);
+  if (story.members.length > 1 || end?.backMs !== null || !isTerminated(end, story)) return [];
+  const upMs = hasStartup(end, story) ? Math.round((end.atMs - end.life.fromMs) / 100) * 100 : null;
+  return [text.quiet.stopped({ when: time.span(end.atMs, end.atMs), member: end.member, upMs })];
 }

@@ -14,8 +14,9 @@ import { between, indexFrom } from './sorted.ts';
 /** Why a member is unreachable, by the dial error of its peers. The first match wins. */
 const reasons: readonly (readonly [pattern: RegExp, trouble: TroubleId])[] = [
   [/remote error: tls: .*certificate/, 'peer-refuses'],
-  [/refused/, 'peer-down'],
   [/no such host|lookup|misbehaving/, 'peer-without-name'],
+  [/proxyconnect/, 'peer-away'],
+  [/refused/, 'peer-down'],
   [/timeout|no route|unreachable|deadline exceeded/, 'peer-cut-off'],
 ];
 
@@ -176,9 +177,14 @@ function unseenCause(story: ClusterStory, id: string, { fromMs }: Told, trouble:
     ({ kind, facts, fromMs: atMs }) => kind === 'peer-active' && facts.peer === id && atMs > fromMs,
   );
   const name = story.nameOf(id);
+  const who = story.leadsAt(id, fromMs) ? text.subject.leader({ member: name }) : name;
+  // A member that is starved of CPU also resets connections, when its own timeouts expire. Only a closed port proves an exit.
+  const isGone = between(story.entries, fromMs, back?.fromMs ?? Infinity).some(
+    ({ facts }) => facts.peer === id && reasonFor(facts.why).trouble === 'peer-down',
+  );
   return {
     ...{ trouble, members: [name], fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },
-    facts: { who: story.leadsAt(id, fromMs) ? text.subject.leader({ member: name }) : name },
+    facts: { who, how: isGone ? text.how.killed : text.how.reset },
     after: back === undefined ? text.after.stayedDown : text.after.reconnected({ afterMs: back.fromMs - fromMs }),
   };
 }

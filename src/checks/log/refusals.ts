@@ -2,7 +2,7 @@
 import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
-import type { TroubleId } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, isBack, longEndMs, oddOne, pickedLinesMax, type Seen, spanOf } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -26,8 +26,23 @@ interface Refusal {
   readonly trouble: TroubleId | null;
 }
 
+/** A member that dials gets the same error from a plain port as a TLS port gets from a plain caller. */
+function isPlainPeer({ entry, trouble }: Refusal): boolean {
+  return trouble === 'no-tls' && entry.kind !== 'refused-connection';
+}
+
+/** Peers that are listed with an https:// URL, but serve plain HTTP. */
+export function plainPeers(story: ClusterStory): readonly Seen[] {
+  const dials = refusalsIn(story).flatMap((each) => (isPlainPeer(each) ? each.entry : []));
+  const [first] = dials;
+  if (first === undefined) return [];
+  const peer = story.nameOf(first.facts.peer);
+  const facts = { who: first.by.name, peer, error: first.facts.why };
+  return [{ trouble: 'peer-without-tls', members: [peer], facts, ...spanOf(dials, story) }];
+}
+
 export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
-  const refusals = refusalsIn(story).filter((each) => !isOneOffClient(each, story));
+  const refusals = refusalsIn(story).filter((each) => !isOneOffClient(each, story) && !isPlainPeer(each));
   return callers.flatMap((trouble) => {
     const refused = refusals.flatMap((each) => (each.trouble === trouble ? [each.entry] : []));
     const [first] = refused;
@@ -38,7 +53,7 @@ export function callersWithoutTls(story: ClusterStory): readonly Seen[] {
 }
 
 /** Other TLS errors, such as a corrupt record or no shared cipher suite, are not certificate problems. */
-const certificateWords = /x509|certificate|does not match any of|tls: (?:error decrypting|.*signature)/i;
+export const certificateWords = /x509|certificate|does not match any of|tls: (?:error decrypting|.*signature)/i;
 /** The peer rejected our certificate: `bad certificate`, or `expired certificate` in newer versions. */
 const refusal = /remote error: tls: .*(?:certificate|authority)/;
 
@@ -70,9 +85,29 @@ export function refusedCertificates(story: ClusterStory): readonly Seen[] {
   const whom = refused.map(({ entry, why }) => (refusal.test(why) ? entry.by.id : entry.facts.peer));
   const odd = oddOne(whom);
   const name = odd === null ? null : story.nameOf(odd);
-  const whose = name === null ? text.subject.someCertificate : text.subject.certificateOf({ member: name });
   const entries = refused.map(({ entry }) => entry);
-  return [{ trouble, members: name === null ? [] : [name], facts: { whose, error }, ...spanOf(entries, story) }];
+  const seen = { trouble, members: name === null ? [] : [name], ...spanOf(entries, story) };
+  const facts = { error, validity: validityIn(error ?? '') };
+  const incoming = told.filter(({ entry }) => entry.kind === 'refused-connection');
+  const caller = incoming.find(({ why }) => !refusal.test(why)) ?? incoming[0];
+  if (name !== null || caller === undefined) {
+    const whose = name === null ? text.subject.someCertificate : text.subject.certificateOf({ member: name });
+    return [{ ...seen, facts: { ...facts, whose } }];
+  }
+  const { port, name: address = '' } = caller.entry.facts;
+  const who = text.subject[port ?? 'caller']({ address: callerAt(address) });
+  const { by } = caller.entry;
+  if (refusal.test(caller.why))
+    return [{ ...seen, facts: { ...facts, whose: text.subject.presented({ by, to: who }) } }];
+  const whose = text.subject.presented({ by: who, to: by });
+  const remedy = port === 'client' && { remedy: text.clientCertificate({ who, remedy: troubles[trouble].remedy }) };
+  return [{ ...seen, facts: { ...facts, whose }, ...remedy }];
+}
+
+/** Since Go 1.14, the error has the date that was exceeded. */
+function validityIn(error: string): string {
+  const [, side, date] = / is (after|before) (\d{4}-\d\d-\d\d)/.exec(error) ?? [];
+  return date === undefined ? text.validity.unknown : text.validity[side as 'after' | 'before']({ date });
 }
 
 /** Members that --force-new-cluster removes learn of it at about the same time. */

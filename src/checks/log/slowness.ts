@@ -5,7 +5,18 @@ import { formatBytes, formatList } from '../../base/figures.ts';
 import { type Life, standstillSeconds } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import { about, countOf, endMs, type Finder, longEndMs, longestMs, type Seen, spanOf, who } from './cause.ts';
+import {
+  about,
+  countOf,
+  endMs,
+  type Finder,
+  longEndMs,
+  longestMs,
+  pickedLinesMax,
+  type Seen,
+  spanOf,
+  who,
+} from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { between, indexFrom } from './sorted.ts';
 
@@ -161,6 +172,8 @@ function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
 
 /** Healthy clusters occasionally exceed etcd's warning threshold of 100 ms. */
 const slowRequestSeconds = 1;
+/** The same for an excerpt that consists of such lines. */
+const selectedSeconds = 0.3;
 
 /** A write is applied in memory unless it waits for the disk, so several slow ones in a row are significant. */
 function areSlowWrites({ facts, seconds, count }: Told): boolean {
@@ -186,10 +199,12 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
   const { members, entries } = story;
   return members.flatMap((member) => {
     const stuck = about(member, ['stuck-read'], entries);
+    const isSelected =
+      dominatesExcerpt(about(member, ['slow-request'], entries), member) && member.lines <= pickedLinesMax;
     const told = about(member, ['slow-request', 'request-timeout'], entries).filter((each) =>
       each.kind === 'request-timeout'
         ? !isFirstRequest(each, entries)
-        : (each.seconds ?? 0) >= slowRequestSeconds || areSlowWrites(each),
+        : (each.seconds ?? 0) >= (isSelected ? selectedSeconds : slowRequestSeconds) || areSlowWrites(each),
     );
     const isStuck =
       told.length === 0 && (dominatesExcerpt(stuck, member) || stuck.some((each) => isUpToEnd(each, story)));

@@ -5,7 +5,7 @@ import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
 import type { Effect, Rule } from '../../troubles/rule.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { type Answer, blockOf, type Reason, type TimedCause } from '../answer.ts';
@@ -13,6 +13,7 @@ import type { Beside, LocalMemberEvidence } from '../beside.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { type Clue, fullShares } from '../diagnosis/causes.ts';
 import { effectOf } from '../log/cause.ts';
+import { errorCause, provenBy } from '../log/errors.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
 
 const hourMs = 3_600_000;
@@ -82,8 +83,9 @@ export class Logs {
         [logText.subject.byId({ id: id ?? name }), name],
       ]),
     );
-    return this.causes
-      .filter((cause) => !stops.has(troubles[cause.trouble].effect) && this.#isCurrent(cause, recentMs))
+    const current = this.causes
+      .filter(({ id, trouble }) => id === errorCause || !stops.has(troubles[trouble].effect))
+      .filter((cause) => this.#isCurrent(cause, recentMs))
       .filter(({ members }) => members.every((member) => names.has(member)))
       .flatMap((cause) => {
         const members = cause.members.map((member) => names.get(member)!);
@@ -96,6 +98,19 @@ export class Logs {
         if (rejected.length === 0) return [this.#clueOf(cause, [], this.#findingOf(cause, members))];
         return rejected.map((name) => this.#clueOf(cause, [name], null));
       });
+    return [...this.#logs.flatMap((log) => this.#emptyRestartClues(log)), ...current];
+  }
+
+  /** A member that lost its data passes every live check. It may have a new id, so its earlier logs are found by name. */
+  #emptyRestartClues(log: MemberLog): readonly Clue[] {
+    const all = this.#beside.story?.members ?? [];
+    const name = all.find(({ id }) => id === log.id)?.name;
+    const members = all.filter((each) => each.name === name);
+    if (!log.entries.some(({ kind }) => kind === 'bootstrapped') || sum(members, ({ lives }) => lives.length) < 2)
+      return [];
+    return causesOf(judgeLogs({ members, lines: log.lines, otherLines: 0 }))
+      .filter(({ trouble, holds, from }) => trouble === 'restarted-empty' && holds && this.#ageOf(from) < dayMs)
+      .map((cause) => this.#clueOf(cause, [log.name], findingFor({ ...cause, members: [log.name] }, 'fail')));
   }
 
   /** What cost the cluster most of its leaders in the last hour. */
@@ -121,7 +136,8 @@ export class Logs {
     const { trouble: problem, from, to } = cause;
     const reason = reasonOf(cause, members[0] ?? cause.members[0] ?? this.names[0]!);
     const effect = effectOf(problem);
-    const lead = effect === 'no-writes' ? text.clues.hangs : text.clues.partitioned;
+    const isPartition = effect === 'thin-margin' && cause.id !== errorCause;
+    const lead = isPartition ? text.clues.partitioned : text.clues.hangs;
     return {
       state: 'abnormal',
       signal: `log-${problem}`,
@@ -140,7 +156,7 @@ export class Logs {
   #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
     const withinMs = (this.#beside.local?.members ?? []).some(isRead) ? liveMs : recentMs;
     if (!this.#isCurrent(cause, withinMs)) return null;
-    const lines = this.#linesOf(cause.trouble, withinMs);
+    const lines = this.#linesOf(cause, withinMs);
     if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
     const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
     const fails = deniesService(effectOf(cause.trouble)) && maxOf(times) - minOf(times) >= persistentMs;
@@ -148,12 +164,15 @@ export class Logs {
   }
 
   /** The recent lines, since the last start, of a problem that a log reports from the first line on. Null if its finder has thresholds of its own. */
-  #linesOf(problem: TroubleId, withinMs: number): readonly LogEntry[] | null {
+  #linesOf({ id, trouble: problem }: TimedCause, withinMs: number): readonly LogEntry[] | null {
     const isRejection = /^(certificate|no-tls$|no-client-certificate$)/.test(problem);
-    const isIt = ({ kind, facts }: LogEntry): boolean =>
-      isRejection
+    const isIt = (entry: LogEntry): boolean => {
+      const { kind, facts } = entry;
+      if (id === errorCause) return provenBy(entry)?.id === problem;
+      return isRejection
         ? kind === 'refused-connection' && errorIn(facts.why ?? '')?.id === problem
         : kind === 'trouble' && facts.name === problem;
+    };
     if (!isRejection && !this.#logs.some(({ entries }) => entries.some(isIt))) return null;
     return this.#logs.flatMap((log) =>
       log.entries.filter(
@@ -163,9 +182,11 @@ export class Logs {
   }
 
   /** Logs alone never count a mild warning as ongoing, so that it does not change their exit code. */
-  #isCurrent({ holds, trouble, to }: TimedCause, withinMs: number): boolean {
+  #isCurrent({ id, holds, trouble, to }: TimedCause, withinMs: number): boolean {
     const { effect, log } = troubles[trouble];
-    return (holds || (effect === 'later' && log?.tells !== undefined)) && this.#ageOf(to) < withinMs;
+    return (
+      (holds || (effect === 'later' && (id === errorCause || log?.tells !== undefined))) && this.#ageOf(to) < withinMs
+    );
   }
 
   #isRejected(name: string, id: string | null): boolean {

@@ -73,6 +73,16 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
 
   const flat = (text: string): string => text.replace(/\s+/g, ' ');
 
+  it('fails for a member that lost its data directory and restarted empty', async () => {
+    const start = `${etcd37.etcd} --data-dir data --heartbeat-interval 20 --election-timeout 100`;
+    const printed = await onMachine(`
+      ${start} >log 2>&1 & seen log 'serving client traffic'; kill $!; wait $!
+      rm -r data
+      ${start} >>log 2>&1 & until [ "$(grep -c 'serving client traffic' log)" -ge 2 ]; do sleep 0.1; done
+      bench check --endpoints local; echo "exit $?"`);
+    expect(flat(printed)).toMatch(/fail log-restarted-empty: .* exit 1 $/);
+  });
+
   const secure = (ca: string, cert: string, key: string): string =>
     `--listen-client-urls https://127.0.0.1:2379 --advertise-client-urls https://127.0.0.1:2379 --client-cert-auth
      --trusted-ca-file ${ca} --cert-file ${cert} --key-file ${key}`.replaceAll(/\s+/g, ' ');

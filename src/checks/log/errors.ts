@@ -1,0 +1,219 @@
+/** Names problems by the innermost error of a line, whichever message wraps it, and finds the warnings that are left unexplained. */
+import { maxOf } from '../../base/extremes.ts';
+import type { Life, LogEntry } from '../../logs/process-log.ts';
+import type { MemberLog } from '../../logs/story.ts';
+import { errorIn, lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
+import { meaningOf } from '../../troubles/meanings.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { evidence, filled } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/log.gen.ts';
+import type { FoundWords } from '../../troubles/word-index.ts';
+import { about, countOf, effectOf, pickedLinesMax, type Seen, spanOf } from './cause.ts';
+import type { ClusterStory, Told } from './cluster-story.ts';
+import { probeMs } from './cut-offs.ts';
+import { certificateWords } from './refusals.ts';
+import { between } from './sorted.ts';
+
+/** The id of the causes that this file finds. */
+export const errorCause = 'logged-error';
+
+type Problem = FoundWords<TroubleId>;
+
+/** Entries that no other finder interprets completely. */
+const warningKinds: readonly Told['kind'][] = [
+  ...([
+    'unknown-error',
+    'unknown-warning',
+    'routine',
+    'sign',
+    'trouble',
+    'write-refused',
+    'refused-connection',
+  ] as const),
+];
+const errorKinds: readonly Told['kind'][] = [
+  ...warningKinds,
+  'peer-unhealthy',
+  'peer-silent',
+  'peer-inactive',
+  'peer-lost',
+];
+
+/** The problem that the error of this entry proves. */
+export function provenBy({ kind, facts: { why } }: LogEntry): Problem | null {
+  if (why === undefined || !errorKinds.includes(kind)) return null;
+  // refusals.ts reports these. Their error may wrap a failed reverse lookup, which is not the reason for the rejection.
+  return kind === 'refused-connection' && certificateWords.test(why) ? null : rootErrorIn(why);
+}
+
+export function toldOf({ id, what }: Problem): string {
+  return filled(troubles[id].told, { what });
+}
+
+/** Other finders report the same error as one of these, with more context. */
+const reportedAs: Partial<Readonly<Record<TroubleId, readonly string[]>>> = {
+  'disk-full': ['no-room', 'defragmentation-failed'],
+  'read-only-disk': ['disk-failed'],
+  'open-files': ['few-descriptors'],
+  'unknown-name': ['peer-without-name'],
+  'unequal-clusters': ['other-cluster'],
+  removed: ['removed-while-away', 'removed-and-started', 'forced'],
+};
+
+function familyOf(trouble: TroubleId): string {
+  return trouble.startsWith('certificate') ? 'certificate' : trouble;
+}
+
+/** Problems that errors prove, other than those in `found`. */
+export function loggedErrors(story: ClusterStory, found: readonly Seen[]): readonly Seen[] {
+  const known = new Set(found.map(({ trouble }) => familyOf(trouble)));
+  const isNew = (id: TroubleId): boolean => ![familyOf(id), ...(reportedAs[id] ?? [])].some((each) => known.has(each));
+  // A long log repeats a few errors many thousands of times.
+  const problems = new Map<string, TroubleId | undefined>();
+  const problemOf = (entry: Told): TroubleId | undefined => {
+    const key = entry.kind + (entry.facts.why ?? '').replace(/\d+/g, '0');
+    if (!problems.has(key)) problems.set(key, provenBy(entry)?.id);
+    return problems.get(key);
+  };
+  return story.members.flatMap((member) => {
+    const proofs = groupBy(about(member, errorKinds, story.entries), problemOf);
+    return [...proofs].flatMap(([id, all]) => {
+      const entries = isNew(id) ? all.filter((entry) => provenBy(entry) !== null && !isConsequence(entry, story)) : [];
+      const last = entries.at(-1);
+      return last === undefined || isTransient(id, last, story) ? [] : [causeFrom(provenBy(last)!, entries, story)];
+    });
+  });
+}
+
+/** A removed member logs errors until it exits, and in Kubernetes a peer's hostname is gone while that peer is down. */
+function isConsequence({ by, toMs, facts: { peer } }: Told, { entries, ends }: ClusterStory): boolean {
+  if (about(by, ['removed'], entries).length > 0) return true;
+  if (peer === undefined) return false;
+  const isDown = ends.some(
+    ({ member, atMs, backMs }) => member.id === peer && atMs <= toMs && toMs <= (backMs ?? Infinity) + probeMs,
+  );
+  return isDown || about(by, ['member-removed'], entries).some(({ facts }) => facts.peer === peer);
+}
+
+/** Hostnames often resolve only some time after their pods start. */
+function isTransient(id: TroubleId, { by, toMs }: Told, { entries }: ClusterStory): boolean {
+  return id === 'unknown-name' && about(by, ['serves', 'peer-active'], entries).some((each) => each.toMs >= toMs);
+}
+
+const ongoingLinesMin = 3;
+
+function causeFrom(problem: Problem, entries: readonly Told[], story: ClusterStory): Seen {
+  const last = entries.at(-1)!;
+  const member = last.by;
+  const span = spanOf(entries, story);
+  const words = text.errors.logged({ member, ...repeatsOf(entries), problem: toldOf(problem), quote: quoteOf(last) });
+  // Neither a mild problem nor a stray error in a full log is reported as ongoing, so that they do not fail a script.
+  const isStray = countOf(entries) < ongoingLinesMin && member.lines > pickedLinesMax;
+  const isMild = isStray || ['slow', 'later'].includes(effectOf(problem.id));
+  const seen = { id: errorCause, trouble: problem.id, members: [member.name], facts: { what: problem.what }, words };
+  return { ...seen, ...span, holds: span.holds && !isMild, ...(isStray && { effect: 'later' }) };
+}
+
+/** The line in parentheses. Some entries have only its error. */
+export function quoteOf({ kind, facts: { name, why = '' } }: Told): string {
+  if (kind === 'refused-connection') return evidence(text.errors.rejected({ address: name, error: why }));
+  return evidence(kind === 'write-refused' ? text.errors.notApplied({ error: why }) : why);
+}
+
+/** The last error that proves a problem, of those that a member logged in this period. */
+export function lastProof(
+  member: MemberLog,
+  { fromMs, toMs }: Life,
+  { entries }: ClusterStory,
+): { readonly problem: Problem; readonly quote: string } | null {
+  const warnings = warningKinds.flatMap((kind) => between(about(member, [kind], entries), fromMs, toMs + 1));
+  const entry = warnings.findLast((each) => provenBy(each) !== null);
+  return entry === undefined ? null : { problem: provenBy(entry)!, quote: quoteOf(entry) };
+}
+
+/** How often these lines were logged; null where that says nothing. */
+export function repeatsOf(entries: readonly Told[]): Readonly<Record<'count' | 'everyMs', number | null>> {
+  const count = countOf(entries);
+  const everyMs = (maxOf(entries.map(({ toMs }) => toMs)) - entries[0]!.fromMs) / (count - 1);
+  return {
+    count: count > 1 ? count : null,
+    everyMs: count > 3 && everyMs >= 950 ? Math.round(everyMs / 1e3) * 1e3 : null,
+  };
+}
+
+/** A flood has this many equal lines within an hour. */
+const floodLinesMin = 300;
+const hourMs = 3_600_000;
+
+function isFlood(entries: readonly Told[]): boolean {
+  const hours = (maxOf(entries.map(({ toMs }) => toMs)) - entries[0]!.fromMs) / hourMs;
+  return countOf(entries) >= floodLinesMin * Math.max(1, hours);
+}
+
+/** What every member logs when it starts, when it stops, or when a client goes away. */
+const expectedError =
+  /context canceled|code = Canceled|closed network connection|server closed|server stopped|is closing|client disconnected|; CANCEL|missing term information/i;
+
+/** Whether the user selected these lines from a longer log, and so asks what they mean. */
+function isSelected(warnings: readonly Told[], member: MemberLog, { entries }: ClusterStory): boolean {
+  const { kind, facts } = warnings[0]!;
+  const { how, trouble } = (kind === 'routine' && facts.why === facts.name && meaningOf(facts.name!)) || {};
+  const isNotice = how === 'harmless' || trouble === 'slow-requests';
+  if (member.lines > 3 * pickedLinesMax || isNotice || expectedError.test(facts.why ?? '')) return false;
+  if (kind === 'sign' && about(member, ['serves'], entries).some(({ toMs }) => toMs >= warnings.at(-1)!.toMs))
+    return false;
+  const hasLifecycle = about(member, ['started', 'serves', 'asked-to-stop', 'stopped'], entries).length > 0;
+  return countOf(warnings) * 3 >= member.lines || (!hasLifecycle && member.lines <= pickedLinesMax);
+}
+
+/** Groups of equal warnings that are unknown, a flood, or the subject of an excerpt. Errors come first, then the most frequent. */
+export function notableWarnings(story: ClusterStory): readonly (readonly Told[])[] {
+  const groups = story.members.flatMap((member) => {
+    const warnings = about(member, warningKinds, story.entries);
+    return [...groupBy(warnings, shapeOf).values()].filter(
+      (group) => group[0]!.kind.startsWith('unknown-') || isFlood(group) || isSelected(group, member, story),
+    );
+  });
+  const isError = ([first]: readonly Told[]): number => Number(first!.kind === 'unknown-error');
+  return groups.sort((a, b) => isError(b) - isError(a) || countOf(b) - countOf(a));
+}
+
+function shapeOf({ kind, facts: { name, why = '' } }: Told): string {
+  return `${kind} ${kind === 'refused-connection' ? '' : name} ${why.replace(/\S*\d\S*/g, '')}`;
+}
+
+/** For logs that show nothing else: what the most notable warning means, if the catalogue knows that. */
+export function frequentWarnings(story: ClusterStory): readonly Seen[] {
+  const [warnings] = notableWarnings(story);
+  if (warnings === undefined) return [];
+  const isOnce =
+    warnings[0]!.kind.startsWith('unknown-') && !isFlood(warnings) && !isSelected(warnings, warnings[0]!.by, story);
+  const problem = isOnce ? null : suggestedBy(warnings[0]!);
+  return problem === null ? [] : [{ ...causeFrom(problem, warnings, story), holds: false }];
+}
+
+const abortedHandshake = /^EOF$|connection reset by peer$|i\/o timeout$/;
+
+function suggestedBy({ kind, facts: { name = '', why = '' } }: Told): Problem | null {
+  if (kind === 'refused-connection' && abortedHandshake.test(why)) return { id: 'aborted-handshakes', what: '' };
+  // An excerpt may end before the fatal line that repeats this error.
+  const fatal =
+    kind === 'sign' || (kind === 'routine' && why !== name && meaningOf(name)?.how !== 'harmless')
+      ? lastWordsIn(why)
+      : null;
+  if (fatal !== null && troubles[fatal.id].effect === 'does-not-start') return fatal;
+  const byError = errorIn(why);
+  if (byError !== null || kind === 'refused-connection') return byError;
+  // A message that accompanies a fatal problem does not prove it, and the remedy may be drastic.
+  const id = kind === 'trouble' ? (name as TroubleId) : kind === 'routine' ? meaningOf(name)?.trouble : null;
+  return id && ['later', 'none'].includes(troubles[id].effect) ? { id, what: '' } : null;
+}
+
+function groupBy<Key>(entries: readonly Told[], keyOf: (entry: Told) => Key | undefined): ReadonlyMap<Key, Told[]> {
+  const groups = new Map<Key, Told[]>();
+  for (const entry of entries) {
+    const key = keyOf(entry);
+    if (key !== undefined && groups.get(key)?.push(entry) === undefined) groups.set(key, [entry]);
+  }
+  return groups;
+}

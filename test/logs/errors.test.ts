@@ -1,0 +1,166 @@
+/** The innermost error names the problem, whichever message wraps it, and nothing notable is passed over in silence. */
+import { expect, it } from 'vitest';
+import { mendPaste } from '../../src/logs/pasted-text.ts';
+import { LogStoryReader } from '../../src/logs/story.ts';
+import { type LogDocument, toldOf } from '../tools/told.ts';
+
+const startMs = Date.UTC(2026, 2, 1, 10);
+const line = (second: number, level: string, msg: string, more = {}): string =>
+  JSON.stringify({ level, ts: new Date(startMs + second * 1e3).toISOString(), caller: 'a/b.go:1', msg, ...more });
+const times = (count: number, make: (i: number) => string): string[] =>
+  Array.from({ length: count }, (_, i) => make(i));
+
+function told(...lines: readonly string[]): LogDocument {
+  const reader = new LogStoryReader();
+  mendPaste(lines.join('\n')).split('\n').forEach(reader.file('infra1', startMs));
+  return toldOf(reader.story);
+}
+
+interface Start {
+  readonly data?: { readonly index: number; readonly revision: number };
+  readonly term?: number;
+  readonly id?: string;
+  readonly leader?: string;
+  readonly fields?: object;
+}
+
+/** A start that gets a leader and serves. Without `data`, it bootstraps. */
+function start(second: number, { data, term = 2, id = 'aaaaaa', leader = id, fields }: Start = {}): readonly string[] {
+  const ids = { 'local-member-id': id, 'cluster-id': 'c1c1c1' };
+  return [
+    line(second, 'info', 'starting an etcd server', { 'etcd-version': '3.6.4', name: 'infra1', ...fields }),
+    line(second, 'info', `${data ? 're' : ''}starting local member`, { ...ids, 'commit-index': data?.index }),
+    line(second, 'info', 'kvstore restored', { 'current-rev': data?.revision ?? 1 }),
+    ...(leader === id ? [line(second + 0.1, 'info', `${id} became leader at term ${term}`)] : []),
+    line(second + 0.1, 'info', `raft.node: ${id} elected leader ${leader} at term ${term}`),
+    line(second + 0.2, 'info', 'ready to serve client requests'),
+  ];
+}
+const stop = (second: number, signal = 'interrupt'): string =>
+  line(second, 'info', 'received signal; shutting down', { signal });
+/** The beginning of a log that is too long to be an excerpt. */
+const healthy = [...start(0), ...times(100, () => line(1, 'info', 'saved snapshot'))];
+
+it.each([
+  ['write /var/lib/etcd/member/snap/x: no space left on device', 'disk-full'],
+  ['open /var/lib/etcd/member/snap/x: read-only file system', 'read-only-disk'],
+  ['open /var/lib/etcd/member/snap/x: permission denied', 'data-permission'],
+  ['dial tcp: lookup infra2 on 10.0.0.10:53: no such host', 'unknown-name'],
+  ['dial tcp: lookup infra2 on 10.0.0.10:53: dial udp 10.0.0.10:53: socket: too many open files', 'open-files'],
+  ['proxyconnect tcp: dial tcp 10.0.0.1:3128: connect: connection refused', 'http-proxy'],
+  ['proxyconnect tcp: x509: certificate signed by unknown authority', 'certificate-ca'],
+  ['rpc error: code = ResourceExhausted desc = grpc: message too large (4316856106 bytes)', 'huge-response'],
+])('%s is %s, in an unknown or a harmless message', (error, trouble) => {
+  for (const message of ['failed to frob', 'failed to revoke lease'])
+    expect(told(...healthy, line(5, 'warn', message, { error })).causes).toMatchObject([{ trouble }]);
+});
+
+it('fails for a repeated error in a full log, but not for a stray one', () => {
+  const failure = (i: number): string => line(5 + i, 'warn', 'failed to frob', { error: 'input/output error' });
+  expect(told(...healthy, failure(0)).exitCode).toBe(0);
+  expect(told(...healthy, ...times(3, failure)).exitCode).toBe(1);
+});
+
+it('does not blame DNS for the reverse lookup of a rejected caller', () => {
+  const error = 'tls: "10.0.0.9" does not match any of DNSNames ["a"] (lookup 9.0.0.10.in-addr.arpa.: no such host)';
+  expect(told(...healthy, line(5, 'warn', 'rejected connection', { error })).causes).toEqual([]);
+});
+
+it('quotes a harmless message only if it floods the log', () => {
+  const warning = (i: number): string => line(5 + i, 'warn', 'failed to lock file', { error: 'frob is busy' });
+  expect(told(...healthy, ...times(5, warning)).answer).toMatch(/^No problems found/);
+  expect(told(...healthy, ...times(600, warning)).answer).toMatch(
+    /^infra1 .* 600 times, about every 1 s .*frob is busy/,
+  );
+});
+
+it.each([
+  ['client', 'a client at 10.0.0.6'],
+  ['peer', 'a peer at 10.0.0.6'],
+])('says whose certificate expired on the %s port, and when', (port, who) => {
+  const error =
+    'x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z';
+  const { answer } = told(
+    line(0, 'warn', `rejected connection on ${port} endpoint`, { 'remote-addr': '10.0.0.6:4011', error }),
+  );
+  expect(answer).toContain(who);
+  expect(answer).toContain('expired on 2026-02-27');
+});
+
+const old = { index: 900, revision: 800 };
+
+it.each([
+  { what: 'a restart', later: start(200, { data: old, term: 4 }), found: [] },
+  { what: 'a replacement', later: start(200, { id: 'bbbbbb', leader: 'cccccc', term: 3 }), found: [] },
+  { what: 'a lost data directory', later: start(200), found: [{ trouble: 'restarted-empty', holds: true }] },
+  {
+    what: 'the same with a new id',
+    later: start(200, { id: 'bbbbbb' }),
+    found: [{ trouble: 'restarted-empty', holds: true }],
+  },
+  {
+    what: 'the same, restarted again',
+    later: [...start(200), stop(210), ...start(220, { data: { index: 9, revision: 4 }, term: 3 })],
+    found: [{ trouble: 'restarted-empty', holds: true }],
+  },
+  {
+    what: 'the same, and the old data is back',
+    later: [...start(200), stop(210), ...start(220, { data: old, term: 4 })],
+    found: [{ trouble: 'restarted-empty', holds: false }],
+  },
+  {
+    what: 'an older backup',
+    later: start(200, { data: { index: 1, revision: 500 } }),
+    found: [{ trouble: 'revision-fall', holds: false }],
+  },
+])('compares starts: $what', ({ later, found }) => {
+  expect(told(...start(0, { data: old, term: 3 }), stop(100), ...later).causes).toMatchObject(found);
+});
+
+it('names the flag that changed before a problem began', () => {
+  const { answer } = told(
+    ...start(0, { fields: { 'quota-backend-bytes': 8e9 } }),
+    stop(100),
+    ...start(110, { data: old, term: 3, fields: { 'quota-backend-bytes': 2e9 } }),
+    line(112, 'warn', 'alarm raised', { alarm: 'NOSPACE' }),
+  );
+  expect(answer).toContain('--quota-backend-bytes changed from 8000000000 to 2000000000');
+});
+
+it.each([
+  [[300, 600, 900, 1200], true],
+  [[300, 400, 900, 1200], false],
+])('finds a period in bursts at %j: %s', (seconds, isRegular) => {
+  const { answer } = told(...healthy, ...seconds.map((at) => line(at, 'warn', 'slow fdatasync', { took: '2s' })));
+  expect(answer.includes('scheduled job')).toBe(isRegular);
+});
+
+it.each([
+  [[5, 5, 5], ['stopped']],
+  [[4, 15, 9], []],
+])('blames a probe for stops after %j seconds: %j', (uptimes, troubles) => {
+  const lives = uptimes.flatMap((up, i) => [
+    ...start(i * 30, { data: old, term: 3 + i }),
+    stop(i * 30 + up, 'terminated'),
+  ]);
+  expect(told(...lives).causes.map(({ trouble }) => trouble)).toEqual(troubles);
+});
+
+it.each([
+  ['go.etcd.io/etcd/server/v3/lease.(*lessor).frob(0x0)', 'crash'],
+  ['go.etcd.io/bbolt.(*freelist).read(0xc000, 0x7f)', 'damaged-database'],
+])('reads a bare panic by its frame %s', (frame, trouble) => {
+  const panic = 'panic: runtime error: index out of range [7] with length 2';
+  expect(told(panic, '', 'goroutine 1 [running]:', frame).causes).toMatchObject([{ trouble }]);
+});
+
+it('reads a JSON array, also if it is cut off', () => {
+  const records = [line(0, 'warn', 'request cluster ID mismatch'), line(1, 'info', 'a } in a string')];
+  const array = JSON.stringify(
+    records.map((each) => JSON.parse(each) as unknown),
+    null,
+    2,
+  );
+  for (const text of [array, array.slice(0, -20)])
+    expect(told(text).causes).toMatchObject([{ trouble: 'other-cluster' }]);
+});
