@@ -15,11 +15,12 @@ export function withoutKeys(story: LogStory): LogStory {
   const [prefixNumber, addressNumber] = [numbering('prefix'), numbering('address')];
   const { otherTold } = story;
   const numbered = (text: string): string => text.replace(address, addressNumber);
-  const shared = mapFacts(story, ({ kind, facts: { name, why } }) => ({
+  const shared = mapFacts(story, ({ kind, facts: { name, why, flags } }) => ({
     ...(kind === 'slow-request' && name !== undefined && { name: prefixNumber(name) }),
     ...(kind === 'refused-connection' && name !== undefined && { name: addressNumber(callerAt(name)) }),
     ...(kind === 'peer-silent' && name !== undefined && { name: numbered(name) }),
     ...(why !== undefined && { why: numbered(why) }),
+    ...(flags !== undefined && { flags: numbered(flags) }),
   }));
   return { ...shared, ...(otherTold && { otherTold: { ...otherTold, line: numbered(otherTold.line) } }) };
 }
