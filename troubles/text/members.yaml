@@ -10,7 +10,7 @@ state:
   hangs: '{who} {members|hangs: it accepts connections but does|hang: they accept connections but do} not respond, and {peers}'
   unstarted: '{who} {members|was|were} added but never started'
   waiting: '{who} {members|is|are} running, but will not serve clients until a leader is elected'
-  servesNoClient: '{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}: file descriptors may be exhausted, or the network is very slow'
+  servesNoClient: '{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}'
   unreached: '{who} {members|is|are} unreachable from this host[ ({why})] but running: {peers}'
   unknown: '{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running'
 
