@@ -2,16 +2,19 @@
 import type { Trouble } from './trouble.ts';
 
 export type TroubleId =
+  | 'aborted-handshakes'
   | 'address-of-one-node'
   | 'alarm-left'
   | 'auth-token'
   | 'auto-tls'
   | 'away-peer'
+  | 'bitnami-member-id'
   | 'broken-data'
   | 'certificate-ca'
   | 'certificate-ends'
   | 'certificate-file'
   | 'certificate-name'
+  | 'certificate-not-allowed'
   | 'certificate-time'
   | 'certificate-use'
   | 'certificate'
@@ -21,6 +24,7 @@ export type TroubleId =
   | 'clusters-of-one'
   | 'compacted-revision'
   | 'compaction-failed'
+  | 'connect-denied'
   | 'conntrack-full'
   | 'cpu-or-disk'
   | 'cpu-quota'
@@ -62,17 +66,24 @@ export type TroubleId =
   | 'former-members'
   | 'fragmentation'
   | 'future-revision'
+  | 'gateway-common-name'
+  | 'grpc-metrics-missing'
   | 'heavy-client'
   | 'heavy-writer'
   | 'hidden-from-api'
   | 'hidden-in-container'
   | 'host-refused'
   | 'http-not-served'
+  | 'http-proxy'
+  | 'huge-response'
   | 'io-priority'
   | 'k0s-join'
+  | 'k3s-address-changed'
+  | 'k3s-duplicate-name'
   | 'k3s-join-unanswered'
   | 'k3s-join'
   | 'k3s-own-etcd'
+  | 'k3s-token'
   | 'k3s-turn'
   | 'killed-peer'
   | 'killed-unseen'
@@ -126,6 +137,7 @@ export type TroubleId =
   | 'no-leader-known'
   | 'no-leader'
   | 'no-listener'
+  | 'no-local-ports'
   | 'no-majority'
   | 'no-memory'
   | 'no-other-member'
@@ -168,20 +180,25 @@ export type TroubleId =
   | 'peer-refuses'
   | 'peer-url'
   | 'peer-without-name'
+  | 'peer-without-tls'
   | 'permission-denied'
+  | 'plain-to-tls'
   | 'platform'
   | 'port-permission'
   | 'port-taken'
   | 'proxy-data'
   | 'quota-near'
   | 'quota'
+  | 'read-only-disk'
   | 'refused-connections'
   | 'refused-writes'
   | 'rejected-requests'
   | 'removed-and-started'
   | 'removed-data'
+  | 'removed-peer-calls'
   | 'removed-while-away'
   | 'removed'
+  | 'restarted-empty'
   | 'reverted-learners'
   | 'revision-fall'
   | 'scarce-memory'
@@ -196,6 +213,7 @@ export type TroubleId =
   | 'slow-member'
   | 'slow-network'
   | 'slow-requests'
+  | 'slow-snapshot-stream'
   | 'slow-watcher'
   | 'small-quota'
   | 'snapshot-not-sent'
@@ -203,6 +221,7 @@ export type TroubleId =
   | 'stale-ca'
   | 'standstill-in-sync'
   | 'standstill'
+  | 'start-timeout'
   | 'stopped-once'
   | 'stopped-server'
   | 'stopped'
@@ -210,8 +229,10 @@ export type TroubleId =
   | 'stuck-reads'
   | 'talos-spec'
   | 'thin-margin'
+  | 'thread-limit'
   | 'timed-out-requests'
   | 'tls-ignored'
+  | 'tls-mismatch'
   | 'tls-to-plain'
   | 'too-many-learners'
   | 'too-many-operations'
@@ -223,9 +244,11 @@ export type TroubleId =
   | 'unequal-releases'
   | 'unequal-users'
   | 'unfit-file-system'
+  | 'unit-path-missing'
   | 'unknown-end'
   | 'unknown-flag'
   | 'unknown-name'
+  | 'unknown-peer'
   | 'unopened-database'
   | 'unreached-peer'
   | 'unreadable-entry'
@@ -233,9 +256,17 @@ export type TroubleId =
   | 'upgrade-left'
   | 'url-not-listed'
   | 'wal-mount'
+  | 'wrapper-error'
+  | 'wrong-architecture'
   | 'wrong-client-url';
 
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
+  "aborted-handshakes": {
+    "told": "a caller opens connections and closes them before the TLS handshake completes, as a TCP health check or a port scan does",
+    "why": "etcd logs each connection that ends without a handshake. A client whose connect timeout is too short causes the same lines.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. If it is a probe or a load balancer, the lines are harmless: check /health over HTTP on --listen-metrics-urls to avoid them.",
+    "effect": "none"
+  },
   "address-of-one-node": {
     "told": "the kubeadm configuration gives every etcd member the address of a single node",
     "why": "etcd fails to start on the second control plane node, which has a different address.",
@@ -321,8 +352,6 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "follows": [
         "failed to decode Raft message",
-        "failed to find member … in cluster …",
-        "failed to find remote peer in cluster",
         "failed to parse from … into ID (…)",
         "failed to parse path into ID",
         "failed to read Raft message",
@@ -351,6 +380,16 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "bitnami-member-id": {
+    "told": "the start script could not find this member's ID, so it cannot update or rejoin the cluster",
+    "why": "The Bitnami script reads the ID from the file member_id or from the member list. It is empty if the first start did not complete, or the member was removed when its pod stopped.",
+    "remedy": "Delete nothing yet. Run \"bench check --endpoints ...\" against the other members, which shows whether they have a quorum and still list this member.",
+    "effect": "does-not-start",
+    "error": [
+      "bad member ID arg (strconv.ParseUint: parsing \"\"",
+      "member_id: No such file or directory"
+    ]
+  },
   "broken-data": {
     "told": "etcd cannot read its data",
     "why": "A power loss, a full disk or a failing disk can corrupt the most recently written files.",
@@ -373,7 +412,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "unknown authority",
       "unknown certificate authority"
-    ]
+    ],
+    "log": {
+      "errors": [
+        "signed by unknown authority",
+        "tls: unknown certificate authority"
+      ]
+    }
   },
   "certificate-ends": {
     "told": "a certificate expires soon",
@@ -393,6 +438,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "failed to create peer certificate",
         "failed to find client cert files",
         "failed to find peer cert files"
+      ],
+      "follows": [
+        "a changed TLS file cannot be used"
+      ],
+      "errors": [
+        "open {what.pem}: no such file or directory",
+        "open {what.crt}: no such file or directory",
+        "open {what.key}: no such file or directory",
+        "open {what.pem}: permission denied",
+        "open {what.crt}: permission denied",
+        "open {what.key}: permission denied",
+        "private key does not match public key",
+        "failed to find any PEM data"
       ],
       "last-words": [
         "open {what.pem}: no such file or directory",
@@ -423,11 +481,37 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "says": "{whose} was rejected because it is not valid for the hostname or IP address in use[: {error}]",
     "cause": "certificate",
     "error": [
+      "certificate relies on legacy Common Name field",
+      "does not match any of",
       "doesn't contain any IP SANs",
       "not valid for any names",
-      "certificate is valid for …, not",
-      "does not match any of DNSNames"
-    ]
+      "certificate is valid for …, not"
+    ],
+    "log": {
+      "errors": [
+        "doesn't contain any IP SANs",
+        "not valid for any names",
+        "certificate is valid for …, not",
+        "certificate relies on legacy Common Name field"
+      ]
+    }
+  },
+  "certificate-not-allowed": {
+    "told": "a certificate is signed by the trusted CA, but its name is not among the allowed ones",
+    "why": "With --peer-cert-allowed-cn or an allowed-hostname flag, etcd accepts only certificates with that name.",
+    "remedy": "Compare the Common Name and SANs of the certificate with --peer-cert-allowed-cn, --peer-cert-allowed-hostname and --client-cert-allowed-hostname.",
+    "effect": "away",
+    "says": "{whose} was rejected because its name is not among the allowed ones",
+    "cause": "certificate",
+    "error": [
+      "client certificate authentication failed",
+      "CommonName authentication failed"
+    ],
+    "log": {
+      "errors": [
+        "CommonName authentication failed"
+      ]
+    }
   },
   "certificate-time": {
     "told": "a certificate has expired or is not yet valid",
@@ -435,13 +519,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Renew the certificate (\"kubeadm certs renew all\" with kubeadm), and restart whatever uses it. Also check the clock of the host. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
     "check": "\"openssl x509 -noout -dates -in FILE\" shows the validity period, and \"date\" shows the system clock.",
-    "says": "{whose} was rejected because it has expired or is not yet valid[: {error}]",
+    "says": "{whose} was rejected because it {validity}[: {error}]",
     "cause": "certificate",
     "error": [
       "certificate has expired",
       "expired certificate",
       "not yet valid"
-    ]
+    ],
+    "log": {
+      "errors": [
+        "certificate has expired",
+        "tls: expired certificate"
+      ]
+    }
   },
   "certificate-use": {
     "told": "a certificate has the wrong extended key usage",
@@ -453,7 +543,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "cause": "certificate",
     "error": [
       "incompatible key usage"
-    ]
+    ],
+    "log": {
+      "errors": [
+        "incompatible key usage"
+      ]
+    }
   },
   "certificate": {
     "told": "a certificate was rejected",
@@ -540,6 +635,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "follows": [
         "compaction encountered error"
+      ]
+    }
+  },
+  "connect-denied": {
+    "told": "a firewall or security policy on this host blocks outgoing connections",
+    "why": "The kernel returns this error when a local packet filter, SELinux or a network policy rejects a connection.",
+    "remedy": "Check the host's firewall rules, network policies and SELinux denials (\"ausearch -m avc\") for the address in the error.",
+    "effect": "away",
+    "log": {
+      "errors": [
+        "connect: permission denied",
+        "connect: operation not permitted"
       ]
     }
   },
@@ -682,6 +789,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "failed to open db file (…): …"
       ],
       "last-words": [
+        "runtime error: …out of range… in etcd's bbolt.",
+        "runtime error: …out of range… in etcd's bolt.",
         "freepages:",
         "page … already freed",
         "page …: multiple references",
@@ -872,6 +981,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "remedy": "Give the user who runs bench write access to the data directory, or choose another directory with --out."
     },
     "log": {
+      "errors": [
+        "member/…: permission denied",
+        "member/…: operation not permitted"
+      ],
       "last-words": [
         "cannot access data directory",
         "cannot write to data directory",
@@ -1014,6 +1127,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "the disk of {who} is failing",
       "remedy": "Check `dmesg` for disk errors, and replace the disk."
+    },
+    "log": {
+      "errors": [
+        "input/output error",
+        "structure needs cleaning",
+        "stale NFS file handle",
+        "stale file handle",
+        "transport endpoint is not connected"
+      ]
     }
   },
   "disk-full": {
@@ -1026,6 +1148,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "the disk of {who} is full",
       "remedy": "Free space on the data disk, or choose a directory on another disk with --out."
+    },
+    "log": {
+      "errors": [
+        "no space left on device",
+        "disk quota exceeded"
+      ]
     }
   },
   "disk-write": {
@@ -1591,6 +1719,29 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "required revision is a future revision"
     ]
   },
+  "gateway-common-name": {
+    "told": "etcd does not authenticate clients of the HTTP gateway by the Common Name of their certificate",
+    "why": "The gateway connects to etcd with the server's own certificate, so etcd ignores that Common Name.",
+    "remedy": "Authenticate with a user name and password and a client certificate without a Common Name, or use gRPC.",
+    "effect": "none",
+    "log": {
+      "tells": [
+        "ignoring common name in gRPC-gateway proxy request",
+        "ignoring common name in gRPC-gateway proxy request …"
+      ]
+    }
+  },
+  "grpc-metrics-missing": {
+    "told": "etcd could not register its gRPC metrics, so the grpc_server_* metrics miss the requests of some listeners",
+    "why": "Some 3.6 versions register these metrics once for each client listener, and only the first registration succeeds. Requests are not affected.",
+    "remedy": "If you rely on the grpc_server_* metrics, upgrade to the latest patch version.",
+    "effect": "none",
+    "log": {
+      "tells": [
+        "etcdserver: failed to register grpc metrics"
+      ]
+    }
+  },
   "heavy-client": {
     "told": "one client reads a large amount of data or holds many connections",
     "why": "The client uses CPU, memory or connections that all other clients need.",
@@ -1646,6 +1797,31 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "http-proxy": {
+    "told": "connections to etcd go through an HTTP proxy, which does not forward them",
+    "why": "Go sends requests to the proxy in HTTP_PROXY or HTTPS_PROXY, unless NO_PROXY lists the destination.",
+    "remedy": "Add the addresses and hostnames of all members to NO_PROXY, or remove the proxy variables from the environment of the process, and restart it.",
+    "effect": "away",
+    "check": "The environment of the process (/proc/PID/environ) has HTTP_PROXY or HTTPS_PROXY.",
+    "log": {
+      "errors": [
+        "proxyconnect tcp",
+        "failed to do connect handshake"
+      ]
+    }
+  },
+  "huge-response": {
+    "told": "a client requested more data in one range read than gRPC can send",
+    "why": "etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, this is an unpaginated list of a resource with too many or too large objects.",
+    "remedy": "Find the largest key prefixes with \"bench check --endpoints ... --contents\". Delete the objects that you do not need, and make the client paginate (--limit).",
+    "effect": "slow",
+    "log": {
+      "errors": [
+        "grpc: message too large",
+        "trying to send message larger than max (… vs. 2147483647)"
+      ]
+    }
+  },
   "io-priority": {
     "told": "etcd runs with a low I/O priority",
     "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
@@ -1661,6 +1837,28 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "outside": [
         "failed to sync etcd config: …when trying to join etcd cluster",
         "failed to sync etcd config"
+      ]
+    }
+  },
+  "k3s-address-changed": {
+    "told": "the address or name of this k3s or RKE2 server has changed, and the etcd member list still has the old one; it now expects {what}",
+    "why": "A server looks for its own name and peer URL in the member list, and waits until it finds them.",
+    "remedy": "Give the node its previous IP address and hostname again, and pin the address with node-ip. Otherwise remove the node from the cluster and join it again; a single server needs \"--cluster-reset\" instead. Take a copy of its data directory first.",
+    "effect": "does-not-start",
+    "error": [
+      "this server is a not a member of the etcd cluster. Found …, expect: {what}",
+      "this server is not a member of the etcd cluster. Found …, expect: {what}",
+      "this server is a not a member of the etcd cluster"
+    ]
+  },
+  "k3s-duplicate-name": {
+    "told": "k3s could not join, because the etcd cluster already has a member with this node's name",
+    "why": "The node was reinstalled without being removed from the cluster, or two servers have the same hostname.",
+    "remedy": "If the old node is gone, remove it with \"kubectl delete node NAME\". Otherwise give this server a unique --node-name.",
+    "effect": "does-not-start",
+    "log": {
+      "outside": [
+        "duplicate node name found, please use a unique name for this node"
       ]
     }
   },
@@ -1698,6 +1896,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "Failed to test data store connection"
     ]
   },
+  "k3s-token": {
+    "told": "k3s or RKE2 was started with another token than the one that encrypted the bootstrap data in etcd",
+    "why": "The server token is the key of the bootstrap data, so a restored or shared datastore needs the original one.",
+    "remedy": "Pass the original token with --token. It is in /var/lib/rancher/k3s/server/token (or rke2) on an existing server, or in its backup.",
+    "effect": "does-not-start",
+    "error": [
+      "bootstrap data already found and encrypted with different token"
+    ]
+  },
   "k3s-turn": {
     "told": "another k3s server is joining at the same time, and etcd adds only one at a time",
     "why": "A new member is a learner until it has caught up, and the cluster allows only one learner.",
@@ -1710,11 +1917,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "killed-peer": {
-    "told": "a peer connection closed abruptly, as it does when a member is killed or crashes",
-    "why": "A member that shuts down gracefully closes its connections cleanly. A killed member does not.",
+    "told": "a peer connection closed abruptly",
+    "why": "A member that shuts down gracefully closes its connections cleanly. A member that is killed, crashes or stalls does not.",
     "remedy": "Check the log of that member for the same time period.",
     "effect": "away",
-    "says": "{who} was killed or crashed",
+    "says": "{who} {how}",
     "cause": "killed",
     "observed-by": [
       "members"
@@ -1818,6 +2025,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "the server rejects requests with {size} values as too large",
       "remedy": "Send smaller values, or start the server with a larger --max-request-bytes (1.5 MiB by default)."
+    },
+    "log": {
+      "follows": [
+        "dropped a Raft message that is too long"
+      ],
+      "errors": [
+        "etcdserver: request is too large",
+        "received message larger than max"
+      ]
     }
   },
   "late-heartbeats": {
@@ -1975,6 +2191,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "invalid authentication was requested"
       ],
       "follows": [
+        "incorrect password",
+        "auth: incorrect password for user: …",
         "failed to create a merged permission",
         "user doesn't exist",
         "'has-role' requested for non-existing user",
@@ -2119,6 +2337,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "tells": [
         "…transport: Got too many pings from the client, closing the connection.",
         "…Client received GoAway with error code ENHANCE_YOUR_CALM and debug data equal to ASCII \"too_many_pings\"."
+      ],
+      "errors": [
+        "too_many_pings"
       ]
     }
   },
@@ -2450,6 +2671,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Check the current leader with \"etcdctl endpoint status --cluster\", and check the log for what happened before.",
     "effect": "no-writes",
     "error": [
+      "RAFT NO LEADER",
       "etcdserver: no leader"
     ],
     "symptom": true,
@@ -2489,6 +2711,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "connection refused"
     ]
   },
+  "no-local-ports": {
+    "told": "the host has no free local port or source address for outgoing connections",
+    "why": "Each outgoing connection needs an ephemeral port. A process that opens many short connections exhausts them. The same error occurs for an IPv6 address on a host without IPv6.",
+    "remedy": "Find the process that opens so many connections (\"ss -tanp\"), and make it reuse them. If the address is IPv6, use an IPv4 address or enable IPv6.",
+    "effect": "away",
+    "check": "\"ss -s\" shows about as many TCP sockets as net.ipv4.ip_local_port_range has ports.",
+    "log": {
+      "errors": [
+        "connect: cannot assign requested address"
+      ]
+    }
+  },
   "no-majority": {
     "told": "the cluster has no quorum and cannot elect a leader",
     "why": "A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.",
@@ -2525,6 +2759,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "follows": [
         "[GOOS: …, GOARCH: …] mlock failed, fileSize: …, db.datasz: …, error: …",
         "[GOOS: …, GOARCH: …] munlock failed, fileSize: …, db.datasz: …, error: …"
+      ],
+      "errors": [
+        "cannot allocate memory"
       ],
       "last-words": [
         "cannot allocate memory",
@@ -2829,9 +3066,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     },
     "log": {
       "follows": [
+        "no more client connections are accepted until others end; new clients have to wait",
         "80% of file descriptors are used",
         "80% of the file descriptor limit is used [used = …, limit = …]",
         "http: Accept error: …"
+      ],
+      "errors": [
+        "too many open files"
       ],
       "last-words": [
         "too many open files",
@@ -2933,6 +3174,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "check": "\"journalctl -k\" shows \"Killed process\" for etcd at that time.",
     "says": "{who} was OOM-killed because its host or container ran out of memory",
     "log": {
+      "errors": [
+        "OOMKilled"
+      ],
       "outside": [
         "Killed process … (etcd",
         "Kill process … (etcd",
@@ -3240,6 +3484,26 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "peer-connections"
     ]
   },
+  "peer-without-tls": {
+    "told": "a peer is listed with an https:// URL, but serves plain HTTP",
+    "why": "Members dial the peer URL in the member list, whichever scheme the peer listens with.",
+    "remedy": "Give that member an https:// URL in --listen-peer-urls and a peer certificate, or correct its URL with \"etcdctl member update\".",
+    "effect": "away",
+    "check": "\"etcdctl member list\" shows another scheme than the --listen-peer-urls of that member.",
+    "says": "{who} could not reach {peer}, which is listed with an https:// peer URL but serves plain HTTP",
+    "explains": {
+      "member": [
+        "peer-away",
+        "cut-off"
+      ],
+      "cluster": [
+        "no-majority"
+      ]
+    },
+    "observed-by": [
+      "members"
+    ]
+  },
   "permission-denied": {
     "told": "the client's user lacks permission for this request",
     "why": "With authentication enabled, each role grants read or write access to specific keys. Everything else requires the root role.",
@@ -3253,6 +3517,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "the user lacks permission to write these keys",
       "remedy": "Grant the user's role readwrite permission on the key prefix of the run (--prefix)."
+    }
+  },
+  "plain-to-tls": {
+    "told": "etcd dials an http:// URL, but the other side expects TLS",
+    "why": "The member list keeps its http:// peer URLs when TLS is enabled later, until they are updated.",
+    "remedy": "Compare \"etcdctl member list\" with the --listen-peer-urls of each member, and correct the scheme with \"etcdctl member update\".",
+    "effect": "away",
+    "log": {
+      "errors": [
+        "malformed HTTP response …x15…x03"
+      ]
     }
   },
   "platform": {
@@ -3294,6 +3569,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "remedy": "Repeat the run: it picks different ports."
     },
     "log": {
+      "errors": [
+        "address already in use",
+        "listen tcp… {what}: bind: address already in use"
+      ],
       "last-words": [
         "address already in use",
         "listen tcp… {what}: bind: address already in use",
@@ -3350,6 +3629,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "alarm raised",
         "alarm … raised by peer …",
         "message exceeded backend quota; raising alarm"
+      ],
+      "errors": [
+        "ALARM NOSPACE",
+        "database space exceeded"
+      ]
+    }
+  },
+  "read-only-disk": {
+    "told": "the file system is read-only",
+    "why": "The kernel remounts a file system read-only after I/O errors. A volume may also have been mounted read-only.",
+    "remedy": "Check \"dmesg\" for disk errors, and the mount options of the volume. Repair or remount the file system, and then restart etcd.",
+    "effect": "ends",
+    "check": "\"findmnt -T DATA-DIR\" shows the option ro.",
+    "log": {
+      "errors": [
+        "read-only file system"
       ]
     }
   },
@@ -3396,11 +3691,29 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "ends",
     "says": "{who} exited: {told}",
     "log": {
+      "errors": [
+        "member/wal: no such file or directory",
+        "member/snap: no such file or directory"
+      ],
       "last-words": [
         "member/wal: no such file or directory",
         "member/snap: no such file or directory"
       ],
       "only-at-end": true
+    }
+  },
+  "removed-peer-calls": {
+    "told": "a member that was removed from the cluster is still running, and keeps connecting",
+    "why": "A removed member keeps its old ID as long as it keeps its data directory, and the cluster rejects that ID.",
+    "remedy": "Stop etcd on the removed member. To add it again, follow \"bench explain removed\".",
+    "effect": "none",
+    "log": {
+      "tells": [
+        "rejected stream from remote peer because it was removed",
+        "rejected the stream from peer … since it was removed",
+        "reject message from removed member …",
+        "rejected Raft message from removed member"
+      ]
     }
   },
   "removed-while-away": {
@@ -3427,10 +3740,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "… attempted to restore snapshot but it is not in the ConfState …; should never happen",
         "data-dir used by this member must be removed"
       ],
+      "errors": [
+        "permanently removed from the cluster"
+      ],
       "last-words": [
         "permanently removed from the cluster"
       ]
     }
+  },
+  "restarted-empty": {
+    "told": "etcd lost its data directory and restarted as a new, empty cluster",
+    "why": "Without a WAL, etcd bootstraps a new cluster and serves it as if nothing had happened. The data directory was deleted, its volume was not mounted or is not persistent, or --data-dir changed.",
+    "remedy": "Stop etcd and its clients, so that nothing acts on the empty cluster. Delete nothing. Look for the old data: an unmounted volume, or a directory that etcd used before. If it is gone, restore your latest backup with \"bench fix restore FILE\". If you reset the cluster on purpose, ignore this finding, which clears a day after the restart.",
+    "effect": "wrong-data",
+    "check": "The files in member/wal are no older than the last start.",
+    "says": "{who} lost its data directory and restarted as a new, empty cluster: all earlier keys are gone[ (it had reached revision {revision})]"
   },
   "reverted-learners": {
     "told": "promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it",
@@ -3723,6 +4047,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "slow-snapshot-stream": {
+    "told": "a snapshot of the database has been streaming for a long time, to a slow backup client or peer",
+    "why": "The transfer holds a read transaction open. Until it ends, freed pages are not reused, and defragmentation or growth of the database file blocks requests.",
+    "remedy": "Find the backup job or member that receives the snapshot. Write backups to a fast local disk and upload them afterwards, and stop a transfer that is stuck.",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "slow-requests",
+        "timed-out-requests",
+        "stuck-reads"
+      ]
+    },
+    "log": {
+      "tells": [
+        "snapshotting is taking more than … seconds to finish transferring … MB [started at …]",
+        "snapshotting taking too long to transfer"
+      ]
+    }
+  },
   "slow-watcher": {
     "told": "a client consumes its watch events too slowly, or not at all",
     "why": "The client's cache is stale, and etcd buffers its events in memory. After the next compaction, the client must list all keys again.",
@@ -3828,10 +4171,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "start-timeout": {
+    "told": "systemd stopped etcd because it did not become ready within the start timeout",
+    "why": "With Type=notify, etcd reports readiness only once the cluster has a quorum. The first member of a new cluster waits for the others.",
+    "remedy": "Start all members at about the same time, and check that they reach each other on the peer port. For a large database, raise TimeoutStartSec=.",
+    "effect": "does-not-start",
+    "error": [
+      "start operation timed out",
+      "Failed with result 'timeout'"
+    ]
+  },
   "stopped-once": {
     "told": "etcd was stopped by an external signal",
     "why": "An operator stopped etcd, a Kubernetes probe failed, or the systemd start timeout expired.",
-    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
+    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.",
     "effect": "later",
     "says": "{who} was stopped by an external signal {time} after startup; etcd itself did not fail, and if this happens after every start, the likely cause is a failing probe",
     "cause": "stopped"
@@ -3848,7 +4201,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "stopped": {
     "told": "etcd is repeatedly stopped by an external signal",
     "why": "Kubernetes probes and systemd stop a process that does not become ready in time.",
-    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
+    "remedy": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.",
     "effect": "ends",
     "says": "{who} was stopped by an external signal {time} after each of {count} starts, most likely because of a failing probe; etcd itself did not fail"
   },
@@ -3918,6 +4271,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "thread-limit": {
+    "told": "etcd could not create a thread, because it reached the process limit of its user or container",
+    "why": "Each thread counts against TasksMax= in systemd, the PID limit of a container, and \"ulimit -u\". An old container runtime that blocks clone3 causes the same error.",
+    "remedy": "Raise the limit, or find the process that uses it up. If the error is \"Operation not permitted\", upgrade the container runtime.",
+    "effect": "ends",
+    "log": {
+      "last-words": [
+        "newosproc",
+        "pthread_create failed"
+      ],
+      "only-at-end": true
+    }
+  },
   "timed-out-requests": {
     "told": "requests timed out before a quorum committed them",
     "why": "A write commits once a majority of the members has it on disk. It times out if the leader is lost in the meantime, or if the members are too slow.",
@@ -3969,6 +4335,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "tls-mismatch": {
+    "told": "the two sides have no TLS version or cipher suite in common",
+    "why": "The caller offers only TLS versions or cipher suites that --tls-min-version or --cipher-suites exclude. Security scanners do so on purpose.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. Unless it is a scanner, upgrade it, or allow one of its versions and cipher suites in etcd.",
+    "effect": "later",
+    "log": {
+      "errors": [
+        "no cipher suite supported by both client and server",
+        "client offered only unsupported versions",
+        "client offered an unsupported, maximum protocol version",
+        "tls: protocol version not supported"
+      ]
+    }
+  },
   "tls-to-plain": {
     "told": "a client uses TLS on a plain HTTP port",
     "why": "The client has an https:// URL, but etcd listens there with http://.",
@@ -3976,7 +4356,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "away",
     "error": [
       "authentication handshake failed: tls: first record does not look like a TLS handshake"
-    ]
+    ],
+    "log": {
+      "errors": [
+        "received bogus greeting from client: …x16…x03"
+      ]
+    }
   },
   "too-many-learners": {
     "told": "the cluster already has a learner, and does not accept another",
@@ -4007,6 +4392,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "more than 5,000 requests were waiting to be applied, and the server rejected new ones",
       "remedy": "Lower the rate or --clients. Slow backend commits make requests queue up."
+    },
+    "log": {
+      "follows": [
+        "… appending new entries to log would exceed uncommitted entry size limit; dropping proposal"
+      ],
+      "errors": [
+        "etcdserver: too many requests"
+      ]
     }
   },
   "unequal-clusters": {
@@ -4023,6 +4416,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "request sent was ignored by remote peer due to cluster ID mismatch",
         "request sent was ignored (cluster ID mismatch: remote[…]=…, local=…)",
         "request sent was ignored due to cluster ID mismatch"
+      ],
+      "errors": [
+        "cluster ID mismatch"
       ],
       "last-words": [
         "cluster ID mismatch"
@@ -4043,6 +4439,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "run": {
       "says": "the members have different data (CORRUPT alarm), and the cluster rejects writes",
       "remedy": "Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one."
+    },
+    "log": {
+      "follows": [
+        "found hash mismatch: the data of a member differ from those of the others",
+        "failed to raise the alarm CORRUPT"
+      ],
+      "errors": [
+        "etcdserver: corrupt cluster"
+      ]
     }
   },
   "unequal-files": {
@@ -4144,6 +4549,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "only-at-end": true
     }
   },
+  "unit-path-missing": {
+    "told": "the WorkingDirectory= or EnvironmentFile= of the systemd unit does not exist",
+    "why": "systemd fails before it runs etcd, so etcd logs nothing.",
+    "remedy": "Run \"systemctl cat etcd\", and create the directory or file that it names, or correct the path.",
+    "effect": "does-not-start",
+    "error": [
+      "Failed at step CHDIR",
+      "status=200/CHDIR",
+      "Failed to load environment files"
+    ]
+  },
   "unknown-end": {
     "told": "etcd exited with a fatal error",
     "why": "bench does not recognize this error. The error text says what etcd could not recover from.",
@@ -4185,6 +4601,16 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "could not resolve host …",
         "could not parse url … during tcp resolving"
       ],
+      "errors": [
+        "no such host",
+        "lookup {what}: no such host",
+        "lookup {what} …: no such host",
+        "lookup {what} …server misbehaving",
+        "lookup {what} on …i/o timeout",
+        "lookup {what} on …connection refused",
+        "lookup {what}: i/o timeout",
+        "Temporary failure in name resolution"
+      ],
       "last-words": [
         "no such host",
         "lookup {what}: no such host",
@@ -4192,6 +4618,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "lookup {what} …server misbehaving",
         "lookup {what} …i/o timeout",
         "lookup {what}: i/o timeout"
+      ]
+    }
+  },
+  "unknown-peer": {
+    "told": "a peer that is not in this member's member list keeps connecting",
+    "why": "This member has not yet applied the addition of that peer, or the peer was bootstrapped with another member ID, for example after it lost its data or its peer URL changed.",
+    "remedy": "Compare \"etcdctl member list\" on each member with the ID in the log line. For a few seconds after a member is added, these lines are normal.",
+    "effect": "none",
+    "log": {
+      "tells": [
+        "failed to find member … in cluster …",
+        "failed to find remote peer in cluster"
       ]
     }
   },
@@ -4266,7 +4704,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "the members run different etcd versions",
     "why": "An upgrade is in progress or was not finished. The cluster offers only the features of its oldest member.",
     "remedy": "Finish the upgrade.",
-    "effect": "later"
+    "effect": "later",
+    "log": {
+      "follows": [
+        "member … has a higher version …",
+        "the local etcd version … is not up-to-date",
+        "leader found higher-versioned member"
+      ]
+    }
   },
   "url-not-listed": {
     "told": "--initial-advertise-peer-urls does not match this member's entry in --initial-cluster",
@@ -4304,6 +4749,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "only-at-end": true
     }
   },
+  "wrapper-error": {
+    "told": "an error that bench does not recognize",
+    "why": "The line was written by a program that starts or uses etcd, not by etcd.",
+    "remedy": "Fix the problem in that message. If etcd did start, provide its own log too.",
+    "effect": "none",
+    "symptom": true
+  },
+  "wrong-architecture": {
+    "told": "the etcd binary or image was built for another CPU architecture",
+    "why": "The kernel cannot execute the binary. A truncated image layer causes the same error.",
+    "remedy": "Use the binary or image for the architecture that \"uname -m\" prints. If it is the right one, pull the image again.",
+    "effect": "does-not-start",
+    "error": [
+      "exec format error"
+    ]
+  },
   "wrong-client-url": {
     "told": "a member is running, but its advertised client URL does not work",
     "why": "Clients that discover endpoints from the member list connect to that URL, as do \"etcdctl --cluster\" and kubeadm.",
@@ -4330,7 +4791,7 @@ export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'r
   "move-wal": "Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
   "bridge": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.",
   "raft-snapshot": "Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
-  "outside": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout.",
+  "outside": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.",
   "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
   "find-caller": "Identify the caller by its address: it may be a client, a probe or a peer.",
   "look-at-certificates": "\"bench check --endpoints ...\" checks the certificates of all members.",
@@ -4370,8 +4831,6 @@ export const harmless: readonly string[] = [
   "failed to save consistentIndex,syncConsistentIndex is nil",
   "ignored grant role request to a user",
   "user … is already granted role …",
-  "ignoring common name in gRPC-gateway proxy request",
-  "ignoring common name in gRPC-gateway proxy request …",
   "simple token is not cryptographically signed",
   "check file permission",
   "check file permission: …",
@@ -4479,7 +4938,6 @@ export const harmless: readonly string[] = [
   "failed to update a member",
   "failed to write key event",
   "a user does not have root role for resource",
-  "auth: incorrect password for user: …",
   "auth: invalid access for unauthenticated user on resource ….",
   "auth: invalid access for user … on key ….",
   "auth: malformed basic auth encoding",
@@ -4495,14 +4953,12 @@ export const harmless: readonly string[] = [
   "failed to encode users",
   "forRole error encoding on …",
   "forUser error encoding on …",
-  "incorrect password",
   "invalid access for a guest role on key",
   "invalid access for user on key",
   "malformed basic auth encoding",
   "error marshalling leader stats (…)",
   "failed to marshal leader stats",
   "Failed to close conn to …: …",
-  "etcdserver: failed to register grpc metrics",
   "grpc service status changed",
   "failed to receive lease keepalive request from gRPC stream",
   "failed to receive lease keepalive request from gRPC stream (\"…\")",
@@ -4529,9 +4985,6 @@ export const harmless: readonly string[] = [
   "consistent index never saved (snapshot index=…)",
   "discovery token is ignored since cluster already initialized; valid logs are found",
   "discovery token ignored since a cluster has already been initialized. Valid log found at \"…\"",
-  "member … has a higher version …",
-  "the local etcd version … is not up-to-date",
-  "leader found higher-versioned member",
   "Skipped peer's hash",
   "cannot fetch hash from remote peer; local member is behind",
   "cannot fetch hash from slow remote peer",
@@ -4578,8 +5031,6 @@ export const harmless: readonly string[] = [
   "Unexpected lease renew context error",
   "failed to update storage version",
   "remotes server has mismatching etcd version",
-  "snapshotting is taking more than … seconds to finish transferring … MB [started at …]",
-  "snapshotting taking too long to transfer",
   "cannot detach …",
   "unexpected error from lease detach: …",
   "failed to detach old lease from a key",
@@ -4596,7 +5047,6 @@ export const harmless: readonly string[] = [
   "index(…) is out of range [0, lastIndex(…)] in findConflictByTerm",
   "ignoring MsgForgetLeader due to ReadOnlyLeaseBased",
   "pending MsgReadIndex should be released only after first commit in current term",
-  "… appending new entries to log would exceed uncommitted entry size limit; dropping proposal",
   "… attempted to restore snapshot as leader; should never happen",
   "… cannot campaign at term … since there are still pending configuration changes to apply",
   "… cannot campaign at term … since there are still … pending configuration changes to apply",
@@ -4632,7 +5082,6 @@ export const harmless: readonly string[] = [
   "a client connection failed",
   "a peer connection failed",
   "failed to revoke expired leases",
-  "a changed TLS file cannot be used",
   "the backup has no sha256, so nothing shows whether its values have changed",
   "the log beside the backup begins later, so the writes between are missing",
   "the log beside the backup cannot be read, so the writes that only it had are missing",
@@ -4641,13 +5090,6 @@ export const harmless: readonly string[] = [
   "cannot remove a snapshot",
   "a snapshot file cannot be used",
   "cut a torn record off the log",
-  "dropped a Raft message that is too long",
-  "no more client connections are accepted until others end; new clients have to wait",
-  "failed to raise the alarm CORRUPT",
   "request sent was ignored by remote peer",
-  "found hash mismatch: the data of a member differ from those of the others",
-  "rejected stream from remote peer because it was removed",
-  "rejected the stream from peer … since it was removed",
-  "reject message from removed member …",
-  "rejected Raft message from removed member"
+  "forgot to set Type=notify in systemd service file?"
 ];

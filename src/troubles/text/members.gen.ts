@@ -13,7 +13,7 @@ export const text = {
     "hangs": template<'who' | 'members' | 'peers', never>("{who} {members|hangs: it accepts connections but does|hang: they accept connections but do} not respond, and {peers}"),
     "unstarted": template<'who' | 'members', never>("{who} {members|was|were} added but never started"),
     "waiting": template<'who' | 'members', never>("{who} {members|is|are} running, but will not serve clients until a leader is elected"),
-    "servesNoClient": template<'who' | 'members' | 'peers', never>("{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}: file descriptors may be exhausted, or the network is very slow"),
+    "servesNoClient": template<'who' | 'members' | 'peers', never>("{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}"),
     "unreached": template<'who' | 'members' | 'peers', 'why'>("{who} {members|is|are} unreachable from this host[ ({why})] but running: {peers}"),
     "unknown": template<'who' | 'members', 'why'>("{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running"),
   },
