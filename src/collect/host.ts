@@ -4,8 +4,8 @@
  */
 import { execFile } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
-import { createReadStream, type Stats } from 'node:fs';
-import { readdir, readFile, readlink, stat, statfs } from 'node:fs/promises';
+import { createReadStream, type Stats, type StatsFs } from 'node:fs';
+import { lstat, readdir, readFile, readlink, realpath, stat, statfs } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { type Dial, dialDirectly } from '../client/dial.ts';
@@ -22,7 +22,11 @@ export interface Host {
   readonly files: {
     list(path: string): Promise<readonly string[]>;
     link(path: string): Promise<string>;
-    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'ino' | 'uid'>>;
+    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid' | 'ino' | 'blocks'>>;
+    /** Does not follow a symbolic link. */
+    lstat(path: string): Promise<Pick<Stats, 'isDirectory' | 'blocks' | 'dev'>>;
+    realpath(path: string): Promise<string>;
+    statfs(path: string): Promise<Pick<StatsFs, 'bsize' | 'blocks' | 'bfree' | 'bavail' | 'files' | 'ffree'>>;
     /** Rejects if the file system does not report it. */
     freeBytes(path: string): Promise<number>;
     stream(path: string, range: { readonly start: number; readonly end: number }): Readable;
@@ -44,6 +48,9 @@ export const localHost: Host = {
     list: readdir,
     link: readlink,
     stat,
+    lstat,
+    realpath,
+    statfs,
     freeBytes: async (path) => {
       const { bavail, bsize, blocks } = await statfs(path);
       // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
