@@ -5,9 +5,8 @@ import { cpuQuotaOf, type CpuQuota } from '../metrics/cpu-quota.ts';
 import { type Storage, storageUnder } from '../metrics/fingerprint.ts';
 import { parseSoftLimit, parseSwap } from '../metrics/proc-texts.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
-import { endpointOf } from './ask-servers.ts';
 import { type Host, localHost } from './host.ts';
-import { etcdAt, hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { type LocalEtcd, localEtcds } from './local-etcds.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
 export interface HostEvidence {
@@ -55,29 +54,15 @@ export async function memberHostFacts(of: Seen<LocalEtcd>, host = localHost): Pr
 
 /** Adds what etcd does not report about itself, for the members that run on this host: CPU quota and free disk space. */
 export async function withLocalLimits(evidence: ClusterEvidence, host = localHost): Promise<ClusterEvidence> {
-  const etcds = await localEtcds(host);
+  const etcds = evidence.members.some(({ resources }) => resources !== undefined) ? await localEtcds(host) : [];
   const withLimits = async (member: MemberEvidence): Promise<MemberEvidence> => {
-    const etcd = await processOf(host, member, etcds);
-    if (etcd === null) return member;
-    const cpuQuota = (await cpuQuotaOf(etcd.pid, host.read))?.cores ?? null;
+    const etcd = etcds.find(({ pid }) => pid === member.resources?.pid);
+    if (etcd === undefined) return member;
+    const cpuQuota = member.resources?.cpu.quota?.cores ?? null;
     const diskFreeBytes = etcd.files && (await host.files.freeBytes(etcd.files.database).catch(() => null));
     return { ...member, ...(cpuQuota !== null && { cpuQuota }), ...(diskFreeBytes !== null && { diskFreeBytes }) };
   };
   return { ...evidence, members: await Promise.all(evidence.members.map(withLimits)) };
-}
-
-/** The start time identifies the process, also in a container. Members that started in the same clock tick differ by port. */
-async function processOf(
-  host: Host,
-  { metrics, endpoint }: MemberEvidence,
-  etcds: readonly LocalEtcd[],
-): Promise<LocalEtcd | null> {
-  const startedAtSeconds = metrics.value?.startedAtSeconds ?? null;
-  const fits = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
-  const candidates = etcds.filter((_, i) => fits[i]);
-  const address = endpoint === null ? null : endpointOf(endpoint);
-  if (candidates.length > 1 && address !== null) return (await etcdAt(address, candidates, host)).value;
-  return candidates[0] ?? null;
 }
 
 async function factsOf(host: Host, directory: string | null): Promise<Omit<HostEvidence, 'cpuQuota' | 'ioPriority'>> {

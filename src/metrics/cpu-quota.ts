@@ -38,7 +38,8 @@ export function groupsIn(cgroup: string): string[] {
   return folders.map((folder) => join(root, folder));
 }
 
-async function quotaOf(group: string, read: typeof readLocal): Promise<CpuQuota | null> {
+/** The quota of the cgroup in this directory. */
+export async function quotaOf(group: string, read: typeof readLocal): Promise<CpuQuota | null> {
   const [stat, max, quota, period] = await Promise.all(
     ['cpu.stat', 'cpu.max', 'cpu.cfs_quota_us', 'cpu.cfs_period_us'].map((name) => read(join(group, name))),
   );

@@ -110,6 +110,17 @@ export function parseChildFaults(stat: string): number | null {
   return faults === undefined ? null : Number(faults);
 }
 
+/** Splits /proc/PID/stat. The result returns a numeric field by its number in proc(5), from 4 on; 0 if it is missing. */
+export function parseStatFields(stat: string): { readonly state: string; readonly field: (number: number) => number } {
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return { state: fields[0]!, field: (number) => Number(fields[number - 3] ?? 0) };
+}
+
+/** Reads a line `name 12` or `name: 12`, as in /proc/PID/io and the files of a cgroup; 0 if it is missing. */
+export function parseCounter(text: string, name: string): number {
+  return Number(new RegExp(`^${name}:?\\s+(\\d+)`, 'm').exec(text)?.[1] ?? 0);
+}
+
 /** Reads from /proc/PID/io how many bytes the process and its ended children have written to disks. Null without permission. */
 export function parseWrittenBytes(io: string): number | null {
   const bytes = /^write_bytes: (\d+)/m.exec(io)?.[1];
@@ -141,7 +152,8 @@ export function parseSoftLimit(limits: string, name: string): number | null {
   return value === 'unlimited' ? Infinity : Number(value);
 }
 
-function kilobytes(text: string, field: string): number | null {
+/** Reads a field such as `VmSwap:  12 kB` from /proc/meminfo or /proc/PID/status, in bytes. */
+export function kilobytes(text: string, field: string): number | null {
   const value = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(text)?.[1];
   return value === undefined ? null : Number(value) * 1024;
 }
@@ -161,28 +173,43 @@ export interface Mount {
   readonly options: string;
 }
 
+/** All that mountinfo has about a mount. */
+export interface MountEntry extends Mount {
+  /** The directory of the file system that is mounted: `/`, except for a bind mount. */
+  readonly root: string;
+  /** The options of the file system itself. Those of a cgroup v1 hierarchy name its controllers. */
+  readonly superOptions: string;
+}
+
+export function mountOf(path: string, mountinfo: string): Mount | null {
+  const entry = mountAbove(path, parseMounts(mountinfo));
+  if (entry === null) return null;
+  const { point, fileSystem, source, deviceId, options } = entry;
+  return { point, fileSystem, source, deviceId, options };
+}
+
 /**
  * The mount of an absolute path: the one with the longest mount point above it. If two have the same mount point, the
  * last one hides the other.
  */
-export function mountOf(path: string, mountinfo: string): Mount | null {
-  let best: Mount | null = null;
-  for (const line of mountinfo.split('\n')) {
-    const mount = parseMount(line);
-    if (mount === null || !isAbove(mount.point, path)) continue;
-    if (best === null || mount.point.length >= best.point.length) best = mount;
-  }
-  return best;
+export function mountAbove(path: string, mounts: readonly MountEntry[]): MountEntry | null {
+  const above = mounts.filter(({ point }) => isAbove(point, path));
+  return above.sort((a, b) => a.point.length - b.point.length).at(-1) ?? null;
 }
 
-/** `36 35 98:0 /root /point options [optional fields] - type source superoptions` */
-function parseMount(line: string): Mount | null {
-  const separator = line.indexOf(' - ');
-  if (separator === -1) return null;
-  const [, , deviceId, , point, options = ''] = line.slice(0, separator).split(' ');
-  const [fileSystem, source] = line.slice(separator + 3).split(' ');
-  if (deviceId === undefined || point === undefined || fileSystem === undefined || source === undefined) return null;
-  return { point: unescapeOctal(point), fileSystem, source: unescapeOctal(source), deviceId, options };
+/** Each line is `36 35 98:0 /root /point options [optional fields] - type source superoptions`. */
+export function parseMounts(mountinfo: string): readonly MountEntry[] {
+  return mountinfo.split('\n').flatMap((line) => {
+    const separator = line.indexOf(' - ');
+    if (separator === -1) return [];
+    const [, , deviceId = '', root = '', point, options = ''] = line.slice(0, separator).split(' ').map(unescapeOctal);
+    const [fileSystem = '', source, superOptions = ''] = line
+      .slice(separator + 3)
+      .split(' ')
+      .map(unescapeOctal);
+    if (point === undefined || source === undefined) return [];
+    return [{ point, fileSystem, source, deviceId, options, root, superOptions }];
+  });
 }
 
 /** Spaces, tabs, newlines and backslashes are written as three octal digits. */
@@ -190,7 +217,8 @@ function unescapeOctal(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(parseInt(digits, 8)));
 }
 
-function isAbove(point: string, path: string): boolean {
+/** Whether `path` is `point` or lies below it. */
+export function isAbove(point: string, path: string): boolean {
   return point === '/' || path === point || path.startsWith(`${point}/`);
 }
 

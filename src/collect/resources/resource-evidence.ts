@@ -1,9 +1,194 @@
-/** What a member's process and host show of CPU, memory, disk and file descriptors. Only known for a member on this host. */
+/**
+ * What a member's process and host show of CPU, memory, disk and file descriptors. Only known for a member on this host.
+ * Rates and counts cover the seconds of the check, unless a field says otherwise.
+ */
 export interface ResourceEvidence {
   readonly pid: number;
+  readonly seconds: number;
+  readonly uptimeSeconds: number;
+  /** What runs the process, and so where its limits are configured. */
+  readonly owner: Owner | null;
+  readonly threads: ThreadEvidence;
+  readonly cpu: CpuEvidence;
+  readonly memory: MemoryEvidence;
+  /** Of the device with the WAL. Null without a block device, and without root. */
+  readonly disk: DiskEvidence | null;
+  /** The file systems of the database and the WAL. Empty without root. */
+  readonly volumes: readonly VolumeEvidence[];
+  /** Null without root. */
+  readonly descriptors: DescriptorEvidence | null;
+}
+
+export interface Owner {
+  readonly kind: 'pod' | 'container' | 'unit';
+  /** `kube-system/etcd-cp1`, a short container id, `backup.service`. */
+  readonly name: string;
+}
+
+/** Other processes that have the same name and owner. */
+export interface Neighbour {
+  readonly name: string;
+  /** Of the one that uses the most. */
+  readonly pid: number;
+  readonly processes: number;
+  readonly owner: Owner | null;
+  /** Cores, bytes, or bytes per second. */
+  readonly amount: number;
+}
+
+/** The cgroup that sets a limit: that of etcd, or an ancestor. */
+export interface Limit {
+  /** The file with the limit, below /sys/fs/cgroup. */
+  readonly file: string;
+  /** The largest other users of the resource that count against this limit. */
+  readonly neighbours: readonly Neighbour[];
+}
+
+export interface ThreadEvidence {
+  readonly count: number;
+  /** Set if the process could not run at any sample. `file` is that of the cgroup freezer. */
+  readonly halt: { readonly kind: 'stopped' | 'traced' | 'frozen'; readonly file: string | null } | null;
+  /** A thread that stayed in one wait for a disk, a frozen file system or a full pipe. `wchan` is the kernel function. */
+  readonly stuck: { readonly on: 'disk' | 'freeze' | 'pipe'; readonly wchan: string | null } | null;
+  /** The share of samples with a thread in uninterruptible sleep (state D). */
+  readonly blockedShare: number;
+  /** The pids limit with the least headroom. It counts threads. */
+  readonly limit: { readonly file: string; readonly used: number; readonly max: number } | null;
+}
+
+export interface CpuEvidence {
+  readonly usedCores: number;
+  /** The mean number of threads that were runnable and waited for a CPU. Null without schedstat. */
+  readonly waitingThreads: number | null;
+  /** The mean wait before a thread got a CPU. */
+  readonly delayMs: number;
+  /** How many CPUs the process may run on, and their use. */
+  readonly cpus: number;
+  readonly busyShare: number;
+  readonly stealShare: number;
+  readonly nice: number;
+  /** The lowest CPU weight of its cgroups, relative to the default. */
+  readonly weightShare: number;
+  /** The quota that throttled most, or else the smallest. */
+  readonly quota: QuotaEvidence | null;
+  readonly neighbours: readonly Neighbour[];
+}
+
+export interface QuotaEvidence extends Limit {
+  readonly cores: number;
+  /** Scheduler periods in which the cgroup was runnable, and those in which it was throttled. */
+  readonly periods: number;
+  readonly throttled: number;
+  /** The same since the cgroup was created. */
+  readonly total: { readonly periods: number; readonly throttled: number };
+}
+
+export interface MemoryEvidence {
+  readonly residentBytes: number;
+  /** Without the database, whose pages the kernel can reclaim. */
+  readonly anonymousBytes: number;
+  readonly swappedBytes: number;
+  readonly majorFaultsPerSec: number;
+  readonly hostBytes: number;
+  readonly hostAvailableBytes: number;
+  /** The limit with the least headroom. */
+  readonly limit: MemoryLimitEvidence | null;
+  readonly neighbours: readonly Neighbour[];
+}
+
+export interface MemoryLimitEvidence extends Limit {
+  readonly bytes: number;
+  /** What the kernel cannot reclaim without swap. */
+  readonly anonymousBytes: number;
+  /** How often the cgroup reached the limit and had to reclaim. */
+  readonly hits: number;
+  /** Since the cgroup was created. */
+  readonly oomKills: number;
+}
+
+export interface DiskEvidence {
+  /** `nvme0n1p2` */
+  readonly device: string;
+  readonly busyShare: number;
+  /** Reads and writes on the device, and those of etcd. */
+  readonly bytesPerSec: number;
+  readonly ownBytesPerSec: number;
+  /** The I/O limit that is closest to being used up. */
+  readonly throttle: ThrottleEvidence | null;
+  readonly neighbours: readonly Neighbour[];
+}
+
+export interface ThrottleEvidence extends Limit {
+  /** The keys of io.max. */
+  readonly kind: 'rbps' | 'wbps' | 'riops' | 'wiops';
+  readonly max: number;
+  readonly used: number;
+}
+
+export interface VolumeEvidence {
+  readonly mountPoint: string;
+  readonly isReadOnly: boolean;
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  /** 0 if the file system has no fixed number. */
+  readonly inodes: number;
+  readonly freeInodes: number;
+  /** What uses the resource that is running out, the largest first. Empty if none is. */
+  readonly consumers: readonly Consumer[];
+}
+
+export interface Consumer {
+  readonly path: string;
+  /** `deleted` and `other` are not etcd's files. */
+  readonly kind: 'database' | 'wal' | 'snapshots' | 'temporary' | 'deleted' | 'other';
+  /** Bytes, or files if inodes are running out. */
+  readonly amount: number;
+  /** The process that keeps a deleted file open. */
+  readonly holder?: { readonly name: string; readonly pid: number };
+}
+
+export interface DescriptorEvidence {
+  readonly open: number;
+  readonly max: number;
+  /** Known only near the limit. */
+  readonly sockets?: number;
+  /** The client with the most connections. Known only near the limit. */
+  readonly holder?: {
+    readonly address: string;
+    readonly program: { readonly name: string; readonly pid: number } | null;
+    readonly connections: number;
+  };
+}
+
+/** etcd accepts this many connections fewer than its limit of open files (reservedInternalFDNum in embed/etcd.go). */
+export const reservedDescriptors = 150;
+
+export function descriptorShare({ open, max }: DescriptorEvidence): number {
+  return open / Math.max(1, max - reservedDescriptors);
+}
+
+/** A WAL segment. etcd preallocates the next one, and exits if it cannot. */
+const segmentBytes = 64 * 2 ** 20;
+/** Enough for a snapshot, a WAL segment and their temporary files. */
+const inodesMin = 8;
+
+export interface Shortage {
+  readonly of: 'bytes' | 'inodes';
+  /** etcd cannot create its next file. */
+  readonly isExhausted: boolean;
+}
+
+/** What a file system is running out of; null if nothing. */
+export function shortageOf(volume: Omit<VolumeEvidence, 'consumers'>): Shortage | null {
+  const { totalBytes, freeBytes, inodes, freeInodes } = volume;
+  if (inodes > 0 && freeInodes < inodesMin) return { of: 'inodes', isExhausted: true };
+  if (freeBytes < segmentBytes) return { of: 'bytes', isExhausted: true };
+  if (freeInodes < 0.02 * inodes) return { of: 'inodes', isExhausted: false };
+  return freeBytes < 0.1 * totalBytes && freeBytes < 6 * 2 ** 30 ? { of: 'bytes', isExhausted: false } : null;
 }
 
 /** Whether one more request could get the member killed for lack of memory. */
-export function isShortOfMemory(_resources: ResourceEvidence): boolean {
-  return false;
+export function isShortOfMemory({ memory: { limit, hostBytes, hostAvailableBytes } }: ResourceEvidence): boolean {
+  const isNearLimit = limit !== null && limit.anonymousBytes > 0.8 * limit.bytes;
+  return isNearLimit || hostAvailableBytes < Math.min(0.1 * hostBytes, 2 ** 30);
 }

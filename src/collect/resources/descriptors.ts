@@ -1,0 +1,33 @@
+/** The file descriptors of a process against its limit, and the client that holds them. Needs no response from etcd. */
+import { parseSoftLimit } from '../../metrics/proc-texts.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import { type Connection, connectionsTo } from '../client-connections.ts';
+import { openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
+import { highest, printable, type Target } from './meter.ts';
+import { type DescriptorEvidence, descriptorShare } from './resource-evidence.ts';
+
+/** `searches`: whether to look for the client, near the limit. */
+export async function descriptorsOf({ host, pid }: Target, searches: boolean): Promise<DescriptorEvidence | null> {
+  const open = (await host.files.list(`/proc/${pid}/fd`).catch(() => null))?.length;
+  const max = parseSoftLimit(await host.read(`/proc/${pid}/limits`), 'Max open files');
+  if (open === undefined || max === null || max === Infinity) return null;
+  if (!searches || descriptorShare({ open, max }) < clusterRules.connections.limits.connectionShareWarn)
+    return { open, max };
+  const sockets = socketsAmong((await openFilesOf(host, pid)) ?? []);
+  const listening = (await tcpSockets(host, pid)).filter(
+    ({ state, inode }) => state === 'listening' && sockets.has(inode),
+  );
+  const { connections } = await connectionsTo(host, pid, new Set(listening.map(({ local }) => local.port)));
+  const holder = largestClient(connections);
+  return { open, max, sockets: sockets.size, ...(holder && { holder }) };
+}
+
+function largestClient(connections: readonly Connection[]): DescriptorEvidence['holder'] {
+  const clients = new Map<string, NonNullable<DescriptorEvidence['holder']>>();
+  for (const { address, program } of connections) {
+    const key = `${address} ${program?.name}`;
+    const named = program && { pid: program.pid, name: printable(program.name) };
+    clients.set(key, { address, program: named, connections: (clients.get(key)?.connections ?? 0) + 1 });
+  }
+  return highest([...clients.values()], (client) => client.connections) ?? undefined;
+}

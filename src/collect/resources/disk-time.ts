@@ -1,0 +1,122 @@
+/** The load on the block device with etcd's WAL, who causes it, and the I/O limits of etcd's cgroups. */
+import { sum } from '../../base/sum.ts';
+import { parseCounter } from '../../metrics/proc-texts.ts';
+import type { Host } from '../host.ts';
+import { type Cgroup, fileOf } from './cgroups.ts';
+import { highest, type Meter, share, type Target } from './meter.ts';
+import type { DiskEvidence, ThrottleEvidence } from './resource-evidence.ts';
+
+/** `wal` is a path of a WAL file. */
+export async function meterDisk(target: Target, wal: string | null): Promise<Meter<DiskEvidence | null>> {
+  const { host, pid } = target;
+  const file = wal === null ? null : await host.files.stat(wal).catch(() => null);
+  if (file === null) return async () => null;
+  const disk = await diskOf(host, deviceId(file.dev));
+  const sample = async () => {
+    const [diskstats, io] = await Promise.all([host.read('/proc/diskstats'), host.read(`/proc/${pid}/io`)]);
+    return {
+      device: parseDevice(diskstats, disk),
+      own: parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes'),
+    };
+  };
+  const [before, throttle] = await Promise.all([sample(), meterThrottle(target)]);
+  return async (window) => {
+    const { seconds, neighbours } = window;
+    const { device, own } = await sample();
+    if (device === null || before.device === null) return null;
+    return {
+      device: device.name,
+      busyShare: share(device.busyMs - before.device.busyMs, seconds * 1e3),
+      bytesPerSec: (device.bytes - before.device.bytes) / seconds,
+      ownBytesPerSec: Math.max(0, own - before.own) / seconds,
+      throttle: await throttle(window),
+      neighbours: await neighbours('disk', { where: (other) => mayUse(host, other.pid, disk) }),
+    };
+  };
+}
+
+/** `major:minor` of a dev_t (makedev(3)). */
+export function deviceId(dev: number): string {
+  return `${(dev >>> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}`;
+}
+
+/** The whole disk of a partition, because all its partitions share one queue. */
+async function diskOf(host: Host, id: string): Promise<string> {
+  const isPartition = (await host.read(`/sys/dev/block/${id}/partition`)) !== '';
+  return (isPartition && (await host.read(`/sys/dev/block/${id}/../dev`)).trim()) || id;
+}
+
+function parseDevice(diskstats: string, id: string): { name: string; bytes: number; busyMs: number } | null {
+  const rows = diskstats.split('\n').map((line) => line.trim().split(/\s+/));
+  const row = rows.find(([major, minor]) => `${major}:${minor}` === id);
+  return row ? { name: row[2]!, bytes: 512 * (Number(row[5]) + Number(row[9])), busyMs: Number(row[12]) } : null;
+}
+
+const descriptorsMax = 64;
+
+/** False if all the files that the process has open are on other disks. A shell whose children write has none open. */
+async function mayUse(host: Host, pid: number, disk: string): Promise<boolean> {
+  const names = await host.files.list(`/proc/${pid}/fd`).catch(() => []);
+  // Standard streams and a shell's script say nothing about where a process works.
+  const opened = names.filter((name) => !['0', '2', '255'].includes(name)).slice(0, descriptorsMax);
+  const files = await Promise.all(opened.map((name) => host.files.stat(`/proc/${pid}/fd/${name}`).catch(() => null)));
+  const ids = new Set(files.flatMap((file) => (file?.isFile() && file.size > 2 ** 20 ? deviceId(file.dev) : [])));
+  // Major 0 is a file system without a device of its own, such as a container's overlay.
+  const disks = await Promise.all([...ids].filter((id) => !id.startsWith('0:')).map((id) => diskOf(host, id)));
+  return disks.length === 0 || disks.includes(disk);
+}
+
+/** For each key of io.max: its file in version 1, and the counters of its use in both versions. */
+const throttles = {
+  wiops: { v1: 'write_iops_device', v1Counter: ['io_serviced', 'Write'], v2Counter: 'wios' },
+  wbps: { v1: 'write_bps_device', v1Counter: ['io_service_bytes', 'Write'], v2Counter: 'wbytes' },
+  riops: { v1: 'read_iops_device', v1Counter: ['io_serviced', 'Read'], v2Counter: 'rios' },
+  rbps: { v1: 'read_bps_device', v1Counter: ['io_service_bytes', 'Read'], v2Counter: 'rbytes' },
+} as const;
+
+interface ThrottleSample extends Pick<ThrottleEvidence, 'kind' | 'file' | 'max'> {
+  readonly cgroup: Cgroup;
+  readonly device: string;
+  readonly count: number;
+}
+
+/** Limits on any device count, because the WAL's device may be stacked on it. Their use shows whether they matter. */
+async function meterThrottle({ host, cgroups }: Target): Promise<Meter<ThrottleEvidence | null>> {
+  const sample = async () => (await Promise.all(cgroups('blkio').map((each) => throttlesOf(host, each)))).flat();
+  const keyOf = ({ file, kind, device }: ThrottleSample): string => `${file} ${kind} ${device}`;
+  const before = new Map((await sample()).map((each) => [keyOf(each), each.count]));
+  return async ({ seconds, neighbours }) => {
+    const all = (await sample()).map((each) => ({
+      ...each,
+      used: (each.count - (before.get(keyOf(each)) ?? each.count)) / seconds,
+    }));
+    const tightest = highest(all, ({ used, max }) => used / max);
+    if (tightest === null) return null;
+    const { kind, file, max, used, cgroup } = tightest;
+    return { kind, file, max, used, neighbours: await neighbours('disk', { within: cgroup }) };
+  };
+}
+
+async function throttlesOf(host: Host, cgroup: Cgroup): Promise<readonly ThrottleSample[]> {
+  const read = (name: string): Promise<string> => host.read(`${cgroup.directory}/${name}`);
+  const samples = (Object.keys(throttles) as ThrottleEvidence['kind'][]).map(async (kind) => {
+    const { v1, v1Counter, v2Counter } = throttles[kind];
+    const [limitFile, limitKey, counterFile, counterKey] =
+      cgroup.version === 1
+        ? [`blkio.throttle.${v1}`, '', `blkio.throttle.${v1Counter[0]}`, `${v1Counter[1]} `]
+        : ['io.max', `${kind}=`, 'io.stat', `${v2Counter}=`];
+    const limits = byDevice(await read(limitFile), limitKey);
+    const counts = limits.length === 0 ? [] : byDevice(await read(counterFile), counterKey);
+    return limits.map(({ device, value: max }) => {
+      const count = sum(counts, (each) => (each.device === device ? each.value : 0));
+      return { cgroup, kind, file: fileOf(cgroup, limitFile), device, max, count };
+    });
+  });
+  return (await Promise.all(samples)).flat();
+}
+
+/** Reads lines such as `8:0 1000`, `8:0 Write 12` and `8:0 rbps=max wiops=100`. */
+function byDevice(text: string, key: string): readonly { device: string; value: number }[] {
+  const lines = text.matchAll(new RegExp(`^(\\d+:\\d+) (?:.* )?${key}(\\d+)`, 'gm'));
+  return Array.from(lines, ([, device, value]) => ({ device: device!, value: Number(value) }));
+}

@@ -1,0 +1,66 @@
+/** Finds the process of a member among the etcds of this host, also if the member does not respond or has no metrics. */
+import { endpointOf } from '../ask-servers.ts';
+import type { Host } from '../host.ts';
+import { hasStartedAt, isHere, type LocalEtcd } from '../local-etcds.ts';
+import { plainAddress, tcpSockets } from '../tcp-sockets.ts';
+
+export interface MemberMarks {
+  /** From its metrics. */
+  readonly startedAtSeconds: number | null;
+  readonly peerUrls: readonly string[];
+  /** Whether the cluster was reached at an address of this host. If not, a loopback URL refers to another host. */
+  readonly isClusterHere: boolean;
+}
+
+/** Null unless exactly one process fits. */
+export async function processOf(
+  host: Host,
+  marks: MemberMarks,
+  etcds: readonly LocalEtcd[],
+): Promise<LocalEtcd | null> {
+  const { startedAtSeconds, peerUrls, isClusterHere } = marks;
+  // The start time identifies a process, also in a container, unless several started in the same clock tick.
+  const started =
+    startedAtSeconds === null ? etcds : await filter(etcds, ({ pid }) => hasStartedAt(pid, startedAtSeconds, host));
+  if (startedAtSeconds !== null && started.length <= 1) return started[0] ?? null;
+  const urls = peerUrls.filter((url) => isClusterHere || !isLoopback(url));
+  const serving = await filter(
+    started,
+    async (etcd) => (await filter(urls, (url) => serves(host, etcd, url))).length > 0,
+  );
+  return serving.length === 1 ? serving[0]! : null;
+}
+
+function isLoopback(url: string): boolean {
+  return /^(localhost|127\..*|::1|0\.0\.0\.0)$/.test(endpointOf(url)?.host ?? 'localhost');
+}
+
+async function serves(host: Host, { pid, files }: LocalEtcd, url: string): Promise<boolean> {
+  const peer = endpointOf(url);
+  if (!peer?.host) return false;
+  if (!isLoopback(url) && (await advertises(host, pid, url))) return true;
+  if (files === null) return false;
+  const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
+  if (!isNear && isLoopback(url)) return false;
+  const address = peer.host === 'localhost' ? '127.0.0.1' : plainAddress(peer.host);
+  const bound = (await tcpSockets(host, pid)).flatMap(({ state, local, inode }) =>
+    state === 'listening' && local.port === peer.port && files.sockets.has(inode) ? local.address : [],
+  );
+  return bound.some((each) => each === address || (['0.0.0.0', '::'].includes(each) && isNear && isHere(peer)));
+}
+
+function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
+  return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
+}
+
+/** Covers hostnames, containers behind NAT, and a user who cannot see the sockets of the process. */
+async function advertises(host: Host, pid: number, url: string): Promise<boolean> {
+  const texts = await Promise.all(['cmdline', 'environ'].map((name) => host.read(`/proc/${pid}/${name}`)));
+  const urls = /initial.advertise.peer.urls[=\0]([^\0]*)/i.exec(texts.join('\0'))?.[1];
+  return urls?.split(',').includes(url) === true;
+}
+
+async function filter<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<readonly Item[]> {
+  const results = await Promise.all(items.map(test));
+  return items.filter((_, i) => results[i]);
+}

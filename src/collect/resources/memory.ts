@@ -1,0 +1,70 @@
+/** The memory of a process against the limits of its cgroups and of its host, and the paging that a shortage causes. */
+import { kilobytes, parseCounter, parseMemoryAvailable, parseStatFields } from '../../metrics/proc-texts.ts';
+import type { Host } from '../host.ts';
+import { type Cgroup, fileOf, parseLimit } from './cgroups.ts';
+import { highest, type Meter, type Target } from './meter.ts';
+import type { MemoryEvidence, MemoryLimitEvidence } from './resource-evidence.ts';
+
+export async function meterMemory({ host, pid, cgroups }: Target): Promise<Meter<MemoryEvidence>> {
+  const groups = cgroups('memory');
+  const sample = () =>
+    Promise.all([
+      host.read(`/proc/${pid}/stat`).then((stat) => parseStatFields(stat).field(12)),
+      Promise.all(groups.map((cgroup) => limitOf(host, cgroup))),
+    ]);
+  const [faultsBefore, limitsBefore] = await sample();
+  return async ({ seconds, neighbours }) => {
+    const [[faults, limits], status, meminfo] = await Promise.all([
+      sample(),
+      host.read(`/proc/${pid}/status`),
+      host.read('/proc/meminfo'),
+    ]);
+    const hostBytes = kilobytes(meminfo, 'MemTotal') ?? 0;
+    // Version 1 reports "no limit" as a huge number.
+    const effective = limits.flatMap((limit, i) =>
+      limit.bytes < hostBytes ? { ...limit, hits: limit.hits - limitsBefore[i]!.hits } : [],
+    );
+    const tightest = highest(effective, ({ anonymousBytes, bytes }) => anonymousBytes - bytes);
+    const withNeighbours = async ({ cgroup, ...limit }: LimitSample): Promise<MemoryLimitEvidence> => ({
+      ...limit,
+      // A restarted container gets a new cgroup, but the cgroup of its pod keeps the count.
+      oomKills: Math.max(...effective.flatMap(({ bytes, oomKills }) => (bytes === limit.bytes ? oomKills : []))),
+      neighbours: await neighbours('memory', { within: cgroup }),
+    });
+    return {
+      residentBytes: kilobytes(status, 'VmRSS') ?? 0,
+      anonymousBytes: kilobytes(status, 'RssAnon') ?? 0,
+      swappedBytes: kilobytes(status, 'VmSwap') ?? 0,
+      majorFaultsPerSec: Math.max(0, faults - faultsBefore) / seconds,
+      hostBytes,
+      hostAvailableBytes: parseMemoryAvailable(meminfo) ?? hostBytes,
+      limit: tightest && (await withNeighbours(tightest)),
+      neighbours: await neighbours('memory'),
+    };
+  };
+}
+
+type LimitSample = Omit<MemoryLimitEvidence, 'neighbours'> & { readonly cgroup: Cgroup };
+
+async function limitOf(host: Host, cgroup: Cgroup): Promise<LimitSample> {
+  const read = (...names: string[]) =>
+    Promise.all(names.map((name) => host.read(`${cgroup.directory}/memory.${name}`)));
+  if (cgroup.version === 1) {
+    const [limit = '', stat = '', hits = '', oom = ''] = await read('limit_in_bytes', 'stat', 'failcnt', 'oom_control');
+    return {
+      ...{ cgroup, file: fileOf(cgroup, 'memory.limit_in_bytes'), bytes: parseLimit(limit) },
+      anonymousBytes: parseCounter(stat, 'total_rss') + parseCounter(stat, 'total_shmem'),
+      hits: Number(hits),
+      oomKills: parseCounter(oom, 'oom_kill'),
+    };
+  }
+  const [max = '', high = '', stat = '', events = ''] = await read('max', 'high', 'stat', 'events');
+  // Above memory.high the kernel throttles the cgroup instead of killing in it.
+  const [name, bytes] = parseLimit(high) < parseLimit(max) ? ['high', parseLimit(high)] : ['max', parseLimit(max)];
+  return {
+    ...{ cgroup, file: fileOf(cgroup, `memory.${name}`), bytes },
+    anonymousBytes: parseCounter(stat, 'anon') + parseCounter(stat, 'shmem'),
+    hits: parseCounter(events, name),
+    oomKills: parseCounter(events, 'oom_kill'),
+  };
+}

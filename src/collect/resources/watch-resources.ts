@@ -1,0 +1,100 @@
+/** Samples the processes of the members on this host at the start and at the end of a check. */
+import { nowMs, sleep } from '../../base/clock.ts';
+import type { Known } from '../ask-members.ts';
+import type { MemberEvidence } from '../cluster-evidence.ts';
+import type { Host } from '../host.ts';
+import { isHere, type LocalEtcd, localEtcds, startOf } from '../local-etcds.ts';
+import { cgroupsOf, ownerOf } from './cgroups.ts';
+import { meterCpu } from './cpu.ts';
+import { descriptorsOf } from './descriptors.ts';
+import { meterDisk } from './disk-time.ts';
+import { processOf } from './member-process.ts';
+import { meterMemory } from './memory.ts';
+import { neighboursAmong, type ProcessSample, ratesBetween, sampleProcesses } from './neighbours.ts';
+import type { ResourceEvidence } from './resource-evidence.ts';
+import { meterThreads } from './threads.ts';
+import { volumesOfRunning } from './volumes.ts';
+
+interface Options {
+  readonly host: Host;
+  /** A repeated check does not search for the files that fill a disk, or for the client that holds the descriptors. */
+  readonly isRepeated: boolean;
+}
+
+type Process = Pick<LocalEtcd, 'pid' | 'files'>;
+
+/** Takes the first sample. The returned function takes the second, and adds `resources` to the members, in the order of `known`. */
+export async function watchMembers(
+  known: readonly Known[],
+  options: Options,
+): Promise<(members: readonly MemberEvidence[]) => Promise<readonly MemberEvidence[]>> {
+  const etcds = await localEtcds(options.host);
+  const isClusterHere = known.some(({ places }) => places.some(({ endpoint }) => isHere(endpoint)));
+  const processes = known.map(({ page, listed }) => {
+    const startedAtSeconds = page.value?.value('process_start_time_seconds') ?? null;
+    return processOf(options.host, { startedAtSeconds, peerUrls: listed.peerURLs, isClusterHere }, etcds);
+  });
+  const finish = await watch(await Promise.all(processes), options);
+  return async (members) => {
+    const all = await finish();
+    return members.map((member, i) => (all[i] ? { ...member, resources: all[i] } : member));
+  };
+}
+
+const silentWindowMs = 1_500;
+
+/** For an etcd at which no endpoint responds. Null if it exits meanwhile. */
+export async function sampleProcess(host: Host, pid: number): Promise<ResourceEvidence | null> {
+  const etcd = (await localEtcds(host)).find((each) => each.pid === pid) ?? { pid, files: null };
+  const finish = await watch([etcd], { host, isRepeated: false });
+  await sleep(silentWindowMs);
+  return (await finish())[0] ?? null;
+}
+
+async function watch(
+  processes: readonly (Process | null)[],
+  options: Options,
+): Promise<() => Promise<readonly (ResourceEvidence | null)[]>> {
+  if (processes.every((each) => each === null)) return async () => [];
+  const startMs = nowMs();
+  const before = await sampleProcesses(options.host);
+  const meters = await Promise.all(processes.map(async (each) => each && meterProcess(each, options)));
+  return async () => {
+    const seconds = (nowMs() - startMs) / 1e3;
+    const everyone = ratesBetween(before, await sampleProcesses(options.host), seconds);
+    return Promise.all(meters.map(async (meter) => meter?.(everyone) ?? null));
+  };
+}
+
+async function meterProcess(
+  { pid, files }: Process,
+  { host, isRepeated }: Options,
+): Promise<(everyone: readonly ProcessSample[]) => Promise<ResourceEvidence | null>> {
+  const target = { host, pid, cgroups: await cgroupsOf(host, pid) };
+  const startMs = nowMs();
+  const [threadMeter, cpuMeter, memoryMeter, diskMeter] = await Promise.all([
+    meterThreads(target),
+    meterCpu(target),
+    meterMemory(target),
+    meterDisk(target, files?.log ?? null),
+  ]);
+  return async (everyone) => {
+    const others = everyone.filter((each) => each.pid !== pid && each.pid !== process.pid);
+    const window = { seconds: (nowMs() - startMs) / 1e3, neighbours: neighboursAmong(host, others) };
+    const [threads, cpu, memory, disk, startedMs, owner] = await Promise.all([
+      threadMeter(window),
+      cpuMeter(window),
+      memoryMeter(window),
+      diskMeter(window),
+      startOf(pid, host),
+      host.read(`/proc/${pid}/cgroup`).then((membership) => ownerOf(host, membership)),
+    ]);
+    if (startedMs === null) return null;
+    const [volumes, descriptors] = await Promise.all([
+      files === null ? [] : volumesOfRunning({ host, pid, searches: !isRepeated }, files),
+      descriptorsOf(target, !isRepeated),
+    ]);
+    const uptimeSeconds = Math.max(0, Date.now() - startedMs) / 1e3;
+    return { pid, seconds: window.seconds, uptimeSeconds, owner, threads, cpu, memory, disk, volumes, descriptors };
+  };
+}

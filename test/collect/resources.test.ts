@@ -1,0 +1,225 @@
+/** The meters of a member's resources, on a host with cgroup v2 that consists of fixtures, and on real files. */
+import { mkdir, mkdtemp, open, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type Host, localHost } from '../../src/collect/host.ts';
+import { cgroupsOf, ownerOf } from '../../src/collect/resources/cgroups.ts';
+import { meterCpu, scheduling } from '../../src/collect/resources/cpu.ts';
+import { deviceId, meterDisk } from '../../src/collect/resources/disk-time.ts';
+import { processOf } from '../../src/collect/resources/member-process.ts';
+import { meterMemory } from '../../src/collect/resources/memory.ts';
+import type { Meter, Target } from '../../src/collect/resources/meter.ts';
+import { type ProcessSample, ratesBetween } from '../../src/collect/resources/neighbours.ts';
+import { findConsumers } from '../../src/collect/resources/space-consumers.ts';
+import { meterThreads } from '../../src/collect/resources/threads.ts';
+
+type Files = Record<string, string>;
+
+function hostWith(files: Files): Host {
+  const list = async (path: string) => {
+    const below = Object.keys(files).filter((name) => name.startsWith(`${path}/`));
+    return [...new Set(below.map((name) => name.slice(path.length + 1).split('/')[0]!))];
+  };
+  const stat = async () => ({ isFile: () => true, size: 0, mtimeMs: 0, dev: 0x801, uid: 0, ino: 1, blocks: 0 });
+  const link = async () => 'net:[1]';
+  return { ...localHost, read: async (path) => files[path] ?? '', files: { ...localHost.files, list, stat, link } };
+}
+
+const uid = '0a1b2c3d-0000-4000-8000-123456789abc';
+const podPath = `/kubepods.slice/kubepods-pod${uid.replaceAll('-', '_')}.slice`;
+const pod = `/sys/fs/cgroup${podPath}`;
+const container = `${pod}/cri-containerd-1.scope`;
+const v2Mount = '30 1 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n';
+const node: Files = {
+  '/proc/7/cgroup': `0::${podPath}/cri-containerd-1.scope\n`,
+  '/proc/self/mountinfo': v2Mount,
+  '/proc/meminfo': 'MemTotal: 8000000 kB\nMemAvailable: 4000000 kB\n',
+};
+
+/** Two samples, two seconds apart. */
+async function measure<T>(start: (target: Target) => Promise<Meter<T>>, before: Files, after: Files = {}): Promise<T> {
+  const files = { ...node, ...before };
+  const host = hostWith(files);
+  const meter = await start({ host, pid: 7, cgroups: await cgroupsOf(host, 7) });
+  Object.assign(files, after);
+  return meter({ seconds: 2, neighbours: async () => [] });
+}
+
+describe('cgroups', () => {
+  const v1Mount = (root: string) => `31 1 0:27 ${root} /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n`;
+
+  it.each([
+    ['v2', '0::/a/b', v2Mount, '', ['/sys/fs/cgroup/a/b', '/sys/fs/cgroup/a', '/sys/fs/cgroup']],
+    [
+      'hybrid',
+      '3:cpu,cpuacct:/a\n0::/b',
+      v2Mount + v1Mount('/'),
+      '',
+      ['/sys/fs/cgroup/cpu,cpuacct/a', '/sys/fs/cgroup/cpu,cpuacct'],
+    ],
+    ['v1 inside Docker', '3:cpu,cpuacct:/docker/1', v1Mount('/docker/1'), '', ['/sys/fs/cgroup/cpu,cpuacct']],
+    [
+      'another namespace',
+      '0::/../b',
+      v2Mount,
+      v2Mount.replace(' / ', ' /../b '),
+      [join('/proc/7/root', 'sys/fs/cgroup')],
+    ],
+    ['not mounted', '0::/a', '', '', []],
+  ])('%s', async (_, cgroup, ours, theirs, directories) => {
+    const host = hostWith({ '/proc/7/cgroup': cgroup, '/proc/self/mountinfo': ours, '/proc/7/mountinfo': theirs });
+    expect((await cgroupsOf(host, 7))('cpu').map(({ directory }) => directory)).toEqual(directories);
+  });
+
+  it.each([
+    [`0::${podPath}/x`, { kind: 'pod', name: 'batch/report-1' }],
+    [`4:cpu:/kubepods/burstable/pod${uid}/1`, { kind: 'pod', name: 'batch/report-1' }],
+    ['0::/system.slice/docker-0123456789abcdef.scope', { kind: 'container', name: '0123456789ab' }],
+    ['0::/system.slice/backup.service', { kind: 'unit', name: 'backup.service' }],
+    ['0::/user.slice/user-0.slice/session-1.scope', null],
+  ])('the owner of %s', async (cgroup, owner) => {
+    expect(await ownerOf(hostWith({ [`/var/log/pods/batch_report-1_${uid}/0.log`]: '' }), cgroup)).toEqual(owner);
+  });
+});
+
+describe('cgroup v2', () => {
+  it('reports the CPU quota that throttles, even if it is not the smallest', async () => {
+    const limits = { [`${container}/cpu.max`]: '20000 100000', [`${pod}/cpu.max`]: '50000 100000' };
+    const cpu = await measure(
+      meterCpu,
+      { ...limits, [`${pod}/cpu.weight`]: '1', [`${pod}/cpu.stat`]: 'nr_periods 100\nnr_throttled 10\n' },
+      { [`${pod}/cpu.stat`]: 'nr_periods 120\nnr_throttled 28\n' },
+    );
+    expect(cpu).toMatchObject({
+      weightShare: 0.01,
+      quota: { cores: 0.5, periods: 20, throttled: 18, file: `${pod}/cpu.max` },
+    });
+  });
+
+  it('measures only the CPUs on which the process may run', async () => {
+    const cpu = await measure(
+      meterCpu,
+      { '/proc/7/status': 'Cpus_allowed_list:\t1\n', '/proc/stat': 'cpu0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0\n' },
+      { '/proc/stat': 'cpu0 0 0 0 200 0 0 0 0\ncpu1 150 0 0 0 0 0 0 50\n' },
+    );
+    expect(cpu).toMatchObject({ cpus: 1, busyShare: 0.75, stealShare: 0.25, waitingThreads: null, quota: null });
+  });
+
+  it("reads the memory limit, and the OOM kills of the pod's earlier containers", async () => {
+    const limited = (directory: string, kills: number) => ({
+      [`${directory}/memory.max`]: '1000\n',
+      [`${directory}/memory.high`]: 'max\n',
+      [`${directory}/memory.stat`]: 'anon 900\nfile 80\nanon_thp 5\n',
+      [`${directory}/memory.events`]: `high 0\nmax 4\noom 9\noom_kill ${kills}\n`,
+    });
+    const { limit } = await measure(
+      meterMemory,
+      { ...limited(container, 0), ...limited(pod, 2) },
+      { [`${container}/memory.events`]: 'max 10\n' },
+    );
+    expect(limit).toMatchObject({ bytes: 1000, anonymousBytes: 900, hits: 6, oomKills: 2 });
+  });
+
+  it('reads io.max, and the load of the whole disk', async () => {
+    const diskstats = (sectors: number, busyMs: number) => `8 0 sda 0 0 0 0 0 0 ${sectors} 0 0 ${busyMs} 0\n`;
+    const disk = await measure(
+      (target) => meterDisk(target, '/wal'),
+      {
+        '/sys/dev/block/8:1/partition': '1\n',
+        '/sys/dev/block/8:1/../dev': '8:0\n',
+        '/proc/diskstats': diskstats(0, 0),
+        [`${pod}/io.max`]: '8:0 rbps=max wbps=1000000 riops=max wiops=50\n',
+        [`${pod}/io.stat`]: '8:0 rbytes=0 wbytes=0 rios=0 wios=10 dbytes=0 dios=0\n',
+      },
+      { '/proc/diskstats': diskstats(4, 500), [`${pod}/io.stat`]: '8:0 rbytes=0 wbytes=2048 rios=0 wios=108\n' },
+    );
+    expect(disk).toMatchObject({
+      device: 'sda',
+      busyShare: 0.25,
+      bytesPerSec: 1024,
+      throttle: { kind: 'wiops', max: 50, used: 49 },
+    });
+  });
+
+  it.concurrent.each([
+    ['S', { [`${pod}/cgroup.freeze`]: '1\n' }, { halt: { kind: 'frozen', file: `${pod}/cgroup.freeze` } }],
+    ['T', {}, { halt: { kind: 'stopped' } }],
+    ['D', { '/proc/7/task/7/wchan': 'io_schedule' }, { halt: null, stuck: { on: 'disk' }, blockedShare: 1 }],
+    ['S', { '/proc/7/task/7/wchan': 'anon_pipe_write' }, { stuck: { on: 'pipe' } }],
+    [
+      'S',
+      { [`${pod}/pids.max`]: '20\n', [`${pod}/pids.current`]: '19\n' },
+      { stuck: null, limit: { used: 19, max: 20 } },
+    ],
+  ])('a thread in state %s with %j', async (state, files, expected) => {
+    expect(await measure(meterThreads, { '/proc/7/task/7/stat': `7 (a) b) ${state} 1`, ...files })).toMatchObject(
+      expected,
+    );
+  });
+});
+
+it('counts the wait of a thread that never got a CPU', () => {
+  const threads = new Map([['1', { state: 'R', runNs: 5, waitNs: 5, slices: 1 }]]);
+  expect(scheduling(threads, threads, 2)).toEqual({ usedCores: 0, waitingThreads: 1, delayMs: 2_000 });
+});
+
+it('charges a parent only with what its child did during the check', () => {
+  const sample = (pid: number, cpuSeconds: number): [string, ProcessSample] => [
+    String(pid),
+    { pid, parent: pid - 1, name: 'sh', lastCpu: 0, residentPages: 0, cpuSeconds, ioBytes: 0 },
+  ];
+  const rates = ratesBetween(new Map([sample(2, 1), sample(3, 500)]), new Map([sample(2, 503)]), 2);
+  expect(rates).toMatchObject([{ pid: 2, cpuSeconds: 1 }]);
+});
+
+it('decodes device numbers', () => {
+  expect([0x801, 0x10301, 0x100700].map(deviceId)).toEqual(['8:1', '259:1', '7:256']);
+});
+
+it.each([
+  ['its listening socket', 'http://10.0.0.5:2380', false, 7],
+  ['its advertised URL', 'https://etcd-1:2380', false, 7],
+  ['the same port on another address', 'http://10.0.0.6:2380', true, null],
+  ['a loopback URL', 'http://127.0.0.1:2380', true, 7],
+  ['a loopback URL of a remote cluster', 'http://127.0.0.1:2380', false, null],
+])('matches a member without metrics by %s', async (_, url, isClusterHere, pid) => {
+  const listener = (address: string) => `0: ${address}:094C 00000000:0000 0A 0:0 0:0 0 0 0 42\n`;
+  const host = hostWith({
+    '/proc/7/net/tcp': listener('0500000A') + listener('0100007F'),
+    '/proc/7/environ': 'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://etcd-1:2380\0',
+  });
+  const etcd = { pid: 7, name: 'etcd', files: { database: '', log: '', sockets: new Set(['42']) } };
+  const found = await processOf(host, { startedAtSeconds: null, peerUrls: [url], isClusterHere }, [etcd]);
+  expect(found?.pid ?? null).toBe(pid);
+});
+
+it('finds the files that use the space or the inodes', async () => {
+  const top = await mkdtemp(join(tmpdir(), 'qb-space-'));
+  onTestFinished(() => rm(top, { recursive: true }));
+  const first = join(top, 'etcd');
+  await Promise.all([join(first, 'member/snap'), join(top, 'logs')].map((path) => mkdir(path, { recursive: true })));
+  const write = (path: string, kib: number) => writeFile(join(top, path), Buffer.alloc(kib * 1024, 1));
+  await Promise.all([write('etcd/member/snap/db.tmp.1', 400), write('etcd/member/snap/db', 4)]);
+  await Promise.all(Array.from({ length: 20 }, (_, i) => write(`logs/${i}`, 16)));
+  const search = { prefix: '', top, first };
+  // Other processes of this host may have deleted files too.
+  const list: Host['files']['list'] = async (path) =>
+    path === '/proc' ? [String(process.pid)] : localHost.files.list(path);
+  const host = { ...localHost, files: { ...localHost.files, list } };
+  expect(await findConsumers(host, { ...search, of: 'inodes', used: 60 })).toMatchObject([
+    { path: `${top}/logs`, amount: 20 },
+  ]);
+
+  await write('old\x1b.log', 200);
+  const deleted = await open(join(top, 'old\x1b.log'));
+  onTestFinished(() => deleted.close());
+  await rm(join(top, 'old\x1b.log'));
+  expect(await findConsumers(host, { ...search, of: 'bytes', used: 2 ** 20 })).toMatchObject([
+    { kind: 'temporary', path: `${first}/member/snap/db.tmp.1` },
+    { kind: 'other', path: `${top}/logs` },
+    ...(process.platform === 'linux'
+      ? [{ kind: 'deleted', path: `${top}/old?.log`, holder: { pid: process.pid } }]
+      : []),
+  ]);
+});
