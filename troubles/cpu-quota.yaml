@@ -3,4 +3,30 @@ why: Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it 
 check: '"cat /sys/fs/cgroup/CGROUP/cpu.stat", for the cgroup of etcd, shows nr_throttled increasing.'
 remedy: Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.
 effect: slow
+observed-by: [cpu-quota]
+explains:
+  member:
+    [
+      cpu,
+      cpu-contention,
+      slow-disk,
+      slow-commits,
+      late-heartbeats,
+      standstill,
+      failed-reads,
+      member-hangs,
+      member-apart,
+      member-down,
+      no-leader,
+      standstill-in-sync,
+      clock-or-network,
+    ]
+rule:
+  title: No CPU limit throttles etcd
+  threshold: throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case
+  warns: a local member is throttled in {throttledShareMin} of scheduler periods and slow, or was in {totalShareMax} since its start
+  limits:
+    throttledShareMin: 0.25
+    severeShareMin: 0.7
+    totalShareMax: machine.cpu-quota.heldBackShareMax
 examples: []

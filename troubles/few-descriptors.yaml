@@ -6,4 +6,6 @@ check: '"ls /proc/PID/fd | wc -l" is close to the limit in /proc/PID/limits.'
 remedy: '{fewer-connections}'
 effect: later
 observed-by: [connections]
+explains:
+  member: [member-hangs, member-apart]
 examples: []

@@ -2,4 +2,22 @@ told: other processes write heavily to the etcd disk
 why: An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.
 remedy: Give etcd a dedicated disk, or move the other writers to another disk.
 effect: slow
+observed-by: [other-writers]
+explains:
+  member:
+    [
+      slow-disk,
+      slow-commits,
+      slow-applies,
+      failed-reads,
+      member-hangs,
+      member-apart,
+      member-down,
+      no-leader,
+      standstill-in-sync,
+    ]
+rule:
+  title: No other process saturates the disk of a member
+  threshold: a disk that is {busyShareMin} busy, mostly with the I/O of other processes, while fsyncs are slow
+  limits: { busyShareMin: 0.6 }
 examples: []

@@ -1,7 +1,11 @@
-told: etcd could not create a thread, because it reached the process limit of its user or container
-why: Each thread counts against TasksMax= in systemd, the PID limit of a container, and "ulimit -u". An old container runtime that blocks clone3 causes the same error.
-remedy: Raise the limit, or find the process that uses it up. If the error is "Operation not permitted", upgrade the container runtime.
+told: etcd is at the thread limit of its user or container
+why: The Go runtime needs a thread for each blocking system call, and crashes when it cannot create one. Each thread counts against TasksMax= in systemd, the PID limit of a container, and "ulimit -u". An old container runtime that blocks clone3 causes the same error.
+remedy: Raise the limit (TasksMax= in systemd, --pids-limit in Docker, podPidsLimit of the kubelet), or stop the other processes that count against it. If the error is "Operation not permitted", upgrade the container runtime.
 effect: ends
+rule:
+  title: Members can create threads
+  threshold: '{usedShareMax} of the pids limit of a cgroup'
+  limits: { usedShareMax: 0.9 }
 log:
   only-at-end: true
   last-words:

@@ -83,7 +83,7 @@ describe('one of three', () => {
     limit('8:');
     const { first, commands } = await said(leader!);
     limit('1024:');
-    expect(first).toMatch(new RegExp(`^${follower!.name} accepts connections but serves no clients`));
+    expect(first).toMatch(new RegExp(`^${follower!.name} has run out of file descriptors`));
     expect(commands).not.toContain('member remove');
   });
 
@@ -92,7 +92,7 @@ describe('one of three', () => {
     signal(follower!.pid!, 'SIGSTOP');
     const { first, commands } = await said(leader!);
     signal(follower!.pid!, 'SIGCONT');
-    expect(first).toMatch(new RegExp(`^${follower!.name} hangs: it accepts connections`));
+    expect(first).toMatch(new RegExp(`^${follower!.name} hangs: its process .* is paused`));
     expect(commands).not.toContain('member remove');
   });
 

@@ -1,3 +1,64 @@
-import type { Producer } from './producer.ts';
+/** Findings about the CPU, memory, disk and threads of the members on this host. resources/clues.ts explains why one is absent. */
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { type Finding, findingOf } from '../check.ts';
+import type { Producer, Refinement } from './producer.ts';
+import { resourceChecks } from './resources/checks.ts';
+import { harmOf, isOnSlowestLink } from './resources/harm.ts';
+import { type Abnormal, headlineOf, type ResourceCheck, type Subject } from './resources/reading.ts';
 
-export const resources: Producer = { findings: () => [] };
+export const resources: Producer = {
+  findings: (evidence, earlier) => {
+    const subjects = subjectsOf(evidence, earlier);
+    return resourceChecks.flatMap((check) => judge(check, subjects) ?? []);
+  },
+  refinements: Object.fromEntries(resourceChecks.map((check) => [check.rule.id, refinementOf(check)])),
+};
+
+function subjectsOf(evidence: ClusterEvidence, findings: readonly Finding[]): readonly Subject[] {
+  return evidence.members.flatMap((member) => {
+    const { name, resources } = member;
+    return resources === undefined ? [] : { name, resources, harm: harmOf(member, evidence, findings) };
+  });
+}
+
+function judge({ rule, read }: ResourceCheck, subjects: readonly Subject[]): Finding | null {
+  const readings = subjects.flatMap((subject) => {
+    const reading = read(subject);
+    return reading === null ? [] : { ...reading, subject };
+  });
+  if (readings.length === 0) return null;
+  const found = readings.filter(({ abnormal }) => abnormal !== undefined);
+  const shown = found.length > 0 ? found : readings;
+  const members = shown.map(({ subject }) => subject);
+  const evidence = shown
+    .flatMap(({ evidence, abnormal, subject: { harm } }) =>
+      abnormal?.effect === 'slow' && harm !== null ? [evidence, harm.evidence] : evidence,
+    )
+    .join('; ');
+  const problems = found.map(({ abnormal }) => abnormal!);
+  const worst = problems.find(({ effect }) => effect !== 'later') ?? problems[0];
+  if (worst === undefined) return findingOf(rule, { status: 'pass', evidence, members, isOver: true });
+  const { effect, trouble, fails } = worst;
+  const remedy = [...new Set(problems.map((each) => each.remedy ?? rule.remedy))].join(' ');
+  return findingOf(rule, { status: fails ? 'fail' : 'warn', evidence, members, effect, trouble, remedy });
+}
+
+/** The catalogue says what a problem can explain. Whether this one is large enough to do so depends on the measurement. */
+function refinementOf({ read }: ResourceCheck): Refinement {
+  return (evidence, { members = [] }, all) => {
+    const found = subjectsOf(evidence, all).flatMap((subject): { subject: Subject; abnormal: Abnormal }[] => {
+      const abnormal = read(subject)?.abnormal;
+      return abnormal === undefined ? [] : [{ subject, abnormal }];
+    });
+    if (found.length === 0) return {};
+    const explains = (id: string): boolean =>
+      (id !== 'round-trip' || isOnSlowestLink(members, evidence)) &&
+      found.some(({ abnormal }) => abnormal.explains?.(id) ?? abnormal.effect === 'slow');
+    return {
+      summary: found.map(({ subject, abnormal }) => headlineOf(subject, abnormal)).join('; '),
+      impact: found.map(({ abnormal }) => abnormal.cause).join('; '),
+      replacesAdvice: found.some(({ abnormal }) => abnormal.effect === 'slow'),
+      shares: Object.fromEntries(all.flatMap(({ id }) => (explains(id) ? [] : [[id, 0]]))),
+    };
+  };
+}

@@ -54,7 +54,7 @@ describe('three members of etcd', () => {
     execFileSync('prlimit', ['--pid', String(pid), '--nofile=1024:']);
     for (const socket of sockets) socket.destroy();
     expect(sentences(verdict)).toEqual([
-      expect.stringMatching(/^infra1 has 1\d\d of 230 file descriptors open, .* 80 connections$/),
+      expect.stringMatching(/^infra1 has run out of file descriptors: etcd has 1\d\d of 230 .* 8\d connections$/),
     ]);
     expect(verdict.verdict).toBe('FAIL');
   });

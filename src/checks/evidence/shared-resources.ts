@@ -1,0 +1,26 @@
+/** Replaces the names of other workloads, files and clients on a member's host with numbers, for a bundle. Process names stay. */
+import type { Consumer, Owner } from '../../collect/resources/resource-evidence.ts';
+import type { Evidence } from './evidence.ts';
+import { numbering } from './shared-story.ts';
+
+export function withoutHostNames(evidence: Evidence): Evidence {
+  if (evidence.kind !== 'cluster' && evidence.kind !== 'silence') return evidence;
+  const [workload, path, client] = [numbering('workload'), numbering('path'), numbering('client')];
+  const reduced = (key: string, value: unknown): unknown => {
+    if (value === null) return value;
+    if (key === 'owner') return { ...(value as Owner), name: workload((value as Owner).name) };
+    if (key === 'consumers') return (value as Consumer[]).map((each) => ({ ...each, path: path(each.path) }));
+    if (key === 'address') return client(value as string);
+    return value;
+  };
+  const shared = <Member extends { readonly resources?: unknown; readonly volumes?: unknown }>(
+    member: Member,
+  ): Member => {
+    const { resources, volumes } = member;
+    return { ...member, ...(JSON.parse(JSON.stringify({ resources, volumes }), reduced) as object) };
+  };
+  const { local } = evidence;
+  const beside = local && { local: { ...local, members: local.members.map(shared) } };
+  if (evidence.kind === 'silence') return { ...evidence, ...beside };
+  return { ...evidence, ...beside, evidence: { ...evidence.evidence, members: evidence.evidence.members.map(shared) } };
+}

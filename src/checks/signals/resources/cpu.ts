@@ -1,0 +1,124 @@
+/** Whether a member waits for a CPU: because of a CFS quota, other processes, or the hypervisor. */
+import { formatNumber } from '../../../base/figures.ts';
+import { share } from '../../../collect/resources/meter.ts';
+import type { CpuEvidence } from '../../../collect/resources/resource-evidence.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+
+const { throttledShareMin, severeShareMin, totalShareMax } = clusterRules['cpu-quota'].limits;
+/** The check's own requests can use up a small quota for a few periods. */
+const throttledMin = 3;
+const severeMin = 7;
+const totalPeriodsMin = 100;
+const periodMs = 100;
+
+/** These findings count events since the member started. */
+const cumulative = ['round-trip', 'elections'];
+
+export const cpuQuota: ResourceCheck = {
+  rule: clusterRules['cpu-quota'],
+  read: (subject) => {
+    const { name: member, resources, harm } = subject;
+    const { quota } = resources.cpu;
+    if (quota === null) return { evidence: text.cpuQuota.none({ member }) };
+    const { cores, file, periods, throttled, total } = quota;
+    const limit = cores < 1 ? `${Math.round(cores * 1e3)}m` : formatNumber(cores);
+    const evidence = text.cpuQuota.evidence({ member, throttled, periods, limit, file });
+    const culprit = culpritAmong(quota.neighbours, 'cpu', cores / 3);
+    const remedy = sentences(
+      text.cpuQuota.remedy[resources.owner?.kind ?? 'none']({ member, file }),
+      culprit && text.cpuQuota.shared(culprit),
+    );
+    const now = share(throttled, periods);
+    const isSevere = now >= severeShareMin && throttled >= severeMin;
+    if (isSevere || (harm !== null && now >= throttledShareMin && throttled >= throttledMin)) {
+      const cause = text.cpuQuota.throttled({ member, share: now, limit, neighbour: culprit?.usage });
+      return {
+        evidence,
+        abnormal: { cause, remedy, effect: 'slow', explains: explainer(subject, periodMs, isSevere) },
+      };
+    }
+    const earlier = share(total.throttled, total.periods);
+    if (total.periods < totalPeriodsMin || earlier <= totalShareMax) return { evidence };
+    const cause = text.cpuQuota.earlier({ member, share: earlier, limit });
+    const explains = (id: string): boolean => earlier >= throttledShareMin && cumulative.includes(id);
+    return { evidence: cause, abnormal: { cause, remedy, effect: 'later', explains } };
+  },
+};
+
+const { waitShareMin, delayMsMin, stealShareMin } = clusterRules['cpu-contention'].limits;
+/** A few long waits of an idle member do no harm. */
+const waitingThreadsMin = 0.5;
+const busyShareMin = 0.8;
+/** Everything takes 30 times as long, so requests can time out. */
+const severeWaitShare = 0.97;
+/** A hypervisor's time slice. */
+const stealStallMs = 30;
+
+function waitShareOf({ waitingThreads, usedCores }: CpuEvidence): number {
+  return share(waitingThreads ?? 0, (waitingThreads ?? 0) + usedCores);
+}
+
+export const cpuContention: ResourceCheck = {
+  rule: clusterRules['cpu-contention'],
+  read: (subject) => {
+    const { name: member, resources, harm } = subject;
+    const { cpu } = resources;
+    const { waitingThreads, delayMs, usedCores, cpus, busyShare, stealShare } = cpu;
+    if (waitingThreads === null) return null;
+    const waitShare = waitShareOf(cpu);
+    const steal = stealShare < 0.05 ? null : stealShare;
+    const evidence = text.cpuContention.evidence({ member, waitShare, delayMs, cpus, busyShare, stealShare: steal });
+    if (harm === null) return { evidence };
+    if (stealShare >= stealShareMin) {
+      const cause = text.cpuContention.steal({ member, stealShare });
+      const remedy = text.cpuContention.stealRemedy({ member });
+      return {
+        evidence,
+        abnormal: { cause, remedy, effect: 'slow', explains: explainer(subject, stealStallMs, false) },
+      };
+    }
+    // A throttled thread also waits in the run queue, and so does one that competes with etcd's other threads.
+    const isThrottled = cpuQuota.read(subject)?.abnormal?.effect === 'slow';
+    const isCrowded = busyShare + stealShare >= busyShareMin && usedCores < cpus / 4;
+    const isStarved = waitShare >= waitShareMin && delayMs >= delayMsMin && waitingThreads >= waitingThreadsMin;
+    return isStarved && isCrowded && !isThrottled ? { evidence, abnormal: starvation(subject) } : { evidence };
+  },
+};
+
+function starvation(subject: Subject): Abnormal {
+  const { name: member, resources } = subject;
+  const { delayMs, cpus, neighbours, weightShare, nice } = resources.cpu;
+  const waitShare = waitShareOf(resources.cpu);
+  const isSevere = waitShare >= severeWaitShare;
+  const words = text.cpuContention;
+  const culprit = culpritAmong(neighbours, 'cpu', cpus / 10);
+  return {
+    cause: [
+      words.neighbours({ member, waitShare, neighbour: culprit?.usage }),
+      ...(weightShare < 0.05 ? [words.lowWeight({ weightShare })] : []),
+      ...(nice > 0 ? [words.nice({ nice })] : []),
+    ].join('; '),
+    remedy: sentences(
+      culprit === null ? words.find({ member }) : words.move({ member, who: culprit.who }),
+      nice > 0 ? words.renice : words.reserve[resources.owner?.kind ?? 'none'],
+    ),
+    effect: 'slow',
+    explains: explainer(subject, isSevere ? Math.max(delayMs, periodMs) : delayMs, isSevere),
+  };
+}
+
+/** An fsync needs a CPU several times, so it can take this many waits. */
+const waitsPerSyncMax = 10;
+
+/** Waits of `stallMs` explain neither a disk that is slow in itself nor, unless they are severe, a member that is absent. */
+function explainer({ resources, harm }: Subject, stallMs: number, isSevere: boolean): (id: string) => boolean {
+  const fits = (ms: number | null = null): boolean =>
+    resources.threads.blockedShare < 0.5 && (ms ?? 0) <= waitsPerSyncMax * stallMs;
+  return (id) => {
+    if (id === 'wal-fsync-latency') return fits(harm?.fsyncMs);
+    if (id === 'backend-commit-latency') return fits(harm?.commitMs);
+    return isSevere || !['members', 'reads'].includes(id);
+  };
+}

@@ -1,0 +1,53 @@
+/** Why the disk of a member is slow: a cgroup limit, or other processes on the same device. */
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
+import { culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+
+const mib = 2 ** 20;
+
+/** Other kinds of slowness do not come from the disk. */
+function waitsForDisk({ harm, resources }: Subject): boolean {
+  return harm !== null && ((harm.fsyncMs ?? harm.commitMs) !== null || resources.threads.blockedShare >= 0.5);
+}
+
+export const ioThrottled: ResourceCheck = {
+  rule: clusterRules['io-throttled'],
+  read: (subject) => {
+    const { name: member, resources } = subject;
+    const { disk } = resources;
+    if (disk === null) return null;
+    if (disk.throttle === null) return { evidence: text.ioThrottle.none({ member }) };
+    const { kind, file, used, max, neighbours } = disk.throttle;
+    const rate = (value: number): string => text.ioThrottle.rate[kind]({ count: value, bytes: value });
+    const evidence = text.ioThrottle.evidence({ member, file, used: rate(used), max: rate(max) });
+    if (!waitsForDisk(subject) || used < clusterRules['io-throttled'].limits.usedShareMin * max) return { evidence };
+    const culprit = culpritAmong(neighbours, 'disk', disk.ownBytesPerSec);
+    const cause = text.ioThrottle.throttled({ member, max: rate(max), neighbour: culprit?.usage });
+    const remedy = sentences(text.ioThrottle.remedy({ member, file }), culprit && text.ioThrottle.shared(culprit));
+    return { evidence, abnormal: { cause, remedy, effect: 'slow' } };
+  },
+};
+
+/** Other members on the same disk write about as much as this one. */
+const otherToOwnMin = 5;
+/** The device also counts the file system's journal, so without a process to show for it, it takes more. */
+const unnamedBytesMin = 20 * mib;
+
+export const otherWriters: ResourceCheck = {
+  rule: clusterRules['other-writers'],
+  read: (subject) => {
+    const { name: member, resources, harm } = subject;
+    if (resources.disk === null) return null;
+    const { device, busyShare, bytesPerSec: bytes, ownBytesPerSec: ownBytes, neighbours } = resources.disk;
+    const evidence = text.otherWriters.evidence({ member, device, busyShare, bytes, ownBytes });
+    if (!waitsForDisk(subject) || busyShare < clusterRules['other-writers'].limits.busyShareMin) return { evidence };
+    const otherBytes = bytes - ownBytes;
+    const bytesMin = Math.max(mib, otherToOwnMin * ownBytes);
+    const culprit = culpritAmong(neighbours, 'disk', Math.max(bytesMin, otherBytes / 10));
+    if (otherBytes < (culprit === null ? Math.max(bytesMin, unnamedBytesMin) : bytesMin)) return { evidence };
+    const words = text.otherWriters;
+    const cause = words.saturated({ member, device, busyShare, fsyncMs: harm?.fsyncMs, neighbour: culprit?.usage });
+    const remedy = culprit === null ? words.find({ member }) : words.move(culprit);
+    return { evidence, abnormal: { cause, remedy, effect: 'slow' } };
+  },
+};

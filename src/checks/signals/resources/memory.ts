@@ -1,0 +1,73 @@
+/** Whether a member pages, was OOM-killed, or is about to be. */
+import type { MemoryLimitEvidence } from '../../../collect/resources/resource-evidence.ts';
+import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+
+const { usedShareMax, faultsMin, hostAvailableShareMin } = clusterRules['memory-pressure'].limits;
+/** So many faults stall the member, even if the check's own requests were fast. */
+const severeFaults = 10 * faultsMin;
+/** An older OOM kill is history. */
+const recentSeconds = 3_600;
+
+export const memoryPressure: ResourceCheck = {
+  rule: clusterRules['memory-pressure'],
+  read: (subject) => {
+    const { limit, hostBytes } = subject.resources.memory;
+    if (hostBytes === 0) return null;
+    const values = valuesOf(subject);
+    const ofLimit = limit && { usedBytes: limit.anonymousBytes, limitBytes: limit.bytes, file: limit.file };
+    const evidence = text.memory.evidence({ ...values, ...ofLimit, swappedBytes: values.swappedBytes || null });
+    const abnormal = (limit && atLimit(subject, limit)) ?? onHost(subject);
+    return abnormal === null ? { evidence } : { evidence, abnormal };
+  },
+};
+
+function valuesOf({ name: member, resources: { memory } }: Subject) {
+  const { residentBytes, swappedBytes, hostBytes, hostAvailableBytes: availableBytes } = memory;
+  return {
+    member,
+    residentBytes,
+    swappedBytes,
+    hostBytes,
+    availableBytes,
+    faults: Math.round(memory.majorFaultsPerSec),
+  };
+}
+
+/** A member that has just started also has major faults, so the caller must show that memory is short. */
+function isPaging({ resources, harm }: Subject): boolean {
+  return resources.memory.majorFaultsPerSec >= (harm === null ? severeFaults : faultsMin);
+}
+
+function atLimit(subject: Subject, limit: MemoryLimitEvidence): Abnormal | null {
+  const { memory, owner, uptimeSeconds } = subject.resources;
+  const { bytes: limitBytes, anonymousBytes: usedBytes, file, hits, oomKills: kills } = limit;
+  const culprit = culpritAmong(limit.neighbours, 'memory', limitBytes / 4);
+  const values = { ...valuesOf(subject), limitBytes, usedBytes, file, neighbour: culprit?.usage };
+  const remedy = sentences(text.memory.raise[owner?.kind ?? 'none'](values), culprit && text.memory.move(culprit));
+  const isFull = usedBytes >= usedShareMax * limitBytes;
+  if (isPaging(subject) && (hits > 0 || isFull)) return { cause: text.memory.atLimit(values), remedy, effect: 'slow' };
+  if (file.endsWith('.high') && isFull && hits > 0 && subject.harm !== null)
+    return { cause: text.memory.throttled(values), remedy, effect: 'slow' };
+  // The kernel does not say whom it killed. In a cgroup that others share, it may have been one of them.
+  if (kills > 0 && uptimeSeconds < recentSeconds && memory.anonymousBytes >= usedBytes / 2) {
+    const cause = text.memory.killed({ ...values, kills, uptimeMs: Math.round(uptimeSeconds) * 1e3 });
+    return { cause, remedy, effect: 'thin-margin', explains: (id) => ['elections', 'members'].includes(id) };
+  }
+  return isFull ? { cause: text.memory.nearLimit(values), remedy, effect: 'later' } : null;
+}
+
+function onHost(subject: Subject): Abnormal | null {
+  const { hostBytes, hostAvailableBytes, swappedBytes, anonymousBytes, neighbours } = subject.resources.memory;
+  const isLow = hostAvailableBytes < Math.min(hostAvailableShareMin * hostBytes, 2 ** 30);
+  const culprit = culpritAmong(neighbours, 'memory', hostBytes / 4);
+  const values = { ...valuesOf(subject), neighbour: culprit?.usage };
+  const remedy = sentences(text.memory.add(values), culprit && text.memory.move(culprit));
+  if (isPaging(subject) && swappedBytes > anonymousBytes / 10)
+    return { cause: text.memory.swapping(values), remedy: sentences(remedy, text.memory.noSwap), effect: 'slow' };
+  if (!isLow) return null;
+  return isPaging(subject)
+    ? { cause: text.memory.hostThrashing(values), remedy, effect: 'slow' }
+    : { cause: text.memory.hostLow(values), remedy, effect: 'later' };
+}

@@ -1,0 +1,71 @@
+/** The form of a check of one resource. A busy resource is a finding only if etcd suffers from it, or is about to crash. */
+import type { Neighbour, ResourceEvidence } from '../../../collect/resources/resource-evidence.ts';
+import type { Effect, Rule } from '../../../troubles/rule.ts';
+import type { TroubleId } from '../../../troubles/table.gen.ts';
+import { text } from '../../../troubles/text/resources.gen.ts';
+import type { Harm } from './harm.ts';
+
+export interface Subject {
+  /** Of the member. */
+  readonly name: string;
+  readonly resources: ResourceEvidence;
+  /** Null if the member works normally. */
+  readonly harm: Harm | null;
+}
+
+export interface ResourceCheck {
+  readonly rule: Rule;
+  /** Null if the resource could not be measured. */
+  readonly read: (subject: Subject) => Reading | null;
+}
+
+export interface Reading {
+  readonly evidence: string;
+  readonly abnormal?: Abnormal;
+}
+
+export interface Abnormal {
+  /** The cause with its measured value. */
+  readonly cause: string;
+  /** `slow`: it delays the member now. Anything else is a risk. */
+  readonly effect: Effect;
+  readonly fails?: boolean;
+  /** These default to those of the rule. */
+  readonly remedy?: string;
+  readonly trouble?: TroubleId;
+  /** Whether it can account for the finding with this id. By default a delay can, and a risk cannot. */
+  readonly explains?: (id: string) => boolean;
+}
+
+export function headlineOf({ name: member, harm }: Subject, { cause, effect, explains }: Abnormal): string {
+  if (effect !== 'slow') return cause;
+  const isAbsent = harm?.isUnresponsive === true && (explains?.('members') ?? true);
+  return text.headline[isAbsent ? 'unresponsive' : 'slow']({ member, cause });
+}
+
+/** `sha256sum (4 processes, pod batch/checksums)` */
+function nameOf({ name, pid, processes, owner }: Neighbour): string {
+  const values = { name, pid: String(pid), processes, owner: owner && `${owner.kind} ${owner.name}` };
+  return text.neighbour[processes === 1 ? 'one' : 'many'](values);
+}
+
+export interface Culprit {
+  readonly who: string;
+  /** With how much it uses. */
+  readonly usage: string;
+}
+
+/** The largest neighbour, if it uses at least `min`. */
+export function culpritAmong(
+  [largest]: readonly Neighbour[],
+  resource: 'cpu' | 'memory' | 'disk',
+  min: number,
+): Culprit | null {
+  if (largest === undefined || largest.amount < min) return null;
+  const who = nameOf(largest);
+  return { who, usage: text.neighbour[resource]({ who, cores: largest.amount, bytes: largest.amount }) };
+}
+
+export function sentences(...parts: readonly (string | null | false)[]): string {
+  return parts.filter(Boolean).join(' ');
+}

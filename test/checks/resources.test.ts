@@ -1,0 +1,188 @@
+/** The diagnosis of a member's process and host. The member with resources is infra2, a follower. */
+import { describe, expect, it } from 'vitest';
+import type { Beside, LocalMemberEvidence } from '../../src/checks/beside.ts';
+import { forOthers } from '../../src/checks/evidence/redaction.ts';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
+import {
+  isShortOfMemory,
+  type Neighbour,
+  type ResourceEvidence,
+  type VolumeEvidence,
+} from '../../src/collect/resources/resource-evidence.ts';
+import { found } from '../../src/collect/seen.ts';
+import { healthy, newMetrics, withDown, withLately, withMember } from './cluster-cases.ts';
+
+const [mib, gib] = [2 ** 20, 2 ** 30];
+const volume: VolumeEvidence = {
+  ...{ mountPoint: '/var', isReadOnly: false, totalBytes: 100 * gib, freeBytes: 50 * gib },
+  ...{ inodes: 1e6, freeInodes: 9e5, consumers: [] },
+};
+const calm = {
+  ...{ pid: 7, seconds: 2, uptimeSeconds: 600, owner: { kind: 'pod', name: 'kube-system/etcd-infra2' } },
+  threads: { count: 10, halt: null, stuck: null, blockedShare: 0, limit: null },
+  cpu: {
+    ...{ usedCores: 0.05, waitingThreads: 0.01, delayMs: 0.1, cpus: 2, busyShare: 0.2, stealShare: 0 },
+    ...{ nice: 0, weightShare: 1, quota: null, neighbours: [] },
+  },
+  memory: {
+    ...{ residentBytes: 300 * mib, anonymousBytes: 200 * mib, swappedBytes: 0, majorFaultsPerSec: 0 },
+    ...{ hostBytes: 8 * gib, hostAvailableBytes: 4 * gib, limit: null, neighbours: [] },
+  },
+  disk: { device: 'sda', busyShare: 0.1, bytesPerSec: mib, ownBytesPerSec: mib / 2, throttle: null, neighbours: [] },
+  volumes: [volume],
+  descriptors: { open: 90, max: 65_536 },
+} as const satisfies ResourceEvidence;
+
+const neighbour = (amount: number): Neighbour[] => [
+  { name: 'rsync', pid: 9, processes: 1, owner: { kind: 'pod', name: 'payroll/backup' }, amount },
+];
+const changed =
+  <Key extends 'cpu' | 'memory' | 'disk' | 'threads'>(key: Key) =>
+  (change: Partial<NonNullable<ResourceEvidence[Key]>>): ResourceEvidence => ({
+    ...calm,
+    [key]: { ...calm[key], ...change },
+  });
+const [cpu, memory, disk, threads] = [changed('cpu'), changed('memory'), changed('disk'), changed('threads')];
+
+const quota = (throttled: number, earlier = 0) =>
+  cpu({
+    quota: {
+      cores: 0.02,
+      periods: 20,
+      throttled,
+      total: { periods: 1_000, throttled: earlier },
+      file: 'cpu.max',
+      neighbours: [],
+    },
+  });
+const limit = { bytes: 400 * mib, anonymousBytes: 210 * mib, hits: 0, oomKills: 0, file: 'memory.max', neighbours: [] };
+const starved = cpu({ usedCores: 0.02, waitingThreads: 3, delayMs: 20, busyShare: 1, neighbours: neighbour(1.9) });
+const crowded = cpu({ usedCores: 0.13, waitingThreads: 1.3, delayMs: 0.7, busyShare: 1, neighbours: neighbour(1.5) });
+const busyDisk = disk({ busyShare: 0.98, bytesPerSec: 200 * mib, neighbours: neighbour(190 * mib) });
+const throttle = (used: number) => disk({ throttle: { kind: 'wiops', max: 20, used, file: 'io.max', neighbours: [] } });
+
+const fsyncs = (ms: number) => withLately([[10, 10]], [[10 * ms, 10]], [[10, 10]]);
+const slowTrips = withMember(0, (member) => {
+  const roundTrip = { count: 500, usualMs: 256, p99Ms: 900 };
+  return newMetrics({
+    peers: member.metrics.value!.peers.map((peer) => (peer.id === 'a2' ? { ...peer, roundTrip } : peer)),
+  })(member);
+});
+const read = { outcome: 'answered', ms: 400, why: null } as const;
+const slowReads = withMember(1, () => ({ reads: found({ linearizable: read, serializable: read }) }));
+const down = withDown(healthy, 1);
+
+function at(evidence: ClusterEvidence, change: Partial<MemberEvidence>, place = 1): ClusterEvidence {
+  return { ...evidence, members: evidence.members.map((each, i) => (i === place ? { ...each, ...change } : each)) };
+}
+const hanging = at(down, { takesConnections: true });
+
+it.each<[string, ClusterEvidence, ResourceEvidence, string[][]]>([
+  ['nothing is wrong', healthy, calm, []],
+  ['a quota slows round trips', slowTrips, quota(19), [['cpu-quota', 'round-trip']]],
+  ['a quota slows fsyncs', fsyncs(60), quota(8), [['cpu-quota', 'wal-fsync-latency']]],
+  ['a quota throttles nearly always', healthy, quota(19), [['cpu-quota']]],
+  ['a quota throttles briefly', healthy, quota(6), []],
+  ['a quota is never reached', fsyncs(60), quota(0), [['wal-fsync-latency']]],
+  ['a quota throttled earlier', fsyncs(60), quota(0, 100), [['wal-fsync-latency'], ['cpu-quota']]],
+  ['a neighbour takes the CPU', fsyncs(60), starved, [['cpu-contention', 'wal-fsync-latency']]],
+  ['starvation does no harm', healthy, starved, []],
+  ['the host is merely busy', fsyncs(60), crowded, [['wal-fsync-latency']]],
+  ['the hypervisor takes the CPU', slowReads, cpu({ stealShare: 0.6 }), [['cpu-contention']]],
+  ['a starved member hangs', hanging, starved, [['cpu-contention', 'quorum-margin', 'members']]],
+  ['a neighbour saturates the disk', fsyncs(60), busyDisk, [['other-writers', 'wal-fsync-latency']]],
+  ['a busy disk is fast', slowReads, busyDisk, []],
+  ['a disk is slow by itself', fsyncs(60), disk({ busyShare: 1 }), [['wal-fsync-latency']]],
+  ['an I/O limit is used up', fsyncs(60), throttle(20), [['io-throttled', 'wal-fsync-latency']]],
+  ['an I/O limit is far away', fsyncs(60), throttle(2), [['wal-fsync-latency']]],
+  [
+    'it thrashes at its limit',
+    slowReads,
+    memory({ majorFaultsPerSec: 90, limit: { ...limit, hits: 9 } }),
+    [['memory-pressure']],
+  ],
+  ['it swaps', slowReads, memory({ majorFaultsPerSec: 90, swappedBytes: 100 * mib }), [['memory-pressure']]],
+  ['it reads a cold database', slowReads, memory({ majorFaultsPerSec: 900 }), []],
+  ['the page cache fills its limit', slowReads, memory({ limit: { ...limit, hits: 900 } }), []],
+  ['it was OOM-killed', healthy, memory({ limit: { ...limit, oomKills: 2 } }), [['memory-pressure']]],
+  ['another process was OOM-killed', healthy, memory({ anonymousBytes: mib, limit: { ...limit, oomKills: 2 } }), []],
+  ['few threads are left', healthy, threads({ limit: { file: 'pids.max', used: 19, max: 20 } }), [['thread-limit']]],
+  ['no inode is left', healthy, { ...calm, volumes: [{ ...volume, freeInodes: 0 }] }, [['few-inodes']]],
+])('%s', (_, evidence, resources, expected) => {
+  const { causes } = judgeCluster(at(evidence, { resources }));
+  expect(causes.map(({ explains }) => explains)).toEqual(expected);
+});
+
+it('gives no advice on timeouts for a throttled member', () => {
+  const { causes, findings } = judgeCluster(at(slowTrips, { resources: quota(19) }));
+  expect(causes).toMatchObject([{ trouble: 'cpu-quota', members: ['infra2'], confidence: 'confirmed' }]);
+  expect(findings.find(({ id }) => id === 'round-trip')).toMatchObject({ status: 'warn', remedy: null });
+});
+
+it("does not blame one member's resources for another's symptoms", () => {
+  for (const evidence of [fsyncs(60), slowTrips]) {
+    const { causes } = judgeCluster(at(evidence, { resources: quota(19) }, 2));
+    expect(causes.find(({ id }) => id === 'cpu-quota')!.explains).toEqual(['cpu-quota']);
+  }
+});
+
+describe('an absent member', () => {
+  const beside = (change: Partial<LocalMemberEvidence>): Beside => ({
+    local: {
+      members: [{ id: 'a2', name: 'infra2', startedAt: null, log: null, certificates: [], ...change }],
+      others: [],
+    },
+  });
+  const silence = {
+    checkedAt: healthy.checkedAt,
+    endpoints: ['http://infra2:2379'],
+    why: 'timeout',
+    remedy: null,
+    certificate: null,
+  };
+  const reasonsOf = ({ causes }: ReturnType<typeof judgeCluster>) => causes[0]!.reasons?.map(({ id }) => id);
+
+  it.each<[string, ResourceEvidence]>([
+    ['paused', threads({ halt: { kind: 'stopped', file: null } })],
+    ['paused', threads({ halt: { kind: 'frozen', file: 'cgroup.freeze' }, stuck: { on: 'disk', wchan: null } })],
+    ['blocked', threads({ stuck: { on: 'freeze', wchan: null } })],
+    ['few-descriptors', { ...calm, descriptors: { open: 900, max: 1_024 } }],
+  ])('is %s', (problem, resources) => {
+    expect(reasonsOf(judgeCluster(at(hanging, { resources })))).toEqual([problem]);
+    const local = beside({ resources, startedAt: healthy.checkedAt });
+    expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'timeout' }, ...local }))).toEqual([problem]);
+  });
+
+  it.each<[Partial<VolumeEvidence>, string[] | undefined]>([
+    [{ freeBytes: mib }, ['disk-full']],
+    [{ freeInodes: 0 }, ['disk-full']],
+    [{ isReadOnly: true }, ['disk-write']],
+    [{ freeBytes: gib }, undefined],
+  ])('is down with a file system that has %j', (change, expected) => {
+    const local = beside({ volumes: [{ ...volume, ...change }] });
+    expect(reasonsOf(judgeCluster(down, undefined, null, local))).toEqual(expected);
+    expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'refused' }, ...local }))).toEqual(expected);
+  });
+});
+
+it('is short of memory near a limit, or on a full host', () => {
+  const cases = [
+    calm,
+    memory({ limit: { ...limit, anonymousBytes: 390 * mib } }),
+    memory({ hostAvailableBytes: 99 * mib }),
+  ];
+  expect(cases.map(isShortOfMemory)).toEqual([false, true, true]);
+});
+
+it('keeps the names of pods, files and clients out of a bundle', () => {
+  const resources: ResourceEvidence = {
+    ...starved,
+    volumes: [{ ...volume, consumers: [{ path: '/var/payroll.csv', kind: 'other', amount: 1 }] }],
+    descriptors: { open: 900, max: 1_024, holder: { address: '10.9.8.7', program: null, connections: 800 } },
+  };
+  const bundled = JSON.stringify(forOthers({ kind: 'cluster', evidence: at(healthy, { resources }), host: null }));
+  expect(bundled).not.toMatch(/payroll|10\.9\.8\.7/);
+  expect(bundled).toContain('rsync');
+});

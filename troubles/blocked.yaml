@@ -1,0 +1,7 @@
+told: a thread of etcd is blocked in the kernel
+why: etcd makes no progress while it waits for a stalled disk, a frozen file system, or the reader of its log.
+remedy: Run "ps -L -o stat,wchan:32 -p PID" to see what the threads wait for, and check "dmesg" for I/O errors and hung tasks.
+effect: away
+explains:
+  member: [member-hangs, member-apart, member-down, member-silent, no-client-served, failed-reads]
+examples: []

@@ -1,0 +1,8 @@
+told: the disk is running out of inodes
+why: Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although "df -h" shows free space.
+remedy: Run "du -x --inodes" on that file system to find the directory with many small files, and move them elsewhere.
+effect: later
+rule:
+  title: The disks of members have free inodes
+  threshold: 2 % of the inodes free; fewer than 8 fails
+examples: []
