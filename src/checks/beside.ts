@@ -1,6 +1,7 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import type { ProcessDrift } from '../collect/process-drift.ts';
+import type { ResourceEvidence, VolumeEvidence } from '../collect/resources/resource-evidence.ts';
 import type { Seen } from '../collect/seen.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
@@ -34,6 +35,10 @@ export interface LocalMemberEvidence {
   readonly certificates: readonly CertificateFile[];
   /** Absent if it does not run, and in older bundles. */
   readonly drift?: ProcessDrift;
+  /** Of a running member if no endpoint responds. Otherwise the cluster's evidence has them. */
+  readonly resources?: ResourceEvidence;
+  /** The file systems of a member that is not running. */
+  readonly volumes?: readonly VolumeEvidence[];
 }
 
 export interface CertificateFile {

@@ -6,6 +6,8 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/
 import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
 import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
 import { driftOf, type Started } from '../collect/process-drift.ts';
+import { volumesOfStopped } from '../collect/resources/volumes.ts';
+import { sampleProcess } from '../collect/resources/watch-resources.ts';
 import { found, type Seen } from '../collect/seen.ts';
 import { localHost } from '../collect/host.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
@@ -40,6 +42,7 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
       log: readsLogs ? await readLog(etcd, name, stories) : null,
       certificates: await certificatesOf(etcd, etcd === asked),
       ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }) }),
+      ...(await resourcesOf(etcd, cluster)),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));
@@ -51,6 +54,18 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
     ...(own.length > 0 && { config: { checkedAt, name: 'this machine', configurations, leftOut: null } }),
     ...(read.length > 0 && { story: together(read) }),
   };
+}
+
+async function resourcesOf(
+  { pid, settings, pathOf }: LocalMember,
+  cluster: ClusterEvidence | null,
+): Promise<Pick<LocalMemberEvidence, 'resources' | 'volumes'>> {
+  if (pid === null) {
+    const directories = ['data-dir', 'wal-dir'].map((flag) => valueOf(settings, flag)).filter(Boolean);
+    return { volumes: await volumesOfStopped(localHost, directories.map(pathOf)) };
+  }
+  const resources = cluster === null ? await sampleProcess(localHost, pid) : null;
+  return resources === null ? {} : { resources };
 }
 
 /** Containers may have equal settings, but not the same start. */

@@ -37,6 +37,7 @@ import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
 import { gatherNetwork } from './network/gather-network.ts';
 import { peerListAt } from './peer-port.ts';
+import { watchMembers } from './resources/watch-resources.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from './server-calls.ts';
 import { Maintenance } from '../api/methods.ts';
@@ -93,11 +94,13 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   const backup = options.backup === null ? null : await gatherBackup(options.backup);
   const urls = new Set(cluster.members.flatMap(urlsOf));
   const hashedBytesMax = options.hashAll ? Infinity : repeated === undefined ? hashBytesMax : 0;
+  const withResources = await watchMembers(known, { host, isRepeated: repeated !== undefined });
   const probing = options.probesNetwork === true ? gatherNetwork(known, around) : undefined;
-  const [{ members, alarms: firstAlarms }, more] = await Promise.all([
+  const [{ members: answered, alarms: firstAlarms }, more] = await Promise.all([
     askMembers(known, { hashedBytesMax, writesLog: repeated === undefined }, around),
     Promise.all(known.map((member) => outsiderInPlaceOf(member, around))),
   ]);
+  const members = await withResources(answered);
   const surveyed = { ...around, known, members };
   const [alarms, downgrade, keyMarks] = await Promise.all([
     repeated === undefined ? alarmsOf(firstAlarms, surveyed) : found(alarmsIn(asked.answers)),

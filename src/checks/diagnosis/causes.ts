@@ -14,6 +14,8 @@ export interface Measurement extends Abnormal {
   readonly summary: string;
   /** Appended to the headline if it is an effect. */
   readonly impact?: string;
+  /** Its remedy also cures its effects, whose own advice would point at the wrong resource. */
+  readonly replacesAdvice?: boolean;
 }
 
 /** What a log, a configuration or a certificate file shows. */
@@ -130,6 +132,8 @@ function reportGroup(group: Group, byId: ReadonlyMap<string, Finding>): Diagnose
   const explained = [...new Set(signals)].flatMap((signal) => byId.get(signal) ?? []);
   const findings = explained.map((finding) => {
     const own = heads.filter(({ measurement }) => measurement.signal === finding.id);
+    if (own.length === 0 && heads.some(({ measurement }) => measurement.replacesAdvice === true))
+      return { ...finding, remedy: null, commands: [] };
     // A repair needs a confirmed cause or state.
     return doubt !== null && own.length > 0 ? { ...finding, commands: [] } : withClues(finding, own);
   });

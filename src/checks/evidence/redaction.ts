@@ -11,6 +11,7 @@ import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
+import { withoutHostNames } from './shared-resources.ts';
 import { hidden, numbering, withKnownWords, withoutKeys } from './shared-story.ts';
 
 const secretName = /password|passwd|secret|token|credential|discovery/i;
@@ -59,7 +60,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
   const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files');
   const { story, config } = { story: undefined, config: undefined, ...given };
   const of = {
-    ...given,
+    ...withoutHostNames(given),
     ...(story && { story: withKnownWords(keepsKeys ? story : withoutKeys(story)) }),
     ...(config && { config: sharedConfig(config) }),
   } as Evidence;

@@ -10,6 +10,7 @@ import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
 import { roundTrips } from '../cluster/speed-checks.ts';
 import { fullShares, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
+import { hostChecks } from '../machine/machine-checks.ts';
 import { compareData, isCorrupt } from '../state/data-comparison.ts';
 import { isOutOfReach, quorumStateOf, runs } from '../state/member-state.ts';
 import type { Refinement } from './producer.ts';
@@ -45,7 +46,11 @@ function rolesOf(name: string | undefined, evidence: ClusterEvidence): readonly 
 /** These checks need only the status of a member. The others need its metrics. */
 const ofStatus = ['leader', 'reads', 'alarms', 'corruption'];
 
-function normalOf({ id, status, evidence: summary }: Finding, evidence: ClusterEvidence): readonly Normal[] {
+function normalOf(finding: Finding, evidence: ClusterEvidence): readonly Normal[] {
+  const { id, status, evidence: summary, members: covered } = finding;
+  // A check that can measure only some members names them when it passes. A check of this host names none.
+  if (status === 'pass' && covered?.length) return [{ state: 'normal', signal: id, members: covered, summary }];
+  if (hostChecks.some((check) => check.id === id)) return [];
   const isCovered = (member: MemberEvidence): boolean =>
     id === 'members'
       ? runs(member, evidence)

@@ -14,6 +14,7 @@ import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
 import { producers } from '../signals/producers.ts';
+import { resourceClues, withHostStops } from '../signals/resources/clues.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { leads } from './differences.ts';
 import { remarksOn } from './remarks.ts';
@@ -47,14 +48,22 @@ export function judgeCluster(
   const settled = withoutWaiting(evidence);
   const { stops, clues, logs, foreign } = gatherClues(evidence, beside);
   const live = liveFindings(evidence, settled, profile);
+  const produced = producers.flatMap((producer) => producer.findings(settled, live, beside));
+  // What was measured on the members themselves replaces the host's check with the same id.
+  const ofHost = hostChecks.filter(({ id }) => !produced.some((finding) => finding.id === id));
   const measured = [
     ...live,
-    ...producers.flatMap((producer) => producer.findings(settled, live, beside)),
-    ...(host === null ? [] : judgeAll(hostChecks, { host, loadClass: 's' })),
+    ...produced,
+    ...(host === null ? [] : judgeAll(ofHost, { host, loadClass: 's' })),
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
-  const { causes, findings } = diagnoseFindings(measured, [...stops, ...clusterSignals(settled, measured), ...clues]);
+  const { causes, findings } = diagnoseFindings(measured, [
+    ...withHostStops(settled, beside, stops),
+    ...clusterSignals(settled, measured),
+    ...resourceClues(settled),
+    ...clues,
+  ]);
   const verdict = severityOf(findings);
   const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
   const answer = checkAnswer({

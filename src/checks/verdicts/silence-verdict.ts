@@ -12,6 +12,7 @@ import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes
 import { expiryClues } from '../signals/certificates.ts';
 import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
+import { withSilenceClues } from '../signals/resources/clues.ts';
 import { settingsClues, settingsFindings } from '../signals/settings.ts';
 import { servesAt, sortLogs } from '../state/whose.ts';
 import { remarksOn } from './remarks.ts';
@@ -28,7 +29,8 @@ export function judgeSilence(seen: Seen): Answer {
   const logs = new Logs(sortLogs(seen.story?.members ?? [], null).own, seen, checkedAt);
   const isOfTls = kind === 'certificate' || kind === 'clientCertificate';
   // Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is.
-  const clues = (isOfTls ? expiredCertificates(seen) : absences(seen, logs)).map((clue): Clue => ({
+  const reasons = isOfTls ? expiredCertificates(seen) : withSilenceClues(seen, absences(seen, logs));
+  const clues = reasons.map((clue): Clue => ({
     ...clue,
     roles: ['voter'],
     reason: { ...clue.reason, isOfData: false },
