@@ -38,10 +38,10 @@ function isLoopback(url: string): boolean {
 async function serves(host: Host, { pid, files }: LocalEtcd, url: string): Promise<boolean> {
   const peer = endpointOf(url);
   if (!peer?.host) return false;
-  if (!isLoopback(url) && (await advertises(host, pid, url))) return true;
-  if (files === null) return false;
   const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
   if (!isNear && isLoopback(url)) return false;
+  if (await advertises(host, pid, url)) return true;
+  if (files === null) return false;
   const address = peer.host === 'localhost' ? '127.0.0.1' : plainAddress(peer.host);
   const bound = (await tcpSockets(host, pid)).flatMap(({ state, local, inode }) =>
     state === 'listening' && local.port === peer.port && files.sockets.has(inode) ? local.address : [],
@@ -53,7 +53,7 @@ function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
   return host.files.link(`/proc/${pid}/ns/net`).catch(() => '');
 }
 
-/** Covers hostnames, containers behind NAT, and a user who cannot see the sockets of the process. */
+/** Covers hostnames, NAT, proxies, and a user who cannot see the sockets of the process. */
 async function advertises(host: Host, pid: number, url: string): Promise<boolean> {
   const texts = await Promise.all(['cmdline', 'environ'].map((name) => host.read(`/proc/${pid}/${name}`)));
   const urls = /initial.advertise.peer.urls[=\0]([^\0]*)/i.exec(texts.join('\0'))?.[1];
