@@ -453,6 +453,33 @@ export const clusterRules = {
     },
     "effect": "slow"
   },
+  "cpu-contention": {
+    "id": "cpu-contention",
+    "why": "etcd's threads wait in the run queue, which delays requests, fsyncs and heartbeats.",
+    "remedy": "Move other workloads off the host, or reserve CPU for etcd (CPUWeight= in systemd, a CPU request in Kubernetes).",
+    "trouble": "cpu-contention",
+    "title": "Members get a CPU when they need one",
+    "threshold": "a slow member waits for a CPU for {waitShareMin} of its runnable time and {delayMsMin} ms per time slice, or steal time is {stealShareMin}",
+    "limits": {
+      "waitShareMin": 0.9,
+      "delayMsMin": 4,
+      "stealShareMin": 0.3
+    }
+  },
+  "cpu-quota": {
+    "id": "cpu-quota",
+    "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
+    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
+    "trouble": "cpu-quota",
+    "title": "No CPU limit throttles etcd",
+    "threshold": "throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case",
+    "warns": "a local member is throttled in {throttledShareMin} of scheduler periods and slow, or was in {totalShareMax} since its start",
+    "limits": {
+      "throttledShareMin": 0.25,
+      "severeShareMin": 0.7,
+      "totalShareMax": 0.05
+    }
+  },
   "detached-data": {
     "id": "detached-data",
     "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
@@ -482,6 +509,14 @@ export const clusterRules = {
     "effect": "slow",
     "evidence": "{method} requests fail on {members} with {code}[ ({meaning})]: {counts}"
   },
+  "few-inodes": {
+    "id": "few-inodes",
+    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although \"df -h\" shows free space.",
+    "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
+    "trouble": "few-inodes",
+    "title": "The disks of members have free inodes",
+    "threshold": "2 % of the inodes free; fewer than 8 fails"
+  },
   "http-not-served": {
     "id": "http-not-served",
     "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.",
@@ -491,6 +526,17 @@ export const clusterRules = {
     "threshold": "/version, /readyz, /health and the JSON gateway respond, if gRPC does",
     "warns": "an HTTP endpoint hangs or fails twice while gRPC responds",
     "effect": "slow"
+  },
+  "io-throttled": {
+    "id": "io-throttled",
+    "why": "Each WAL fsync waits until the limit allows its writes, however fast the disk is.",
+    "remedy": "Raise or remove the limit (io.max, or blkio.throttle.* in cgroup v1).",
+    "trouble": "io-throttled",
+    "title": "No I/O limit throttles etcd",
+    "threshold": "{usedShareMin} of a cgroup I/O limit in use, while the member is slow",
+    "limits": {
+      "usedShareMin": 0.5
+    }
   },
   "low-bandwidth": {
     "id": "low-bandwidth",
@@ -504,6 +550,30 @@ export const clusterRules = {
       "delayMs": 200
     },
     "effect": "slow"
+  },
+  "memory-pressure": {
+    "id": "memory-pressure",
+    "why": "etcd memory-maps its database. Without enough memory, reads wait for the disk, and at the limit the OOM killer kills etcd.",
+    "remedy": "Raise the memory limit of etcd, or move other workloads off the host.",
+    "trouble": "memory-pressure",
+    "title": "Members have enough memory",
+    "threshold": "{usedShareMax} of the memory limit, a recent OOM kill, or {faultsMin} major page faults per second while memory is short",
+    "limits": {
+      "usedShareMax": 0.9,
+      "faultsMin": 20,
+      "hostAvailableShareMin": 0.03
+    }
+  },
+  "other-writers": {
+    "id": "other-writers",
+    "why": "An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.",
+    "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
+    "trouble": "other-writers",
+    "title": "No other process saturates the disk of a member",
+    "threshold": "a disk that is {busyShareMin} busy, mostly with the I/O of other processes, while fsyncs are slow",
+    "limits": {
+      "busyShareMin": 0.6
+    }
   },
   "packet-loss": {
     "id": "packet-loss",
@@ -629,6 +699,17 @@ export const clusterRules = {
     },
     "source": "etcd tuning guide",
     "effect": "slow"
+  },
+  "thread-limit": {
+    "id": "thread-limit",
+    "why": "The Go runtime needs a thread for each blocking system call, and crashes when it cannot create one. Each thread counts against TasksMax= in systemd, the PID limit of a container, and \"ulimit -u\". An old container runtime that blocks clone3 causes the same error.",
+    "remedy": "Raise the limit (TasksMax= in systemd, --pids-limit in Docker, podPidsLimit of the kubelet), or stop the other processes that count against it. If the error is \"Operation not permitted\", upgrade the container runtime.",
+    "trouble": "thread-limit",
+    "title": "Members can create threads",
+    "threshold": "{usedShareMax} of the pids limit of a cgroup",
+    "limits": {
+      "usedShareMax": 0.9
+    }
   },
   "unequal-flags": {
     "id": "unequal-flags",

@@ -9,6 +9,7 @@ export type TroubleId =
   | 'auto-tls'
   | 'away-peer'
   | 'bitnami-member-id'
+  | 'blocked'
   | 'broken-data'
   | 'certificate-ca'
   | 'certificate-ends'
@@ -26,6 +27,7 @@ export type TroubleId =
   | 'compaction-failed'
   | 'connect-denied'
   | 'conntrack-full'
+  | 'cpu-contention'
   | 'cpu-or-disk'
   | 'cpu-quota'
   | 'cpu'
@@ -60,6 +62,7 @@ export type TroubleId =
   | 'failing-requests'
   | 'far-apart'
   | 'few-descriptors'
+  | 'few-inodes'
   | 'first-snapshot'
   | 'followers-apart'
   | 'forced'
@@ -77,6 +80,7 @@ export type TroubleId =
   | 'http-proxy'
   | 'huge-response'
   | 'io-priority'
+  | 'io-throttled'
   | 'k0s-join'
   | 'k3s-address-changed'
   | 'k3s-duplicate-name'
@@ -124,6 +128,7 @@ export type TroubleId =
   | 'member-silent'
   | 'member-unknown'
   | 'members-refused'
+  | 'memory-pressure'
   | 'missing-database'
   | 'missing-file'
   | 'name-for-binding'
@@ -171,6 +176,7 @@ export type TroubleId =
   | 'packet-loss'
   | 'path-mtu'
   | 'patroni-alone'
+  | 'paused'
   | 'peer-away'
   | 'peer-cut-off'
   | 'peer-down'
@@ -389,6 +395,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "bad member ID arg (strconv.ParseUint: parsing \"\"",
       "member_id: No such file or directory"
     ]
+  },
+  "blocked": {
+    "told": "a thread of etcd is blocked in the kernel",
+    "why": "etcd makes no progress while it waits for a stalled disk, a frozen file system, or the reader of its log.",
+    "remedy": "Run \"ps -L -o stat,wchan:32 -p PID\" to see what the threads wait for, and check \"dmesg\" for I/O errors and hung tasks.",
+    "effect": "away",
+    "explains": {
+      "member": [
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "member-silent",
+        "no-client-served",
+        "failed-reads"
+      ]
+    }
   },
   "broken-data": {
     "told": "etcd cannot read its data",
@@ -667,6 +689,43 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "cpu-contention": {
+    "told": "other workloads leave etcd no CPU time",
+    "why": "etcd's threads wait in the run queue, which delays requests, fsyncs and heartbeats.",
+    "remedy": "Move other workloads off the host, or reserve CPU for etcd (CPUWeight= in systemd, a CPU request in Kubernetes).",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "cpu",
+        "slow-disk",
+        "slow-commits",
+        "slow-applies",
+        "slow-requests",
+        "stuck-reads",
+        "timed-out-requests",
+        "late-heartbeats",
+        "cpu-or-disk",
+        "standstill",
+        "member-behind",
+        "member-silent",
+        "no-client-served",
+        "failed-reads",
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "no-leader",
+        "standstill-in-sync",
+        "clock-or-network"
+      ],
+      "cluster": [
+        "far-apart",
+        "elections"
+      ]
+    },
+    "observed-by": [
+      "cpu-contention"
+    ]
+  },
   "cpu-or-disk": {
     "told": "the leader sends its heartbeats late",
     "why": "Both CPU starvation and a slow disk delay heartbeats. The log cannot distinguish them, because etcd logs only fsyncs that take more than 1 s.",
@@ -698,7 +757,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "effect": "slow",
-    "check": "\"cat /sys/fs/cgroup/CGROUP/cpu.stat\", for the cgroup of etcd, shows nr_throttled increasing."
+    "check": "\"cat /sys/fs/cgroup/CGROUP/cpu.stat\", for the cgroup of etcd, shows nr_throttled increasing.",
+    "explains": {
+      "member": [
+        "cpu",
+        "cpu-contention",
+        "slow-disk",
+        "slow-commits",
+        "late-heartbeats",
+        "standstill",
+        "failed-reads",
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "no-leader",
+        "standstill-in-sync",
+        "clock-or-network"
+      ]
+    },
+    "observed-by": [
+      "cpu-quota"
+    ]
   },
   "cpu": {
     "told": "etcd is starved of CPU",
@@ -1674,9 +1753,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "later",
     "check": "\"ls /proc/PID/fd | wc -l\" is close to the limit in /proc/PID/limits.",
     "says": "{who} was running out of file descriptors, which makes new client connections and health checks hang",
+    "explains": {
+      "member": [
+        "member-hangs",
+        "member-apart"
+      ]
+    },
     "observed-by": [
       "connections"
     ]
+  },
+  "few-inodes": {
+    "told": "the disk is running out of inodes",
+    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although \"df -h\" shows free space.",
+    "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
+    "effect": "later"
   },
   "first-snapshot": {
     "told": "a new member is waiting for its initial snapshot",
@@ -1827,6 +1918,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
     "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "effect": "slow"
+  },
+  "io-throttled": {
+    "told": "a cgroup limit throttles the disk I/O of etcd",
+    "why": "Each WAL fsync waits until the limit allows its writes, however fast the disk is.",
+    "remedy": "Raise or remove the limit (io.max, or blkio.throttle.* in cgroup v1).",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "other-writers",
+        "slow-disk",
+        "slow-commits",
+        "slow-applies",
+        "member-behind",
+        "failed-reads",
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "no-leader",
+        "standstill-in-sync"
+      ]
+    },
+    "observed-by": [
+      "io-throttled"
+    ]
   },
   "k0s-join": {
     "told": "k0s could not join the etcd cluster of the existing controllers",
@@ -2506,6 +2621,52 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "memory-pressure": {
+    "told": "etcd is short of memory",
+    "why": "etcd memory-maps its database. Without enough memory, reads wait for the disk, and at the limit the OOM killer kills etcd.",
+    "remedy": "Raise the memory limit of etcd, or move other workloads off the host.",
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "cpu",
+        "other-writers",
+        "io-throttled",
+        "slow-disk",
+        "slow-commits",
+        "slow-applies",
+        "slow-requests",
+        "stuck-reads",
+        "timed-out-requests",
+        "late-heartbeats",
+        "cpu-or-disk",
+        "standstill",
+        "member-behind",
+        "member-silent",
+        "no-client-served",
+        "failed-reads",
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "no-leader",
+        "standstill-in-sync",
+        "clock-or-network"
+      ],
+      "cluster": [
+        "far-apart",
+        "elections"
+      ]
+    },
+    "caused-by": {
+      "cluster": [
+        "large-reads",
+        "slow-watcher",
+        "many-watches"
+      ]
+    },
+    "observed-by": [
+      "memory-pressure"
+    ]
+  },
   "missing-database": {
     "told": "the database file member/snap/db is missing, although the WAL exists",
     "why": "Part of the data directory was deleted or moved.",
@@ -3164,7 +3325,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "other processes write heavily to the etcd disk",
     "why": "An fsync also waits for the writes of other processes, so their I/O bursts stall etcd.",
     "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
-    "effect": "slow"
+    "effect": "slow",
+    "explains": {
+      "member": [
+        "slow-disk",
+        "slow-commits",
+        "slow-applies",
+        "failed-reads",
+        "member-hangs",
+        "member-apart",
+        "member-down",
+        "no-leader",
+        "standstill-in-sync"
+      ]
+    },
+    "observed-by": [
+      "other-writers"
+    ]
   },
   "out-of-memory": {
     "told": "etcd was OOM-killed because its host or container ran out of memory",
@@ -3260,6 +3437,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "No more machines in the cluster",
       "etcd.EtcdConnectionFailed"
     ]
+  },
+  "paused": {
+    "told": "the etcd process is paused",
+    "why": "A stop signal, a debugger or the cgroup freezer (\"docker pause\") keeps etcd from running. The kernel still accepts its connections.",
+    "remedy": "Resume the process with \"kill -CONT PID\", or with the tool that froze its cgroup.",
+    "effect": "away",
+    "explains": {
+      "member": [
+        "member-hangs",
+        "member-apart",
+        "member-silent",
+        "member-down",
+        "no-client-served"
+      ]
+    }
   },
   "peer-away": {
     "told": "a peer is unreachable",
@@ -4272,9 +4464,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "thread-limit": {
-    "told": "etcd could not create a thread, because it reached the process limit of its user or container",
-    "why": "Each thread counts against TasksMax= in systemd, the PID limit of a container, and \"ulimit -u\". An old container runtime that blocks clone3 causes the same error.",
-    "remedy": "Raise the limit, or find the process that uses it up. If the error is \"Operation not permitted\", upgrade the container runtime.",
+    "told": "etcd is at the thread limit of its user or container",
+    "why": "The Go runtime needs a thread for each blocking system call, and crashes when it cannot create one. Each thread counts against TasksMax= in systemd, the PID limit of a container, and \"ulimit -u\". An old container runtime that blocks clone3 causes the same error.",
+    "remedy": "Raise the limit (TasksMax= in systemd, --pids-limit in Docker, podPidsLimit of the kubelet), or stop the other processes that count against it. If the error is \"Operation not permitted\", upgrade the container runtime.",
     "effect": "ends",
     "log": {
       "last-words": [

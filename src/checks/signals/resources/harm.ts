@@ -4,7 +4,7 @@ import { text } from '../../../troubles/text/resources.gen.ts';
 import { type Finding, isFound } from '../../check.ts';
 import { latencies } from '../../cluster/latency.ts';
 import { roundTrips } from '../../cluster/speed-checks.ts';
-import { increase } from '../metrics.ts';
+import { increase, windowOf } from '../../state/scrape-window.ts';
 
 export interface Harm {
   /** The clearest sign. */
@@ -32,8 +32,9 @@ export function harmOf(member: MemberEvidence, evidence: ClusterEvidence, findin
   const fsyncMs = latencyOf('wal-fsync-latency', 'walFsync');
   const commitMs = latencyOf('backend-commit-latency', 'backendCommit');
   const readMs = Math.max(reads?.value?.serializable.ms ?? 0, reads?.value?.linearizable?.ms ?? 0);
-  const applies = increase(member, 'etcd_server_slow_apply_total')?.count;
-  const heartbeats = increase(member, 'etcd_server_heartbeat_send_failures_total')?.count;
+  const window = windowOf(member);
+  const applies = window && increase(window, 'etcd_server_slow_apply_total');
+  const heartbeats = window && increase(window, 'etcd_server_heartbeat_send_failures_total');
   const isFar = isFound(findings, 'round-trip') && isOnSlowestLink([name], evidence);
   const sign = [
     readMs > readMsMax && text.harm.read({ member, ms: readMs }),
