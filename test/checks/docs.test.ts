@@ -17,7 +17,6 @@ import { configChecks } from '../../src/checks/config/config-checks.ts';
 import { comparisonChecks } from '../../src/checks/config/config-verdict.ts';
 import { machineChecks } from '../../src/checks/machine/machine-checks.ts';
 import { profiles } from '../../src/checks/profiles.ts';
-import { resourceChecks } from '../../src/checks/signals/resources/checks.ts';
 import { clientCases } from './client-cases.ts';
 import { clusterCases } from './cluster-cases.ts';
 import { quorumCases } from './quorum-cases.ts';
@@ -45,7 +44,6 @@ it('docs/check.md has a row for each check', async () => {
     ],
     ...[route, storedMembers, replayedLog, v2Keys, newSettings, users, freshBackup],
     ...[...configChecks, ...comparisonChecks, ...directoryChecks],
-    ...resourceChecks.map(({ rule }) => rule),
   ];
   const ids = new Set([...checks.map(({ id }) => id), ...Object.keys(clusterRules)]);
   expect(told.toSorted()).toEqual([...ids].toSorted());
