@@ -23,6 +23,8 @@ export interface ContentsEvidence {
   readonly keysSeen: number;
   /** Why it stopped early; null if it did not. */
   readonly stopped: string | null;
+  /** From an automatic follow-up: `keysSeen` are spread over all keys, and represent the others. */
+  readonly isSample?: true;
   /** The largest first. */
   readonly prefixes: readonly PrefixEvidence[];
   /**

@@ -82,6 +82,18 @@ export class PrefixTallies {
     tally.weighedBytes += bytes;
   }
 
+  /** Adds keys that were counted elsewhere. Each of `sizes` represents an equal share of their revisions. */
+  addEstimate(
+    prefix: string,
+    { keys, revisions }: Pick<Tally, 'keys' | 'revisions'>,
+    sizes: readonly { readonly key: Uint8Array; readonly valueBytes: number }[],
+  ): void {
+    const tally = this.#tallyOf(prefix);
+    tally.keys += keys;
+    tally.revisions += revisions;
+    for (const { key, valueBytes } of sizes) this.#weigh(tally, key, valueBytes, revisions / sizes.length);
+  }
+
   /** The largest first. */
   prefixes(): PrefixEvidence[] {
     this.#foldAll();
@@ -114,12 +126,13 @@ export class PrefixTallies {
     if (standsFor < tally.revisions / samplesPerPrefix || this.#samples >= samplesMax) return null;
     this.#samples++;
     tally.sampledAt = tally.revisions;
-    const weigh = (valueBytes: number): void => {
-      this.#noteSize(kv.key, valueBytes);
-      tally.weighed += standsFor;
-      tally.weighedBytes += standsFor * (kv.key.length + valueBytes + recordBytes);
-    };
-    return { key: kv.key, weigh };
+    return { key: kv.key, weigh: (valueBytes) => this.#weigh(tally, kv.key, valueBytes, standsFor) };
+  }
+
+  #weigh(tally: Tally, key: Uint8Array, valueBytes: number, revisions: number): void {
+    this.#noteSize(key, valueBytes);
+    tally.weighed += revisions;
+    tally.weighedBytes += revisions * (key.length + valueBytes + recordBytes);
   }
 
   #tallyOf(prefix: string): Tally {
@@ -183,7 +196,7 @@ function bytesOf({ revisions, weighed, weighedBytes }: Tally): number {
  * Estimates how many revisions of a key are left. A compaction leaves one of those before it. Assumes that the changes
  * of a key are spread evenly over time.
  */
-function revisionsKept(
+export function revisionsKept(
   { version, create_revision: created, mod_revision: changed }: KeyValue,
   compacted: number,
 ): number {
