@@ -3,12 +3,14 @@ import { Failure, messageOf } from '../../base/failure.ts';
 import type { Client } from '../../client/client.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { TrafficEvidence } from '../../collect/cluster-evidence.ts';
+import { type Budget, followUpLimits } from '../../collect/follow-up-budget.ts';
 import { isKind, prefixOf, shownPrefix } from '../../collect/prefix-tallies.ts';
-import { found, type Seen, unseen } from '../../collect/seen.ts';
+import { known, type Seen, unseen } from '../../collect/seen.ts';
 import { HotKeys } from './hot-keys.ts';
 import {
   defaultBytesPerSecMax,
   requireFullRead,
+  type TrafficOptions,
   TrafficTallies,
   watchedSeconds,
   watchTraffic,
@@ -22,26 +24,66 @@ export async function gatherTraffic(
   endpoint: Endpoint,
   timeMs: number,
 ): Promise<Seen<TrafficEvidence>> {
-  const [tallies, hotKeys] = [new TrafficTallies(), new HotKeys()];
   try {
     await requireFullRead(client, endpoint);
   } catch (thrown) {
     const remedy = thrown instanceof Failure ? thrown.remedy : null;
     return { ...unseen(messageOf(thrown)), ...(remedy === null ? {} : { remedy }) };
   }
+  const traffic = await tallyWrites(client, { endpoint, signal: AbortSignal.timeout(timeMs) }, timeMs);
+  return known(traffic, 'the time was too short, or the member ended each watch');
+}
+
+/** The same as an automatic follow-up: a single watch within the budget, and a hot key is known only by its prefix. */
+export async function sampleTraffic(
+  client: Client,
+  endpoint: Endpoint,
+  budget: Budget,
+): Promise<TrafficEvidence | null> {
+  await budget.call(
+    ({ timeoutMs }) => requireFullRead(client, endpoint, timeoutMs),
+    () => 0,
+  );
+  if (!budget.allows()) return null;
+  const stop = new AbortController();
+  const timer = setTimeout(() => stop.abort(), followUpLimits.watchMs);
+  const onBytes = (bytes: number): void => {
+    budget.bytes += bytes;
+    if (budget.bytes >= followUpLimits.bytes) stop.abort();
+  };
+  const options = { endpoint, signal: stop.signal, endsAtGap: true, onBytes };
+  const traffic = await tallyWrites(client, options, followUpLimits.watchMs).finally(() => clearTimeout(timer));
+  if (traffic === null || traffic.gaps.behind + traffic.gaps.lost > 0) budget.interruption = { reason: 'slow' };
+  if (traffic === null) return null;
+  const keys = traffic.keys.map((each) => ({ ...each, key: `${each.prefix}${each.isKind ? '/' : ''}…` }));
+  return { ...traffic, askedSeconds: traffic.seconds, keys };
+}
+
+type TallyOptions = Pick<TrafficOptions, 'endpoint' | 'signal' | 'endsAtGap'> & {
+  readonly onBytes?: (bytes: number) => void;
+};
+
+/** Null if no watch was established. */
+async function tallyWrites(
+  client: Client,
+  { onBytes, ...options }: TallyOptions,
+  askedMs: number,
+): Promise<TrafficEvidence | null> {
+  const [tallies, hotKeys] = [new TrafficTallies(), new HotKeys()];
   const watched = await watchTraffic(client, {
-    endpoint,
-    signal: AbortSignal.timeout(timeMs),
+    ...options,
     bytesPerSecMax: defaultBytesPerSecMax,
     onEvents: (events) => {
       for (const event of events) {
+        const { key, value } = event.kv!;
         tallies.add(event);
-        hotKeys.add(event.kv!.key, event.kv!.value.length);
+        hotKeys.add(key, value.length);
+        onBytes?.(key.length + value.length);
       }
     },
   });
   const seconds = watchedSeconds(watched);
-  if (seconds === 0) return unseen('the time was too short, or the member ended each watch');
+  if (seconds === 0) return null;
   const prefixes = tallies.prefixes().map(({ prefix, isKind: ofKind, creates, updates, deletes, bytes }) => {
     return { prefix, isKind: ofKind, creates, updates, deletes, bytes };
   });
@@ -50,5 +92,5 @@ export async function gatherTraffic(
     const name = shownPrefix(Buffer.from(key).toString('latin1'));
     return { key: name, prefix: shownPrefix(prefix), isKind: isKind(prefix), writes, bytes };
   });
-  return found({ seconds, askedSeconds: timeMs / 1e3, gaps: watched.gaps, prefixes, keys });
+  return { seconds, askedSeconds: askedMs / 1e3, gaps: watched.gaps, prefixes, keys };
 }

@@ -23,6 +23,8 @@ export interface TrafficOptions {
   /** Ends the watch. */
   readonly signal: AbortSignal;
   readonly bytesPerSecMax: number;
+  /** Starts no second watch after the first has had to end. */
+  readonly endsAtGap?: boolean;
   /** Gets all events of a revision in one call, and maybe those of the next ones too. */
   onEvents(events: readonly Event[]): void;
 }
@@ -52,9 +54,10 @@ const everything = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
 type Caller = Pick<Client, 'unary' | 'duplex'>;
 
 /** Throws a Failure if the user may not read every key, which the watch needs. */
-export async function requireFullRead(client: Caller, endpoint: Endpoint): Promise<void> {
+export async function requireFullRead(client: Caller, endpoint: Endpoint, timeoutMs?: number): Promise<void> {
+  const options = { endpoint, ...(timeoutMs !== undefined && { timeoutMs }) };
   try {
-    await client.unary(KV.Range, { ...everything, limit: 1, keys_only: true, serializable: true }, { endpoint });
+    await client.unary(KV.Range, { ...everything, limit: 1, keys_only: true, serializable: true }, options);
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || !thrown.message.endsWith('permission denied')) throw thrown;
     throw new Failure('AUTH', 'a watch on every write needs the right to read every key', {
@@ -76,6 +79,7 @@ export async function watchTraffic(client: Caller, options: TrafficOptions): Pro
     if (watch.fromMs !== null) spans.push({ fromMs: watch.fromMs, toMs: watch.toMs });
     if (ending === null) break;
     gaps[ending]++;
+    if (options.endsAtGap === true) break;
     const excess = ending === 'rate' ? watch.bytesPerSec / options.bytesPerSecMax - 1 : 1;
     await sleep(Math.ceil(excess) * lookMs, options.signal);
   }

@@ -1,0 +1,177 @@
+/**
+ * Looks at what fills the database, what is written and who the clients are: for as long as `--contents` and `--traffic` ask, or
+ * briefly, as an automatic follow-up of what the check has found. checks/signals/follow-up-plan.ts decides which follow-ups run.
+ */
+import { nowMs, orAborted } from '../base/clock.ts';
+import type { Client } from '../client/client.ts';
+import type { Endpoint } from '../client/endpoint.ts';
+import type { Surveyed } from './ask-members.ts';
+import type { ClientsEvidence } from './client-tallies.ts';
+import type { ClusterEvidence, MemberEvidence, TrafficEvidence } from './cluster-evidence.ts';
+import { type ContentsEvidence, type ContentsOptions, gatherContents } from './contents.ts';
+import { sampleContents } from './contents-sample.ts';
+import { Budget, followUpLimits, type Interruption, interruptionBy } from './follow-up-budget.ts';
+import { apiServersAt, gatherClients } from './gather-clients.ts';
+import { sampleLeases } from './lease-sample.ts';
+import { found, type Seen, unseen } from './seen.ts';
+
+export type FollowUpKind = 'traffic' | 'clients' | 'leases' | 'contents';
+
+/** Why no follow-up runs. */
+export type FollowUpObstacle = 'switched-off' | 'no-spare-voter' | 'memory-pressure' | 'no-healthy-follower';
+
+export type FollowUpPlan = { readonly kinds: readonly FollowUpKind[] } & (
+  { readonly followerId: string } | { readonly obstacle: FollowUpObstacle }
+);
+
+/** What became of a follow-up that the findings called for. */
+export type FollowUpEvidence = { readonly kind: FollowUpKind } & (
+  | { readonly reason: 'done'; readonly followerId: string; readonly ms: number }
+  | { readonly reason: FollowUpObstacle | 'over-budget' }
+  | Interruption
+);
+
+export interface FollowUpOptions {
+  plan(evidence: ClusterEvidence): FollowUpPlan;
+  /** Watches the writes, and accounts for that in `budget`. Null if it saw nothing. */
+  traffic(client: Client, endpoint: Endpoint, budget: Budget): Promise<TrafficEvidence | null>;
+  onStart(kinds: readonly FollowUpKind[]): void;
+}
+
+/** What `--contents` and `--traffic` ask for. */
+export interface InspectionOptions {
+  /** Options for reading what fills the database; null to leave that out. */
+  readonly contents: Pick<ContentsOptions, 'timeMs' | 'onPage'> | null;
+  /** Watches what is written, at the member that it gets. */
+  readonly traffic?: (client: Client, endpoint: Endpoint) => Promise<Seen<TrafficEvidence>>;
+  /** For how long the connections of clients are watched, to members on this machine. */
+  readonly clientsMs?: number;
+}
+
+export async function inspect(
+  around: Surveyed,
+  { contents, traffic, clientsMs }: InspectionOptions,
+): Promise<Pick<ClusterEvidence, 'traffic' | 'clients' | 'contents'>> {
+  const clients = async (timeMs: number): Promise<Seen<ClientsEvidence>> => {
+    const apiServers = await atFollower(around, apiServersAt);
+    return gatherClients(around.members, timeMs, apiServers.value ?? new Set(), around.host);
+  };
+  const [written, seen] = await Promise.all([
+    traffic === undefined ? null : atFollower(around, traffic),
+    clientsMs === undefined ? null : clients(clientsMs),
+  ]);
+  // Afterwards, because reading all keys delays what is watched.
+  return { traffic: written, clients: seen, contents: contents && (await contentsOf(around, contents)) };
+}
+
+function contentsOf(
+  around: Surveyed,
+  options: Pick<ContentsOptions, 'timeMs' | 'onPage'>,
+): Promise<Seen<ContentsEvidence>> {
+  return atFollower(around, (client, endpoint, member) =>
+    gatherContents(client, { ...options, endpoint, compactRevision: compactRevisionOf(member) }),
+  );
+}
+
+/** Without metrics the compacted revision is unknown. Then only the newest revision of each key counts. */
+function compactRevisionOf({ metrics }: MemberEvidence): number {
+  return metrics.value?.compactRevision ?? Infinity;
+}
+
+/** Asks a follower if there is one, because the leader has the most to do. */
+async function atFollower<T>(
+  { known, members, calls }: Surveyed,
+  ask: (client: Client, endpoint: Endpoint, member: MemberEvidence) => Promise<Seen<T>>,
+): Promise<Seen<T>> {
+  const able = members.filter(({ later, isLearner }) => later !== null && !isLearner);
+  const member = able.find(({ id, later }) => later?.leaderId !== id) ?? able[0];
+  const place = known.find(({ id }) => id === member?.id)?.places[0];
+  if (member === undefined || place === undefined) return unseen('no member answers');
+  const client = calls.client(place);
+  try {
+    return await ask(client, place.endpoint, member);
+  } finally {
+    await client.close();
+  }
+}
+
+/** Adds the results of the planned follow-ups. One that fails leaves only its reason, and never fails the check. */
+export async function withFollowUps(
+  evidence: ClusterEvidence,
+  around: Surveyed,
+  options: FollowUpOptions,
+): Promise<ClusterEvidence> {
+  const plan = options.plan(evidence);
+  const { kinds } = plan;
+  if ('obstacle' in plan) return { ...evidence, followUps: kinds.map((kind) => ({ kind, reason: plan.obstacle })) };
+  if (kinds.length === 0) return { ...evidence, followUps: [] };
+  options.onStart(kinds);
+  const { places } = around.known.find(({ id }) => id === plan.followerId)!;
+  const place = places.find(({ isTrusted }) => isTrusted) ?? places[0]!;
+  let client: Client | undefined;
+  try {
+    client = await around.calls.clientOf(plan.followerId, [place]);
+    return { ...evidence, ...(await runFollowUps(plan, { ...around, client, endpoint: place.endpoint }, options)) };
+  } catch (thrown) {
+    return { ...evidence, followUps: kinds.map((kind) => ({ kind, ...interruptionBy(thrown) })) };
+  } finally {
+    await client?.close();
+  }
+}
+
+type Results = Partial<Pick<ClusterEvidence, 'traffic' | 'clients' | 'contents' | 'leaseSample' | 'followUps'>>;
+
+async function runFollowUps(
+  { kinds, followerId }: Extract<FollowUpPlan, { followerId: string }>,
+  { client, endpoint, members, host }: Surveyed & { readonly client: Client; readonly endpoint: Endpoint },
+  options: FollowUpOptions,
+): Promise<Results> {
+  const followUps: FollowUpEvidence[] = [];
+  let isSlow = false;
+  const run = async <T>(kind: FollowUpKind, budget: Budget, ask: () => Promise<T | null>): Promise<T | null> => {
+    if (!kinds.includes(kind)) return null;
+    if (isSlow) budget.interruption ??= { reason: 'slow' };
+    const startMs = nowMs();
+    const result = await ask();
+    isSlow ||= budget.interruption?.reason === 'slow';
+    if (result === null) followUps.push({ kind, ...(budget.interruption ?? { reason: 'over-budget' }) });
+    else followUps.push({ kind, reason: 'done', followerId, ms: Math.round(nowMs() - startMs) });
+    return result;
+  };
+  const [watching, identifying] = [new Budget(), new Budget()];
+  const [traffic, clients] = await Promise.all([
+    run('traffic', watching, () => options.traffic(client, endpoint, watching)),
+    run('clients', identifying, () => sampleClients({ client, endpoint, members, host }, identifying)),
+  ]);
+  const sampling = new Budget();
+  const leaseSample = await run('leases', sampling, () => sampleLeases(client, sampling));
+  const compactRevision = compactRevisionOf(members.find(({ id }) => id === followerId)!);
+  const contents = await run('contents', sampling, () => sampleContents(client, sampling, compactRevision));
+  return {
+    followUps,
+    ...(traffic && { traffic: found(traffic) }),
+    ...(clients && { clients: found(clients) }),
+    ...(leaseSample && { leaseSample }),
+    ...(contents && { contents: found(contents) }),
+  };
+}
+
+/** The two readings of /proc take time too, above all on a host with thousands of processes. */
+const readingsMs = 1_000;
+
+async function sampleClients(
+  subject: Pick<Surveyed, 'members' | 'host'> & { readonly client: Client; readonly endpoint: Endpoint },
+  budget: Budget,
+): Promise<ClientsEvidence | null> {
+  const { client, endpoint, members, host } = subject;
+  const deadline = AbortSignal.timeout(followUpLimits.watchMs + readingsMs);
+  const apiServers = await orAborted(apiServersAt(client, endpoint), AbortSignal.timeout(followUpLimits.responseMs));
+  if (apiServers === null) {
+    budget.interruption = { reason: 'slow' };
+    return null;
+  }
+  const gathering = gatherClients(members, followUpLimits.watchMs - readingsMs, apiServers.value ?? new Set(), host);
+  const seen = await orAborted(gathering, deadline);
+  if (seen?.value === null) budget.interruption = { reason: 'failed', error: seen.missing };
+  return seen?.value ?? null;
+}
