@@ -7,4 +7,12 @@ effect: slow
 observed-by: [bulk-reads]
 caused-by:
   member: [large-reads]
+rule:
+  title: No large range reads slow down a member
+  threshold: '{countMin} slow reads of {responseBytesMin} under one prefix in the server log, while requests are slow'
+  limits:
+    countMin: 3
+    responseBytesMin: 1048576 # 1 MiB
+  effect: slow
+  evidence: '{member} logged {count} large range reads'
 examples: []

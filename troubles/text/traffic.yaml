@@ -21,6 +21,7 @@ heavy:
   notCollected: not collected
   passed: no single writer causes a problem
   fills: '{name} fills the database at {bytes}/s, {share} of all bytes written: without compaction, that uses the whole quota in {time}'
+  flood: 'clients write to {name} at a high rate: {writes} writes/s, {bytes}/s'
   loadsDisk: 'most of the load on the slow disk comes from {name}: {writes} writes/s, {bytes}/s'
 
 remedy:

@@ -23,12 +23,16 @@ export function isApiServer({ program, host }: ClientEvidence): boolean {
   return host === 'api-server' || apiServers.test(program?.name ?? '');
 }
 
+export function isBackup({ program }: ClientEvidence): boolean {
+  return backups.test(program?.name ?? '');
+}
+
 /** Null if it is unknown, or obvious from the process name. */
 export function whatItIs(client: ClientEvidence, { traffic }: Pick<ClusterEvidence, 'traffic'>): string | null {
   const { program, host } = client;
   if (program !== null) {
     if (isProxy(client)) return text.identity.proxy;
-    return backups.test(program.name) ? text.identity.backup : null;
+    return isBackup(client) ? text.identity.backup : null;
   }
   if (host === 'gateway') return text.identity.nat;
   if (host === 'api-server') return text.identity.apiServer;

@@ -1,10 +1,11 @@
-/** What fills the database, from the evidence of `--contents`. */
+/** What fills the database, from the evidence of `--contents` or of an automatic sample. */
 import type { ContentsEvidence } from '../../collect/contents.ts';
 import { known, type Seen } from '../../collect/seen.ts';
 import type { PrefixEvidence } from '../../collect/prefix-tallies.ts';
 import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
+import { text as followUpText } from '../../troubles/text/follow-ups.gen.ts';
 import { text } from '../../troubles/text/space.gen.ts';
 import { type Check, check, type Finding, isFound } from '../check.ts';
 import type { CheckContents } from '../check-verdict.ts';
@@ -14,16 +15,45 @@ import { isOutOfSpace } from '../state/quota.ts';
 /** Null without `--contents`. It advises deleting data only if space is short. */
 export function clusterContents(evidence: ClusterEvidence, findings: readonly Finding[] = []): CheckContents | null {
   const isShort = isOutOfSpace(evidence) || ['quota-used', 'quota-forecast'].some((id) => isFound(findings, id));
-  return judgeContents(evidence.contents, inUseBytesOf(evidence), isShort);
+  return judgeContents(evidence.contents, inUseBytesOf(evidence), isShort && !isSampleMinor(evidence));
 }
 
-/** How to shrink the largest prefix. Empty without `--contents`. */
+/** How to shrink the largest prefix. Empty if the contents are unknown. */
 export function contentsRemedy(evidence: ClusterEvidence): string {
+  if (isSampleMinor(evidence)) return '';
   return judgeContents(evidence.contents, inUseBytesOf(evidence))?.remedy ?? '';
 }
 
-function inUseBytesOf({ members }: ClusterEvidence): number {
-  return Math.max(0, ...members.map((member) => statusOf(member)?.dbSizeInUseBytes ?? 0));
+/** A sample is compared with the smallest size, because one member's excess is no data. */
+function inUseBytesOf({ members, contents }: ClusterEvidence): number {
+  const sizes = members.flatMap((member) => statusOf(member)?.dbSizeInUseBytes ?? []);
+  return contents?.value?.isSample === true ? Math.min(...sizes) : Math.max(0, ...sizes);
+}
+
+/** Partly filled pages can take up the other half. */
+const sampledShareMin = 0.5;
+
+/** Whether a sample accounts for so little of the database that none of its prefixes is to blame. */
+export function isSampleMinor(evidence: ClusterEvidence): boolean {
+  const sample = evidence.contents?.value;
+  if (sample?.isSample !== true) return false;
+  return sum(sample.prefixes, ({ bytes }) => bytes) < sampledShareMin * inUseBytesOf(evidence);
+}
+
+/** Whether live keys or their history fill the database, and under which prefix. Null without a sample that shows it. */
+export function describeSample(evidence: ClusterEvidence): string | null {
+  if (evidence.contents?.value?.isSample !== true || isSampleMinor(evidence)) return null;
+  const { prefixes } = clusterContents(evidence)!;
+  const [largest] = prefixes;
+  if (largest === undefined) return null;
+  const facts = {
+    ...largest,
+    prefix: largest.prefix || text.contents.unprefixed,
+    valueBytes: Math.round(largest.bytes / largest.revisions),
+  };
+  if (keyBytes(evidence) >= sum(prefixes, ({ bytes }) => bytes) / 2) return followUpText.contents.live(facts);
+  const isCompacted = evidence.members.some(({ metrics }) => (metrics.value?.compactRevision ?? 0) > 0);
+  return followUpText.contents.history({ ...facts, isCompacted });
 }
 
 /** The size of the live data that was read, which no compaction frees. 0 without `--contents`. */
@@ -40,6 +70,7 @@ export function judgeContents(
 ): CheckContents | null {
   if (contents === null) return null;
   const { keys = 0, keysSeen = 0, stopped = null, prefixes = [], largest: value = null } = contents.value ?? {};
+  const isSample = contents.value?.isSample === true;
   const [largest] = prefixes;
   if (largest === undefined) {
     const words = text.contents.unknown({ why: contents.missing ?? text.contents.empty });
@@ -60,9 +91,11 @@ export function judgeContents(
     }),
     remedy: isKnown ? remedyFor(largest) : text.contents.readMore,
     isAdvised: isShort || !isKnown,
-    note: stopped === null ? null : text.contents.partial({ share: keysSeen / keys, keys, why: stopped }),
+    note: isSample
+      ? followUpText.contents.estimate({ keysSeen, keys })
+      : stopped && text.contents.partial({ share: keysSeen / keys, keys, why: stopped }),
     prefixes: prefixes.map((prefix) => ({ ...prefix, share: prefix.bytes / inUseBytes })),
-    restShare: stopped === null ? 1 - readBytes / inUseBytes : null,
+    restShare: stopped === null && !(isSample && keysSeen < keys) ? 1 - readBytes / inUseBytes : null,
     largest: value,
   };
 }

@@ -1,6 +1,6 @@
-/** Finds the one client that causes a problem, from the evidence of `--traffic`. */
+/** Finds the one client that causes a problem, from the evidence of `--traffic` or of a follow-up. */
 import type { ClientEvidence, ClientsEvidence } from '../../collect/client-tallies.ts';
-import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import { bulkBytesMin, type ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/clients.gen.ts';
@@ -8,6 +8,7 @@ import { nameWithId } from '../state/member-state.ts';
 import { allOf, check, type Finding, isFound, type Problem } from '../check.ts';
 import { isApiServer, isProxy, whoWords } from './client-words.ts';
 import { mostOf, shareOf } from './clients.ts';
+import { wasFollowedUp } from './follow-up-remarks.ts';
 import type { ClusterCheck } from './needs.ts';
 
 /** A lower rate causes no problem. */
@@ -37,11 +38,15 @@ export function clientTroubles(evidence: ClusterEvidence, has: (id: string) => b
   }));
   const [reader, holder] = [mostOf(all, 'bytes'), mostOf(all, 'connections')];
   const bytes = (reader?.bytes?.out ?? 0) / all.seconds;
-  if (reader !== null && has('bulk-reads') && bytes >= heavyBytesPerSec) {
-    // The bytes of connections that have closed are not counted.
-    const isLowerBound = reader.ended > 0;
+  // The bytes of connections that have closed are not counted.
+  const isLowerBound = reader !== null && reader.ended > 0;
+  const isBrief = wasFollowedUp(evidence, 'clients');
+  // In a few seconds, the actual reader may be idle or use connections that neither reading sees.
+  const bytesMin = isBrief && !isLowerBound ? bulkBytesMin / 2 : heavyBytesPerSec;
+  if (reader !== null && has('bulk-reads') && bytes >= bytesMin) {
+    const facts = { ...about(reader), isLowerBound, bytes, share: shareOf(reader, 'bytes', all) };
     troubles.push({
-      seen: text.heavy.reads({ ...about(reader), isLowerBound, bytes, share: shareOf(reader, 'bytes', all) }),
+      seen: isBrief && isLowerBound ? text.heavy.readsBriefly(facts) : text.heavy.reads(facts),
       remedy: advise(reader, text.heavy.readsRemedy),
       trouble: 'large-reads',
       explains: ['bulk-reads'],

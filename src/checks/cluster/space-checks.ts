@@ -4,7 +4,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/space.gen.ts';
 import { isCorrupt } from '../state/data-comparison.ts';
 import { check, type CheckJudgement } from '../check.ts';
-import { clusterContents, contentsRemedy, fillingWords } from './contents.ts';
+import { clusterContents, contentsRemedy, describeSample, fillingWords, isSampleMinor } from './contents.ts';
 import { corruptAlarmAdvice } from './corruption.ts';
 import { flagWords, hourlyCompaction } from '../setting-words.ts';
 import { hasMajority, missedMembers, nameWithId } from '../state/member-state.ts';
@@ -60,13 +60,16 @@ export const quotaUsed: ClusterCheck = check({
     if (limited.length === 0) return { status: 'pass', evidence: text.quota.none };
     const used = limited.map(([member, share]) => text.quota.share({ member, share })).join(', ');
     if (most < quotaShareWarn) return { status: 'pass', evidence: text.quota.used({ shares: used }) };
-    const contents = clusterContents(evidence);
+    const contents = isSampleMinor(evidence) ? null : clusterContents(evidence);
     const { remedy, commands } = nearlyFullAdvice(evidence);
     const first = compactionObstacle(evidence) === null ? contentsRemedy(evidence) : '';
     return {
       status: most < quotaShareFail ? 'warn' : 'fail',
       members: shares.filter(([, share]) => share >= quotaShareWarn).map(([member]) => member),
-      evidence: text.quota.used({ shares: used, contents: contents && fillingWords(contents) }),
+      evidence: text.quota.used({
+        shares: used,
+        contents: describeSample(evidence) ?? (contents && fillingWords(contents)),
+      }),
       remedy: `${first} ${remedy}`.trim(),
       commands,
     };

@@ -10,11 +10,12 @@ import {
 import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
-import { check, type Finding, isFound } from '../check.ts';
+import { check, type CheckJudgement, type Finding, isFound } from '../check.ts';
 import type { CheckTraffic } from '../check-verdict.ts';
 import { text as memberText } from '../../troubles/text/members.gen.ts';
 import { text } from '../../troubles/text/traffic.gen.ts';
 import { resourceOf } from './contents.ts';
+import { wasFollowedUp } from './follow-up-remarks.ts';
 import type { ClusterCheck } from './needs.ts';
 import { quotaOf } from '../state/quota.ts';
 
@@ -128,6 +129,10 @@ function mainWriter(traffic: TrafficEvidence, by: Measure): Writer | null {
 /** A lower rate cannot explain a slow disk: etcd's hardware guide asks for 50 sequential IOPS. */
 const heavyWritesPerSec = 50;
 const heavyBytesPerSec = 1024 * 1024;
+/** A follow-up was not asked who writes the most, so it only reports a load well above that of a usual Kubernetes cluster. */
+export const floodLimits = { writesPerSec: 1_000, bytesPerSec: 5 * 1024 * 1024 } as const;
+/** Findings that such a load can cause. */
+export const overloadIds = ['wal-fsync-latency', 'backend-commit-latency', 'cpu', 'slow-applies'];
 /** If the quota would last longer without any compaction, the current writes are not what fills it. */
 const fillsWithinSeconds = 24 * 3_600;
 
@@ -144,6 +149,7 @@ export const heavyWriter = (findings: readonly Finding[]): ClusterCheck =>
         const seen = text.heavy.fills({ ...large, bytes: large.bytesPerSec, time: describePeriod(fullSeconds) });
         return { status: 'warn', evidence: seen, ...adviceOn(large) };
       }
+      if (wasFollowedUp(evidence, 'traffic')) return judgeFlood(large, frequent, findings);
       const isLarge = large !== null && large.bytesPerSec >= heavyBytesPerSec;
       const heavy = isLarge ? large : frequent !== null && frequent.writesPerSec >= heavyWritesPerSec ? frequent : null;
       if (!has(slowIds) || heavy === null) return { status: 'pass', evidence: text.heavy.passed };
@@ -151,6 +157,16 @@ export const heavyWriter = (findings: readonly Finding[]): ClusterCheck =>
       return { status: 'warn', effect: 'slow', evidence: seen, ...adviceOn(heavy) };
     },
   });
+
+function judgeFlood(large: Writer | null, frequent: Writer | null, findings: readonly Finding[]): CheckJudgement {
+  const flood = [large, frequent].find(
+    (each) => each && (each.bytesPerSec >= floodLimits.bytesPerSec || each.writesPerSec >= floodLimits.writesPerSec),
+  );
+  if (!flood || !overloadIds.some((id) => isFound(findings, id)))
+    return { status: 'pass', evidence: text.heavy.passed };
+  const seen = text.heavy.flood({ name: flood.name, writes: Math.round(flood.writesPerSec), bytes: flood.bytesPerSec });
+  return { status: 'warn', effect: 'slow', evidence: seen, ...adviceOn(flood) };
+}
 
 /** How long this rate takes to fill the whole quota without compaction. */
 function secondsToFill({ members }: ClusterEvidence, bytesPerSec: number): number {

@@ -2,21 +2,43 @@
 import { formatBytes } from '../../base/figures.ts';
 import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as followUpText } from '../../troubles/text/follow-ups.gen.ts';
 import { type Finding, isFound } from '../check.ts';
-import { clusterContents, fillingWords } from '../cluster/contents.ts';
+import { clusterContents, describeSample, fillingWords, isSampleMinor, keyBytes } from '../cluster/contents.ts';
+import { wasFollowedUp } from '../cluster/follow-up-remarks.ts';
+import { longReads } from '../cluster/long-read.ts';
 import { largeFileWords } from '../cluster/space-remedies.ts';
 import { fullShares, type Measurement } from '../diagnosis/causes.ts';
 import { blockerOf } from '../repairs/preconditions.ts';
 import { isFullOfLiveData, planSpace } from '../repairs/space.ts';
 import { highestRevision } from '../state/member-state.ts';
-import { isAlarmLeft, isOutOfSpace, isUseOld, largeFiles, quotaOf, quotaShareOf, smallQuota } from '../state/quota.ts';
+import {
+  isAlarmLeft,
+  isOutOfSpace,
+  isUseOld,
+  largeFiles,
+  quotaOf,
+  quotaShareOf,
+  quotaShareWarn,
+  smallQuota,
+} from '../state/quota.ts';
 import { isCorrupt } from '../state/data-comparison.ts';
 
 export function spaceSignals(evidence: ClusterEvidence, findings: readonly Finding[]): readonly Measurement[] {
   if (!isOutOfSpace(evidence) && !isFound(findings, 'quota-used')) return [];
   const isCorruptAlarm = isCorrupt(evidence) && isFound(findings, 'corruption');
-  const shares = fullShares([...(isCorruptAlarm ? [] : ['alarms']), 'quota-used', 'fragmentation', 'history-kept']);
-  return [{ state: 'abnormal', effect: 'later', shares, ...classify(evidence, findings) }];
+  const classified = classify(evidence, findings);
+  const parts = ['quota-used', 'fragmentation', 'history-kept', ...(isCorruptAlarm ? [] : ['alarms'])];
+  if (classified.problem === 'long-read') parts.push('long-read');
+  if (isFilledByWriter(evidence, findings)) parts.push('heavy-writer');
+  return [{ state: 'abnormal', effect: 'later', shares: fullShares(parts), ...classified }];
+}
+
+/** A follow-up has found what is written now. That belongs to this cause, and is appended to its headline. */
+function isFilledByWriter(evidence: ClusterEvidence, findings: readonly Finding[]): boolean {
+  return (
+    wasFollowedUp(evidence, 'traffic') && findings.some(({ id, effect }) => id === 'heavy-writer' && effect === 'later')
+  );
 }
 
 type Classified = Pick<Measurement, 'signal' | 'problem' | 'members' | 'summary'>;
@@ -33,6 +55,13 @@ function classify(evidence: ClusterEvidence, findings: readonly Finding[]): Clas
     const summary = text.space.smallQuota[level]({ members, bytes: small.bytes, others });
     return { signal: 'small-quota', problem: 'small-quota', members, summary };
   }
+  const pinned = longReads(evidence).filter(({ member }) => (quotaShareOf(member) ?? 0) >= quotaShareWarn);
+  if (pinned.length > 0) {
+    const members = pinned.map(({ member }) => member.name);
+    const reason = findings.find(({ id }) => id === 'long-read')!.evidence;
+    const summary = followUpText.longRead[level]({ reason });
+    return { signal: 'space-quota', problem: 'long-read', members, summary };
+  }
   const blocker = blockerOf(evidence, planSpace(evidence))?.reason;
   const large = largeFiles(evidence);
   if (large !== null) {
@@ -46,7 +75,8 @@ function classify(evidence: ClusterEvidence, findings: readonly Finding[]): Clas
   }
   const fullest = evidence.members.toSorted((a, b) => (quotaShareOf(b) ?? 0) - (quotaShareOf(a) ?? 0))[0]!;
   const share = quotaShareOf(fullest) ?? 0;
-  const facts = { share, bytes: share === 0 ? null : quotaOf(fullest), reason: blocker ?? usage(evidence, findings) };
+  const reasons = blocker === undefined ? [usage(evidence, findings)] : [describeSample(evidence) ?? [], blocker];
+  const facts = { share, bytes: share === 0 ? null : quotaOf(fullest), reason: reasons.flat().join('; ') };
   const summary = text.space[level](facts);
   return { signal: 'space-quota', problem: isFull ? 'quota' : 'quota-near', members: [], summary };
 }
@@ -56,10 +86,22 @@ function usage(evidence: ClusterEvidence, findings: readonly Finding[]): string 
   const sizes = evidence.members.flatMap((member) => statusOf(member) ?? []);
   const share = Math.max(0, ...sizes.map((size) => 1 - size.dbSizeInUseBytes / Math.max(1, size.dbSizeBytes)));
   if (share >= 0.5) return text.space.fragmented({ share });
+  const sampled = describeSample(evidence);
+  if (sampled !== null) return sampled;
   const contents = clusterContents(evidence);
+  if (isSampleMinor(evidence)) return describeRest(evidence);
   if (contents !== null) return fillingWords(contents);
   if (isFullOfLiveData(evidence)) return text.space.liveData;
   if (evidence.members.some(isUseOld)) return text.space.staleSize;
   if (isFound(findings, 'history-kept')) return text.space.neverCompacted({ revisions: highestRevision(evidence) });
   return isFound(findings, 'heavy-writer') ? text.space.compact : text.space.compactAndFindWriter;
+}
+
+/** For a database that its live keys do not fill. */
+function describeRest(evidence: ClusterEvidence): string {
+  const { members } = evidence;
+  const liveBytes = keyBytes(evidence);
+  if (members.some(isUseOld)) return followUpText.contents.freed({ liveBytes });
+  const isCompacted = members.some(({ metrics }) => (metrics.value?.compactRevision ?? Infinity) > 0);
+  return followUpText.contents.deleted({ liveBytes, isCompacted });
 }

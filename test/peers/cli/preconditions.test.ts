@@ -106,9 +106,9 @@ describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (rel
     withCluster(release, 3, async (site, client) => {
       await fill(client, 10_000);
       const { text } = await bench(site, 'check');
-      expect(oneLine(text)).toMatch(/live data fills it.* larger --quota-backend-bytes/);
+      expect(oneLine(text)).toMatch(/live keys fill the database: \/reports\/ .* larger --quota-backend-bytes/);
       expect(text).not.toMatch(/etcdctl .*(defrag|disarm)/);
-      expect(await paste(site, text)).toContain('/reports');
+      await paste(site, text);
       const fix = await bench(site, 'fix space --yes');
       expect(fix).toEqual({ code: 1, text: expect.stringMatching(/^bench: live data fills/) as string });
 

@@ -145,10 +145,10 @@ describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $versi
     await compactAll(patient); // the last repair has left an hour of history
     await patient.etcdctl('infra0,infra1,infra2', 'defrag');
     await fillWithKeys(patient);
-    const { commands } = (await patient.check()).troubles['alarms']!;
+    const alarmsIn = (json: string) => (JSON.parse(json) as CheckVerdict).findings.find(({ id }) => id === 'alarms')!;
+    const { commands } = alarmsIn(await benchOn(patient, 'check', '--json', '--no-follow-up'));
     const hint = commands.find((command) => command.endsWith(' --contents'))!;
-    const { findings } = JSON.parse((await bench(...wordsAfter('bench ', hint))).stdout) as CheckVerdict;
-    const finding = findings.find(({ id }) => id === 'alarms')!;
+    const finding = alarmsIn((await bench(...wordsAfter('bench ', hint))).stdout);
     expect(finding.remedy).toMatch(/^Live data uses .* of the quota, so delete some keys first/);
     await patient.etcdctl('infra0', 'del --prefix /heap/');
     const [guided] = finding.commands; // a comment, with the command after its colon
