@@ -108,6 +108,8 @@ export type Block =
 /** What was seen beside the findings, and decides nothing. */
 export interface Remarks {
   readonly kind: 'remarks';
+  /** Set for the remarks that `--json` includes. */
+  readonly id?: 'follow-ups';
   readonly title: string;
   /** A sentence each. */
   readonly lines: readonly string[];

@@ -27,6 +27,8 @@ export interface CheckVerdict {
   readonly traffic?: CheckTraffic;
   /** The same. */
   readonly clients?: CheckClients;
+  /** A sentence about each automatic follow-up that the findings called for. Follow-ups fill the three fields above too. */
+  readonly followUps?: readonly string[];
   /** Only with `--backup` and `--try`. */
   readonly restore?: TriedRestore;
 }
@@ -149,6 +151,9 @@ export function checkDocument(answer: Answer): CheckVerdict {
   const contents = blockOf(answer, 'contents')?.contents;
   const traffic = blockOf(answer, 'traffic')?.traffic;
   const clients = blockOf(answer, 'clients')?.clients;
+  const followUps = answer.blocks.flatMap((each) =>
+    each.kind === 'remarks' && each.id === 'follow-ups' ? each.lines : [],
+  );
   return {
     ...{ formatVersion: 1, verdict: verdict as CheckWord, exitCode, meaning, checkedAt: checkedAt ?? '' },
     causes: causes.map(causeDocument),
@@ -157,6 +162,7 @@ export function checkDocument(answer: Answer): CheckVerdict {
     ...(contents === undefined ? {} : { contents }),
     ...(traffic === undefined ? {} : { traffic }),
     ...(clients === undefined ? {} : { clients }),
+    ...(followUps.length === 0 ? {} : { followUps }),
   };
 }
 

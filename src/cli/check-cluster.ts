@@ -20,6 +20,7 @@ import { readConfig } from './check-files.ts';
 import { type ClusterAccess, type NamedCluster, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
+import { followUpOptions } from './follow-up-options.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { repeatingCommand } from './run-finish.ts';
 
@@ -103,7 +104,7 @@ export async function askCluster(
     backup: flags.text('backup'),
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
-    ...(repeated === undefined ? {} : { repeated }),
+    ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
   });
   progress.clear();
   const facts = await hostOf(endpoints.filter(isHere), host);

@@ -47,7 +47,7 @@ function demandOneSubject({ flags, positional }: Typed): void {
   throw new Failure('USAGE', `one thing at a time: ${subjects.join(' or ')}`, { remedy: 'see bench check --help' });
 }
 
-const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic'];
+const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic', 'no-follow-up'];
 const fileFlags = ['log', 'config', 'backup'];
 
 /** Without a subject it is this machine. */

@@ -321,6 +321,12 @@ export const checkFlags: readonly Flag[] = [
     help: 'say what writes so much, and on a member who its clients are: watches for 30 s or TIME; needs the right to read all keys',
   },
   {
+    name: 'no-follow-up',
+    value: null,
+    group: target,
+    help: 'do not sample keys, writes, leases or clients when the check finds a full quota or an overload',
+  },
+  {
     name: 'profile',
     value: 'NAME',
     group: results,

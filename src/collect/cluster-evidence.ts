@@ -9,9 +9,11 @@ import type { BackupEvidence } from './backup.ts';
 import type { ClientsEvidence } from './client-tallies.ts';
 import type { ContentsEvidence } from './contents.ts';
 import type { KeyMark } from './distribution-marks.ts';
+import type { FollowUpEvidence } from './follow-ups.ts';
 import type { KeySetsEvidence } from './key-sets.ts';
 import type { MemberFlags } from './member-flags.ts';
 import type { NetworkEvidence } from './network/network-evidence.ts';
+import type { SampledLease } from './lease-sample.ts';
 import type { PrefixEvidence } from './prefix-tallies.ts';
 import type { ResourceEvidence } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
@@ -41,6 +43,9 @@ export interface ClusterEvidence {
   readonly traffic?: Seen<TrafficEvidence> | null;
   /** The clients of the members that run on this machine, from `--traffic` too. Older bundles do not have it. */
   readonly clients?: Seen<ClientsEvidence> | null;
+  /** The automatic follow-ups, which fill `contents`, `traffic` and `clients` too. Absent where none are considered. */
+  readonly followUps?: readonly FollowUpEvidence[];
+  readonly leaseSample?: readonly SampledLease[];
   /** From `--backup`; null without it. */
   readonly backup: Seen<BackupEvidence> | null;
   /** The certificates of `--cert` and `--cacert`. */

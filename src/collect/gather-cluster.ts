@@ -10,7 +10,6 @@ import { etcdErrors } from '../api/errors.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { targetFailure } from '../client/control.ts';
 import type { TlsSettings } from '../client/channel.ts';
-import type { Client } from '../client/client.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
 import { alarmsIn, askForAlarms } from './alarms.ts';
@@ -24,13 +23,10 @@ import type {
   ClusterEvidence,
   MemberEvidence,
   OutsiderEvidence,
-  TrafficEvidence,
 } from './cluster-evidence.ts';
-import type { ClientsEvidence } from './client-tallies.ts';
 import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
-import { type ContentsEvidence, type ContentsOptions, gatherContents } from './contents.ts';
-import { apiServersAt, gatherClients } from './gather-clients.ts';
+import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
 import { type Host, localHost } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
@@ -43,7 +39,7 @@ import { type Answer, failed, hex, type ServerCaller, ServerCalls, whyOf } from 
 import { Maintenance } from '../api/methods.ts';
 import { StatusError } from '../wire/status.ts';
 
-export interface GatherOptions {
+export interface GatherOptions extends InspectionOptions {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsSettings | null;
   readonly user: User | null;
@@ -61,14 +57,10 @@ export interface GatherOptions {
   readonly prometheus: string | null;
   /** The path of a snapshot, or of a folder with snapshots. */
   readonly backup: string | null;
-  /** Options for reading what fills the database; null to leave that out. */
-  readonly contents: Pick<ContentsOptions, 'timeMs' | 'onPage'> | null;
-  /** Watches what is written, at the member that it gets. */
-  readonly traffic?: (client: Client, endpoint: Endpoint) => Promise<Seen<TrafficEvidence>>;
-  /** For how long the connections of clients are watched, to members on this machine. */
-  readonly clientsMs?: number;
   /** Sends small and large requests to every member, on each protocol. */
   readonly probesNetwork?: boolean;
+  /** Absent if nothing is to be followed up automatically, as in a repair or a repeated check. */
+  readonly followUp?: FollowUpOptions;
   /** See ServerCalls. */
   readonly logsInAtEach?: boolean;
   /** Of a check that is repeated: it has their login, asks for no hashes, and nothing that goes through etcd's log. */
@@ -107,7 +99,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     downgradeOf(surveyed),
     keyMarksOf(surveyed),
   ]);
-  return {
+  const evidence: ClusterEvidence = {
     checkedAt: new Date().toISOString(),
     members,
     strangers: endpoints.flatMap(({ url }) =>
@@ -121,12 +113,11 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members, host),
     backup,
     keySets: await gatherKeySets(surveyed),
-    // One after the other: reading all keys delays what is watched.
-    ...(await watchedOf(surveyed, options)),
-    contents: options.contents === null ? null : await contentsOf(surveyed, options.contents),
+    ...(await inspect(surveyed, options)),
     ownCertificates,
     command,
   };
+  return options.followUp === undefined ? evidence : withFollowUps(evidence, surveyed, options.followUp);
 }
 
 /** With its /metrics page. */
@@ -237,50 +228,6 @@ async function keyMarksOf({ known, members, calls, cluster }: Surveyed): Promise
   if (voter === undefined) return unseen('no voter answers');
   const keys = members[at]!.metrics.value?.use.keys ?? null;
   return calls.onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
-}
-
-function contentsOf(
-  around: Surveyed,
-  options: Pick<ContentsOptions, 'timeMs' | 'onPage'>,
-): Promise<Seen<ContentsEvidence>> {
-  return atFollower(around, (client, endpoint, { metrics }) => {
-    // Without metrics the compacted revision is unknown. Then only the newest revision of each key counts.
-    const compactRevision = metrics.value?.compactRevision ?? Infinity;
-    return gatherContents(client, { ...options, endpoint, compactRevision });
-  });
-}
-
-/** What is written and who the clients are, watched at the same time. */
-async function watchedOf(
-  around: Surveyed,
-  { traffic, clientsMs }: GatherOptions,
-): Promise<Pick<ClusterEvidence, 'traffic' | 'clients'>> {
-  const clients = async (timeMs: number): Promise<Seen<ClientsEvidence>> => {
-    const apiServers = await atFollower(around, apiServersAt);
-    return gatherClients(around.members, timeMs, apiServers.value ?? new Set(), around.host);
-  };
-  const [written, seen] = await Promise.all([
-    traffic === undefined ? null : atFollower(around, traffic),
-    clientsMs === undefined ? null : clients(clientsMs),
-  ]);
-  return { traffic: written, clients: seen };
-}
-
-/** Asks a follower if there is one, because the leader has the most to do. */
-async function atFollower<T>(
-  { known, members, calls }: Surveyed,
-  ask: (client: Client, endpoint: Endpoint, member: MemberEvidence) => Promise<Seen<T>>,
-): Promise<Seen<T>> {
-  const able = members.filter(({ later, isLearner }) => later !== null && !isLearner);
-  const member = able.find(({ id, later }) => later?.leaderId !== id) ?? able[0];
-  const place = known.find(({ id }) => id === member?.id)?.places[0];
-  if (member === undefined || place === undefined) return unseen('no member answers');
-  const client = calls.client(place);
-  try {
-    return await ask(client, place.endpoint, member);
-  } finally {
-    await client.close();
-  }
 }
 
 /**

@@ -110,6 +110,9 @@ function withoutPrefixes<T extends ClusterEvidence | SnapshotEvidence>(evidence:
         sides: keySets.sides.map((side) => ({ ...side, prefixes: side.prefixes.map(named) })),
       }),
     }),
+    ...(seen.leaseSample && {
+      leaseSample: seen.leaseSample.map((each) => ({ ...each, attached: each.attached && named(each.attached) })),
+    }),
     ...(clients && { clients: found(withoutAddresses(clients)) }),
   };
 }

@@ -4,7 +4,6 @@ import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Role } from '../../troubles/trouble.ts';
 import { type Finding, isFound } from '../check.ts';
 import { refusedMembers } from '../cluster/certificate-checks.ts';
-import { clientTroubles } from '../cluster/heavy-client.ts';
 import { latencies } from '../cluster/latency.ts';
 import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
 import { roundTrips } from '../cluster/speed-checks.ts';
@@ -105,7 +104,4 @@ const refinements: Readonly<Record<string, Refinement>> = {
     const role = leads && slow.length === 1 && voters.length > 1 ? text.cluster.roles.leader : null;
     return { summary: text.causes.slowDisk({ ms, members, role }) };
   },
-  'heavy-client': (evidence, _, all) => ({
-    shares: fullShares(clientTroubles(evidence, (id) => isFound(all, id)).flatMap(({ explains }) => explains)),
-  }),
 };

@@ -24,6 +24,7 @@ import { clusterContents, objectSize } from '../cluster/contents.ts';
 import { cpu, tellsCpu } from '../cluster/cpu.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { firstSnapshots, waitsForSnapshot, withoutWaiting } from '../cluster/first-snapshot.ts';
+import { followUpRemarks } from '../cluster/follow-up-remarks.ts';
 import { isDisplaced, memberState, quorumStateOf, runs } from '../state/member-state.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import { hostChecks } from '../machine/machine-checks.ts';
@@ -86,6 +87,7 @@ export function judgeCluster(
       ...leads(evidence, causes, beside.local),
       ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
       ...answer.blocks,
+      ...followUpRemarks(evidence),
     ],
   };
 }
@@ -98,14 +100,14 @@ function liveFindings(evidence: ClusterEvidence, settled: ClusterEvidence, profi
     ...(evidence.contents === null ? [] : [objectSize]),
   ];
   const found = checks.flatMap((check) => judgeAll([check], check === firstSnapshots ? evidence : settled));
-  const culprits = [
-    ...(evidence.traffic ? [heavyWriter(found)] : []),
-    ...(evidence.clients ? [heavyClient(found)] : []),
-  ];
   // The history of a disk that is slow now would only repeat that finding.
   const ofMetrics = metricFindings(settled).filter(
     ({ id }) => id !== 'slow-disk-history' || !isFound(found, 'wal-fsync-latency'),
   );
+  const culprits = [
+    ...(evidence.traffic ? [heavyWriter([...found, ...ofMetrics])] : []),
+    ...(evidence.clients ? [heavyClient(found)] : []),
+  ];
   return [...found, ...ofMetrics, ...judgeAll(culprits, settled)];
 }
 
