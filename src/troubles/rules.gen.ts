@@ -538,6 +538,34 @@ export const clusterRules = {
       "usedShareMin": 0.5
     }
   },
+  "large-reads": {
+    "id": "large-reads",
+    "why": "etcd builds each response entirely in memory, which delays other requests.",
+    "remedy": "Find the client that sends these requests, and make it paginate (--limit) or watch instead.",
+    "trouble": "large-reads",
+    "title": "No large range reads slow down a member",
+    "threshold": "{countMin} slow reads of {responseBytesMin} under one prefix in the server log, while requests are slow",
+    "limits": {
+      "countMin": 3,
+      "responseBytesMin": 1048576
+    },
+    "effect": "slow",
+    "evidence": "{member} logged {count} large range reads"
+  },
+  "long-read": {
+    "id": "long-read",
+    "why": "etcd cannot reuse the pages that an open read transaction may still see, so every write extends the file until the read ends.",
+    "remedy": "Cancel the backup or let it finish, then run \"bench fix space\". Save future snapshots to a local disk first, and upload them afterwards.",
+    "trouble": "long-read",
+    "title": "No long-running read makes a database grow",
+    "threshold": "an open snapshot or read transaction, with {factorMin} times the other members' size in use, and {excessBytesMin} more",
+    "limits": {
+      "factorMin": 1.5,
+      "excessBytesMin": 33554432
+    },
+    "source": "own; etcd_mvcc_db_open_read_transactions",
+    "evidence": "{member} has an open read transaction"
+  },
   "low-bandwidth": {
     "id": "low-bandwidth",
     "why": "The leader sends every write to every follower. On a saturated link, writes and heartbeats wait in the same queue.",

@@ -110,6 +110,7 @@ export type TroubleId =
   | 'little-room'
   | 'log-refused'
   | 'login-refused'
+  | 'long-read'
   | 'lost-data'
   | 'lost-heartbeats'
   | 'lost-leader'
@@ -2316,6 +2317,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "tried to check user … has role …, but user … doesn't exist"
       ]
     }
+  },
+  "long-read": {
+    "told": "a slow backup or another long-running read makes a member's database grow",
+    "why": "etcd cannot reuse the pages that an open read transaction may still see, so every write extends the file until the read ends.",
+    "remedy": "Cancel the backup or let it finish, then run \"bench fix space\". Save future snapshots to a local disk first, and upload them afterwards.",
+    "effect": "later"
   },
   "lost-data": {
     "told": "the member has lost writes that it had acknowledged",

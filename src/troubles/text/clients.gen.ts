@@ -96,6 +96,7 @@ export const text = {
     "unread": template<'who' | 'isSure' | 'member', never>("{who} {isSure|does|probably does} not read its watch on {member}, which buffers the events"),
     "unreadRemedy": "Restart this client. If it falls behind again, give it more CPU or a faster network, or make it watch fewer keys.",
     "reads": template<'who' | 'isLowerBound' | 'bytes' | 'share' | 'member', never>("{who} reads {isLowerBound|at least |}{bytes}/s, {share} of what {member} sends to clients"),
+    "readsBriefly": template<'who' | 'member' | 'bytes', never>("{who} reads large ranges from {member} over short-lived connections, at least {bytes}/s"),
     "readsRemedy": "Make the client list once and then watch, or paginate its reads (--limit).",
     "connections": template<'who' | 'connections' | 'share' | 'member', never>("{who} has {connections} connections open, {share} of those to {member}"),
     "connectionsRemedy": "Make the client reuse one connection for all its requests, and close idle ones.",

@@ -40,7 +40,7 @@ export const text = {
     "sameQuota": template<'members' | 'quotaBytes', never>("Restart {members} with the other members' quota of {quotaBytes}"),
     "noQuota": template<'members', never>("Restart {members} without a quota, like the other members"),
     "liveData": "find the keys that fill the database (\"bench check --contents\"), delete those that you do not need, and run \"bench fix space\". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run \"bench fix space\" to disarm the alarm",
-    "deleteFirst": template<'share' | 'advice', never>("Live data uses {share} of the quota, so delete some keys first. {advice} Then reclaim the space."),
+    "deleteFirst": template<'share' | 'advice', never>("Live data uses {share} of the quota, so delete some keys first. {advice} Then reclaim the space. If you need all keys, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB) instead."),
     "seeContents": template<'command', never>("to see first whether live data fills the quota, and which keys: {command}"),
     "compactAll": template<'command', never>("if that is not enough, compact the last hour of history too, then defragment again: {command}"),
     "restart": template<'flags', never>("start etcd again with {flags}"),

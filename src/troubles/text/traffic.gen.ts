@@ -23,6 +23,7 @@ export const text = {
     "notCollected": "not collected",
     "passed": "no single writer causes a problem",
     "fills": template<'name' | 'bytes' | 'share' | 'time', never>("{name} fills the database at {bytes}/s, {share} of all bytes written: without compaction, that uses the whole quota in {time}"),
+    "flood": template<'name' | 'writes' | 'bytes', never>("clients write to {name} at a high rate: {writes} writes/s, {bytes}/s"),
     "loadsDisk": template<'name' | 'writes' | 'bytes', never>("most of the load on the slow disk comes from {name}: {writes} writes/s, {bytes}/s"),
   },
   "remedy": {
