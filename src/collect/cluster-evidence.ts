@@ -10,13 +10,14 @@ import type { ClientsEvidence } from './client-tallies.ts';
 import type { ContentsEvidence } from './contents.ts';
 import type { KeyMark } from './distribution-marks.ts';
 import type { FollowUpEvidence } from './follow-ups.ts';
+import type { HistoryEvidence } from './history-evidence.ts';
 import type { KeySetsEvidence } from './key-sets.ts';
 import type { MemberFlags } from './member-flags.ts';
 import type { NetworkEvidence } from './network/network-evidence.ts';
 import type { SampledLease } from './lease-sample.ts';
-import type { PrefixEvidence } from './prefix-tallies.ts';
 import type { ResourceEvidence } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
+import type { TrafficEvidence } from './traffic-evidence.ts';
 
 export interface ClusterEvidence {
   readonly checkedAt: string;
@@ -52,35 +53,6 @@ export interface ClusterEvidence {
   readonly ownCertificates: readonly CertificateEvidence[];
   /** The command that ran this check, without its password. Commands in remedies connect in the same way. */
   readonly command: readonly string[];
-}
-
-/** What was written while every write was watched. */
-export interface TrafficEvidence {
-  /** For how long nothing was missed, of the time that was asked for. */
-  readonly seconds: number;
-  readonly askedSeconds: number;
-  /** How often the watch had to end: it was behind, there was more than it may bring, or the member was away. */
-  readonly gaps: Readonly<Record<'behind' | 'rate' | 'lost', number>>;
-  /** All of them, the largest first, by bytes. */
-  readonly prefixes: readonly PrefixTrafficEvidence[];
-  /** Those with the most writes or bytes. */
-  readonly keys: readonly KeyTrafficEvidence[];
-}
-
-export interface PrefixTrafficEvidence extends Pick<PrefixEvidence, 'prefix' | 'isKind'> {
-  readonly creates: number;
-  readonly updates: number;
-  /** Also by the end of a lease. */
-  readonly deletes: number;
-  /** Of keys and values. */
-  readonly bytes: number;
-}
-
-/** `prefix` is the one that has it. */
-export interface KeyTrafficEvidence extends Pick<PrefixEvidence, 'prefix' | 'isKind'> {
-  readonly key: string;
-  readonly writes: number;
-  readonly bytes: number;
 }
 
 export interface OutsiderEvidence {
@@ -292,40 +264,6 @@ export interface HashEvidence {
   /** Hashes can only be compared if this is equal too. */
   readonly compactRevision: number;
   readonly hash: number;
-}
-
-/** The worst hour of the last week for each figure; null if Prometheus has no values. */
-export interface HistoryEvidence {
-  /** p99. */
-  readonly walFsyncMs: HourEvidence | null;
-  readonly backendCommitMs: HourEvidence | null;
-  readonly leaderChanges: HourEvidence | null;
-  /** The growth of the database's used part. */
-  readonly bytesPerDay: number | null;
-  /** The time over which it grew so. */
-  readonly growthHours: number | null;
-  /** The revision fell, as after a restore; null if it never did. */
-  readonly revisionFall: RevisionFallEvidence | null;
-  /** Why queries have no answer, by the id of the check that needs them; `prometheus` if none has one. */
-  readonly failed: Readonly<Record<string, string>>;
-  /** The same as kinds. Bundles of older releases do not have it. */
-  readonly faults?: Readonly<Record<string, QueryFault>>;
-}
-
-/** `path`: no Prometheus answers there. `limit`: the query was too much for it. */
-export type QueryFault = 'login' | 'unscraped' | 'noMetric' | 'certificate' | 'limit' | 'path' | 'unreached';
-
-export interface RevisionFallEvidence {
-  readonly from: number;
-  readonly to: number;
-  readonly endedAt: string;
-}
-
-export interface HourEvidence {
-  /** The name of the member. */
-  readonly member: string;
-  readonly value: number;
-  readonly endedAt: string;
 }
 
 export interface CertificateEvidence {

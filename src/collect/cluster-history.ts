@@ -3,13 +3,8 @@
  * revision went back. Makes eight queries. One that fails costs its own check only.
  */
 import { Failure, messageOf, systemCodeOf } from '../base/failure.ts';
-import type {
-  HistoryEvidence,
-  HourEvidence,
-  MemberEvidence,
-  QueryFault,
-  RevisionFallEvidence,
-} from './cluster-evidence.ts';
+import type { MemberEvidence } from './cluster-evidence.ts';
+import type { HistoryEvidence, HourEvidence, QueryFault, RevisionFallEvidence } from './history-evidence.ts';
 import { unescape as unescaped } from 'node:querystring';
 import { formatBytes } from '../base/figures.ts';
 import { withoutLogin } from '../base/login-in-url.ts';

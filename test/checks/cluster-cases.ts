@@ -3,7 +3,6 @@ import type { BackupEvidence } from '../../src/collect/backup.ts';
 import type {
   CertificateEvidence,
   ClusterEvidence,
-  HistoryEvidence,
   MemberEvidence,
   MetricsEvidence,
   ReadEvidence,
@@ -13,6 +12,7 @@ import type {
   UseEvidence,
   WorkEvidence,
 } from '../../src/collect/cluster-evidence.ts';
+import type { HistoryEvidence } from '../../src/collect/history-evidence.ts';
 import { found, unseen } from '../../src/collect/seen.ts';
 
 const mib = 1024 ** 2;

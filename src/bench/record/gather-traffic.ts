@@ -2,7 +2,7 @@
 import { Failure, messageOf } from '../../base/failure.ts';
 import type { Client } from '../../client/client.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
-import type { TrafficEvidence } from '../../collect/cluster-evidence.ts';
+import type { TrafficEvidence } from '../../collect/traffic-evidence.ts';
 import { type Budget, followUpLimits } from '../../collect/follow-up-budget.ts';
 import { isKind, prefixOf, shownPrefix } from '../../collect/prefix-tallies.ts';
 import { known, type Seen, unseen } from '../../collect/seen.ts';

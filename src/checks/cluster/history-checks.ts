@@ -1,10 +1,6 @@
 /** Checks of the cluster's last week. Only with `--prometheus`. */
-import {
-  type ClusterEvidence,
-  type HistoryEvidence,
-  type MemberEvidence,
-  statusOf,
-} from '../../collect/cluster-evidence.ts';
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { HistoryEvidence } from '../../collect/history-evidence.ts';
 import { known, type Seen, unseen } from '../../collect/seen.ts';
 import { historyRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/history.gen.ts';

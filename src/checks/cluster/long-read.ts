@@ -7,7 +7,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/follow-ups.gen.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { isBackup, whoWords } from './client-words.ts';
-import { rateOf, scrapesOf } from './scrapes.ts';
+import { rateOf, scrapesOf } from '../state/scrape-window.ts';
 
 export interface LongRead {
   readonly member: MemberEvidence;

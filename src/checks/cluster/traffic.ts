@@ -1,12 +1,7 @@
 /** What clients write, from the evidence of `--traffic`, and whether one writer causes a problem. */
 import { capital } from '../../base/figures.ts';
-import {
-  type ClusterEvidence,
-  type KeyTrafficEvidence,
-  type PrefixTrafficEvidence,
-  statusOf,
-  type TrafficEvidence,
-} from '../../collect/cluster-evidence.ts';
+import { type ClusterEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import type { KeyTrafficEvidence, PrefixTrafficEvidence, TrafficEvidence } from '../../collect/traffic-evidence.ts';
 import { known } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';

@@ -2,12 +2,8 @@
  * Brings the evidence of a bundle up to date. What an older format lacks becomes unknown, and what is derived from raw artifacts
  * is computed again.
  */
-import type {
-  CertificateEvidence,
-  ClusterEvidence,
-  HistoryEvidence,
-  MemberEvidence,
-} from '../../collect/cluster-evidence.ts';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { HistoryEvidence } from '../../collect/history-evidence.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
 import type { ContentsEvidence } from '../../collect/contents.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';

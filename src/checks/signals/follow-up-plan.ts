@@ -6,11 +6,11 @@ import { type Finding, isFound, judgeAll } from '../check.ts';
 import { cpu } from '../cluster/cpu.ts';
 import { clusterChecks } from '../cluster/index.ts';
 import { longReads } from '../cluster/long-read.ts';
-import { rateOf, scrapesOf } from '../cluster/scrapes.ts';
 import { floodLimits, overloadIds } from '../cluster/traffic.ts';
 import { profiles } from '../profiles.ts';
 import { quorumStateOf } from '../state/member-state.ts';
 import { isAlarmLeft, isOutOfSpace, quotaOf } from '../state/quota.ts';
+import { rateOf, scrapesOf } from '../state/scrape-window.ts';
 import { metricFindings } from './metrics.ts';
 
 export function planFollowUps(

@@ -11,9 +11,9 @@ export interface ScrapeWindow {
 
 /** Null without two scrapes of one process, as in older bundles and after a restart. */
 export function windowOf(member: MemberEvidence): ScrapeWindow | null {
-  const { scrapes = [] } = member;
+  const scrapes = scrapesOf(member);
   if (scrapes.length < 2) return null;
-  const [first, last] = [parsed(scrapes[0]!), parsed(scrapes.at(-1)!)];
+  const [first, last] = [scrapes[0]!, scrapes.at(-1)!];
   const startOf = (scrape: Exposition): number => scrape.value('process_start_time_seconds') ?? 0;
   // The start time is derived from the kernel's boot time, which jitters by a second.
   const hasRestarted = Math.abs(startOf(last) - startOf(first)) > 1;
@@ -25,9 +25,18 @@ export function increase({ first, last }: ScrapeWindow, counter: string, labels?
   return Math.max(0, (last.sum(counter, labels) ?? 0) - (first.sum(counter, labels) ?? 0));
 }
 
+/** A counter's increase per second during the check; 0 if that is unknown. */
+export function rateOf(member: MemberEvidence, counter: string, labels?: Labels): number {
+  const window = windowOf(member);
+  return window === null || window.ms <= 0 ? 0 : (increase(window, counter, labels) * 1e3) / window.ms;
+}
+
 const cache = new WeakMap<ScrapeArtifact, Exposition>();
 
-function parsed(scrape: ScrapeArtifact): Exposition {
-  if (!cache.has(scrape)) cache.set(scrape, parseExposition(scrape.text, scrape.atMs));
-  return cache.get(scrape)!;
+/** Oldest first. Empty without metrics, and in bundles before format 5. */
+export function scrapesOf({ scrapes = [] }: MemberEvidence): readonly Exposition[] {
+  return scrapes.map((scrape) => {
+    if (!cache.has(scrape)) cache.set(scrape, parseExposition(scrape.text, scrape.atMs));
+    return cache.get(scrape)!;
+  });
 }
