@@ -11,8 +11,9 @@ import { decodeText } from '../base/text-file.ts';
 import { launchesIn } from '../config/formats/index.ts';
 import { plainSight } from '../config/formats/plain-sight.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
-import type { Launch, OtherFiles } from '../config/launch.ts';
+import { type Launch, type OtherFiles, unparsed } from '../config/launch.ts';
 import { settingsOf } from '../checks/config/settings.ts';
+import { text as sentences } from '../troubles/text/config.gen.ts';
 
 export const configBytesMax = 1024 * 1024;
 
@@ -138,6 +139,7 @@ type Found = Pick<ConfigEvidence, 'configurations' | 'leftOut'>;
 /** Throws a Failure CONFIG for a file that starts no etcd. */
 export async function configurationsIn(bytes: Buffer, path: string): Promise<Found> {
   const launches = await launchesIn(decodeText(bytes, path), path, filesAround(path));
+  requireParsed(launches);
   // Everything else takes them as plain ones.
   const shell = /^#![^\r\n]*(?=\r\n)/.exec(bytes.toString('latin1', 0, 200))?.[0];
   const text = `${shell} ends like a line of Windows: Linux finds no such program, and does not start the script`;
@@ -154,8 +156,31 @@ export async function configurationsBelow(folder: string): Promise<Found> {
       remedy: 'give a file, to be told what it is',
     });
   }
+  requireParsed(launches);
   const leftOut = `only the first ${formatCount(filesMax, 'file')} and ${depthMax} levels of folders are read`;
-  return { configurations: launches.map(settingsOf), leftOut: isCut ? leftOut : null };
+  return {
+    configurations: launches.map((launch) => settingsOf(withUnreadVariables(launch, launches))),
+    leftOut: isCut ? leftOut : null,
+  };
+}
+
+/** Invalid YAML is a finding only if an etcd could be read too. Otherwise there is nothing to check. */
+function requireParsed(launches: readonly Launch[]): void {
+  const error = launches[0]?.rejected?.[0];
+  if (error === undefined || launches.some(({ format }) => format !== unparsed)) return;
+  throw new Failure('CONFIG', `${error.file}, line ${error.line}: ${error.text}`, {
+    remedy: 'correct the indentation or quoting at that line, and check the file again',
+  });
+}
+
+/** A unit that starts etcd without any setting, beside an environment file that no unit reads. */
+function withUnreadVariables(launch: Launch, all: readonly Launch[]): Launch {
+  const { unit, args, variables, configFile, unread, file } = launch;
+  const isBare = unit?.runs === 'etcd' && configFile === null && args.length + variables.length + unread.length === 0;
+  const beside = isBare && all.find((each) => each.isVariables === true && dirname(each.file) === dirname(file));
+  if (!beside) return launch;
+  const text = sentences.parsing.unreadVariables({ path: beside.file });
+  return { ...launch, dropped: [...launch.dropped, { text, file, line: null }] };
 }
 
 /** All that starts an etcd in a folder. What another file names is judged with that one, and not again by itself. */

@@ -106,6 +106,8 @@ export interface ClientEndpoint extends Location {
   readonly scheme: string | null;
   readonly host: string;
   readonly port: number;
+  /** The variable that names the endpoint, if it selects etcd's v2 API. */
+  readonly v2Variable?: string;
 }
 
 /** What decides the DNS names of a workload's pods. */

@@ -4,7 +4,13 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launchesIn } from '../../src/config/formats/index.ts';
 import type { Unread } from '../../src/config/launch.ts';
-import { configurationsIn, filesAround, filesBelow, launchesBelow } from '../../src/cli/config-files.ts';
+import {
+  configurationsBelow,
+  configurationsIn,
+  filesAround,
+  filesBelow,
+  launchesBelow,
+} from '../../src/cli/config-files.ts';
 
 let root: string;
 const write = async (files: Readonly<Record<string, string>>): Promise<void> => {
@@ -96,7 +102,36 @@ describe('the files around a configuration', () => {
   });
 });
 
+describe('invalid YAML', () => {
+  const broken = 'services:\n  etcd:\n    image: bitnami/etcd\n   ports: [2379]\n';
+
+  it('is an input error if no etcd could be read', async () => {
+    await expect(configurationsIn(Buffer.from(broken), 'a.yml')).rejects.toThrow('a.yml, line 4: invalid YAML');
+    await write({ 'broken/a.yml': broken });
+    await expect(configurationsBelow(join(root, 'broken'))).rejects.toThrow('a.yml, line 4: invalid YAML');
+  });
+
+  it('is a finding beside a file that starts etcd', async () => {
+    await write({ 'mixed/a.yml': broken, 'mixed/run.sh': 'etcd --name a\n' });
+    const { configurations } = await configurationsBelow(join(root, 'mixed'));
+    expect(configurations[0]?.rejected).toMatchObject([{ line: 4 }]);
+  });
+});
+
 describe('a folder', () => {
+  it("has etcd's configuration file beside the unit that names it", async () => {
+    const unit = '[Service]\nExecStart=/usr/bin/etcd --config-file /etc/absent/conf.yml';
+    await write({ 'beside/etcd.service': unit, 'beside/conf.yml': 'data-dir: /data\n' });
+    const { launches } = await launchesBelow(join(root, 'beside'));
+    expect(launches).toMatchObject([{ configFile: { file: 'conf.yml' }, unread: [] }]);
+  });
+
+  it('has an environment file that its unit does not read', async () => {
+    await write({ 'unread/etcd.service': '[Service]\nExecStart=/usr/bin/etcd', 'unread/etcd.conf': 'ETCD_NAME=a' });
+    const { configurations } = await configurationsBelow(join(root, 'unread'));
+    expect(configurations.flatMap(({ dropped }) => dropped)[0]?.text).toContain('no EnvironmentFile=');
+  });
+
   it('has files with a setting of etcd that start none', async () => {
     await write({ 'chart/values.yaml': 'env: { ETCD_NAME: a }\n', 'chart/run.sh': 'etcd --name b\n' });
     const { launches } = await launchesBelow(join(root, 'chart'));

@@ -219,6 +219,18 @@ value-units:
   source: etcd's configuration guide
   why: etcd accepts the value, but it was probably meant in a larger unit.
 
+unusual-values:
+  title: No timeout or limit is far from its default
+  threshold: heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default
+  warns: >-
+    heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below
+    {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention
+    below a minute, or no member to join
+  # k3s and RKE use 500 and 5000 ms, and guides for Patroni up to 1000 and 10000 ms.
+  limits: { heartbeatMs: 1000, electionMs: 10000, quotaMiB: 256, requestKiB: 512, txnOps: 64, streams: 100 }
+  source: etcd's tuning guide; own
+  why: etcd accepts the value, and its effect shows only later, under load or after a failure.
+
 cluster-size:
   title: The cluster does not have exactly two members
   threshold: one member, or at least three

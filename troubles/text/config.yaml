@@ -3,19 +3,22 @@ unknown: the value is not known from these files
 
 verdict:
   headline: '{meaning}: {name}, {contents}[; {leftOut}]'
+  finding: '{meaning}: {evidence}[; as a result, {consequence}]'
+  withFinding: '{meaning}; checked {name}, {contents}[; {leftOut}]'
+  defaults: this configuration leaves etcd at the distribution's defaults
   PASS: no problems found in this configuration
   WARNING: this configuration has risky settings
   FAIL: this configuration is unsafe for production
-  noStart: etcd does not start with this configuration
-  neverForms: the cluster cannot bootstrap with this configuration
+  noStart: etcd does not start
+  neverForms: the cluster cannot bootstrap
   nothingChecked: no setting of etcd could be checked
   # By the check of the first finding.
   failed:
     valid-file: this file is invalid
-    image: the container does not start with this configuration
+    image: the container does not start
     listeners: etcd does not listen where it is advertised
-    peer-urls: the members cannot form a cluster with this configuration
-    one-cluster: the members cannot form a cluster with this configuration
+    peer-urls: the members cannot form a cluster
+    one-cluster: the members cannot form a cluster
     distinct-members: the members conflict with each other
     probes: a probe of etcd can never pass
     paths: the replicas share one data directory
@@ -30,6 +33,9 @@ verdict:
     peer-urls: the members may be unable to form a cluster
     distinct-members: the members may be unable to form a cluster
     ignored-settings: some settings do not reach etcd as written
+    known-flags: a setting is unknown, misplaced or deprecated
+    unusual-values: a setting has an unusual value
+    open-ports: no error found, but etcd is exposed
     tls-settings: the TLS settings are inconsistent
     probes: the liveness probe may restart a working etcd
     paths: etcd's files are in an unsuitable location
@@ -47,6 +53,12 @@ verdict:
 
 parsing:
   configFile: the configuration file {path}
+  repeatedFlag: '--{flag} is given more than once, and etcd uses only the last value: join the values with commas'
+  unknownKubeadmKey: '{key} is ignored: kubeadm has no such key below etcd.local, and takes flags in extraArgs'
+  misspelledKey: '{key} is ignored: the key is {expected}'
+  unreadVariables: 'no EnvironmentFile= of the unit names {path}, so etcd does not get its settings'
+  notExported: '{variable} is a shell variable without "export", so etcd does not get it'
+  shellReference: 'etcd gets {reference} as it is written, because no shell runs: Kubernetes expands only $({name})'
   misnamedVariable: '{variable} has no effect: the environment variable for --{flag} is {expected}'
 
 initialCluster:
@@ -61,6 +73,8 @@ initialCluster:
   podsWhy: A new cluster waits for a quorum of the listed members, and a pod that is not listed does not start.
   fix: Correct --initial-cluster.
   sameName: '--initial-cluster gives {count} members the same name, {name}, so etcd treats them as one member and does not start'
+  otherName: "{setting} is the name of another member: --initial-cluster lists this member's peer URL {url} as {listed}"
+  otherNameFix: Set the member name to {listed}, or correct the advertised peer URL.
   unset: --initial-cluster is not set
   separateClusters: '--initial-cluster is not set: each of the {copies} replicas starts its own single-member cluster'
 
@@ -123,6 +137,8 @@ listeners:
   deadPortFix: Forward client traffic to port {port}.
   clientLoopback: the service {service} looks for etcd at {endpoint}, which is its own container
   clientPort: the service {service} connects to {endpoint}, but inside the Compose network etcd listens on {listening}
+  clientV2: the service {service} uses etcd's v2 API through {variable}, and this etcd does not serve that API (404)
+  clientV2Fix: Use PATRONI_ETCD3_HOSTS, which selects the v3 API.
   clientFix: Connect to {url}. Published ports apply only to connections from the host.
 
 peers:
@@ -276,6 +292,22 @@ units:
   snapshots: '{setting} takes a Raft snapshot every {value} entries; it is not the number of snapshots to keep'
   snapshotsFix: Set --snapshot-count=10000. --max-snapshots sets how many are kept.
 
+unusual:
+  value: '{setting} (default: {usual}) {effect}'
+  election: 'is far too long: after a start or the loss of the leader, the cluster has no leader for at least that time'
+  heartbeat: 'is far too long: followers notice a lost leader, and catch up, only slowly'
+  quota: is a small quota, beyond which etcd rejects writes (database space exceeded)
+  request: rejects larger requests (request is too large)
+  txn: rejects larger transactions (too many operations in txn request)
+  streams: blocks further requests on a connection that has this many watches or requests open
+  wals: keeps every WAL file, so the disk fills up
+  snapshots: keeps every Raft snapshot file, so the data directory keeps growing
+  fix: Remove these settings, or use values near the defaults.
+  retention: '{setting} keeps less than a minute of history, so watches fail (required revision has been compacted)'
+  retentionFix: Use a retention of at least 5m.
+  joinsNobody: '{setting} joins a running cluster, but --initial-cluster lists no other member: etcd does not start without data'
+  joinsNobodyFix: To join a cluster, list all its members. To bootstrap a new one, use the state "new".
+
 podOrder:
   pass: no readiness probe blocks the bootstrap
   deadlock: 'the first pod needs a quorum to become ready, but {blockers}: the cluster cannot bootstrap'
@@ -293,7 +325,7 @@ dangerous:
 volume:
   noContainer: this configuration defines no container
   pass: the data is on a persistent volume
-  defaultDirectory: the data directory is not on a persistent volume
+  defaultDirectory: 'the data directory is not on a persistent volume[, because etcd does not keep it in {volumes}]'
   directory: 'the data directory {folder} is not on a persistent volume[, unlike {volumes}]'
   mountFix: Mount a volume at {folder}, the data directory of this image.
   moveFix: Put --data-dir on a volume.
@@ -394,6 +426,12 @@ expects:
   absolutePath: an absolute path to the binary first, because it runs no shell
   noSpace: no space before a flag; a backslash escapes the space after it
   noComment: no comment within the command
+  oneBackslash: a single backslash at the end of a continued line; a doubled one is an argument, and the command ends there
+  nothingAfterBackslash: the backslash to be the last character of a continued line, but a space follows it
+  listWithoutSpaces: a list to be one argument, separated by commas without spaces
+  noLastBackslash: no backslash after the last flag, because it pulls this line into the command
+  valueAfter: a value after --{name}, which has none and takes the next flag as its value
+  flagEquals: '"=" instead of a space between a flag and its value, because each list item or quoted string is one argument'
   onlyFlags: only flags; a boolean flag takes its value after "="
   noSubstitution: no command substitution, because no shell runs this command
   knownFlag: a known flag[, such as --{meant}]

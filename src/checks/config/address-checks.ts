@@ -189,7 +189,9 @@ const advertised: ConfigCheck = {
 /** etcd defaults to the host's address only if it listens on a wildcard address. */
 function defaultPeerUrl(settings: Settings): Problem[] {
   const name = 'initial-advertise-peer-urls';
-  const maybeSet = settingOf(settings, name) !== null || !isKnown(settings, name);
+  // An environment file with the other peer settings is the place for this one too.
+  const isOfFile = settings.isVariables === true && settingOf(settings, 'listen-peer-urls') !== null;
+  const maybeSet = settingOf(settings, name) !== null || !(isOfFile || isKnown(settings, name));
   if (maybeSet || listOf(settings, 'listen-peer-urls').some(isWildcard)) return [];
   const words = text.advertised.unset({ url: valueOf(settings, name) });
   return [{ at: settingOf(settings, 'initial-cluster'), words }];

@@ -15,6 +15,7 @@ import { quotingMistake } from './quoting.ts';
 import { resourceCheck, unitsCheck } from './resource-checks.ts';
 import { serviceCheck } from './service-checks.ts';
 import { tlsCheck } from './tls-checks.ts';
+import { unusualCheck } from './unusual-values.ts';
 import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
 import { isKnown, isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { meantFlag, possibleReleases } from './start-faults.ts';
@@ -64,7 +65,7 @@ const dataVolume: ConfigCheck = {
     const isOfImage = at?.from === 'added';
     if ((partOf !== null && !isOfImage) || (hasBlank(folder) && volumes.length > 0)) return unknown;
     const remedy = text.volume.fix({ fix: isOfImage ? text.volume.mountFix({ folder }) : text.volume.moveFix });
-    if (isOfImage || at === null) return warnAt(null, text.volume.defaultDirectory, { remedy });
+    if (isOfImage || at === null) return warnAt(null, text.volume.defaultDirectory({ volumes }), { remedy });
     return warnAt(at, text.volume.directory({ folder, volumes }), { remedy });
   },
 };
@@ -280,5 +281,5 @@ export const configChecks: readonly ConfigCheck[] = [
   knownFlags,
   ignoredSettings,
   ...[imageCheck, listenerCheck, peerCheck, probeCheck, pathCheck, ownerCheck, tlsCheck],
-  ...[serviceCheck, resourceCheck, unitsCheck, clusterSizeCheck],
+  ...[serviceCheck, resourceCheck, unitsCheck, unusualCheck, clusterSizeCheck],
 ];

@@ -8,12 +8,13 @@ import type { Answer, Cause, Table } from '../answer.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { isOldVersion } from '../../flags/releases.ts';
-import { isOpen, unparsed } from '../../config/launch.ts';
+import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
 import { distinctMembers } from './distinct-members.ts';
 import { configChecks } from './config-checks.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
 import { unboundPeerUrls } from './address-checks.ts';
+import { misspelledFlags, withRootCauses } from './root-cause.ts';
 import { judgeProblems, locationOf, unplaced } from './places.ts';
 
 /** These checks fail only if the cluster cannot bootstrap. */
@@ -36,15 +37,24 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
   const checks = configChecks
     .filter(({ id }) => !isUnparsed || id === 'valid-file')
     .map((check) => ofEach(check, faultsOf));
-  const findings = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
+  const judged = judgeAll([...checks, ...(configurations.length > 1 ? comparisonChecks : [])], configurations);
+  const findings = withRootCauses(judged, faultsOf);
   const severity = severityOf(findings);
   const verdict = severity === 'PASS' && configurations.every(isUnchecked) ? 'INCONCLUSIVE' : severity;
   const contents = describeContents(configurations);
   const troubles = byImpact(findings, configurations);
   const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
+  const isDefault = verdict === 'PASS' && configurations.every(hasDistributionDefaults);
+  const meaning = isDefault ? text.verdict.defaults : meaningOf(troubles, verdict);
+  const [first] = troubles;
+  // A finding that was raised to a failure is followed by the error that it causes.
+  const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
   return checkAnswer({
     verdict,
-    meaning: text.verdict.headline({ meaning: meaningOf(troubles, verdict), name, contents, leftOut }),
+    meaning:
+      first === undefined
+        ? text.verdict.headline({ meaning, name, contents, leftOut })
+        : text.verdict.withFinding({ meaning: withEvidence(meaning, first, consequence), name, contents, leftOut }),
     checkedAt,
     causes: diagnoseFindings(findings).causes.toSorted((a, b) => rankOf(a) - rankOf(b)),
     findings,
@@ -52,8 +62,33 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
   });
 }
 
+function withEvidence(meaning: string, first: Finding, consequence: Finding | undefined): string {
+  return text.verdict.finding({
+    meaning,
+    evidence: firstProblems(first),
+    consequence: consequence && firstProblems(consequence),
+  });
+}
+
+const headlineEvidenceMax = 300;
+
+/** The first problem of a finding, and as many of the following ones as fit into a headline. */
+function firstProblems({ evidence }: Finding): string {
+  const ends = [...evidence.matchAll(/; (?=\S+: )|$/g)].map(({ index }) => index);
+  return evidence.slice(0, ends.findLast((end) => end <= headlineEvidenceMax) ?? ends[0]);
+}
+
+/** The file of a distribution, a chart or an operator that sets nothing for etcd. */
+function hasDistributionDefaults({ settings, partOf, deployment, unit, isVariables, passedOver }: Settings): boolean {
+  if (settings.length > 0) return settings.every(({ from }) => from === 'added');
+  const startsEtcdItself = deployment !== undefined || unit !== undefined || isVariables === true;
+  return partOf !== null && !hasBlank(partOf) && !startsEtcdItself && passedOver.length === 0;
+}
+
 /** The settings are all elsewhere, or all placeholders. What kubeadm and k3s add is known, and is checked. */
-function isUnchecked({ settings, partOf }: Settings): boolean {
+function isUnchecked(configuration: Settings): boolean {
+  const { settings, partOf } = configuration;
+  if (hasDistributionDefaults(configuration)) return false;
   return settings.length === 0 ? partOf !== null : settings.every((each) => isOpen(each) && !each.text.includes(':'));
 }
 
@@ -62,8 +97,8 @@ const impactOrder = [
   ...['valid-file', 'image', 'start', 'set-twice', 'dangerous-flags', 'distinct-members', 'ignored-settings'],
   ...['initial-cluster', 'listen-urls', 'one-cluster', 'advertised-urls', 'listeners', 'peer-urls', 'pod-order'],
   ...['tls-settings', 'service-unit', 'paths', 'value-units', 'probes', 'resource-limits', 'election-ratio'],
-  ...['known-flags', 'volume-owner', 'same-settings', 'data-volume', 'cluster-size', 'sizes', 'named-files'],
-  ...['auto-compaction', 'open-ports'],
+  ...['unusual-values', 'sizes', 'same-settings', 'known-flags', 'volume-owner', 'data-volume', 'cluster-size'],
+  ...['named-files', 'auto-compaction', 'open-ports'],
 ];
 
 /** The findings that need attention, starting with the one that breaks the deployment. */
@@ -74,7 +109,10 @@ function byImpact(findings: readonly Finding[], configurations: readonly Setting
   const hasRetention = configurations.some((settings) => settingOf(settings, 'auto-compaction-retention') !== null);
   // Without peers, only clients that sync their endpoints use the advertised URLs.
   const hasPeers = configurations.some((settings) => listOf(settings, 'initial-cluster').length > 1);
+  // A misspelled or misplaced setting leaves a default that other findings complain about.
+  const hasTypo = configurations.some((settings) => misspelledFlags(settings).length > 0);
   const rankedAs: Readonly<Record<string, string>> = {
+    ...(hasTypo && { 'known-flags': 'ignored-settings' }),
     ...(hasRetention && { 'auto-compaction': 'value-units' }),
     ...(!hasPeers && { 'advertised-urls': 'volume-owner' }),
   };
@@ -131,7 +169,8 @@ function evidenceOf(reported: readonly Judged[], count: number): string {
   if (count === 1 || (all.length === 1 && reported.length === count)) return all.join();
   const words = all.map((evidence) => {
     const alike = reported.filter((each) => each.evidence === evidence);
-    const isPlaced = alike[0]!.at?.file === alike[0]!.settings.file;
+    const isPlaced =
+      alike[0]!.at?.file === alike[0]!.settings.file || evidence.startsWith(`${alike[0]!.settings.file}:`);
     return isPlaced ? evidence : `${formatList(alike.map(({ settings }) => labelOf(settings)))}: ${evidence}`;
   });
   return words.join('; ');

@@ -1,8 +1,9 @@
 /** Compares the URLs that etcd listens on with each other, with those that it advertises, and with forwarded ports. */
+import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
-import { isOn, listOf, settingOf, type Settings } from './settings.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings } from './settings.ts';
 import {
   hasAllUrls,
   isInterfaceAddress,
@@ -152,6 +153,13 @@ function composeClients(settings: Settings): readonly Mismatch[] {
     };
     const isOwnPort = port === first.port || ports.some(({ outer }) => outer === port);
     if (isLoopbackHost(host)) return isOwnPort ? [mismatch('risk', at, say.clientLoopback(facts), fix)] : [];
+    const lacksV2 =
+      settings.release !== null &&
+      !isOldVersion(settings.version) &&
+      isKnown(settings, 'enable-v2') &&
+      !isOn(settings, 'enable-v2');
+    if (at.v2Variable !== undefined && lacksV2 && compose.names.includes(host))
+      return [mismatch('risk', at, say.clientV2({ service, variable: at.v2Variable }), say.clientV2Fix)];
     const isServed = listenersOf(settings).some(
       (each) => each.port === port && (scheme ?? each.scheme) === each.scheme,
     );

@@ -65,7 +65,7 @@ export function settingsOf(launch: Launch): Settings {
   const { args, variables: environment, configFile, writesFile, noProgram, ...rest } = launch;
   const { file, version, dropped, isBoxed = false } = rest;
   const release = version === null ? null : releaseOf(version);
-  const { flags: typedFlags, badWords: bad, openWord } = readWords(args);
+  const { flags: typedFlags, badWords: bad, openWord, repeated } = readWords(args);
   const badWords = noProgram ? [{ ...noProgram, kind: 'missing' } as const, ...bad] : bad;
   const written = writesFile === true ? writtenSettings(typedFlags) : { settings: typedFlags, unknown: [] };
   const flags = written.settings;
@@ -75,7 +75,7 @@ export function settingsOf(launch: Launch): Settings {
   const isDropped = ({ file: at, line }: Placed): boolean =>
     dropped.some((each) => each.file === at && each.line === line);
   const lost = partOf === null ? flagsAsVariables(launch).filter((each) => !isDropped(each)) : [];
-  const common = { ...rest, release, partOf, isBoxed, badWords, dropped: [...dropped, ...lost] };
+  const common = { ...rest, release, partOf, isBoxed, badWords, dropped: [...dropped, ...lost, ...repeated] };
   const beside = (): PassedOver[] =>
     [...flags, ...variables.known].flatMap((each) => (each.name === 'config-file' ? [] : [{ ...each, why: 'file' }]));
 
@@ -114,6 +114,8 @@ interface Words {
   readonly badWords: readonly BadWord[];
   /** `$ETCD_OPTS` or `--{{ $name }}=1`, which may be any flags; null if there is none. */
   readonly openWord: string | null;
+  /** URL lists that a later flag of the same name replaces. */
+  readonly repeated: readonly Placed[];
 }
 
 /**
@@ -123,6 +125,7 @@ interface Words {
 function readWords(words: readonly Placed[]): Words {
   const flags = new Map<string, Setting>();
   const badWords: BadWord[] = [];
+  const repeated: Placed[] = [];
   let openWord: string | null = null;
   for (let at = 0; at < words.length; at++) {
     const word = words[at]!;
@@ -146,11 +149,15 @@ function readWords(words: readonly Placed[]): Words {
     else {
       const { final } = takesNext ? next! : word;
       const text = takesNext ? next!.text : (given ?? 'true');
+      const earlier = flags.get(name);
+      // A tool's `-urls` flag is often overridden on purpose, from another file.
+      if (earlier?.file === word.file && /-urls$|^initial-cluster$/.test(name) && !text.includes(earlier.text))
+        repeated.push({ file: word.file, line: earlier.line, text: sentences.parsing.repeatedFlag({ flag: name }) });
       flags.set(name, { ...word, name, text, value: text, from: 'flag', final });
     }
     if (takesNext) at++;
   }
-  return { flags: [...flags.values()], badWords, openWord };
+  return { flags: [...flags.values()], badWords, openWord, repeated };
 }
 
 /** Of a flag that etcd does not know, the next word is the value if it looks like one. */

@@ -144,7 +144,9 @@ function wordFaults({ badWords, settings, passedOver, brokenFile, version }: Set
   const twice = passedOver.filter(({ why }) => why === 'flag');
   const firstStray = badWords.find(({ kind }) => kind === 'stray');
   return [
-    ...badWords.filter((word) => word.kind !== 'stray' || word === firstStray).map((word) => badWord(word, release)),
+    ...badWords
+      .filter((word) => word.kind !== 'stray' || word === firstStray)
+      .map((word) => badWord(word, release, settings)),
     ...unknown.map((setting) => {
       const message = `flag provided but not defined: -${setting.name}`;
       return faultOf(placeOf(setting), insteadOfFlag(setting.name, release), message, [setting.name], 'known-flags');
@@ -160,7 +162,7 @@ function wordFaults({ badWords, settings, passedOver, brokenFile, version }: Set
   ];
 }
 
-function badWord(word: BadWord, release: Release): Fault {
+function badWord(word: BadWord, release: Release, settings: readonly Setting[]): Fault {
   const { kind, text: typed } = word;
   const name = typed.replace(/^--?/, '');
   const notFound = `exec: ${goQuote(typed)}: executable file not found in $PATH`; // from the container runtime
@@ -169,10 +171,20 @@ function badWord(word: BadWord, release: Release): Fault {
   if (kind === 'argument') return faultOf(word, expects.value, `flag needs an argument: -${name}`, [name]);
   if (kind === 'missing' && name !== typed) return { ...faultOf(word, expects.entrypoint, notFound), by: 'container' };
   if (kind === 'missing') return { ...missingProgram(word), by: 'systemd' };
-  // No shell reads the command of a Compose file or a unit, so its backslashes and comments reach etcd.
-  const wants = /^\s/.test(typed) ? expects.noSpace : typed.startsWith('#') ? expects.noComment : expects.onlyFlags;
   const quoted = release === '3.6' || release === '3.7' ? goQuote(typed) : `'${typed}'`;
-  return faultOf(word, wants, `${quoted} is not a valid flag`);
+  return faultOf(word, insteadOfStray(typed, settings), `${quoted} is not a valid flag`);
+}
+
+/** No shell reads the command of a Compose file or a unit, so its backslashes and comments reach etcd. */
+function insteadOfStray(typed: string, settings: readonly Setting[]): string {
+  const empty = settings.find(({ from, text }) => from === 'flag' && /^--[a-z-]+$/.test(text));
+  if (empty !== undefined) return expects.valueAfter({ name: empty.name });
+  if (/^[A-Z][a-z]\w+=|^\[Install]$/.test(typed)) return expects.noLastBackslash;
+  if (/^\\+$/.test(typed)) return expects.oneBackslash;
+  if (/^\s+$/.test(typed)) return expects.nothingAfterBackslash;
+  if (/^\s/.test(typed)) return expects.noSpace;
+  if (typed.startsWith('#')) return expects.noComment;
+  return /^,|^([\w.-]+=)?https?:\/\//.test(typed) ? expects.listWithoutSpaces : expects.onlyFlags;
 }
 
 /** With systemd's error messages. */
@@ -192,6 +204,7 @@ function insteadOfFlag(name: string, release: Release): string {
   const flag = etcdFlags.get(name);
   // The end of `--name $(hostname -s)`, which is two words.
   if (name.endsWith(')')) return expects.noSubstitution;
+  if (/^[\w-]+ /.test(name) && etcdFlags.has(name.split(' ')[0]!)) return expects.flagEquals;
   if (flag === undefined) return expects.knownFlag({ meant: meantFlag(name) });
   const { lastIn, successor } = flag;
   if (lastIn === null || lastIn >= release) return expects.newerVersion({ name });
@@ -279,7 +292,7 @@ export function judgeWithFaults(
   settings: Settings,
   all: readonly StartFault[],
 ): CheckJudgement {
-  const repeated = check.id === 'initial-cluster' ? repeatedName(settings) : null;
+  const repeated = check.id === 'initial-cluster' ? (repeatedName(settings) ?? nameOfAnother(settings)) : null;
   if (repeated !== null) return repeated;
   const faults = all.filter(({ theme }) => theme === check.id);
   const rest = check.judge(settings);
@@ -313,6 +326,20 @@ function repeatedName(settings: Settings): CheckJudgement | null {
   return report('fail', [problem], { ...about('equal-names'), effect: 'no-writes' });
 }
 
+/** A configuration that was copied from another member. etcd's own error is about the peer URLs. */
+function nameOfAnother(settings: Settings): CheckJudgement | null {
+  const at = settingOf(settings, 'name');
+  const url = valueOf(settings, 'initial-advertise-peer-urls');
+  const members = listOf(settings, 'initial-cluster');
+  const listed = members.find((member) => member.endsWith(`=${url}`))?.split('=')[0];
+  const isSure = ['name', 'initial-cluster', 'initial-advertise-peer-urls'].every((name) => isKnown(settings, name));
+  if (at === null || !isSure || listed === undefined || members.includes(`${at.text}=${url}`)) return null;
+  const isTaken = members.some((member) => member.startsWith(`${at.text}=`));
+  if (!isTaken || valueOf(settings, 'initial-cluster-state') !== 'new') return null;
+  const words = text.initialCluster.otherName({ setting: asWritten(at), url, listed });
+  return report('fail', [{ at, words }], { effect: 'no-writes', remedy: text.initialCluster.otherNameFix({ listed }) });
+}
+
 function describeFault(fault: StartFault, possible: readonly Release[], isNew: boolean): string {
   const { at, wants, message, releases: rejecting, by } = fault;
   const isOfAll = rejecting.length === possible.length;
@@ -329,6 +356,7 @@ function describeFault(fault: StartFault, possible: readonly Release[], isNew: b
 export function meantFlag(typed: string): string | null {
   // Its name in etcd 2.
   if (/^(peer-)?ca-file$/.test(typed)) return typed.replace('ca-file', 'trusted-ca-file');
+  if (etcdFlags.has(`${typed}-file`)) return `${typed}-file`;
   const alike = [...etcdFlags.keys()].filter((known) => Math.abs(known.length - typed.length) <= 2);
   return nearestWords(typed, alike, 1)[0] ?? null;
 }

@@ -117,7 +117,17 @@ function endpointsOf({ key, value: service }: YamlEntry): readonly ClientEndpoin
   return settings.flatMap((setting) => {
     const [, name = '', scheme = null, host, port] = endpointSetting.exec(setting.text) ?? [];
     if (host === undefined || /listen|advertise|peer|initial/i.test(name)) return [];
-    return [{ ...toLocation(setting), service: key.text, scheme, host, port: Number(port) }];
+    const v2Variable = /^PATRONI_ETCD_(HOSTS?|URL)\b/.exec(setting.text)?.[0];
+    return [
+      {
+        ...toLocation(setting),
+        service: key.text,
+        scheme,
+        host,
+        port: Number(port),
+        ...(v2Variable && { v2Variable }),
+      },
+    ];
   });
 }
 

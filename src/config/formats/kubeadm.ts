@@ -1,4 +1,5 @@
 /** kubeadm's ClusterConfiguration, by itself and where kind and Cluster API keep it. */
+import { text } from '../../troubles/text/config.gen.ts';
 import type { Placed, Reading } from '../launch.ts';
 import { nameOf, type YamlPart, yamlParts } from '../text/yaml-part.ts';
 
@@ -35,7 +36,7 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
     ofKubernetes: true,
     // Without an endpoint of the control plane kubeadm takes no second node into it.
     isForAllNodes: Boolean(configuration.text('controlPlaneEndpoint')) || Number(document.text('spec', 'replicas')) > 1,
-    dropped: [...ofOtherVersion(configuration), ...misplaced(configuration)],
+    dropped: [...ofOtherVersion(configuration), ...misplaced(configuration), ...unknownKeys(local)],
   };
   return { starts: [start], kind: null };
 }
@@ -69,6 +70,13 @@ function misplaced(configuration: YamlPart): readonly Placed[] {
     .entries()
     .filter(({ key }) => key.text !== 'local');
   return unknown.map(({ key }) => ({ ...key, text: `${key.text}: kubeadm knows only local and external below etcd` }));
+}
+
+const localKeys = /^(image(Repository|Tag)?|dataDir|extra(Args|Envs)|(server|peer)CertSANs)$/;
+
+function unknownKeys(local: YamlPart): readonly Placed[] {
+  const unknown = local.entries().filter(({ key }) => !localKeys.test(key.text));
+  return unknown.map(({ key }) => ({ ...key, text: text.parsing.unknownKubeadmKey({ key: key.text }) }));
 }
 
 /** Of Cluster API's kinds, by where they have it. */

@@ -1,5 +1,6 @@
 /** Tools other than kubeadm that start the etcd of a Kubernetes, or an etcd in one, and take some settings for it. */
 import { type Placed, type Start, type Variable, variableOf } from '../launch.ts';
+import { text } from '../../troubles/text/config.gen.ts';
 import { rancherStart } from '../text/rancher-args.ts';
 import { assignmentOf, merged } from '../text/words.ts';
 import { unitLines, variablesOf } from '../text/unit-lines.ts';
@@ -21,7 +22,12 @@ const rancher: Reader = (document) => {
   const keys = document.entries().map(({ key }) => key.text);
   const isOfEtcd = keys.some((key) => /^(etcd-(arg|expose-metrics|snapshot|s3)|cluster-init$)/.test(key));
   if (!isOfEtcd || document.text('cluster-init') === 'false' || keys.includes('datastore-endpoint')) return null;
-  return { format: 'a configuration of k3s or rke2', ...rancherArgs(document) };
+  const dropped = document
+    .entries()
+    .filter(({ key }) => /^etcd[-_]?(extra[-_]?)?args?$/i.test(key.text) && key.text !== 'etcd-arg')
+    .map(({ key }) => ({ ...key, text: text.parsing.misspelledKey({ key: key.text, expected: 'etcd-arg' }) }));
+  const start = rancherArgs(document);
+  return { format: 'a configuration of k3s or rke2', ...start, dropped: [...(start.dropped ?? []), ...dropped] };
 };
 
 /** The same settings in a cluster that Rancher makes. */

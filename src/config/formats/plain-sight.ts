@@ -6,7 +6,7 @@ import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { flagsByVariable, type Launch, type Placed, type Start, type Variable } from '../launch.ts';
 import { linesBefore } from '../text/words.ts';
 
-const value = /(?:"([^"\n]*)"|'([^'\n]*)'|(\{\{.*?\}\}|[^\s,}\]<]+))/.source;
+const value = /(?:"([^"\n]*)"|'([^'\n]*)'|(\{\{.*?\}\}|(?:[^\s,}\]<]|,(?=(?:[\w.-]+=)?https?:))+))/.source;
 /**
  * A setting begins a line, an entry or a text; within a sentence it is advice. This looks back over many spaces, so the patterns below
  * ask for the beginning of a name first.
@@ -19,7 +19,7 @@ const variable = new RegExp(
 );
 /** `--name=a` and `"--name", "a"`, also after another flag. */
 const flag = new RegExp(
-  `(?=--?[a-z])(?<=${start}|--?[a-z][\\w-]*=\\S{0,500}[ \\t])--?([a-z][a-z0-9-]+)(?:=|["'],\\s*["'](?!-))([^\\s"',<]+)`,
+  `(?=--?[a-z])(?<=${start}|--?[a-z][\\w-]*=\\S{0,500}[ \\t])--?([a-z][a-z0-9-]+)(?:=|["'],\\s*["'](?!-))((?:[^\\s"',<]|,(?=[\\w$]))+)`,
   'gm',
 );
 /** `etcd.exe --name a` */

@@ -1,4 +1,5 @@
 /** The variables of a container in a pod, as Kubernetes makes them. */
+import { text as sentences } from '../../troubles/text/config.gen.ts';
 import { type Container, hasBlank, type Mount, type Placed, type Variable } from '../launch.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 
@@ -65,10 +66,22 @@ export function expandedIn<T extends Placed>(word: T, { variables, isWhole }: Om
       return found?.text ?? stays(all);
     });
   const text = filled((all) => all);
+  const unexpanded = shellReferenceIn(word, variables);
+  if (unexpanded !== null) return { ...word, text, final: unexpanded };
   const isFinal = isWhole && unset.length > 0 && !hasBlank(filled(() => ''));
   return isFinal
     ? { ...word, text, final: `etcd gets $(${unset[0]}) as it is written, because the container has no such variable` }
     : { ...word, text };
+}
+
+/** `${NAME}` for a variable of the container, in a word without other placeholders. */
+function shellReferenceIn({ text }: Placed, variables: readonly Variable[]): string | null {
+  const [reference = '', name = ''] = /(?<!\$)\$\{?(\w+)\}?/.exec(text) ?? [];
+  // In a template for envsubst, the variable's own value is such a placeholder too.
+  const isDefined = variables.some((each) => each.name === name && !/\$[{\w]/.test(each.text));
+  return isDefined && !hasBlank(text.replaceAll(reference, ''))
+    ? sentences.parsing.shellReference({ reference, name })
+    : null;
 }
 
 /** The data of `ConfigMap NAME` and `Secret NAME`. */

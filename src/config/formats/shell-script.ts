@@ -1,5 +1,14 @@
 /** Scripts, and other files with command lines: a Procfile, a Makefile, supervisord's and upstart's files. */
-import { type Command, type Placed, type Reading, type Start, type Variable, variableOf } from '../launch.ts';
+import { text as sentences } from '../../troubles/text/config.gen.ts';
+import {
+  type Command,
+  flagsByVariable,
+  type Placed,
+  type Reading,
+  type Start,
+  type Variable,
+  variableOf,
+} from '../launch.ts';
 import { commandsIn } from '../text/script.ts';
 import { unitLines } from '../text/unit-lines.ts';
 import { assignmentOf, linesBefore, merged, withoutValues, wordsIn } from '../text/words.ts';
@@ -28,7 +37,9 @@ export function readScript(text: string, path: string): Reading {
     variables: merged(outer, command.variables),
   }));
   const format = procfile.test(path) ? 'a Procfile' : makefile.test(path) ? 'a Makefile' : 'a shell script';
-  const dropped = isUpstart(text) ? [] : [...lonelyVariables(text, path), ...lonelyFlags(commands)];
+  const dropped = isUpstart(text)
+    ? []
+    : [...lonelyVariables(text, path), ...unexportedVariables(text, path), ...lonelyFlags(commands)];
   return {
     starts: [{ format, file: path, commands, dropped }],
     kind: { what: 'a script without a start of etcd' },
@@ -47,6 +58,21 @@ function lonelyVariables(text: string, file: string): readonly Placed[] {
     file,
     line: before(found.index) + 1,
   }));
+}
+
+/** `ETCD_NAME=a` on a line of its own, in a script that neither exports nor uses the variable, and writes no file. */
+function unexportedVariables(text: string, file: string): readonly Placed[] {
+  if (/<<|\b(echo|printf|eval|docker|podman|export \$)|\bset +-\w*a|allexport/.test(text) || makefile.test(file))
+    return [];
+  const before = linesBefore(text);
+  const isOnlyMention = (name: string): boolean => text.indexOf(name) === text.lastIndexOf(name);
+  return [...text.matchAll(/(?<!\\\n)^(ETCD_\w+)=[^\s\\]+$/gm)]
+    .filter(([, name]) => flagsByVariable.has(name!) && isOnlyMention(name!))
+    .map((found) => ({
+      text: sentences.parsing.notExported({ variable: found[1]! }),
+      file,
+      line: before(found.index) + 1,
+    }));
 }
 
 /** A backslash is missing at the end of the line above the first of them. */

@@ -58,10 +58,14 @@ export function etcdOf({ words, variables }: Command): EtcdCommand | null {
   if (program !== undefined && isOneWord(program)) return { args: words, variables };
   // Also as people call it beside another one, `etcd3` and `etcd-v3.5.12`, and as Container Linux has it.
   const isEtcd = /^etcd(\d|-v?\d+\.[\d.]+|-wrapper)?$/.test(programOf(program));
+  // A renamed binary, such as `app-etcd`, is recognized by its flags.
+  const isRenamed =
+    /^\w+[-_]etcd$|^etcd[-_](server|bin)$/.test(programOf(program)) &&
+    args.some(({ text }) => /^--?(config-file|listen-(client|peer)-urls|quota-backend-bytes)(=|$)/.test(text));
   const asksOnly =
     /^(grpc-proxy|gateway)$/.test(args[0]?.text ?? '') ||
     args.some(({ text }) => /^(--?(version|help|h)|-V)$/.test(text));
-  return isEtcd && !asksOnly ? { args, variables } : null;
+  return (isEtcd || isRenamed) && !asksOnly ? { args, variables } : null;
 }
 
 interface ScriptFile {

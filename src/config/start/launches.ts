@@ -95,7 +95,7 @@ async function onMachine(command: Command, { others, unread }: Around): Promise<
   const found = etcdOf(command);
   if (found === null) return ofRancher(command);
   const path = namedFile(found);
-  const configFile = path === null ? null : await readPlaced(path, others, unread);
+  const configFile = path === null ? null : await readPlaced(await locate(path, others), others, unread);
   // `/opt/etcd-v3.5.12-linux-amd64/etcd`, or what Container Linux' etcd-wrapper gets.
   const ofPath = /\betcd[-_/]?(v?\d+\.\d+(?:\.\d+)?)\S*\/etcd$/.exec(command.words[0]!.text)?.[1];
   const version = ofPath ?? found.variables.find(({ name }) => name === 'ETCD_IMAGE_TAG')?.text ?? null;
@@ -173,6 +173,12 @@ async function readMounted(
 ): Promise<Placed | null> {
   const source = sourceOf(path, mounts);
   return typeof source === 'string' ? readPlaced(source, others, unread) : source;
+}
+
+/** A project keeps etcd's configuration file beside its unit or script, wherever the file is installed later. */
+async function locate(path: string, others: OtherFiles): Promise<string> {
+  if (/[*?[]/.test(path) || (await others.read(path, null)) !== null) return path;
+  return (await others.match(path))[0] ?? path;
 }
 
 async function readPlaced(path: string, others: OtherFiles, unread: Unread[]): Promise<Placed | null> {

@@ -242,6 +242,7 @@ const inSecondService = (text: string): Edit => ['  etcd2:\n', `  etcd2:\n    ${
 // prettier-ignore
 export const brokenDeployments: readonly DeploymentCase[] = [
   ...broken('kubeadm.yaml', [
+    ['a very long election timeout', 'warn unusual-values 50000', ['--name=cp1', '--name=cp1\n        - --election-timeout=50000']],
     ['a tab', 'fail valid-file YAML', ['  hostNetwork', '\thostNetwork']],
     ['a misspelt volume', 'fail valid-file etcd-dta', ['name: etcd-data }', 'name: etcd-dta }']],
     ['an undefined port name', 'fail valid-file probe-port', ['name: probe-port', 'name: metrics']],

@@ -59,7 +59,7 @@ const kept: readonly Kept[] = [
     ),
     says: {
       'initial-cluster': 'couldn\'t find local name "--data-dir"',
-      start: 'kv.service:2: /d: etcd expects only flags',
+      start: 'kv.service:2: /d: etcd expects a value after --name',
       'ignored-settings': 'nothing sets host, so systemd leaves it out',
     },
   },

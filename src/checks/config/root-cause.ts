@@ -1,0 +1,62 @@
+/** Finds the settings that were written but never reach etcd, and the start faults that are only their consequence. */
+import { flagsByVariable } from '../../config/launch.ts';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import type { Finding } from '../check.ts';
+import { type PassedOver, settingOf, type Settings } from './settings.ts';
+import { meantFlag, type StartFault } from './start-faults.ts';
+
+/** The flags that misspelled or misplaced keys and variables were meant to set, and that nothing else sets. */
+export function misspelledFlags(settings: Settings): readonly string[] {
+  return settings.passedOver
+    .filter(({ why }) => why === 'unknown')
+    .flatMap((each) => intendedFlags(each))
+    .filter((name) => settingOf(settings, name) === null);
+}
+
+/** A TLS key outside its section may belong to either section. */
+function intendedFlags({ name, from }: PassedOver): readonly string[] {
+  const typed = name
+    .replace(/^ETCD_|^.*\./, '')
+    .toLowerCase()
+    .replaceAll('_', '-');
+  const flag = etcdFlags.get(typed);
+  if (flag === undefined) return [meantFlag(typed) ?? []].flat();
+  // Spelled correctly, but of another version.
+  if (flag.key === name || (from === 'variable' && flagsByVariable.has(name))) return [];
+  return etcdFlags.has(`peer-${typed}`) ? [typed, `peer-${typed}`] : [typed];
+}
+
+/** The flags on lines without effect, and those that a configuration file overrides. */
+function droppedFlags(settings: Settings): readonly string[] {
+  const words = settings.dropped.flatMap(({ text }) => text.match(/(?<=--)[a-z][a-z-]+|ETCD_[A-Z_]+/g) ?? []);
+  return [
+    ...words.map((word) => flagsByVariable.get(word)?.name ?? word),
+    ...settings.passedOver.filter(({ why }) => why === 'file').map(({ name }) => name),
+  ].filter((name) => settingOf(settings, name) === null);
+}
+
+/** The ids of the checks whose findings explain one of `faults`. */
+function explainingChecks(settings: Settings, faults: readonly StartFault[]): readonly string[] {
+  const concerns = (flags: readonly string[]): boolean =>
+    faults.some(({ names }) => names.some((name) => flags.includes(name)));
+  const unexpanded = settings.settings.filter(({ final }) => final !== undefined).map(({ name }) => name);
+  return [
+    ...(concerns([...droppedFlags(settings), ...unexpanded]) ? ['ignored-settings'] : []),
+    ...(concerns(misspelledFlags(settings)) ? ['known-flags'] : []),
+  ];
+}
+
+/** An ignored setting normally warns. It fails if etcd does not start without it. */
+export function withRootCauses(
+  findings: readonly Finding[],
+  faultsOf: ReadonlyMap<Settings, readonly StartFault[]>,
+): readonly Finding[] {
+  const fails = ({ theme }: StartFault): boolean =>
+    findings.some(({ id, status }) => id === theme && status === 'fail');
+  const ids = [...faultsOf].flatMap(([settings, faults]) => explainingChecks(settings, faults.filter(fails)));
+  return findings.map((finding) =>
+    finding.status === 'warn' && ids.includes(finding.id)
+      ? { ...finding, status: 'fail', effect: 'no-writes' }
+      : finding,
+  );
+}

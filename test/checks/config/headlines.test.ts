@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import { verdictOn } from '../config-cases.ts';
+
+const urls = '--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379';
+const members = 'a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380';
+const https = 'listen-client-urls: https://0.0.0.0:2379\nadvertise-client-urls: https://10.0.0.1:2379\n';
+const kubeadm = 'apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\n';
+const unit = (command: string): string => `[Service]\nExecStart=/usr/bin/etcd ${command}\n`;
+const pod = (command: string): string => `kind: Pod
+spec:
+  containers:
+    - image: quay.io/coreos/etcd:v3.4.9
+      command: ${command}
+      env: [{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
+`;
+const patroni = `services:
+  etcd: { image: 'quay.io/coreos/etcd:v3.5.9', command: 'etcd ${urls}' }
+  db: { image: patroni, environment: { PATRONI_ETCD_HOSTS: 'etcd:2379' } }
+`;
+
+describe('the headline', () => {
+  // prettier-ignore
+  it.each([
+    ['FAIL', 'a.yml', `${https}cert-file: /a.crt\nkey-file: /a.key`, /^etcd does not start: a.yml:3: cert-file is ignored.*as a result/],
+    ['FAIL', 'a.service', unit(urls.replace(' --adv', '\n  --adv')), /^etcd does not start: a.service:3: .*backslash; as a result/],
+    ['FAIL', 'a.service', unit('\\\\\n  --name a'), /a single backslash/],
+    ['FAIL', 'a.service', unit('--name a \\\nRestart=always'), /no backslash after the last flag/],
+    ['FAIL', 'a.sh', `etcd --initial-cluster ${members.replace(',', ', ')}`, /commas without spaces/],
+    ['FAIL', 'a.sh', 'etcd --name --data-dir /data', /a value after --name/],
+    ['FAIL', 'a.sh', `etcd --name a --initial-advertise-peer-urls http://10.0.0.2:2380 --initial-cluster ${members}`, /name of another member/],
+    ['FAIL', 'a.yaml', pod('[etcd, --name a]'), /"=" instead of a space/],
+    ['WARNING', 'a.yaml', pod('[etcd, "--name=${POD_NAME}"]'), /expands only \$\(POD_NAME\)/],
+    ['WARNING', 'a.yaml', pod(`[sh, -c, "etcd --name=\${POD_NAME} ${urls}"]`), /^etcd loses its data/],
+    ['WARNING', 'a.yml', 'listen_client_urls: http://0.0.0.0:2379\nadvertise-client-urls: http://10.0.0.1:2379', /listen_client_urls is ignored/],
+    ['WARNING', 'a.sh', `etcd ${urls} --heartbeat-interval 5000 --election-timeout 25000`, /--election-timeout=25000/],
+    ['WARNING', 'a.sh', `etcd ${urls} --max-wals 0`, /keeps every WAL file/],
+    ['WARNING', 'a.sh', `etcd ${urls} --auto-compaction-retention 5s`, /less than a minute/],
+    ['WARNING', 'a.sh', `etcd ${urls} --listen-client-urls http://127.0.0.1:2379`, /more than once/],
+    ['WARNING', 'a.sh', '#!/bin/sh\nETCD_DATA_DIR=/data\netcd --name a', /ETCD_DATA_DIR is a shell variable/],
+    ['WARNING', 'a.sh', `./app-etcd ${urls} --auto-compaction-retention 1`, /^no error found, but .* has no TLS/],
+    ['WARNING', 'a.yaml', `${kubeadm}etcd: { local: { extraargs: { a: b } } }`, /extraargs is ignored/],
+    ['WARNING', 'a.yaml', 'cluster-init: true\netcd-args: [a=b]', /the key is etcd-arg/],
+    ['WARNING', 'a.yaml', patroni, /v2 API/],
+    ['PASS', 'a.yaml', `${kubeadm}etcd: { local: {} }`, /distribution's defaults/],
+    ['PASS', 'a.yaml', 'cluster-init: true', /distribution's defaults/],
+    ['PASS', 'a.yaml', 'machine: { type: controlplane }\ncluster: { etcd: { ca: {} } }', /distribution's defaults/],
+    ['PASS', 'a.yaml', '- --advertise-client-urls=http://[::1]:2379\n- --listen-client-urls=http://127.0.0.1:2379,http://[::1]:2379', /^no problems/],
+  ])('is %s and states the cause: %s %j', async (verdict, path, text, meaning) => {
+    expect(await verdictOn(text, path)).toMatchObject({ verdict, meaning: expect.stringMatching(meaning) as string });
+  });
+});
