@@ -92,7 +92,7 @@ function sanFor(host: string): string {
   return `the subject alternative name ${host} (the CN does not count)`;
 }
 
-function hasName(certificate: X509Certificate, host: string): boolean {
+export function hasName(certificate: X509Certificate, host: string): boolean {
   const options = { subject: 'never', partialWildcards: false } as const;
   return (isIP(host) === 0 ? certificate.checkHost(host, options) : certificate.checkIP(host)) !== undefined;
 }

@@ -40,7 +40,7 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
   return { members, ...(conntrack && { conntrack }) };
 }
 
-function withDeadline(host: Host, endMs: number): Host {
+export function withDeadline(host: Host, endMs: number): Host {
   const dial: Host['dial'] = (address, signal) =>
     nowMs() < endMs ? host.dial(address, signal) : Promise.reject(new Error('the time for probes is over'));
   return { ...host, dial };

@@ -1,0 +1,34 @@
+/** Reads from the configuration of a running member what the probes of its peers need. */
+import { isOn, listOf, valueOf } from '../checks/config/settings.ts';
+import { localHost } from '../collect/host.ts';
+import type { WaitingMember } from '../collect/network/gather-startup.ts';
+import type { LocalMember } from './local-members.ts';
+
+export async function waitingMember(
+  { settings, pathOf }: LocalMember,
+  pid: number,
+  clientUrl: string,
+): Promise<WaitingMember> {
+  const pemOf = async (...flags: readonly string[]): Promise<string | null> => {
+    const path = flags.map((flag) => valueOf(settings, flag)).find((each) => each !== '');
+    return path === undefined ? null : (await localHost.read(pathOf(path))) || null;
+  };
+  const isUnverified = isOn(settings, 'peer-auto-tls') && valueOf(settings, 'peer-cert-file') === '';
+  return {
+    ...{ pid, clientUrl, name: valueOf(settings, 'name') },
+    listenPeerUrls: listOf(settings, 'listen-peer-urls'),
+    advertisedPeerUrls: listOf(settings, 'initial-advertise-peer-urls'),
+    initialCluster: listOf(settings, 'initial-cluster').flatMap((entry) => {
+      const [, name, url] = /^([^=]*)=(.+)$/.exec(entry) ?? [];
+      return name === undefined || url === undefined ? [] : { name, url };
+    }),
+    joinsExisting: valueOf(settings, 'initial-cluster-state') === 'existing',
+    tls: {
+      caPem: isUnverified ? null : await pemOf('peer-trusted-ca-file'),
+      certPem: await pemOf('peer-client-cert-file', 'peer-cert-file'),
+      keyPem: await pemOf('peer-client-key-file', 'peer-key-file'),
+      serverName: null,
+      insecureSkipVerify: true,
+    },
+  };
+}

@@ -1,0 +1,166 @@
+/**
+ * Probes the peers of a member that runs on this host but serves no clients. Its peer port serves the member list while it waits for
+ * a quorum. The only targets are the URLs that the running process uses, and the client ports on the same hosts.
+ */
+import type { TLSSocket } from 'node:tls';
+import { nowMs } from '../../base/clock.ts';
+import { systemCodeOf } from '../../base/failure.ts';
+import type { TlsSettings } from '../../client/channel.ts';
+import { withSocket } from '../../client/dial.ts';
+import type { Endpoint } from '../../client/endpoint.ts';
+import { endpointOf } from '../ask-servers.ts';
+import { awaitedLock } from '../file-locks.ts';
+import { type Host, localHost } from '../host.ts';
+import { hasName } from '../member-probe.ts';
+import { type PeerList, peerListAt, speaksTls, unverified } from '../peer-port.ts';
+import { namespaceOf, openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
+import { withDeadline } from './gather-network.ts';
+import { probePeer } from './peer-probe.ts';
+import type { ClusterView, ListedMember, StartupEvidence } from './startup-evidence.ts';
+import { type HostRoute, probeUrl } from './url-fault.ts';
+
+/** The configuration of the running process. */
+export interface WaitingMember {
+  readonly pid: number;
+  readonly name: string;
+  readonly clientUrl: string;
+  readonly listenPeerUrls: readonly string[];
+  readonly advertisedPeerUrls: readonly string[];
+  readonly initialCluster: readonly { readonly name: string; readonly url: string }[];
+  readonly joinsExisting: boolean;
+  /** What it presents to its peers, and the CA by which it verifies them. */
+  readonly tls: TlsSettings;
+}
+
+const membersMax = 16;
+/** No probe opens a connection later. */
+const budgetMs = 7_000;
+
+export async function gatherStartup(member: WaitingMember, host = localHost): Promise<StartupEvidence> {
+  const { pid } = member;
+  const [lock, open, theirs, ours] = await Promise.all([
+    awaitedLock(host, pid),
+    openFilesOf(host, pid),
+    namespaceOf(host, pid),
+    namespaceOf(host, 'self'),
+  ]);
+  // Without root, neither the namespace nor the peer key can be read.
+  if (lock !== null || open === null || theirs !== ours) return { lock, listeners: null, view: null };
+  const inodes = socketsAmong(open);
+  const sockets = (await tcpSockets(host, pid)).filter(
+    ({ state, inode }) => state === 'listening' && inodes.has(inode),
+  );
+  const isJoining = member.joinsExisting && !open.some(([, target]) => target.endsWith('.wal'));
+  const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + budgetMs));
+  return { lock, listeners: sockets.map(({ local }) => local), view };
+}
+
+/** A member as the local one knows it. */
+interface Entry {
+  readonly id: bigint | null;
+  readonly name: string;
+  readonly endpoint: Endpoint;
+  readonly clientPort: number | null;
+  readonly isLocal: boolean;
+  readonly isLearner: boolean;
+}
+
+async function viewOf(member: WaitingMember, isJoining: boolean, host: Host): Promise<ClusterView | null> {
+  const routeTo = (endpoint: Endpoint): HostRoute => ({ endpoint, tls: member.tls, host });
+  const endpoint = endpointOf(member.clientUrl);
+  const own = endpointOf((member.listenPeerUrls[0] ?? '').replace(/\/\/(0\.0\.0\.0|\[::\])(?=:)/, '//127.0.0.1'));
+  if (endpoint === null || own === null) return null;
+  const probing = Promise.all([probeUrl(routeTo(endpoint)), probeUrl(routeTo(own))]);
+  const list = await peerListAt(routeTo(own));
+  const entries = entriesOf(member, list).slice(0, membersMax);
+  const localId = entries.find(({ isLocal }) => isLocal)?.id ?? null;
+  const isUnlisted = ({ url }: Endpoint): boolean => entries.every((entry) => entry.endpoint.url !== url);
+
+  const probeEntry = async (entry: Entry): Promise<ListedMember> => {
+    const route = routeTo(entry.endpoint);
+    // Members that never started have no client URL. They usually share their port numbers.
+    const clientPort = entry.clientPort ?? (entry.endpoint.port === own.port ? endpoint.port : null);
+    const configured = entry.isLocal
+      ? member.advertisedPeerUrls
+      : member.initialCluster.flatMap(({ name, url }) => (name === entry.name ? url : []));
+    const other = configured.flatMap((url) => endpointOf(url) ?? []).find(isUnlisted);
+    const [peer, answer, certificateFault, atOther] = await Promise.all([
+      probePeer(route),
+      peerListAt(route),
+      certificateFaultAt(route),
+      other && list && peerListAt(routeTo(other)),
+    ]);
+    const hasMoved = atOther && atOther.clusterId === list?.clusterId && answer?.clusterId !== list.clusterId;
+    return {
+      ...{ name: entry.name, isLocal: entry.isLocal, isLearner: entry.isLearner, peer, certificateFault },
+      clusterId: answer && hexadecimal(answer.clusterId),
+      listsLocal: answer === null || localId === null ? null : answer.members.some(({ ID }) => ID === localId),
+      hasTls: answer === null && peer.connectMs !== null ? await speaksTls(route) : null,
+      clientPort: peer.connectMs === null && clientPort !== null ? await portState(route, clientPort) : null,
+      movedTo: hasMoved ? other!.url : null,
+    };
+  };
+  const [members, [client, peerPort]] = await Promise.all([Promise.all(entries.map(probeEntry)), probing]);
+  return { client, peerPort, isJoining, clusterId: list && hexadecimal(list.clusterId), members };
+}
+
+/** Sorted by name. */
+function entriesOf(member: WaitingMember, list: PeerList | null): readonly Entry[] {
+  const { initialCluster, advertisedPeerUrls } = member;
+  const configured = initialCluster
+    .filter(({ name }, i) => initialCluster.findIndex((each) => each.name === name) === i)
+    .map(({ name, url }) => ({ ID: null, name, peerURLs: [url], clientURLs: [], isLearner: false }));
+  const all = [...(list?.members ?? configured)];
+  const local =
+    all.find(
+      ({ name, peerURLs }) => name === member.name && peerURLs.some((url) => advertisedPeerUrls.includes(url)),
+    ) ??
+    all.find(({ name }) => name === member.name) ??
+    all.find(({ peerURLs }) => peerURLs.some((url) => advertisedPeerUrls.includes(url)));
+  const entries = all.flatMap((listed) => {
+    const { ID: id, peerURLs, clientURLs, isLearner } = listed;
+    const endpoint = endpointOf(peerURLs[0] ?? '');
+    if (endpoint === null || endpoint.host === null) return [];
+    const known = listed.name || initialCluster.find(({ url }) => peerURLs.includes(url))?.name;
+    const name = (known ?? id?.toString(16) ?? '').replace(/\p{Cc}/gu, '?');
+    const clientPort = endpointOf(clientURLs[0] ?? '')?.port ?? null;
+    return { id, name, endpoint, clientPort, isLocal: listed === local, isLearner };
+  });
+  return entries.sort((a, b) => a.name.localeCompare(b.name));
+}
+
+function hexadecimal(clusterId: string): string {
+  return clusterId.replace(/[^0-9a-f]/g, '').slice(0, 16);
+}
+
+function portState(route: HostRoute, port: number): Promise<ListedMember['clientPort']> {
+  const options = { dial: route.host.dial, tls: null, timeoutMs: 1_000 };
+  return withSocket({ ...route.endpoint, port }, options, () => 'open' as const).catch((thrown: unknown) =>
+    systemCodeOf(thrown) === 'ECONNREFUSED' ? 'refused' : null,
+  );
+}
+
+const verifyErrors: Readonly<Record<string, ListedMember['certificateFault']>> = {
+  CERT_HAS_EXPIRED: 'expired',
+  CERT_NOT_YET_VALID: 'not-yet-valid',
+  CERT_SIGNATURE_FAILURE: 'untrusted',
+  DEPTH_ZERO_SELF_SIGNED_CERT: 'untrusted',
+  SELF_SIGNED_CERT_IN_CHAIN: 'untrusted',
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: 'untrusted',
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'untrusted',
+};
+
+/** Null without a CA file: with `--peer-auto-tls`, etcd verifies nothing. */
+async function certificateFaultAt(route: HostRoute): Promise<ListedMember['certificateFault']> {
+  const { endpoint, tls } = route;
+  if (!endpoint.secure || !tls?.caPem) return null;
+  const options = unverified(route);
+  // Go trusts any certificate in the CA file, not only roots.
+  const verifying = { ...options, tls: { ...options.tls, ca: tls.caPem, allowPartialTrustChain: true } };
+  return withSocket(endpoint, verifying, (socket) => {
+    const secure = socket as TLSSocket;
+    const certificate = secure.getPeerX509Certificate();
+    const isMisnamed = certificate !== undefined && !hasName(certificate, endpoint.host ?? '');
+    return verifyErrors[String(secure.authorizationError)] ?? (isMisnamed ? 'wrong-name' : null);
+  }).catch(() => null);
+}

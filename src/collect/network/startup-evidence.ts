@@ -1,0 +1,50 @@
+/** What a member on this host shows while it runs but serves no clients, and how its peers respond to this host. */
+import type { SocketEnd } from '../tcp-sockets.ts';
+import type { PeerProbe, UrlProbe } from './network-evidence.ts';
+
+export interface StartupEvidence {
+  /** The process that holds a file lock which the member needs. */
+  readonly lock: FileLock | null;
+  /** Null if its sockets are hidden from this user, or in another network namespace. */
+  readonly listeners: readonly SocketEnd[] | null;
+  /** Null if it runs in another network namespace, where probes from this host prove nothing. */
+  readonly view: ClusterView | null;
+}
+
+export interface FileLock {
+  readonly path: string;
+  readonly pid: number;
+  readonly program: string;
+}
+
+export interface ClusterView {
+  /** The endpoint that did not respond to the check. */
+  readonly client: UrlProbe;
+  /** Its own peer listener. `silent` until it has loaded its data or joined the cluster. */
+  readonly peerPort: UrlProbe | null;
+  /** It has no WAL yet, and must fetch the member list from a peer. */
+  readonly isJoining: boolean;
+  /** Null if its peer port did not respond. Then `members` are those of `--initial-cluster`. */
+  readonly clusterId: string | null;
+  readonly members: readonly ListedMember[];
+}
+
+export interface ListedMember {
+  readonly name: string;
+  readonly isLocal: boolean;
+  readonly isLearner: boolean;
+  /** Its first peer URL, probed with the peer certificate of the local member. */
+  readonly peer: PeerProbe;
+  /** The cluster of the server that responds there. */
+  readonly clusterId: string | null;
+  /** False if that server's member list lacks the local member. */
+  readonly listsLocal: boolean | null;
+  /** Whether the port uses TLS, whatever the URL says. Only tested if a request failed. */
+  readonly hasTls: boolean | null;
+  /** Why the local member cannot accept the certificate of that port. */
+  readonly certificateFault: 'expired' | 'not-yet-valid' | 'untrusted' | 'wrong-name' | null;
+  /** How the client port on the same host reacts. Null if it is unknown, or the peer port responds. */
+  readonly clientPort: 'open' | 'refused' | null;
+  /** The different URL that the configuration has for it, if the same cluster responds there but not at `peer`. */
+  readonly movedTo: string | null;
+}
