@@ -114,3 +114,15 @@ it.each<[string, Changes, boolean]>([
   expect(findings.some(({ remedy }) => remedy?.includes('--election-timeout='))).toBe(isAdvised);
   expect(findings.find(({ id }) => id === 'slow-network')!.status).toBe(isAdvised ? 'warn' : 'pass');
 });
+
+it('a member that cannot dial its peers is the cause of its broken links, unless it has just started', () => {
+  const causesAfter = (uptimeSeconds: number) =>
+    judgeCluster(
+      withMember(2, (member) => {
+        const peers = member.metrics.value!.peers.map((each) => ({ ...each, connected: false, cut: true }));
+        return newMetrics({ peers, uptimeSeconds })(member);
+      }),
+    ).causes;
+  expect(causesAfter(60)).toMatchObject([{ id: 'one-way-link', explains: ['one-way-link', 'peer-links'] }]);
+  expect(causesAfter(3)).toEqual([]);
+});

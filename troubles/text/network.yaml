@@ -32,6 +32,8 @@ latency:
 
 slowMember: 'etcd on {member} stalls although the network is fast: {stalls} of {count} trivial requests took between {stallMs} and {slowestMs}, and a TCP round trip takes {connectMs}'
 
+oneWay: '{member} cannot connect to {peers} at {urls}, although {peers} {peers|connects|connect} to {member}'
+
 clientUrl:
   passed: every advertised client URL works
   found: '{member} is running, but its advertised client URL does not work: {fault}'

@@ -26,7 +26,7 @@ export function clientUrls(evidence: ClusterEvidence): CheckJudgement | null {
 }
 
 /** These report a member that its peers have lost, and say how its peer URL fails. */
-const partitionChecks = ['peer-connections', 'peer-links', 'leader', 'reads'];
+const partitionChecks = ['peer-connections', 'peer-links', 'one-way-link', 'leader', 'reads'];
 
 /** etcd counts a peer as active if either side can connect, so its metrics hide a peer port that nobody reaches. */
 export function peerPorts(evidence: ClusterEvidence, earlier: readonly Finding[]): CheckJudgement | null {

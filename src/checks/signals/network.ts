@@ -4,6 +4,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
 import { lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from '../cluster/link-checks.ts';
 import { clientUrls, conntrack, httpEndpoints, peerPorts } from '../cluster/listener-checks.ts';
+import { oneWayLinks } from '../cluster/one-way-links.ts';
 import { probedMembers } from '../state/network-state.ts';
 import type { Producer } from './producer.ts';
 
@@ -17,6 +18,7 @@ const judges: readonly (readonly [keyof typeof clusterRules, Judge])[] = [
   ['low-bandwidth', lowBandwidth],
   ['slow-network', slowNetwork],
   ['slow-member', slowMember],
+  ['one-way-link', oneWayLinks],
   ['peer-port-unreachable', peerPorts],
   ['wrong-client-url', clientUrls],
   ['http-not-served', httpEndpoints],

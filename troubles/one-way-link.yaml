@@ -1,0 +1,13 @@
+told: a member cannot connect to a peer, although that peer connects to it
+why: Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.
+remedy: On the member that cannot connect, run "bench check --endpoints local". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.
+effect: later
+explains:
+  member: [followers-apart]
+rule:
+  title: Links to the leader work in both directions
+  threshold: etcd_network_active_peers at both ends of each link, once both members have run for 10 s
+  warns: one end of a link to the leader has no connection in two consecutive scrapes, while the other end has one
+  limits:
+    uptimeSecondsMin: 10
+examples: []
