@@ -5,7 +5,8 @@
 import { isIP } from 'node:net';
 import { endpointOf } from '../../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
-import type { LocalSockets, UrlProbe } from '../../collect/network/network-evidence.ts';
+import type { UrlProbe } from '../../collect/network/network-evidence.ts';
+import type { SocketEnd } from '../../collect/tcp-sockets.ts';
 import { text } from '../../troubles/text/network.gen.ts';
 import { quorumStateOf } from '../state/member-state.ts';
 import { localMembers, type Probed, probedMembers } from '../state/network-state.ts';
@@ -88,7 +89,7 @@ function isTelling({ peer }: Probed, evidence: ClusterEvidence): boolean {
 
 function sentenceFor(probe: UrlProbe, probed: Probed): Sentence | null {
   const { local, peer } = probed;
-  const listener = local && listenerAt(probe, local);
+  const listener = local && listenerAt(probe, local.listeners);
   const queued = listener?.queued ?? 0;
   if (queued > 1) return (urls) => faults.acceptQueue({ urls, queued });
   switch (probe.fault) {
@@ -103,7 +104,7 @@ function sentenceFor(probe: UrlProbe, probed: Probed): Sentence | null {
     case 'refused':
     case 'dropped':
     case 'no-route': {
-      const listeners = local?.listeners.map(({ address, port }) => `${bracketed(address)}:${port}`) ?? [];
+      const listeners = describeListeners(local?.listeners ?? []);
       if (listeners.length > 0 && !listener) return (urls) => faults.listensElsewhere({ urls, listeners });
       if (probe.fault === 'refused') return (urls) => faults[listener ? 'rejected' : 'refused']({ urls });
       if (probe.fault === 'no-route') return (urls) => faults.noRoute({ urls });
@@ -133,7 +134,7 @@ function addressesOf({ url, addresses }: UrlProbe): readonly string[] {
   return isIP(host) === 0 ? addresses : [host];
 }
 
-function listenerAt(probe: UrlProbe, { listeners }: LocalSockets): LocalSockets['listeners'][number] | undefined {
+export function listenerAt<End extends SocketEnd>(probe: UrlProbe, listeners: readonly End[]): End | undefined {
   const accepted = ['0.0.0.0', '::', ...addressesOf(probe)];
   return listeners.find(({ address, port }) => port === endpointOf(probe.url)?.port && accepted.includes(address));
 }
@@ -144,8 +145,8 @@ function isSamePort(probe: UrlProbe, other: UrlProbe): boolean {
   return hasSamePort && probe.addresses.some((address) => addressesOf(other).includes(address));
 }
 
-function bracketed(address: string): string {
-  return address.includes(':') ? `[${address}]` : address;
+export function describeListeners(listeners: readonly SocketEnd[]): readonly string[] {
+  return listeners.map(({ address, port }) => `${address.includes(':') ? `[${address}]` : address}:${port}`);
 }
 
 function joined(all: readonly Fault[]): readonly string[] {

@@ -14,6 +14,7 @@ import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
 import { withSilenceClues } from '../signals/resources/clues.ts';
 import { settingsClues, settingsFindings } from '../signals/settings.ts';
+import { startupCause, startupClue } from '../signals/startup.ts';
 import { servesAt, sortLogs } from '../state/whose.ts';
 import { remarksOn } from './remarks.ts';
 
@@ -23,6 +24,8 @@ interface Seen extends Beside {
 
 const { title, threshold, why } = text.silence;
 const unreachable: Rule = { id: 'unreachable', title, threshold, why, trouble: 'no-answer', effect: 'no-writes' };
+
+const rejections = /^(certificate|other-cluster$|other-member$)/;
 
 export function judgeSilence(seen: Seen): Answer {
   const { checkedAt, endpoints, why: evidence, remedy, kind } = seen.evidence;
@@ -48,12 +51,13 @@ export function judgeSilence(seen: Seen): Answer {
   const state = isStopped
     ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
     : {};
+  const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
   const risks = settingsFindings(seen, clues);
   const diagnosed = diagnoseFindings(
     [finding, ...risks],
     [
       ...clues,
-      ...measurementsOf(finding, clues.length > 0 ? {} : state),
+      ...measurementsOf(finding, clues.length > 0 ? probed : state),
       ...risks.flatMap((risk) => measurementsOf(risk)),
     ],
   );
@@ -104,7 +108,17 @@ function absences({ evidence: { kind, endpoints }, config, local }: Seen, logs: 
         : settingsClues({ member, settings, isRunning: false }, config!);
     });
   const stops = [...logged, ...configured];
-  if (stops.length > 0 || kind !== 'timeout') return stops;
+  const [own] = local?.members ?? [];
+  const cause = own === undefined ? null : startupCause(own);
+  const probed = cause ? [startupClue(own!.name, cause, [unreachable.id])] : [];
+  // The log reports the wait for a lock, but not its holder.
+  if (cause?.problem === 'data-locked') return probed;
+  if (stops.length > 0) return stops;
+  if (kind !== 'timeout') return probed;
   const current = logs.currentClues(new Map(logs.names.map((name) => [name, null])));
-  return [...(local?.members ?? []).flatMap((member) => driftClues(member, current)), ...current];
+  const drifted = (local?.members ?? []).flatMap((member) => driftClues(member, current));
+  // The probes use neither the proxy of the process nor the CA file that it loaded.
+  if (cause === null || drifted.length > 0) return [...drifted, ...current];
+  const rejected = current.filter(({ problem, members }) => members.length > 0 && rejections.test(problem ?? ''));
+  return cause.isVague === true && rejected.length > 0 ? rejected : probed;
 }

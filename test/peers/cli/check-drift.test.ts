@@ -54,3 +54,20 @@ it('names the proxy that keeps members from forming a cluster', async () => {
   const [result] = await checksIn(`${three}; (export HTTP_PROXY=http://192.0.2.1:3128; member 1); sleep 2; check`);
   expect(result!.causes[0]!.words).toMatch(/^m1 connects to 192.0.2.2 and 192.0.2.3 through a proxy/);
 });
+
+it('names the stale peer URLs of a member that waits for a quorum', async () => {
+  const [result] = await checksIn(`
+    cluster=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380
+    member 1; first=$!; member 2; ready 1; ready 2; kill -9 $first $!; wait
+    cluster=m1=http://192.0.2.3:2380,m2=http://192.0.2.4:2380
+    mv m1 m3; mv m2 m4; member 3 --name m1; member 4 --name m2; sleep 2; check`);
+  expect(result!.causes[0]).toMatchObject({ id: 'unreachable', reasons: [{ from: 'probe', id: 'peer-url' }] });
+});
+
+it('names the process that holds the lock on the database', async () => {
+  const [result] = await checksIn(`
+    cluster=m1=http://192.0.2.1:2380; member 1; ready 1; kill -9 $!; wait
+    flock m1/member/snap/db sleep 60 >/dev/null &
+    sleep 0.3; member 1; sleep 2; check`);
+  expect(result!.causes[0]).toMatchObject({ id: 'unreachable', reasons: [{ from: 'probe', id: 'data-locked' }] });
+});
