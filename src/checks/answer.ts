@@ -66,7 +66,7 @@ export interface Cause {
 
 export interface Reason {
   readonly member: string;
-  readonly from: 'log' | 'settings' | 'certificate' | 'host';
+  readonly from: 'log' | 'settings' | 'certificate' | 'host' | 'probe';
   /** Of a problem, or of a configuration check. */
   readonly id: string;
   /** Follows `c is down: `. */

@@ -1,5 +1,6 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
+import type { StartupEvidence } from '../collect/network/startup-evidence.ts';
 import type { ProcessDrift } from '../collect/process-drift.ts';
 import type { ResourceEvidence, VolumeEvidence } from '../collect/resources/resource-evidence.ts';
 import type { Seen } from '../collect/seen.ts';
@@ -39,6 +40,8 @@ export interface LocalMemberEvidence {
   readonly resources?: ResourceEvidence;
   /** The file systems of a member that is not running. */
   readonly volumes?: readonly VolumeEvidence[];
+  /** Only if it runs, and no endpoint responds or there is no leader. */
+  readonly startup?: StartupEvidence;
 }
 
 export interface CertificateFile {

@@ -5,6 +5,7 @@ import { shellLine } from '../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
 import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
+import { gatherStartup } from '../collect/network/gather-startup.ts';
 import { driftOf, type Started } from '../collect/process-drift.ts';
 import { volumesOfStopped } from '../collect/resources/volumes.ts';
 import { sampleProcess } from '../collect/resources/watch-resources.ts';
@@ -12,12 +13,14 @@ import { found, type Seen } from '../collect/seen.ts';
 import { localHost } from '../collect/host.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
+import { quorumStateOf } from '../checks/state/member-state.ts';
 import { memberWith, servesAt } from '../checks/state/whose.ts';
 import { runnerOfPath } from '../logs/runners.ts';
 import type { LogStory, MemberLog } from '../logs/story.ts';
 import { machineFiles } from './config-files.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { fromNode, lasting, type LocalMember } from './local-members.ts';
+import { waitingMember } from './waiting-member.ts';
 
 export interface LocalOptions {
   /** Those that were asked. */
@@ -32,17 +35,21 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
   const asked = etcds.find(({ settings }) => servesAt(settings, endpoints)) ?? etcds[0];
   const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
   const own = all.filter(({ etcd, member }) => member !== null || etcd === asked);
+  const hasLeader = cluster !== null && quorumStateOf(cluster).leader !== null;
   const members: LocalMemberEvidence[] = [];
   const stories = new Map<string, Seen<LogStory>>(); // several members may write into one file
   for (const { etcd, member } of own) {
     const name = member?.name ?? nameOf(etcd);
     const startedMs = etcd.pid === null ? null : await startOf(etcd.pid);
+    const isWaiting = !hasLeader && etcd.pid !== null && servesAt(etcd.settings, endpoints.slice(0, 1));
+    const startup = isWaiting && (await gatherStartup(await waitingMember(etcd, etcd.pid, endpoints[0]!)));
     members.push({
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
       log: readsLogs ? await readLog(etcd, name, stories) : null,
       certificates: await certificatesOf(etcd, etcd === asked),
       ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }) }),
       ...(await resourcesOf(etcd, cluster)),
+      ...(startup && { startup }),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));

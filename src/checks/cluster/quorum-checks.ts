@@ -68,7 +68,9 @@ export const leader: ClusterCheck = check({
     const failed = { status: 'fail', remedy: isExplained ? null : undefined } as const;
     if (first === null) {
       const seen = text.leader[mayWorkApart(evidence) ? 'noneReachable' : 'none'];
-      return { ...failed, effect: 'no-writes', trouble: 'no-leader', evidence: seen };
+      const running = isExplained ? [] : all.map(([member]) => member);
+      const faults = describePeerFaults(running, evidence);
+      return { ...failed, effect: 'no-writes', trouble: 'no-leader', evidence: [seen, ...faults].join('; ') };
     }
     // A member that is stalled on its disk keeps reporting its previous leader.
     const trouble = apart.some((member) => statusOf(member)?.leaderId === null) ? 'cut-off' : 'member-apart';

@@ -11,6 +11,7 @@ import { certificateClues } from './certificates.ts';
 import { driftClues } from './drift.ts';
 import { Logs } from './logs.ts';
 import { settingsClues } from './settings.ts';
+import { leaderlessClues } from './startup.ts';
 
 export interface Gathered {
   /** Why members are not running. Nothing explains their absence better. */
@@ -46,12 +47,19 @@ export function gatherClues(evidence: ClusterEvidence, beside: Beside): Gathered
     ...logs.stopClues(each.member.name, each.member.takesConnections === true),
     ...ofSettings(each),
   ]);
+  const probed = leaderlessClues(local?.members ?? []);
+  // A log only knows that the quorum is lost, and its remedy is to start members.
+  const isSuperseded = ({ problem }: Clue): boolean =>
+    probed.length > 0 && (problem === 'no-majority' || problem === 'no-way-between');
   const clues = [
+    ...probed,
     ...(local?.members ?? []).flatMap((member) => driftClues(member, current)),
     ...logs.electionClues(),
     ...running.flatMap(ofSettings),
     ...certificateClues(known, checkedAt),
-    ...current.filter((clue) => !stops.some(({ members: [name] }) => clue.members.includes(name!))),
+    ...current.filter(
+      (clue) => !isSuperseded(clue) && !stops.some(({ members: [name] }) => clue.members.includes(name!)),
+    ),
   ];
   return {
     stops,
