@@ -52,7 +52,7 @@ groups:
             To confirm: Run "etcdctl endpoint status --cluster -w table". If other members have a leader, this one is cut off from them.
             What to do: Check that the members reach each other on the peer port (2380), then look for a full CPU or a slow disk: both delay heartbeats.
       - alert: EtcdPeerUnreachable
-        expr: sum by (job, namespace, cluster, Remote) (1 - (etcd_network_active_peers unless on (job, namespace, cluster, instance, Remote) etcd_network_known_peers == 0)) > 0
+        expr: sum by (job, namespace, cluster, Remote) ((etcd_network_active_peers unless on (job, namespace, cluster, instance, Remote) etcd_network_known_peers == 0) < bool 1) > 0
         for: 5m
         labels:
           severity: warning

@@ -2,9 +2,9 @@
  * Looks at each member of the cluster twice, a second apart: what it says of itself, and what it hears of the others. Looks
  * once more if the leader is not clear, or has heard nothing of somebody.
  */
-import { KV, Maintenance } from '../api/methods.ts';
+import { Maintenance } from '../api/methods.ts';
 import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
-import { nowMs, sleep } from '../base/clock.ts';
+import { sleep } from '../base/clock.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
 import { targetFailure } from '../client/control.ts';
@@ -19,31 +19,21 @@ import {
   cpuShareMax,
   type HashEvidence,
   type MemberEvidence,
-  type ReadEvidence,
   type ReadsEvidence,
   type StatusEvidence,
 } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
 import { flagsAt } from './member-flags.ts';
 import { certificateAt, isHanging } from './member-probe.ts';
+import { readsAt } from './member-reads.ts';
 import type { Scrape, Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
 import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
-import {
-  failed,
-  isCut,
-  passwordWithheld,
-  type Place,
-  type ServerCaller,
-  type ServerCalls,
-  type ServerIds,
-} from './server-calls.ts';
+import { failed, passwordWithheld, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
 import { serviceOf, snapshotsTo } from './service-counts.ts';
-import { utf8 } from '../base/bytes.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
-import { Code, StatusError } from '../wire/status.ts';
 
 /** The pause between the two looks at each member. */
 const pauseMs = 1_000;
@@ -331,71 +321,4 @@ function isBusy(before: Seen<Scrape>, after: Seen<Scrape>): boolean {
 
 function leaderIdIn(looks: readonly Look[]): string | null {
   return looks.map(({ status }) => status?.leaderId ?? null).find((id) => id !== null) ?? null;
-}
-
-const key = utf8('quorumbench/no-such-key');
-const firstTimeoutMs = 2_000;
-/** etcd 3.4 may lose a read when the leader changes, and answers nobody until that one has timed out after 7 s. */
-const secondTimeoutMs = 8_000;
-const readPauseMs = 300;
-
-/**
- * Reads from each member, as clients do. A member may tell its status and answer no read: its status needs neither the leader
- * nor its log.
- *
- * The reads look for one key that does not exist, and count it, so they cost nothing however large the database is.
- * `places` are those where the member itself answers, and not a proxy.
- */
-async function readsAt(
-  ids: ServerIds,
-  places: readonly Place[],
-  { calls, isLearner }: { readonly calls: ServerCalls; readonly isLearner: boolean },
-): Promise<Seen<ReadsEvidence>> {
-  // Without a token etcd refuses the user, but only after it has read.
-  const trusted = places.filter(({ isTrusted }) => isTrusted);
-  try {
-    return found(
-      await calls.onMember(ids, trusted.length === 0 ? places : trusted, async (member) => {
-        const [serializable, linearizable] = await Promise.all([
-          tryRead(member, true),
-          isLearner ? null : tryRead(member, false),
-        ]);
-        return { linearizable, serializable };
-      }),
-    );
-  } catch (thrown) {
-    return failed(thrown);
-  }
-}
-
-/** What is slow or fails once is tried again. */
-async function tryRead(member: ServerCaller, serializable: boolean): Promise<ReadEvidence> {
-  const first = await read(member, serializable, firstTimeoutMs);
-  if (first.outcome === 'answered') return first;
-  await sleep(readPauseMs);
-  return read(member, serializable, secondTimeoutMs);
-}
-
-async function read(member: ServerCaller, serializable: boolean, timeoutMs: number): Promise<ReadEvidence> {
-  const startMs = nowMs();
-  const end = (outcome: ReadEvidence['outcome'], why: string | null): ReadEvidence => ({
-    outcome,
-    ms: Math.round(nowMs() - startMs),
-    why,
-  });
-  try {
-    await member.unary(KV.Range, { key, serializable, count_only: true, limit: 1 }, timeoutMs);
-    return end('answered', null);
-  } catch (thrown) {
-    if (!(thrown instanceof StatusError) || isCut(thrown)) throw thrown;
-    return end(outcomeOf(thrown), thrown.message);
-  }
-}
-
-function outcomeOf({ code, message }: StatusError): ReadEvidence['outcome'] {
-  if (code === Code.DeadlineExceeded || message.startsWith('etcdserver: request timed out')) return 'late';
-  if (message === 'etcdserver: invalid auth token') return 'token-refused';
-  // "user name is empty", "permission denied", "revision of auth store is old": it looks at the user last.
-  const ofUser: readonly number[] = [Code.PermissionDenied, Code.InvalidArgument, Code.Unauthenticated];
-  return ofUser.includes(code) || message.endsWith('permission denied') ? 'answered' : 'failed';
 }

@@ -406,7 +406,7 @@ export const clusterRules = {
     "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "No single writer overloads the cluster",
     "threshold": "half of all writes or bytes, while disks are slow or the quota is filling",
-    "warns": "with `--traffic`: half of all writes, while disks are slow or the quota is filling",
+    "warns": "with `--traffic` or a follow-up: half of all writes, while disks are slow or the quota is filling",
     "trouble": "heavy-writer"
   },
   "heavy-client": {
@@ -415,7 +415,7 @@ export const clusterRules = {
     "remedy": "Change the client to list once and then watch, and to reuse one connection for all requests.",
     "title": "No single client overloads a member",
     "threshold": "half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch",
-    "warns": "with `--traffic`: one client reads the most, has {connectionsMany} connections, or does not read its watch",
+    "warns": "with `--traffic` or a follow-up: one client reads the most, has {connectionsMany} connections, or does not read its watch",
     "limits": {
       "connectionsMany": 1000
     },
@@ -590,6 +590,18 @@ export const clusterRules = {
       "usedShareMax": 0.9,
       "faultsMin": 20,
       "hostAvailableShareMin": 0.03
+    }
+  },
+  "one-way-link": {
+    "id": "one-way-link",
+    "why": "Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.",
+    "remedy": "On the member that cannot connect, run \"bench check --endpoints local\". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.",
+    "trouble": "one-way-link",
+    "title": "Links to the leader work in both directions",
+    "threshold": "etcd_network_active_peers at both ends of each link, once both members have run for 10 s",
+    "warns": "one end of a link to the leader has no connection in two consecutive scrapes, while the other end has one",
+    "limits": {
+      "uptimeSecondsMin": 10
     }
   },
   "other-writers": {
@@ -1031,6 +1043,22 @@ export const configRules = {
       "entries": 100
     },
     "source": "etcd's configuration guide"
+  },
+  "unusual-values": {
+    "id": "unusual-values",
+    "why": "etcd accepts the value, and its effect shows only later, under load or after a failure.",
+    "title": "No timeout or limit is far from its default",
+    "threshold": "heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default",
+    "warns": "heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention below a minute, or no member to join",
+    "limits": {
+      "heartbeatMs": 1000,
+      "electionMs": 10000,
+      "quotaMiB": 256,
+      "requestKiB": 512,
+      "txnOps": 64,
+      "streams": 100
+    },
+    "source": "etcd's tuning guide; own"
   },
   "cluster-size": {
     "id": "cluster-size",

@@ -167,6 +167,7 @@ export type TroubleId =
   | 'old-release'
   | 'old-token'
   | 'older-snapshot'
+  | 'one-way-link'
   | 'open-files'
   | 'other-backup'
   | 'other-cluster'
@@ -3220,6 +3221,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "failed to unmarshal snappb.Snapshot",
         "renamed to a broken snap file",
         "unexpected empty snapshot"
+      ]
+    }
+  },
+  "one-way-link": {
+    "told": "a member cannot connect to a peer, although that peer connects to it",
+    "why": "Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.",
+    "remedy": "On the member that cannot connect, run \"bench check --endpoints local\". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.",
+    "effect": "later",
+    "explains": {
+      "member": [
+        "followers-apart"
       ]
     }
   },

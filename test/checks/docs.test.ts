@@ -46,7 +46,8 @@ it('docs/check.md has a row for each check', async () => {
     ...[...configChecks, ...comparisonChecks, ...directoryChecks],
   ];
   const ids = new Set([...checks.map(({ id }) => id), ...Object.keys(clusterRules)]);
-  expect(told.toSorted()).toEqual([...ids].toSorted());
+  // A member's host and a machine under test share some ids, each with a row in its own table.
+  expect(new Set(told)).toEqual(ids);
 });
 
 it('each cause of a cluster has the id of a trouble in --json, unless it is about Prometheus', () => {

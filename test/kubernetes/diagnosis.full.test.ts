@@ -26,7 +26,7 @@ it('blames only the member that is down', async () => {
 });
 
 it('names the CPU limit of a throttled member, and advises no timeouts', async () => {
-  await mustRun('cp2', 'cp /etc/kubernetes/manifests/etcd.yaml /root/unlimited.yaml');
+  await mustRun('cp2', 'cp /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/unlimited.yaml');
   const limit = String.raw`s/^        cpu: 100m$/        cpu: 20m/; s/^    resources:$/&\n      limits:\n        cpu: 20m/`;
   await withEtcdStopped('cp2', `sed -i '${limit}' /etc/kubernetes/etcd.yaml`);
   try {
@@ -35,7 +35,7 @@ it('names the CPU limit of a throttled member, and advises no timeouts', async (
     expect(causes[0]).toMatchObject({ members: ['cp2'], words: expect.stringContaining('throttled') });
     expect(findings.map(({ remedy }) => remedy).join()).not.toMatch(/--election-timeout=/);
   } finally {
-    await withEtcdStopped('cp2', 'cp /root/unlimited.yaml /etc/kubernetes/etcd.yaml');
+    await withEtcdStopped('cp2', 'cp /etc/kubernetes/unlimited.yaml /etc/kubernetes/etcd.yaml');
   }
   await waitUntilHealthy();
 });

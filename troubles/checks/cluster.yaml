@@ -271,13 +271,13 @@ object-size:
 heavy-writer:
   title: No single writer overloads the cluster
   threshold: half of all writes or bytes, while disks are slow or the quota is filling
-  warns: 'with `--traffic`: half of all writes, while disks are slow or the quota is filling'
+  warns: 'with `--traffic` or a follow-up: half of all writes, while disks are slow or the quota is filling'
   trouble: heavy-writer
 
 heavy-client:
   title: No single client overloads a member
   threshold: half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch
-  warns: 'with `--traffic`: one client reads the most, has {connectionsMany} connections, or does not read its watch'
+  warns: 'with `--traffic` or a follow-up: one client reads the most, has {connectionsMany} connections, or does not read its watch'
   limits:
     # An API server has a few hundred, one for each kind.
     connectionsMany: 1000

@@ -36,6 +36,7 @@ export const text = {
     "slowMember": template<'members', never>("The network is fast now, so do not raise the timeouts. Check {members} for CPU starvation or throttling: run \"bench check --endpoints local\" on each host."),
   },
   "slowMember": template<'member' | 'stalls' | 'count' | 'stallMs' | 'slowestMs' | 'connectMs', never>("etcd on {member} stalls although the network is fast: {stalls} of {count} trivial requests took between {stallMs} and {slowestMs}, and a TCP round trip takes {connectMs}"),
+  "oneWay": template<'member' | 'peers' | 'urls', never>("{member} cannot connect to {peers} at {urls}, although {peers} {peers|connects|connect} to {member}"),
   "clientUrl": {
     "passed": "every advertised client URL works",
     "found": template<'member' | 'fault', never>("{member} is running, but its advertised client URL does not work: {fault}"),

@@ -1,0 +1,75 @@
+/** Whether a member serves reads, as a client would see it. */
+import { KV } from '../api/methods.ts';
+import { utf8 } from '../base/bytes.ts';
+import { nowMs, sleep } from '../base/clock.ts';
+import { Code, StatusError } from '../wire/status.ts';
+import type { ReadEvidence, ReadsEvidence } from './cluster-evidence.ts';
+import { found, type Seen } from './seen.ts';
+import { failed, isCut, type Place, type ServerCaller, type ServerCalls, type ServerIds } from './server-calls.ts';
+
+const key = utf8('quorumbench/no-such-key');
+const firstTimeoutMs = 2_000;
+/** etcd 3.4 may lose a read when the leader changes, and answers nobody until that one has timed out after 7 s. */
+const secondTimeoutMs = 8_000;
+const readPauseMs = 300;
+
+/**
+ * Reads from each member, as clients do. A member may tell its status and answer no read: its status needs neither the leader
+ * nor its log.
+ *
+ * The reads look for one key that does not exist, and count it, so they cost nothing however large the database is.
+ * `places` are those where the member itself answers, and not a proxy.
+ */
+export async function readsAt(
+  ids: ServerIds,
+  places: readonly Place[],
+  { calls, isLearner }: { readonly calls: ServerCalls; readonly isLearner: boolean },
+): Promise<Seen<ReadsEvidence>> {
+  // Without a token etcd refuses the user, but only after it has read.
+  const trusted = places.filter(({ isTrusted }) => isTrusted);
+  try {
+    return found(
+      await calls.onMember(ids, trusted.length === 0 ? places : trusted, async (member) => {
+        const [serializable, linearizable] = await Promise.all([
+          tryRead(member, true),
+          isLearner ? null : tryRead(member, false),
+        ]);
+        return { linearizable, serializable };
+      }),
+    );
+  } catch (thrown) {
+    return failed(thrown);
+  }
+}
+
+/** What is slow or fails once is tried again. */
+async function tryRead(member: ServerCaller, serializable: boolean): Promise<ReadEvidence> {
+  const first = await read(member, serializable, firstTimeoutMs);
+  if (first.outcome === 'answered') return first;
+  await sleep(readPauseMs);
+  return read(member, serializable, secondTimeoutMs);
+}
+
+async function read(member: ServerCaller, serializable: boolean, timeoutMs: number): Promise<ReadEvidence> {
+  const startMs = nowMs();
+  const end = (outcome: ReadEvidence['outcome'], why: string | null): ReadEvidence => ({
+    outcome,
+    ms: Math.round(nowMs() - startMs),
+    why,
+  });
+  try {
+    await member.unary(KV.Range, { key, serializable, count_only: true, limit: 1 }, timeoutMs);
+    return end('answered', null);
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError) || isCut(thrown)) throw thrown;
+    return end(outcomeOf(thrown), thrown.message);
+  }
+}
+
+function outcomeOf({ code, message }: StatusError): ReadEvidence['outcome'] {
+  if (code === Code.DeadlineExceeded || message.startsWith('etcdserver: request timed out')) return 'late';
+  if (message === 'etcdserver: invalid auth token') return 'token-refused';
+  // "user name is empty", "permission denied", "revision of auth store is old": it looks at the user last.
+  const ofUser: readonly number[] = [Code.PermissionDenied, Code.InvalidArgument, Code.Unauthenticated];
+  return ofUser.includes(code) || message.endsWith('permission denied') ? 'answered' : 'failed';
+}
