@@ -13,5 +13,5 @@ log:
     - 'structure needs cleaning'
     - 'stale NFS file handle'
     - 'stale file handle'
-    - 'transport endpoint is not connected'
+    - 'member/…: transport endpoint is not connected'
 examples: []

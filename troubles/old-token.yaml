@@ -1,6 +1,6 @@
 told: a client sent an auth token that is no longer valid
 why: Tokens become invalid after 5 minutes without use, when the member restarts, and when users or roles change.
-remedy: No action is needed for etcd client libraries, which authenticate again automatically. A client of the HTTP gateway must request a new token.
+remedy: 'If requests keep failing, make the client authenticate again: most etcd client libraries do so automatically, but a client of the HTTP gateway must request a new token. With several members behind one address, use JWT tokens (--auth-token) with the same key on all members.'
 effect: none
 run:
   says: the server rejected the auth token and did not issue a new one
@@ -21,5 +21,6 @@ log:
 error:
   - 'etcdserver: invalid auth token'
   - 'etcdserver: revision of auth store is old'
+  - 'token: …oken is expired'
 examples:
   - 'Error: etcdserver: invalid auth token'

@@ -75,7 +75,11 @@ export const rows = {
   'lost-quorum': ['{self} stepped down to follower since quorum is not active'],
   'took-over': ['{self} [term {term}] received MsgTimeoutNow from {peer} and starts an election to get leadership.'],
   'hands-over': ['{self} [term {term}] starts to transfer leadership to {peer}'],
-  'asked-for-vote': ['{self} […] sent MsgVote request to {peer} at term {term}'],
+  /** `why` is the term of its last log entry. */
+  'asked-for-vote': ['{self} [logterm: {why}, …] sent MsgVote request to {peer} at term {term}'],
+  'vote-denied': ['{self} received MsgVoteResp rejection from {name} at term {term}'],
+  'ignored-vote': ['{self} […] ignored … from {name} […] at term {term}: lease is not expired …'],
+  leaderless: ['{self} no leader at term {term}; dropping …'],
   'gave-vote': ['{self} […] cast MsgVote for {peer} […] at term {term}'],
   'got-vote': ['{self} received MsgVoteResp from {peer} at term {term}'],
   'late-tick': ['{self} A tick missed to fire. Node blocks too long!', 'A tick missed to fire. Node blocks too long!'],

@@ -70,7 +70,7 @@ it('quotes a harmless message only if it floods the log', () => {
   const warning = (i: number): string => line(5 + i, 'warn', 'failed to lock file', { error: 'frob is busy' });
   expect(told(...healthy, ...times(5, warning)).answer).toMatch(/^No problems found/);
   expect(told(...healthy, ...times(600, warning)).answer).toMatch(
-    /^infra1 .* 600 times, about every 1 s .*frob is busy/,
+    /^infra1 .* 600 times, about once a second .*frob is busy/,
   );
 });
 
@@ -163,4 +163,19 @@ it('reads a JSON array, also if it is cut off', () => {
   );
   for (const text of [array, array.slice(0, -20)])
     expect(told(text).causes).toMatchObject([{ trouble: 'other-cluster' }]);
+});
+
+it.each([
+  ['crypto/rsa: verification error', ['token-signature']],
+  ['token signature is invalid: crypto/ecdsa: verification error', ['token-signature']],
+  ['Token is expired', ['old-token']],
+  ['token contains an invalid number of segments', []],
+])('reads the JWT error "%s" as %j', (error, troubles) => {
+  const { causes } = told(line(0, 'warn', 'failed to parse a JWT token', { error }));
+  expect(causes.map(({ trouble }) => trouble)).toEqual(troubles);
+});
+
+it("does not report a client's panic as a crash of etcd", () => {
+  const [cause] = told(line(0, 'info', 'saved snapshot'), 'panic: etcdserver: mvcc: database space exceeded').causes;
+  expect(cause).toMatchObject({ trouble: 'quota', words: expect.not.stringMatching(/crashed|come back/) as string });
 });

@@ -170,7 +170,7 @@ describe('names the cause', () => {
         `2021-05-04 10:09:02.000001 W | etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 237ms, to ${peer})`,
       ],
       null,
-      /^No problems found .* member 5c1a0f3d2b4e6f70 .* 237 ms/,
+      /^infra1 could not reach member 5c1a0f3d2b4e6f70 .* 237 ms.* only if it happens often/,
     ],
     [
       'a clock that is ahead, behind a peer that was away for a moment',
@@ -276,8 +276,8 @@ describe('names the cause', () => {
         (second) =>
           `2017-01-17 09:34:${second + 10}.359630 W | etcdserver: failed to reach the peerURL(http://10.0.0.7:2380) of member ${peer} (Get http://10.0.0.7:2380/version: dial tcp 10.0.0.7:2380: getsockopt: connection refused)`,
       ),
-      null,
-      /^No problems found .* member 5c1a0f3d2b4e6f70 /,
+      'peer-down',
+      /member 5c1a0f3d2b4e6f70.*10\.0\.0\.7:2380/,
     ],
     [
       'a member that etcd 3.6 does not start',

@@ -30,11 +30,25 @@ validity:
 clientCertificate: "Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. The certificates of etcd are not at fault, unless --trusted-ca-file lacks that client's CA. {remedy}"
 # Problems that are known only from an error. {quote} is the line, in parentheses.
 errors:
-  logged: '{member} logged an error[ {count} times][, about every {everyMs}]: {problem}{quote}'
+  logged: '{member} reported that {problem}{quote}[; this was logged {repeats}]'
+  clientPanic: '{problem}; a program that uses or embeds etcd panicked on this error{quote}'
   fatal: '{member} {how}: {problem}{quote}'
   noPeer: '{member} did not start: it could not fetch the cluster from its peers, because {problem}{quote}'
   rejected: 'rejected connection[ from {address}][: {error}]'
   notApplied: 'failed to apply request[: {error}]'
+# Values for {repeats}.
+repeats:
+  twice: twice
+  times: '{count} times[, about every {everyMs}]'
+  eachSecond: '{count} times, about once a second'
+# A lost quorum that has the same cause for every peer. The keys of `common` are problem ids.
+quorum:
+  lost: '{cause}, so {who} could not elect a leader without a quorum'
+  common:
+    peer-without-name: 'the {targets|hostname|hostnames} {targets} of {peers} {targets|does|do} not resolve in DNS'
+    peer-down: '{peers} {peers|is|are} not running, or {peers|listens|listen} on another address (connection refused at {targets})'
+    peer-cut-off: 'a firewall drops peer traffic to {targets}, or the {peers|host|hosts} of {peers} {peers|is|are} down'
+  unanswered: '{peers} {peers|is|are} down or unreachable ({count} election terms passed without a new leader, and the log shows no vote from a peer)'
 # What changed shortly before a problem began, and whether it recurs. They are appended to its sentence.
 circumstances:
   preceded: '; it began {afterMs} after {change}'
@@ -56,6 +70,8 @@ syncs: '{hasOne|only one|no}'
 upTo: up to {longestMs}
 # Clauses that are appended to the sentence of a problem.
 after:
+  noLeader: there was no leader when the logs end
+  orDisk: ', or its disk stalled (this excerpt may lack the fsync warning)'
   stayedDown: ', and did not come back'
   restarted: ', and restarted {afterMs} later'
   restartedWithin: ', and restarted within {afterMs}'
@@ -78,9 +94,17 @@ quiet:
   unexplained: '{observations} Nothing else in the etcd log explains this ({read}, {period}).'
   stopped: '{when} {member} was stopped by an external signal (SIGTERM)[ {upMs} after startup], and did not restart in this log; etcd itself did not fail.'
   other: 'A client or wrapper of etcd reports: {problem}{evidence}.'
-  notReady: '{member} was still not ready at the end of its log, {afterMs} after it started.'
-  unknownMessage: '{member} logged an unrecognized {isError|error|warning}[ {count} times][, about every {everyMs}]{quote}.'
-  knownMessage: '{member} logged a warning[ {count} times][, about every {everyMs}]{quote}.'
+  notReady: '{member} was still not ready at the end of its log[, {afterMs} after it started].'
+  unknownMessage: '{member} logged an unrecognized {isError|error|warning}[ {repeats}]{quote}.'
+  knownMessage: '{member} logged a warning[ {repeats}]{quote}.'
+  lateHeartbeats: '{member} sent heartbeats up to {ms} late, which points to a slow disk or CPU starvation. That is a problem only if it happens often.'
+  slowRequests: 'Requests on {member} took up to {ms}, which points to a slow disk or CPU starvation. That is a problem only if it happens often.'
+  briefAbsence: '{member} could not reach {peer}{quote}. That is a problem only if it happens often.'
+  lostPeer: '{member} lost its connection to {peer}{quote}, and did not reconnect in these lines.'
+  stuckReads: 'Reads on {member} waited more than 500 ms for the leader, which points to a slow disk, a slow network or an election.'
+  missedTicks: '{member} missed Raft ticks, which points to CPU starvation.'
+  slowCompaction: 'A compaction on {member} took {ms}, which points to a slow disk or a large number of revisions.'
+  ignoredVotes: '{member} has a leader, but {peer} keeps asking for votes: it is restarting, or does not receive the messages of the leader.'
   more: '{count} more {count|kind of message is|kinds of message are} unexplained.'
 # Input that is not an etcd log: what it is (after "these are"), and what to provide instead.
 otherInput:

@@ -49,7 +49,7 @@ events:
   blocked-by-disk: was blocked on disk I/O[ for {tookMs}]
   disk-error: 'host reported a disk error[: {why}]'
   machine-started: host booted
-repeated: '{event} (at least {count} times until {time})'
+repeated: '{event} (at least {count} times[ until {time}])'
 time:
   at: At {time}
   span: From {from} to {to}

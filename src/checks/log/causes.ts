@@ -10,6 +10,7 @@ import { cutOffs } from './cut-offs.ts';
 import { damagedData, differentData } from './damage.ts';
 import { endings, leftStopped, stoppedFromOutside, lockedStarts } from './endings.ts';
 import { frequentWarnings, loggedErrors } from './errors.ts';
+import { failedDials } from './excerpts.ts';
 import { missingMajorities, namelessMembers, unreachedMembers, unseenMembers } from './reach.ts';
 import {
   callersWithoutTls,
@@ -38,6 +39,7 @@ export function causesIn(story: ClusterStory): readonly LogCause[] {
   const failures = failureFinders.flatMap((find) => find(story));
   const others = otherFinders.flatMap((find) => find(story));
   const found = [...failures, ...loggedErrors(story, [...failures, ...others]), ...others];
+  if (found.length === 0) found.push(...failedDials(story));
   if (found.length === 0) found.push(...vainSearches(story));
   if (found.length === 0) found.push(...frequentWarnings(story));
   return found.map((seen) => withOwnWay(withCircumstances(seen, story), story));

@@ -2,7 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
-import { lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
+import { errorIn, lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { evidence, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
@@ -20,6 +20,9 @@ const byKind: Partial<Readonly<Record<Told['kind'], TroubleId>>> = {
   ...{ 'disk-failed': 'disk-failed', panicked: 'crash', ended: 'unknown-end' },
 };
 
+/** etcd returns these errors to its clients. It adds a message of its own when it panics. */
+const apiError = /^(?:etcdserver|rpc error): /;
+
 /** Null for corrupt data, which damage.ts reports. */
 function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble | null {
   if (last === null) return { trouble: backMs === null ? 'silent' : 'killed-unseen' };
@@ -35,6 +38,13 @@ function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble 
       words: text.errors.fatal({ member, how: text.how.exited, problem, quote: evidence(error) }),
       remedy,
     };
+  }
+  if (kind === 'panicked' && error !== undefined && apiError.test(error)) {
+    const answer = reason ?? errorIn(error);
+    if (answer !== null) {
+      const words = text.errors.clientPanic({ problem: toldOf(answer), quote: evidence(error) });
+      return { trouble: answer.id, id: 'crash', words, after: '' };
+    }
   }
   if (reason === null) return { trouble: byKind[kind] ?? 'killed', facts: { error } };
   const { crashed, exited, didNotStart } = text.how;
@@ -59,7 +69,7 @@ function reasonIn(error: string): FoundWords<TroubleId> | null {
   return vagueEnds.has(known?.id) ? (rootErrorIn(error) ?? known) : known;
 }
 
-type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy'>;
+type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy' | 'after'>;
 
 function idOf({ id, trouble }: EndTrouble): string {
   return id ?? troubles[trouble].cause ?? trouble;
@@ -154,7 +164,7 @@ function endCause(story: ClusterStory, { end, trouble }: Exit): Seen {
   return {
     ...{ ...trouble, members: [member.name], fromMs: atMs, toMs: backMs ?? story.toMs, holds: backMs === null },
     facts: { ...trouble.facts, who: who(story, member, atMs) },
-    after: neverStarted ? '' : describeRestart(end),
+    after: trouble.after ?? (neverStarted ? '' : describeRestart(end)),
   };
 }
 

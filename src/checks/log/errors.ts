@@ -106,7 +106,12 @@ function causeFrom(problem: Problem, entries: readonly Told[], story: ClusterSto
   const last = entries.at(-1)!;
   const member = last.by;
   const span = spanOf(entries, story);
-  const words = text.errors.logged({ member, ...repeatsOf(entries), problem: toldOf(problem), quote: quoteOf(last) });
+  const words = text.errors.logged({
+    member,
+    repeats: describeRepeats(entries),
+    problem: toldOf(problem),
+    quote: quoteOf(last),
+  });
   // Neither a mild problem nor a stray error in a full log is reported as ongoing, so that they do not fail a script.
   const isStray = countOf(entries) < ongoingLinesMin && member.lines > pickedLinesMax;
   const isMild = isStray || ['slow', 'later'].includes(effectOf(problem.id));
@@ -132,13 +137,22 @@ export function lastProof(
 }
 
 /** How often these lines were logged; null where that says nothing. */
-export function repeatsOf(entries: readonly Told[]): Readonly<Record<'count' | 'everyMs', number | null>> {
+function describeRepeats(entries: readonly Told[]): string | null {
   const count = countOf(entries);
-  const everyMs = (maxOf(entries.map(({ toMs }) => toMs)) - entries[0]!.fromMs) / (count - 1);
-  return {
-    count: count > 1 ? count : null,
-    everyMs: count > 3 && everyMs >= 950 ? Math.round(everyMs / 1e3) * 1e3 : null,
-  };
+  if (count <= 2) return count === 2 ? text.repeats.twice : null;
+  const seconds = (maxOf(entries.map(({ toMs }) => toMs)) - entries[0]!.fromMs) / (count - 1) / 1e3;
+  const everyMs = count > 3 && seconds >= 0.95 ? Math.round(seconds) * 1e3 : null;
+  return everyMs === 1e3 ? text.repeats.eachSecond({ count }) : text.repeats.times({ count, everyMs });
+}
+
+/** Quotes a group of equal warnings. */
+export function describeWarning(warnings: readonly Told[]): string {
+  const first = warnings[0]!;
+  const { by: member, kind } = first;
+  const describe = kind.startsWith('unknown-') ? text.quiet.unknownMessage : text.quiet.knownMessage;
+  const repeats = describeRepeats(warnings);
+  const values = { member, isError: kind === 'unknown-error', repeats, quote: quoteOf(first) };
+  return describe(values);
 }
 
 /** A flood has this many equal lines within an hour. */
@@ -178,6 +192,19 @@ export function notableWarnings(story: ClusterStory): readonly (readonly Told[])
   return groups.sort((a, b) => isError(b) - isError(a) || countOf(b) - countOf(a));
 }
 
+/** Floods and unknown errors of the running process that continue, and whose error names no problem. */
+export function ongoingWarnings(by: MemberLog, isRecent: (atMs: number) => boolean): readonly (readonly Told[])[] {
+  const sinceMs = Math.max(by.lives.at(-1)?.fromMs ?? 0, by.toMs - hourMs);
+  const warnings = by.entries.flatMap((entry) =>
+    entry.toMs >= sinceMs && warningKinds.includes(entry.kind) ? { by, ...entry } : [],
+  );
+  return [...groupBy(warnings, shapeOf).values()].filter((group) => {
+    const last = group.at(-1)!;
+    const isError = last.kind === 'unknown-error' && !expectedError.test(last.facts.why ?? '');
+    return (isError || isFlood(group)) && isRecent(last.toMs) && provenBy(last) === null;
+  });
+}
+
 function shapeOf({ kind, facts: { name, why = '' } }: Told): string {
   return `${kind} ${kind === 'refused-connection' ? '' : name} ${why.replace(/\S*\d\S*/g, '')}`;
 }
@@ -196,16 +223,19 @@ const abortedHandshake = /^EOF$|connection reset by peer$|i\/o timeout$/;
 
 function suggestedBy({ kind, facts: { name = '', why = '' } }: Told): Problem | null {
   if (kind === 'refused-connection' && abortedHandshake.test(why)) return { id: 'aborted-handshakes', what: '' };
+  const meaning = kind === 'routine' ? meaningOf(name) : null;
+  const isBenign = typeof meaning?.trouble === 'string' && troubles[meaning.trouble].effect === 'none';
   // An excerpt may end before the fatal line that repeats this error.
-  const fatal =
-    kind === 'sign' || (kind === 'routine' && why !== name && meaningOf(name)?.how !== 'harmless')
-      ? lastWordsIn(why)
-      : null;
+  const mayBeFatal =
+    kind === 'sign' || (kind === 'routine' && why !== name && meaning?.how !== 'harmless' && !isBenign);
+  const fatal = mayBeFatal ? lastWordsIn(why) : null;
   if (fatal !== null && troubles[fatal.id].effect === 'does-not-start') return fatal;
   const byError = errorIn(why);
   if (byError !== null || kind === 'refused-connection') return byError;
+  // The error is more specific than its message, so the usual meaning of the message may not apply.
+  if (isBenign && why.startsWith(`${name}: `)) return null;
   // A message that accompanies a fatal problem does not prove it, and the remedy may be drastic.
-  const id = kind === 'trouble' ? (name as TroubleId) : kind === 'routine' ? meaningOf(name)?.trouble : null;
+  const id = kind === 'trouble' ? (name as TroubleId) : meaning?.trouble;
   return id && ['later', 'none'].includes(troubles[id].effect) ? { id, what: '' } : null;
 }
 

@@ -6,8 +6,8 @@ import type { LogStory, MemberLog } from '../../logs/story.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { evidence, filled, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as logText } from '../../troubles/text/log.gen.ts';
 import type { Answer, TimedCause } from '../answer.ts';
-import { about, longestMs, pickedLinesMax } from './cause.ts';
 import { clocksOf, withTimesOfFirst } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
 import { type DiagnosedCause, diagnoseStory, withPlannedOutages } from './diagnose-story.ts';
@@ -53,9 +53,7 @@ function judgeLines({ members: logs, lines, otherLines, otherForm, otherTold }: 
     ...common,
     names: members.map(({ name }) => name),
     exitCode: causes.some(({ holds }) => holds) ? ExitCode.fail : ExitCode.pass,
-    meaning:
-      causes[0]?.words ??
-      text.logs.moments({ answer: quietAnswer(story, { time, read, other }), moments: momentsIn(story) }),
+    meaning: causes[0]?.words ?? quietAnswer(story, { time, read, other }),
     facts: [],
     causes,
     blocks: [
@@ -94,12 +92,16 @@ function clientError({ trouble, what, line }: NonNullable<LogStory['otherTold']>
   return { problem: filled(troubles[trouble].told, { what }), evidence: evidence(message) };
 }
 
+/** A shorter outage only reflects the length of an excerpt. */
+const stopMsMin = 100;
+
 function toldOutages(causes: readonly DiagnosedCause[], { story, time }: Telling): readonly ToldOutage[] {
   const all = causes.flatMap((cause) => [
     ...(cause.stops ?? []).map((stop) => ({ ...stop, cause })),
     ...cause.outages.map((outage) => ({ ...outage, toMs: outage.toMs ?? story.toMs, cause })),
   ]);
   return all
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= stopMsMin)
     .sort((a, b) => a.fromMs - b.fromMs)
     .map(({ fromMs, toMs, isAtLeast, cause: { id, member } }) => ({
       ...{ from: time.iso(fromMs), to: time.iso(toMs), seconds: Math.round((toMs - fromMs) / 100) / 10 },
@@ -132,7 +134,8 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
   const times = outages.filter(({ lost }) => story.nameOf(lost) === member).length;
   const consequences = [
     ...(times > 1 ? [text.logs.lostLeadership({ times })] : []),
-    ...(isOpen ? [text.logs.stillStopped(stop)] : stoppedMs >= 100 ? [text.logs.stopped(stop)] : []),
+    ...(stoppedMs >= stopMsMin ? [(isOpen ? text.logs.stillStopped : text.logs.stopped)(stop)] : []),
+    ...(stoppedMs < stopMsMin && isOpen ? [logText.after.noLeader] : []),
   ];
   const when = time.span(fromMs, toMs);
   const facts = { when, event: cause.words, consequences: consequences.join(', and ') };
@@ -150,17 +153,4 @@ function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause
     confidence,
     explains: [],
   };
-}
-
-/** What healthy clusters log now and then. Someone who pastes only these few lines wants to know what they mean. */
-function momentsIn({ members, entries, nameOf }: ClusterStory): readonly string[] {
-  const [member, ...others] = members;
-  if (member === undefined || others.length > 0 || member.lines > pickedLinesMax) return [];
-  if (about(member, ['started', 'asked-to-stop'], entries).length > 0) return [];
-  const ms = longestMs(about(member, ['late-heartbeat'], entries));
-  const [absent] = about(member, ['peer-unhealthy', 'peer-silent'], entries);
-  return [
-    ...(absent === undefined ? [] : [text.logs.briefAbsence({ member: nameOf(absent.facts.peer) })]),
-    ...(ms === 0 ? [] : [text.logs.lateHeartbeats({ ms })]),
-  ];
 }

@@ -2,7 +2,8 @@
 import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { hasStartup, isTerminated } from './endings.ts';
-import { notableWarnings, quoteOf, repeatsOf } from './errors.ts';
+import { describeWarning, notableWarnings } from './errors.ts';
+import { describeExcerpt } from './excerpts.ts';
 import type { TimeWords } from './timeline.ts';
 import { unreadyStarts } from './waiting.ts';
 
@@ -16,10 +17,16 @@ interface Context {
 
 export function quietAnswer(story: ClusterStory, { time, read, other }: Context): string {
   const unready = unreadyStarts(story).map(({ by, fromMs }) =>
-    text.quiet.notReady({ member: by, afterMs: Math.max(0, by.toMs - fromMs) }),
+    text.quiet.notReady({ member: by, afterMs: by.toMs - fromMs >= 1_000 ? by.toMs - fromMs : null }),
   );
   const reported = other === undefined ? [] : [text.quiet.other(other)];
-  const observations = [...reported, ...describeWarnings(story), ...unready, ...describeStop(story, time)].join(' ');
+  const observations = [
+    ...reported,
+    ...describeExcerpt(story),
+    ...describeWarnings(story),
+    ...unready,
+    ...describeStop(story, time),
+  ].join(' ');
   const { period } = time;
   return observations === ''
     ? text.quiet.healthy({ period, read })
@@ -29,10 +36,7 @@ export function quietAnswer(story: ClusterStory, { time, read, other }: Context)
 function describeWarnings(story: ClusterStory): readonly string[] {
   const [warnings, ...others] = notableWarnings(story);
   if (warnings === undefined) return [];
-  const { by: member, kind } = warnings[0]!;
-  const describe = kind.startsWith('unknown-') ? text.quiet.unknownMessage : text.quiet.knownMessage;
-  const values = { member, isError: kind === 'unknown-error', ...repeatsOf(warnings), quote: quoteOf(warnings[0]!) };
-  return others.length === 0 ? [describe(values)] : [describe(values), text.quiet.more({ count: others.length })];
+  return [describeWarning(warnings), ...(others.length === 0 ? [] : [text.quiet.more({ count: others.length })])];
 }
 
 /** The only log ends with SIGTERM. If the logs of several members do, the cluster was shut down. */

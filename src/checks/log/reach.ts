@@ -20,7 +20,7 @@ const reasons: readonly (readonly [pattern: RegExp, trouble: TroubleId])[] = [
   [/timeout|no route|unreachable|deadline exceeded/, 'peer-cut-off'],
 ];
 
-function reasonFor(error = ''): Pick<Sighting, 'trouble' | 'facts'> {
+export function reasonFor(error = ''): Pick<Sighting, 'trouble' | 'facts'> {
   const trouble = reasons.find(([pattern]) => pattern.test(error))?.[1];
   return trouble === undefined ? { trouble: 'peer-away', facts: { error } } : { trouble };
 }
@@ -39,7 +39,7 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
       about(member, [kind], story.entries).filter(({ toMs }) => toMs > ledMs || toMs === 0);
     const asked = later('campaigned');
     const isAway = later('peer-unhealthy').length > 0;
-    return countOf(asked) >= (isAway ? 1 : campaignsMin);
+    return countOf(asked) >= (isAway || unansweredVotes(member, story) !== null ? 1 : campaignsMin);
   });
   if (seeking.length === 0 || seeking.length < story.members.length / 2) return [];
   const own = story.entries.filter(({ by }) => seeking.includes(by));
@@ -61,7 +61,43 @@ export function missingMajorities(story: ClusterStory): readonly Seen[] {
   const namesOf = (members: readonly MemberLog[]): string => formatList(members.map(({ name }) => name));
   const facts = { who: namesOf(seeking), apart: namesOf(apart), away: told.join('; ') };
   const remedy = [...remedies, troubles[trouble].remedy].join(' ');
-  return [{ trouble, members: [], facts, fromMs, toMs: story.toMs, holds: true, remedy }];
+  const isAlone = missed.length === 0 && story.members.length === 1;
+  const cause = isAlone ? unansweredVotes(seeking[0]!, story) : commonCause(missed, story);
+  const words = cause !== null && apart.length === 0 && { words: text.quorum.lost({ cause, who: facts.who }) };
+  return [{ trouble, members: [], facts, fromMs, toMs: story.toMs, holds: true, remedy, ...words }];
+}
+
+/** Why the peers are unreachable, with their hostnames or addresses. Null unless the last probe of each one failed in the same way. */
+function commonCause(probes: readonly Told[], { nameOf }: ClusterStory): string | null {
+  const errors = new Map(probes.map(({ facts }) => [facts.peer, facts.why ?? '']));
+  const [reason, ...others] = new Set([...errors.values()].map((error) => reasonFor(error).trouble));
+  const targets = [...errors.values()].flatMap((error) => dialTarget.exec(error)?.[1] ?? []);
+  const clauses: Partial<Record<TroubleId, (typeof text.quorum.common)['peer-down']>> = text.quorum.common;
+  if (reason === undefined || others.length > 0 || targets.length < errors.size) return null;
+  return clauses[reason]?.({ peers: [...errors.keys()].map(nameOf), targets: [...new Set(targets)] }) ?? null;
+}
+
+/** The hostname of a failed lookup, or else the address. */
+const dialTarget = /dial tcp(?:: lookup)? (\S+?)(?::| on) /;
+
+/** Split votes cost a few terms at most. */
+const failedTermsMin = 10;
+
+/**
+ * Every leader appends an entry, so the gap between a candidate's term and that of its last entry counts the elections since it last
+ * had a leader. Null if the gap is small, or a peer has answered.
+ */
+function unansweredVotes(member: MemberLog, { entries, nameOf }: ClusterStory): string | null {
+  const requests = about(member, ['asked-for-vote'], entries);
+  const { term = 0, why: logTerm } = requests.at(-1)?.facts ?? {};
+  const count = term - Number(logTerm);
+  if (!(count >= failedTermsMin)) return null;
+  const isAnswered = about(member, ['got-vote', 'vote-denied', 'has-leader'], entries).some(
+    ({ kind, facts }) =>
+      (facts.term ?? 0) > term - failedTermsMin && (kind !== 'got-vote' || facts.peer !== facts.self),
+  );
+  const peers = new Set(requests.flatMap(({ facts }) => (facts.term === term ? nameOf(facts.peer) : [])));
+  return isAnswered ? null : text.quorum.unanswered({ peers: [...peers], count });
 }
 
 function isNetworkError({ facts }: Told): boolean {
@@ -139,7 +175,7 @@ export function unreachedMembers(story: ClusterStory): readonly Seen[] {
     // The member's own log is more specific than an unclassified error.
     if (reason.trouble === 'peer-away' && apart.some(({ members }) => members.includes(name)))
       return [{ trouble: 'cut-off', members: [name], facts: { who: name }, ...span }];
-    return [{ ...reason, members: [name], facts: { ...reason.facts, who: by.name, peer: name }, ...span }];
+    return [{ ...reason, members: [name], facts: { error: facts.why, who: by.name, peer: name }, ...span }];
   });
 }
 

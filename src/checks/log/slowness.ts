@@ -18,6 +18,7 @@ import {
   who,
 } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
+import { excerptOf } from './excerpts.ts';
 import { between, indexFrom } from './sorted.ts';
 
 const slowDefragmentMs = 1_000;
@@ -95,13 +96,17 @@ export function standstills(story: ClusterStory): readonly Seen[] {
     );
     const slept = late === undefined ? sleepThroughElection(story, member) : timeTaken(late);
     const sync = onlySync(member, story);
-    const span = slept ?? (sync === null ? null : timeTaken(sync));
+    const synced = sync === null ? null : timeTaken(sync);
+    // The leader sends heartbeats from the loop that writes the WAL, so a stalled fsync also delays them.
+    const isInSync = synced !== null && (slept === null || (synced.fromMs < slept.toMs && slept.fromMs < synced.toMs));
+    const span = isInSync ? synced : slept;
     if (span === null) return [];
     const { fromMs, toMs } = span;
-    const isKnown = slept !== null || about(member, ['late-tick'], story.entries).length > 0;
-    const trouble = isKnown ? 'standstill' : 'standstill-in-sync';
+    const hasMissedTicks = about(member, ['late-tick'], story.entries).length > 0;
+    const trouble = isInSync && !hasMissedTicks ? 'standstill-in-sync' : 'standstill';
+    const after = sync === null && !hasMissedTicks && excerptOf(story) !== null ? text.after.orDisk : '';
     const facts = { who: who(story, member, fromMs), time: formatDurationMs(toMs - fromMs) };
-    return [{ trouble, members: [member.name], facts, fromMs, toMs, holds: false }];
+    return [{ trouble, members: [member.name], facts, fromMs, toMs, holds: false, after }];
   });
 }
 

@@ -49,7 +49,7 @@ export function timelineOf(story: ClusterStory, time: TimeWords): readonly Timel
     const template = events[kind];
     if (template === undefined || (kind === 'peer-active' && !isBack(entry))) return []; // all peers connect at startup
     const event = typeof template === 'string' ? template : template(valuesOf(entry, story));
-    const words = count === 1 ? event : text.repeated({ event, count, time: time.moment(toMs) });
+    const words = count === 1 ? event : text.repeated({ event, count, time: time.moment(toMs) || null });
     const at = time.iso(fromMs);
     return [{ at, to: toMs === fromMs ? at : time.iso(toMs), member: by.name, kind, words }];
   });

@@ -32,7 +32,7 @@ export function waitingStarts(story: ClusterStory): readonly Seen[] {
 export function vainSearches({ members, entries, outages, ends, toMs }: ClusterStory): readonly Seen[] {
   const [member] = members;
   if (members.length !== 1 || member!.lines > pickedLinesMax || outages.length > 0 || ends.length > 0) return [];
-  const [search] = about(member!, ['campaigned'], entries);
+  const [search] = about(member!, ['campaigned', 'leaderless'], entries);
   const others = about(member!, ['started', 'has-leader', 'leads', 'took-over', 'asked-to-stop'], entries);
   if (search === undefined || others.length > 0) return [];
   return [{ trouble: 'no-leader-known', members: [], fromMs: search.fromMs, toMs, holds: true }];

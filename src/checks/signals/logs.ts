@@ -13,7 +13,7 @@ import type { Beside, LocalMemberEvidence } from '../beside.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { type Clue, fullShares } from '../diagnosis/causes.ts';
 import { effectOf } from '../log/cause.ts';
-import { errorCause, provenBy } from '../log/errors.ts';
+import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
 
 const hourMs = 3_600_000;
@@ -125,6 +125,15 @@ export class Logs {
     const summary = text.clues.elections({ reason: reason.words });
     const seen = { state: 'abnormal', signal: 'log-elections', problem: null, effect: 'later', members: [] } as const;
     return [{ ...seen, shares: fullShares(['elections']), reason, summary }];
+  }
+
+  /** Quotes the current floods and unknown errors. A known warning may belong to one of the causes, so it is left to them. */
+  unexplained(): readonly string[] {
+    const hasCause = this.causes.some(({ to }) => this.#ageOf(to) < recentMs);
+    return this.#logs
+      .flatMap((log) => ongoingWarnings(log, (atMs) => this.#ageMs(atMs, log) < recentMs))
+      .filter(([first]) => !hasCause || first!.kind.startsWith('unknown-'))
+      .map(describeWarning);
   }
 
   /** Also true if the log has no times. */

@@ -1,0 +1,67 @@
+/** Lines that healthy clusters log now and then. A user who passes only a few such lines wants to know what they mean. */
+import type { MemberLog } from '../../logs/story.ts';
+import { evidence } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/log.gen.ts';
+import { about, countOf, longestMs, pickedLinesMax, type Seen } from './cause.ts';
+import type { ClusterStory } from './cluster-story.ts';
+import { reasonFor } from './reach.ts';
+
+/** The only log, if it is short and shows neither a start nor a shutdown. */
+export function excerptOf({ members, entries }: ClusterStory): MemberLog | null {
+  const [member, ...others] = members;
+  if (member === undefined || others.length > 0 || member.lines > pickedLinesMax) return null;
+  return about(member, ['started', 'asked-to-stop'], entries).length > 0 ? null : member;
+}
+
+/** Peers that the member could not dial, and did not reach afterwards. An excerpt does not show whether that lasted. */
+export function failedDials(story: ClusterStory): readonly Seen[] {
+  const member = excerptOf(story);
+  if (member === null) return [];
+  const failures = new Map<string, Seen>();
+  const kinds = ['peer-silent', 'peer-inactive', 'routine', 'peer-active', 'member-removed'] as const;
+  for (const { kind, facts, fromMs, toMs } of about(member, kinds, story.entries)) {
+    const { why: error = '', peer = /^failed to dial (\w+) on /.exec(error)?.[1] } = facts;
+    if (peer === undefined) continue;
+    if (kind === 'peer-active' || kind === 'member-removed') failures.delete(peer);
+    if (!error.includes('dial tcp')) continue;
+    const name = story.nameOf(peer);
+    const seen = { trouble: reasonFor(error).trouble, members: [name], fromMs, toMs, holds: false };
+    failures.set(peer, { ...seen, facts: { who: member.name, peer: name, error } });
+  }
+  return [...failures.values()];
+}
+
+/** A peer that shuts down closes its connections with a plain EOF. */
+const brokenConnection = /i\/o timeout|unexpected EOF|connection reset/;
+const slowCompactionMs = 10_000;
+
+/** Observations that are too weak to count as a problem. */
+export function describeExcerpt(story: ClusterStory): readonly string[] {
+  const member = excerptOf(story);
+  if (member === null) return [];
+  const { entries, nameOf } = story;
+  const lateMs = longestMs(about(member, ['late-heartbeat'], entries));
+  const slow = about(member, ['slow-request'], entries);
+  const [absent] = about(member, ['peer-unhealthy', 'peer-silent'], entries);
+  const votes = about(member, ['ignored-vote'], entries).find(({ count }) => count > 1);
+  const lastOfPeers = new Map(
+    about(member, ['peer-lost', 'peer-inactive', 'peer-active', 'member-removed'], entries).map((each) => [
+      each.facts.peer,
+      each,
+    ]),
+  );
+  const lost = [...lastOfPeers.values()].find(({ facts }) => brokenConnection.test(facts.why ?? ''));
+  const compactionMs = longestMs(about(member, ['compacted'], entries));
+  return [
+    lost && text.quiet.lostPeer({ member, peer: nameOf(lost.facts.peer), quote: evidence(lost.facts.why) }),
+    absent && text.quiet.briefAbsence({ member, peer: nameOf(absent.facts.peer), quote: evidence(absent.facts.why) }),
+    votes && text.quiet.ignoredVotes({ member, peer: nameOf(votes.facts.name) }),
+    lateMs > 0 && text.quiet.lateHeartbeats({ member, ms: lateMs }),
+    countOf(slow) * 3 >= member.lines &&
+      longestMs(slow) > 0 &&
+      text.quiet.slowRequests({ member, ms: longestMs(slow) }),
+    about(member, ['stuck-read'], entries).length > 0 && text.quiet.stuckReads({ member }),
+    about(member, ['late-tick'], entries).length > 0 && text.quiet.missedTicks({ member }),
+    compactionMs >= slowCompactionMs && text.quiet.slowCompaction({ member, ms: compactionMs }),
+  ].filter((sentence) => typeof sentence === 'string');
+}
