@@ -161,9 +161,6 @@ logs:
   lostLeadership: 'it lost leadership {times} times'
   stopped: 'writes stopped for {isAtLeast|at least|about} {ms}'
   stillStopped: 'there was no leader until the logs end, and writes stopped for {isAtLeast|at least|about} {ms}'
-  briefAbsence: '{member} was briefly unreachable'
-  lateHeartbeats: 'heartbeats were up to {ms} late, as with a busy CPU or disk'
-  moments: '{answer}[ However, {moments}: that is a problem only if it happens often.]'
 
 run:
   because: '{isFirst|because|and because} {cause}'

@@ -44,6 +44,7 @@ function inLogs({ logs, foreign, names, story, local }: Seen, used: readonly Rea
       ...(story?.members.length === 0 ? [logs.answer.meaning] : []),
       ...foreign.map(({ name, id }) => text.remarks.foreign({ name, id })),
       ...past.slice(0, linesMax),
+      ...logs.unexplained().slice(0, linesMax),
     ],
     more: [
       ...past.slice(linesMax),
