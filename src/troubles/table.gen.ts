@@ -242,6 +242,7 @@ export type TroubleId =
   | 'tls-ignored'
   | 'tls-mismatch'
   | 'tls-to-plain'
+  | 'token-signature'
   | 'too-many-learners'
   | 'too-many-operations'
   | 'too-many-requests'
@@ -1215,7 +1216,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "structure needs cleaning",
         "stale NFS file handle",
         "stale file handle",
-        "transport endpoint is not connected"
+        "member/…: transport endpoint is not connected"
       ]
     }
   },
@@ -3173,11 +3174,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "old-token": {
     "told": "a client sent an auth token that is no longer valid",
     "why": "Tokens become invalid after 5 minutes without use, when the member restarts, and when users or roles change.",
-    "remedy": "No action is needed for etcd client libraries, which authenticate again automatically. A client of the HTTP gateway must request a new token.",
+    "remedy": "If requests keep failing, make the client authenticate again: most etcd client libraries do so automatically, but a client of the HTTP gateway must request a new token. With several members behind one address, use JWT tokens (--auth-token) with the same key on all members.",
     "effect": "none",
     "error": [
       "etcdserver: invalid auth token",
-      "etcdserver: revision of auth store is old"
+      "etcdserver: revision of auth store is old",
+      "token: …oken is expired"
     ],
     "run": {
       "says": "the server rejected the auth token and did not issue a new one",
@@ -4349,17 +4351,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "standstill-in-sync": {
     "told": "a single WAL fsync stalled",
     "why": "Either the disk stalled, or the process or its VM was paused. A slow disk would normally cause more than one slow fsync.",
-    "remedy": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU. Run \"bench check\" on that host to test the disk.",
+    "remedy": "Find out what else used that disk at the time, and run \"bench check\" on that host to test it. Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.",
     "effect": "no-writes",
-    "says": "{who} stalled for {time} in a single WAL fsync",
+    "says": "the disk of {who} stalled: a single WAL fsync took {time} (a paused process or VM has the same effect)",
     "cause": "standstill",
-    "symptom": true,
     "caused-by": {
       "member": [
         "any-ends",
         "cut-off",
         "defragmentation",
-        "slow-disk"
+        "slow-disk",
+        "cpu"
       ]
     },
     "observed-by": [
@@ -4571,6 +4573,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "log": {
       "errors": [
         "received bogus greeting from client: …x16…x03"
+      ]
+    }
+  },
+  "token-signature": {
+    "told": "a JWT auth token was signed with a different key than the one that this member uses to verify tokens",
+    "why": "A client may send its token to any member, so all members need the same signing key. The token has not expired, and a new one from the same issuer fails too.",
+    "remedy": "Give all members the same key pair and sign-method in --auth-token, and restart them one at a time. If the key was just rotated, restart the clients that still use old tokens.",
+    "effect": "later",
+    "check": "Compare --auth-token, and the checksums of its pub-key and priv-key files, on all members.",
+    "error": [
+      "token: crypto/rsa: verification error"
+    ],
+    "log": {
+      "errors": [
+        "token: …verification error",
+        "token: …signature is invalid",
+        "token: …invalid signing method"
       ]
     }
   },

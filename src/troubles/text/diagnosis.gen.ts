@@ -169,9 +169,6 @@ export const text = {
     "lostLeadership": template<'times', never>("it lost leadership {times} times"),
     "stopped": template<'isAtLeast' | 'ms', never>("writes stopped for {isAtLeast|at least|about} {ms}"),
     "stillStopped": template<'isAtLeast' | 'ms', never>("there was no leader until the logs end, and writes stopped for {isAtLeast|at least|about} {ms}"),
-    "briefAbsence": template<'member', never>("{member} was briefly unreachable"),
-    "lateHeartbeats": template<'ms', never>("heartbeats were up to {ms} late, as with a busy CPU or disk"),
-    "moments": template<'answer', 'moments'>("{answer}[ However, {moments}: that is a problem only if it happens often.]"),
   },
   "run": {
     "because": template<'isFirst' | 'cause', never>("{isFirst|because|and because} {cause}"),

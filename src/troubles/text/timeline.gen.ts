@@ -53,7 +53,7 @@ export const text = {
     "disk-error": template<never, 'why'>("host reported a disk error[: {why}]"),
     "machine-started": "host booted",
   },
-  "repeated": template<'event' | 'count' | 'time', never>("{event} (at least {count} times until {time})"),
+  "repeated": template<'event' | 'count', 'time'>("{event} (at least {count} times[ until {time}])"),
   "time": {
     "at": template<'time', never>("At {time}"),
     "span": template<'from' | 'to', never>("From {from} to {to}"),
