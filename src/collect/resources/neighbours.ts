@@ -4,7 +4,7 @@ import { kilobytes, parseCounter, parseProcessName, parseStatFields, ticksPerSec
 import type { Host } from '../host.ts';
 import { processIds } from '../tcp-sockets.ts';
 import { type Cgroup, isInside, ownerOf } from './cgroups.ts';
-import { printable } from './meter.ts';
+import { highest, printable } from './meter.ts';
 import type { Neighbour } from './resource-evidence.ts';
 
 export interface ProcessSample {
@@ -17,6 +17,10 @@ export interface ProcessSample {
   /** These counters include the children that it has waited for, so that a loop of short commands is seen. */
   readonly cpuSeconds: number;
   readonly ioBytes: number;
+  /** The part of `cpuSeconds` that those children used. */
+  readonly childSeconds: number;
+  /** As in Neighbour. Only rates have it. */
+  readonly child?: string | null;
 }
 
 /** By pid and start time, because pids are reused. */
@@ -37,6 +41,7 @@ export async function sampleProcesses(host: Host): Promise<ProcessTable> {
     table.set(`${pid} ${field(22)}`, {
       ...{ pid, parent: field(4), name: parseProcessName(stat) ?? '', lastCpu: field(39), residentPages: field(24) },
       cpuSeconds: sum([14, 15, 16, 17], field) / ticksPerSec,
+      childSeconds: sum([16, 17], field) / ticksPerSec,
       ioBytes: parseCounter(io, 'read_bytes') + parseCounter(io, 'write_bytes'),
     });
   };
@@ -50,11 +55,23 @@ export function ratesBetween(before: ProcessTable, after: ProcessTable, seconds:
   // A parent inherits the whole count of a child that exits, with that of the child's own children.
   const exitedBelow = (pid: number): readonly ProcessSample[] =>
     exited.flatMap((each) => (each.parent === pid ? [each, ...exitedBelow(each.pid)] : []));
-  return [...after].map(([key, sample]) => {
-    const earlier = [before.get(key) ?? [], exitedBelow(sample.pid)].flat();
+  const started = [...after].flatMap(([key, sample]) => (before.has(key) ? [] : sample));
+  // The current round of a loop belongs to the process that runs the loop.
+  const rounds = started.filter(({ parent, name }) =>
+    exited.some((each) => each.parent === parent && each.name === name),
+  );
+  return [...after].flatMap(([key, sample]) => {
+    if (rounds.includes(sample)) return [];
+    const first = before.get(key);
+    const earlier = [first ?? [], exitedBelow(sample.pid)].flat();
+    const later = [sample, ...rounds.filter(({ parent }) => parent === sample.pid)];
     const rate = (counter: 'cpuSeconds' | 'ioBytes'): number =>
-      Math.max(0, sample[counter] - sum(earlier, (each) => each[counter])) / seconds;
-    return { ...sample, cpuSeconds: rate('cpuSeconds'), ioBytes: rate('ioBytes') };
+      Math.max(0, sum(later, (each) => each[counter]) - sum(earlier, (each) => each[counter])) / seconds;
+    const childSeconds = sample.childSeconds - (first?.childSeconds ?? 0);
+    const isLauncher = childSeconds > (sample.cpuSeconds - (first?.cpuSeconds ?? 0)) / 2;
+    const children = [...exited, ...started].filter(({ parent }) => parent === sample.pid);
+    const child = highest(children, ({ cpuSeconds }) => cpuSeconds)?.name ?? null;
+    return { ...sample, cpuSeconds: rate('cpuSeconds'), ioBytes: rate('ioBytes'), ...(isLauncher && { child }) };
   });
 }
 
@@ -81,14 +98,14 @@ export function neighboursAmong(host: Host, others: readonly ProcessSample[]): N
     const { of, min } = measures[resource];
     const candidates = others.filter((each) => of(each) >= min).sort((a, b) => of(b) - of(a));
     const described = candidates.slice(0, candidatesMax).map(async (each): Promise<Neighbour[]> => {
-      const { pid, name } = each;
+      const { pid, name, child } = each;
       const membership = await host.read(`/proc/${pid}/cgroup`);
       if ((within !== undefined && !isInside(membership, within)) || !(await where(each))) return [];
       // The size of a page depends on the architecture.
       const amount = resource === 'memory' ? kilobytes(await host.read(`/proc/${pid}/status`), 'VmRSS') : of(each);
-      return [
-        { name: printable(name), pid, processes: 1, owner: await ownerOf(host, membership), amount: amount ?? 0 },
-      ];
+      const owner = await ownerOf(host, membership);
+      const children = resource !== 'memory' && child !== undefined && { child: child && printable(child) };
+      return [{ name: printable(name), pid, processes: 1, owner, amount: amount ?? 0, ...children }];
     });
     return grouped((await Promise.all(described)).flat()).slice(0, neighboursMax);
   };

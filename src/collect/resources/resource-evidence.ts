@@ -17,6 +17,42 @@ export interface ResourceEvidence {
   readonly volumes: readonly VolumeEvidence[];
   /** Null without root. */
   readonly descriptors: DescriptorEvidence | null;
+  readonly pressure?: PressureEvidence;
+  /** Set if the process replaces one that was OOM-killed. */
+  readonly kills?: OomKills;
+}
+
+export type Resource = 'cpu' | 'memory' | 'io';
+
+/** The share of time in which some task of etcd's cgroup, or of the host, was stalled. Empty if the kernel has no PSI. */
+export type PressureEvidence = Partial<Record<Resource, { readonly of: 'cgroup' | 'host'; readonly share: number }>>;
+
+/** From the kernel log. */
+export interface OomKill {
+  readonly ageSeconds: number;
+  /** What ran out of memory. */
+  readonly of: 'cgroup' | 'host';
+  readonly limitBytes: number | null;
+  readonly anonymousBytes: number | null;
+}
+
+/** An older OOM kill of a member that runs again is history. */
+export const recentKillSeconds = 3_600;
+
+export interface OomKills {
+  /** In the hour up to the last one. */
+  readonly count: number;
+  readonly last: OomKill;
+}
+
+/** What shows whether a member that is not running ran out of memory. */
+export interface ExitEvidence {
+  readonly kills: OomKills | null;
+  /** The oom_kill counter of its static pod's cgroup. */
+  readonly podKills: number;
+  /** The memory limit in its manifest or unit. */
+  readonly limit: { readonly bytes: number; readonly file: string } | null;
+  readonly databaseBytes: number | null;
 }
 
 export interface Owner {
@@ -31,6 +67,8 @@ export interface Neighbour {
   /** Of the one that uses the most. */
   readonly pid: number;
   readonly processes: number;
+  /** Set if the amount is that of its short-lived children: the name of one, or null if no sample caught any. */
+  readonly child?: string | null;
   readonly owner: Owner | null;
   /** Cores, bytes, or bytes per second. */
   readonly amount: number;

@@ -11,6 +11,8 @@ import { meterDisk } from './disk-time.ts';
 import { processOf } from './member-process.ts';
 import { meterMemory } from './memory.ts';
 import { neighboursAmong, type ProcessSample, ratesBetween, sampleProcesses } from './neighbours.ts';
+import { killsBeforeStart } from './oom-kills.ts';
+import { meterPressure } from './pressure.ts';
 import type { ResourceEvidence } from './resource-evidence.ts';
 import { meterThreads } from './threads.ts';
 import { volumesOfRunning } from './volumes.ts';
@@ -72,7 +74,9 @@ async function meterProcess(
 ): Promise<(everyone: readonly ProcessSample[]) => Promise<ResourceEvidence | null>> {
   const target = { host, pid, cgroups: await cgroupsOf(host, pid) };
   const startMs = nowMs();
-  const [threadMeter, cpuMeter, memoryMeter, diskMeter] = await Promise.all([
+  const killed = killsBeforeStart(target);
+  const [pressureMeter, threadMeter, cpuMeter, memoryMeter, diskMeter] = await Promise.all([
+    meterPressure(target),
     meterThreads(target),
     meterCpu(target),
     meterMemory(target),
@@ -81,7 +85,8 @@ async function meterProcess(
   return async (everyone) => {
     const others = everyone.filter((each) => each.pid !== pid && each.pid !== process.pid);
     const window = { seconds: (nowMs() - startMs) / 1e3, neighbours: neighboursAmong(host, others) };
-    const [threads, cpu, memory, disk, startedMs, owner] = await Promise.all([
+    const [pressure, threads, cpu, memory, disk, startedMs, owner] = await Promise.all([
+      pressureMeter(window),
       threadMeter(window),
       cpuMeter(window),
       memoryMeter(window),
@@ -90,11 +95,13 @@ async function meterProcess(
       host.read(`/proc/${pid}/cgroup`).then((membership) => ownerOf(host, membership)),
     ]);
     if (startedMs === null) return null;
-    const [volumes, descriptors] = await Promise.all([
+    const [kills, volumes, descriptors] = await Promise.all([
+      killed,
       files === null ? [] : volumesOfRunning({ host, pid, searches: !isRepeated }, files),
       descriptorsOf(target, !isRepeated),
     ]);
     const uptimeSeconds = Math.max(0, Date.now() - startedMs) / 1e3;
-    return { pid, seconds: window.seconds, uptimeSeconds, owner, threads, cpu, memory, disk, volumes, descriptors };
+    const usage = { threads, cpu, memory, disk, volumes, descriptors, pressure };
+    return { pid, seconds: window.seconds, uptimeSeconds, owner, ...usage, ...(kills && { kills }) };
   };
 }

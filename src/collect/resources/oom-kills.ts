@@ -1,0 +1,113 @@
+/** Attributes OOM kills to a member. The kernel log covers every etcd on the host, also those in other containers. */
+import { dirname, join } from 'node:path';
+import { parseCounter } from '../../metrics/proc-texts.ts';
+import type { Host } from '../host.ts';
+import { startOf } from '../local-etcds.ts';
+import { type LoggedKill, readKernelLog } from './kernel-log.ts';
+import { printable, type Target } from './meter.ts';
+import { type ExitEvidence, type OomKills, recentKillSeconds } from './resource-evidence.ts';
+
+/** The kubelet's longest delay before it restarts a container, and the time to start it. */
+const backOffSeconds = 360;
+
+/** The cgroup that stays the same across restarts. A restarted container gets a new cgroup in that of its pod. */
+function unitOf(cgroup: string | null): string | null {
+  return cgroup?.includes('kubepods') ? dirname(cgroup) : cgroup;
+}
+
+function summaryOf(kills: readonly LoggedKill[]): OomKills | null {
+  if (kills.length === 0) return null;
+  const { ageSeconds, of, limitBytes, anonymousBytes } = kills.at(-1)!;
+  const count = kills.filter((kill) => kill.ageSeconds < ageSeconds + recentKillSeconds).length;
+  return { count, last: { ageSeconds, of, limitBytes, anonymousBytes } };
+}
+
+/** The kills of the predecessors of a running process, if the last one led to its start. */
+export async function killsBeforeStart({ host, pid, cgroups }: Target): Promise<OomKills | null> {
+  const uptimeSeconds = (Date.now() - ((await startOf(pid, host)) ?? 0)) / 1e3;
+  const path = cgroups('memory')[0]?.path;
+  if (uptimeSeconds > recentKillSeconds || path === undefined) return null;
+  const { kills, slackSeconds } = await readKernelLog(host);
+  const own = kills.filter(
+    ({ cgroup, ageSeconds }) =>
+      ageSeconds > uptimeSeconds - slackSeconds && (cgroup === null || unitOf(cgroup) === unitOf(path)),
+  );
+  const summary = summaryOf(own);
+  return summary !== null && summary.last.ageSeconds < uptimeSeconds + backOffSeconds ? summary : null;
+}
+
+export interface StoppedMember {
+  readonly dataDirectory: string;
+  readonly walDirectory: string;
+  /** The memory limit in its manifest or unit. */
+  readonly limit: ExitEvidence['limit'];
+  readonly isStaticPod: boolean;
+}
+
+export async function exitOf(host: Host, member: StoppedMember): Promise<ExitEvidence> {
+  const { limit } = member;
+  const [{ kills, slackSeconds }, { databaseBytes, idleSeconds }, podKills] = await Promise.all([
+    readKernelLog(host),
+    dataOf(host, member),
+    member.isStaticPod ? killsInStaticPod(host) : 0,
+  ]);
+  // The kernel rounds a limit down to whole pages. In a crash loop, the next process may already have written.
+  const atLimit = kills.filter(
+    ({ limitBytes, ageSeconds }) =>
+      Math.abs((limitBytes ?? Infinity) - (limit?.bytes ?? -Infinity)) < 2 ** 16 &&
+      ageSeconds < (idleSeconds ?? 0) + backOffSeconds,
+  );
+  // A process that wrote after a kill was not its victim.
+  const sinceLastWrite = kills.filter(
+    ({ limitBytes, ageSeconds }) =>
+      idleSeconds !== null &&
+      ageSeconds < idleSeconds + slackSeconds &&
+      (limitBytes ?? 0) <= (limit?.bytes ?? Infinity),
+  );
+  const isUnambiguous = new Set(sinceLastWrite.map(({ cgroup }) => unitOf(cgroup))).size === 1;
+  const last = atLimit.at(-1) ?? (isUnambiguous ? sinceLastWrite.at(-1) : undefined);
+  const series = kills.filter(
+    ({ cgroup, ageSeconds }) =>
+      last !== undefined && ageSeconds >= last.ageSeconds && unitOf(cgroup) === unitOf(last.cgroup),
+  );
+  return {
+    kills: summaryOf(series),
+    podKills,
+    limit: limit && { ...limit, file: printable(limit.file) },
+    databaseBytes,
+  };
+}
+
+const walFilesMax = 16;
+
+/** `idleSeconds` is the time since the member last wrote to its database or WAL. */
+async function dataOf(
+  { files }: Host,
+  { dataDirectory, walDirectory }: StoppedMember,
+): Promise<{ databaseBytes: number | null; idleSeconds: number | null }> {
+  const wal = (await files.list(walDirectory).catch(() => [])).toSorted().slice(-walFilesMax);
+  const paths = [join(dataDirectory, 'member/snap/db'), ...wal.map((name) => join(walDirectory, name))];
+  const stats = await Promise.all(paths.map((path) => files.stat(path).catch(() => null)));
+  const times = stats.flatMap((stat) => stat?.mtimeMs ?? []);
+  return {
+    databaseBytes: stats[0]?.size ?? null,
+    idleSeconds: times.length === 0 ? null : (Date.now() - Math.max(...times)) / 1e3,
+  };
+}
+
+const podsMax = 8;
+
+/** The cgroup of a pod outlives its containers, and in version 2 it counts their kills. */
+async function killsInStaticPod(host: Host): Promise<number> {
+  const logs = await host.files.list('/var/log/pods').catch(() => []);
+  const uids = logs.flatMap((name) => /^kube-system_etcd-[^_]+_([0-9a-f-]+)$/.exec(name)?.[1] ?? []).slice(0, podsMax);
+  const cgroups = uids.flatMap((uid) => {
+    const slice = `pod${uid.replaceAll('-', '_')}.slice`;
+    return [
+      ...[`kubepods/pod${uid}`, `kubepods/burstable/pod${uid}`, `kubepods.slice/kubepods-${slice}`],
+      `kubepods.slice/kubepods-burstable.slice/kubepods-burstable-${slice}`,
+    ];
+  });
+  const events = await Promise.all(cgroups.map((cgroup) => host.read(`/sys/fs/cgroup/${cgroup}/memory.events`)));
+  return Math.max(0, ...events.map((text) => parseCounter(text, 'oom_kill')));
+}

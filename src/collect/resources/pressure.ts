@@ -1,0 +1,25 @@
+/** Pressure stall information (PSI): the share of time in which some task waited for a resource. */
+import type { Controller } from './cgroups.ts';
+import { type Meter, share, type Target } from './meter.ts';
+import type { PressureEvidence, Resource } from './resource-evidence.ts';
+
+const controllers: Readonly<Record<Resource, Controller>> = { cpu: 'cpu', memory: 'memory', io: 'blkio' };
+
+/** Uses the cgroup of the process in version 2, and otherwise the host. */
+export async function meterPressure({ host, cgroups }: Target): Promise<Meter<PressureEvidence>> {
+  const meters = await Promise.all(
+    Object.entries(controllers).map(async ([resource, controller]) => {
+      const [own] = cgroups(controller);
+      const of = own?.version === 2 && own.path !== '/' ? 'cgroup' : 'host';
+      const file = of === 'cgroup' ? `${own!.directory}/${resource}.pressure` : `/proc/pressure/${resource}`;
+      const stalledSeconds = async (): Promise<number> =>
+        Number(/^some .*total=(\d+)/m.exec(await host.read(file))?.[1]) / 1e6;
+      const before = await stalledSeconds();
+      return async (seconds: number) => {
+        const stalled = (await stalledSeconds()) - before;
+        return Number.isNaN(stalled) ? [] : [[resource, { of, share: share(stalled, seconds) }] as const];
+      };
+    }),
+  );
+  return async ({ seconds }) => Object.fromEntries((await Promise.all(meters.map((meter) => meter(seconds)))).flat());
+}
