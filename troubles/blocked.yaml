@@ -3,5 +3,17 @@ why: etcd makes no progress while it waits for a stalled disk, a frozen file sys
 remedy: Run "ps -L -o stat,wchan:32 -p PID" to see what the threads wait for, and check "dmesg" for I/O errors and hung tasks.
 effect: away
 explains:
-  member: [member-hangs, member-apart, member-down, member-silent, no-client-served, failed-reads]
+  member:
+    [
+      member-hangs,
+      member-apart,
+      member-down,
+      member-silent,
+      no-client-served,
+      failed-reads,
+      http-not-served,
+      slow-member,
+      member-behind,
+      lost-heartbeats,
+    ]
 examples: []

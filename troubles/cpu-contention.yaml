@@ -21,6 +21,7 @@ explains:
       no-client-served,
       failed-reads,
       member-hangs,
+      http-not-served,
       member-apart,
       member-down,
       no-leader,

@@ -22,6 +22,9 @@ caused-by:
       member-behind,
       slow-applies,
       peer-errors,
+      any-slow,
+      blocked,
+      paused,
     ]
 rule:
   title: Requests complete

@@ -13,6 +13,7 @@ explains:
       member-behind,
       failed-reads,
       member-hangs,
+      http-not-served,
       member-apart,
       member-down,
       no-leader,

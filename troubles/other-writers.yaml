@@ -9,8 +9,10 @@ explains:
       slow-disk,
       slow-commits,
       slow-applies,
+      member-behind,
       failed-reads,
       member-hangs,
+      http-not-served,
       member-apart,
       member-down,
       no-leader,
@@ -18,6 +20,6 @@ explains:
     ]
 rule:
   title: No other process saturates the disk of a member
-  threshold: a disk that is {busyShareMin} busy, mostly with the I/O of other processes, while fsyncs are slow
+  threshold: a disk that is {busyShareMin} busy with the I/O of other processes, or gets their heavy bursts, while fsyncs are slow
   limits: { busyShareMin: 0.6 }
 examples: []

@@ -4,7 +4,23 @@ remedy: Run "bench check --log FILE" on the server logs of both members, which h
 effect: slow
 symptom: true
 caused-by:
-  cluster: [slow-disk, cpu, cpu-quota, slow-network, far-apart, heavy-writer, member-behind]
+  cluster:
+    [
+      slow-disk,
+      cpu,
+      cpu-quota,
+      slow-network,
+      far-apart,
+      heavy-writer,
+      member-behind,
+      slow-member,
+      cpu-contention,
+      memory-pressure,
+      io-throttled,
+      other-writers,
+      blocked,
+      paused,
+    ]
 rule:
   title: Members deliver their Raft messages
   threshold: fewer than {countMin} failed messages on each link, and no failed snapshot

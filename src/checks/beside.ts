@@ -2,7 +2,7 @@
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import type { StartupEvidence } from '../collect/network/startup-evidence.ts';
 import type { ProcessDrift } from '../collect/process-drift.ts';
-import type { ResourceEvidence, VolumeEvidence } from '../collect/resources/resource-evidence.ts';
+import type { ExitEvidence, ResourceEvidence, VolumeEvidence } from '../collect/resources/resource-evidence.ts';
 import type { Seen } from '../collect/seen.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
@@ -42,6 +42,8 @@ export interface LocalMemberEvidence {
   readonly volumes?: readonly VolumeEvidence[];
   /** Only if it runs, and no endpoint responds or there is no leader. */
   readonly startup?: StartupEvidence;
+  /** Of a member that is not running. */
+  readonly exit?: ExitEvidence;
 }
 
 export interface CertificateFile {

@@ -1,5 +1,5 @@
 /** What `bench check --endpoints local` sees on this machine: the settings, logs and certificates of members, and other etcds. */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { trustedIn } from '../base/certificate-chain.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
@@ -7,10 +7,12 @@ import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
 import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
 import { gatherStartup } from '../collect/network/gather-startup.ts';
 import { driftOf, type Started } from '../collect/process-drift.ts';
+import { exitOf } from '../collect/resources/oom-kills.ts';
 import { volumesOfStopped } from '../collect/resources/volumes.ts';
 import { sampleProcess } from '../collect/resources/watch-resources.ts';
 import { found, type Seen } from '../collect/seen.ts';
 import { localHost } from '../collect/host.ts';
+import { limitsOf } from '../checks/config/resource-checks.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
@@ -19,8 +21,8 @@ import { runnerOfPath } from '../logs/runners.ts';
 import type { LogStory, MemberLog } from '../logs/story.ts';
 import { machineFiles } from './config-files.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
-import { fromNode, lasting, type LocalMember } from './local-members.ts';
 import { waitingMember } from './waiting-member.ts';
+import { fromNode, lasting, type LocalMember, localMembers } from './local-members.ts';
 
 export interface LocalOptions {
   /** Those that were asked. */
@@ -64,15 +66,32 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
 }
 
 async function resourcesOf(
-  { pid, settings, pathOf }: LocalMember,
+  etcd: LocalMember,
   cluster: ClusterEvidence | null,
-): Promise<Pick<LocalMemberEvidence, 'resources' | 'volumes'>> {
-  if (pid === null) {
-    const directories = ['data-dir', 'wal-dir'].map((flag) => valueOf(settings, flag)).filter(Boolean);
-    return { volumes: await volumesOfStopped(localHost, directories.map(pathOf)) };
-  }
-  const resources = cluster === null ? await sampleProcess(localHost, pid) : null;
-  return resources === null ? {} : { resources };
+): Promise<Pick<LocalMemberEvidence, 'resources' | 'volumes' | 'exit'>> {
+  const { pid } = etcd;
+  const resources = pid !== null && cluster === null ? await sampleProcess(localHost, pid) : null;
+  if (resources !== null) return { resources };
+  if (pid !== null && (await startOf(pid)) !== null) return {};
+  // In a crash loop, the process may have exited during the check. Only its manifest or unit has its limits.
+  const isSame = (other: LocalMember): boolean =>
+    valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
+  const { settings, launch, pathOf } = (pid === null ? null : (await localMembers()).find(isSame)) ?? etcd;
+  const [data = '', wal = ''] = ['data-dir', 'wal-dir'].map((flag) => {
+    const path = valueOf(settings, flag);
+    return path && ownPath(pathOf(path));
+  });
+  const limit = limitsOf(settings).memoryBytes;
+  const [volumes, exit] = await Promise.all([
+    volumesOfStopped(localHost, [data, wal].filter(Boolean)),
+    exitOf(localHost, {
+      dataDirectory: data,
+      walDirectory: wal || join(data, 'member/wal'),
+      limit: limit === undefined ? null : { bytes: limit.value, file: limit.file },
+      isStaticPod: launch.file.startsWith('/etc/kubernetes/'),
+    }),
+  ]);
+  return { volumes, exit };
 }
 
 /** Containers may have equal settings, but not the same start. */

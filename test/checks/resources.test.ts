@@ -63,6 +63,8 @@ const crowded = cpu({ usedCores: 0.13, waitingThreads: 1.3, delayMs: 0.7, busySh
 const busyDisk = disk({ busyShare: 0.98, bytesPerSec: 200 * mib, neighbours: neighbour(190 * mib) });
 const throttle = (used: number) => disk({ throttle: { kind: 'wiops', max: 20, used, file: 'io.max', neighbours: [] } });
 
+const kills = { count: 3, last: { ageSeconds: 9, of: 'cgroup', limitBytes: gib, anonymousBytes: gib } } as const;
+
 const fsyncs = (ms: number) => withLately([[10, 10]], [[10 * ms, 10]], [[10, 10]]);
 const slowTrips = withMember(0, (member) => {
   const roundTrip = { count: 500, usualMs: 256, p99Ms: 900 };
@@ -93,6 +95,12 @@ it.each<[string, ClusterEvidence, ResourceEvidence, string[][]]>([
   ['the hypervisor takes the CPU', slowReads, cpu({ stealShare: 0.6 }), [['cpu-contention']]],
   ['a starved member hangs', hanging, starved, [['cpu-contention', 'quorum-margin', 'members']]],
   ['a neighbour saturates the disk', fsyncs(60), busyDisk, [['other-writers', 'wal-fsync-latency']]],
+  [
+    'a neighbour writes in bursts',
+    fsyncs(60),
+    disk({ ...busyDisk.disk, busyShare: 0.4 }),
+    [['other-writers', 'wal-fsync-latency']],
+  ],
   ['a busy disk is fast', slowReads, busyDisk, []],
   ['a disk is slow by itself', fsyncs(60), disk({ busyShare: 1 }), [['wal-fsync-latency']]],
   ['an I/O limit is used up', fsyncs(60), throttle(20), [['io-throttled', 'wal-fsync-latency']]],
@@ -107,6 +115,7 @@ it.each<[string, ClusterEvidence, ResourceEvidence, string[][]]>([
   ['it reads a cold database', slowReads, memory({ majorFaultsPerSec: 900 }), []],
   ['the page cache fills its limit', slowReads, memory({ limit: { ...limit, hits: 900 } }), []],
   ['it was OOM-killed', healthy, memory({ limit: { ...limit, oomKills: 2 } }), [['memory-pressure']]],
+  ['it has restarted after an OOM kill', healthy, { ...calm, kills }, [['memory-pressure']]],
   ['another process was OOM-killed', healthy, memory({ anonymousBytes: mib, limit: { ...limit, oomKills: 2 } }), []],
   ['few threads are left', healthy, threads({ limit: { file: 'pids.max', used: 19, max: 20 } }), [['thread-limit']]],
   ['no inode is left', healthy, { ...calm, volumes: [{ ...volume, freeInodes: 0 }] }, [['few-inodes']]],
@@ -153,6 +162,17 @@ describe('an absent member', () => {
     expect(reasonsOf(judgeCluster(at(hanging, { resources })))).toEqual([problem]);
     const local = beside({ resources, startedAt: healthy.checkedAt });
     expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'timeout' }, ...local }))).toEqual([problem]);
+  });
+
+  it.each([
+    [kills, ['out-of-memory']],
+    [null, undefined],
+  ])('is down with the OOM kills %j, and a database above its limit', (logged, expected) => {
+    const local = beside({
+      exit: { kills: logged, podKills: 0, limit: { bytes: mib, file: 'etcd.yaml' }, databaseBytes: gib },
+    });
+    expect(reasonsOf(judgeCluster(down, undefined, null, local))).toEqual(expected);
+    expect(reasonsOf(judgeSilence({ evidence: { ...silence, kind: 'refused' }, ...local }))).toEqual(expected);
   });
 
   it.each<[Partial<VolumeEvidence>, string[] | undefined]>([

@@ -11,6 +11,8 @@ import { processOf } from '../../src/collect/resources/member-process.ts';
 import { meterMemory } from '../../src/collect/resources/memory.ts';
 import type { Meter, Target } from '../../src/collect/resources/meter.ts';
 import { type ProcessSample, ratesBetween } from '../../src/collect/resources/neighbours.ts';
+import { exitOf } from '../../src/collect/resources/oom-kills.ts';
+import { meterPressure } from '../../src/collect/resources/pressure.ts';
 import { findConsumers } from '../../src/collect/resources/space-consumers.ts';
 import { meterThreads } from '../../src/collect/resources/threads.ts';
 
@@ -167,10 +169,72 @@ it('counts the wait of a thread that never got a CPU', () => {
 it('charges a parent only with what its child did during the check', () => {
   const sample = (pid: number, cpuSeconds: number): [string, ProcessSample] => [
     String(pid),
-    { pid, parent: pid - 1, name: 'sh', lastCpu: 0, residentPages: 0, cpuSeconds, ioBytes: 0 },
+    { pid, parent: pid - 1, name: 'sh', lastCpu: 0, residentPages: 0, cpuSeconds, childSeconds: 0, ioBytes: 0 },
   ];
   const rates = ratesBetween(new Map([sample(2, 1), sample(3, 500)]), new Map([sample(2, 503)]), 2);
   expect(rates).toMatchObject([{ pid: 2, cpuSeconds: 1 }]);
+});
+
+it('attributes the rounds of a loop to the process that runs it', () => {
+  const sample = (pid: number, name: string, ioBytes: number, childSeconds = 0): [string, ProcessSample] => [
+    String(pid),
+    {
+      pid,
+      parent: pid === 2 ? 1 : 2,
+      name,
+      lastCpu: 0,
+      residentPages: 0,
+      cpuSeconds: childSeconds,
+      childSeconds,
+      ioBytes,
+    },
+  ];
+  const before = new Map([sample(2, 'sh', 0), sample(3, 'dd', 10)]);
+  const after = new Map([sample(2, 'sh', 100, 1), sample(9, 'dd', 30)]);
+  expect(ratesBetween(before, after, 2)).toMatchObject([{ pid: 2, ioBytes: 60, child: 'dd' }]);
+});
+
+it('measures pressure stalls in the cgroup, and omits what the kernel does not report', async () => {
+  const stalls = (us: number) => ({ [`${container}/io.pressure`]: `some avg10=0.00 total=${us}\nfull total=0\n` });
+  expect(await measure(meterPressure, stalls(1e6), stalls(2e6))).toEqual({ io: { of: 'cgroup', share: 0.5 } });
+});
+
+describe('OOM kills', () => {
+  const report = (at: number, name: string, limitKb: number | null) =>
+    [
+      `${name} invoked oom-killer: gfp_mask=0xcc0(GFP_KERNEL), order=0`,
+      ...(limitKb === null ? [] : [`memory: usage ${limitKb}kB, limit ${limitKb}kB, failcnt 9`]),
+      `oom-kill:constraint=CONSTRAINT_NONE,task_memcg=/etcd,task=${name},pid=9,uid=0`,
+      `${limitKb === null ? 'Out' : 'Memory cgroup out'} of memory: Killed process 9 (${name}) anon-rss:2kB`,
+    ]
+      .map((line) => `[  ${at}.000000] ${line}\n`)
+      .join('');
+  const limit = { bytes: 2 ** 27, file: 'etcd.yaml' };
+
+  /** The host booted 1,000 s ago, and the member last wrote 100 s ago. */
+  async function killsIn(log: string | null) {
+    const base = hostWith({ '/proc/uptime': '1000.00 5.00' });
+    const stat = async (path: string) => ({ ...(await base.files.stat(path)), mtimeMs: Date.now() - 100_000 });
+    const run = async () => (log === null ? Promise.reject(new Error('not permitted')) : Buffer.from(log));
+    const member = { dataDirectory: '/d', walDirectory: '/w', limit, isStaticPod: false };
+    return (await exitOf({ ...base, run, files: { ...base.files, stat } }, member)).kills;
+  }
+
+  it.each([
+    [report(800, 'etcd', 131_072) + report(990, 'etcd', 131_072), 2, { of: 'cgroup', limitBytes: 2 ** 27 }],
+    [report(980, 'java', 64) + report(990, 'etcd', null), 1, { of: 'host', limitBytes: null, anonymousBytes: 2_048 }],
+  ])('are read from the kernel log: %#', async (log, count, last) => {
+    expect(await killsIn(log)).toMatchObject({ count, last: { ...last, ageSeconds: 10 } });
+  });
+
+  it.each([
+    ['another program', report(990, 'etcdctl', 131_072)],
+    ['an etcd with a larger limit', report(990, 'etcd', 999_999)],
+    ['a kill before the last write', report(800, 'etcd', null)],
+    ['an unreadable log', null],
+  ])('are not inferred from %s', async (_, log) => {
+    expect(await killsIn(log)).toBeNull();
+  });
 });
 
 it('decodes device numbers', () => {

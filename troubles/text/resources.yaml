@@ -18,6 +18,7 @@ harm:
 neighbour:
   one: '{name} (pid {pid}[, {owner}])'
   many: '{name} ({processes} processes[, {owner}])'
+  launcher: '{who} with its short-lived [{child} ]subprocesses'
   cpu: '{who} uses {cores} {cores|CPU|CPUs}'
   memory: '{who} uses {bytes}'
   disk: '{who} reads and writes {bytes}/s'
@@ -68,6 +69,26 @@ memory:
   move: Alternatively, stop or limit {who}.
   noSwap: Keep etcd out of swap (MemorySwapMax=0 in systemd, or no swap on the host).
 
+oom:
+  cgroup: 'was OOM-killed {ageMs} ago at its memory limit[ of {limitBytes}][ ({count} kills within an hour)]'
+  host: 'was OOM-killed {ageMs} ago because the host ran out of memory[, while etcd used {anonymousBytes}][ ({count} kills within an hour)]'
+  logged: 'it {kill}'
+  restarted: 'etcd on {member} {kill}, and has restarted'
+  counted: 'it is OOM-killed: the cgroup of its pod has had {podKills} OOM {podKills|kill|kills}[, with a memory limit of {limitBytes}]'
+  suspected: 'it is probably OOM-killed: it exited {exits} times without logging an error, and its memory limit of {limitBytes} is smaller than its database ({databaseBytes})'
+  confirm: To confirm this, look for "Killed process" in "journalctl -k", or for OOMKilled in the status of the container.
+  raise: 'Raise or remove the memory limit of etcd on {member}[ in {file}], then start etcd.[ It needs memory for its database ({databaseBytes}), its key index and its recent Raft entries.]'
+  raised: etcd now runs without that limit. Watch its memory use.
+  free: Add memory to the host of {member}, or move other workloads off it. "journalctl -k" lists the memory of each process at the time of the kill.
+  keepData: An OOM kill does not corrupt the data directory, so keep it.
+
+pressure:
+  cgroup: the cgroup of {member} was stalled on {resource} for {share} of the time (PSI)
+  host: tasks on the host of {member} were stalled on {resource} for {share} of the time (PSI)
+  cpu: CPU
+  memory: memory
+  io: I/O
+
 ioThrottle:
   none: '{member} has no I/O limit'
   rate:
@@ -82,7 +103,7 @@ ioThrottle:
 
 otherWriters:
   evidence: 'the disk of {member} ({device}) is {busyShare} busy with {bytes}/s, of which etcd causes {ownBytes}/s'
-  saturated: 'other processes saturate the disk of {member} ({device}, {busyShare} busy)[, and a WAL fsync takes {fsyncMs}][; {neighbour}]'
+  saturated: 'other processes {isSaturated|saturate|slow down} the disk of {member} ({device}, {busyShare} busy)[, and a WAL fsync takes {fsyncMs}][; {neighbour}]'
   move: Stop or throttle {who}, or move its files to another disk. Give etcd a dedicated disk.
   find: Run "iotop -oa" on the host of {member} to find the other processes. Give etcd a dedicated disk.
 

@@ -12,7 +12,7 @@ const { cpuMillis, idleMiB, memoryMiB, descriptors: descriptorsMin } = configRul
 const mib = 1024 ** 2;
 
 /** The limits of a unit that runs `docker run` apply only to Docker's client. */
-function limitsOf({ deployment, unit }: Settings): Limits {
+export function limitsOf({ deployment, unit }: Settings): Limits {
   return deployment?.limits ?? (unit?.runs === 'etcd' ? unit.limits : {});
 }
 

@@ -1,6 +1,9 @@
 /** Findings about the CPU, memory, disk and threads of the members on this host. resources/clues.ts explains why one is absent. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { Resource } from '../../collect/resources/resource-evidence.ts';
+import { text } from '../../troubles/text/resources.gen.ts';
 import { type Finding, findingOf } from '../check.ts';
+import { fullShares } from '../diagnosis/causes.ts';
 import type { Producer, Refinement } from './producer.ts';
 import { resourceChecks } from './resources/checks.ts';
 import { harmOf, isOnSlowestLink } from './resources/harm.ts';
@@ -21,7 +24,20 @@ function subjectsOf(evidence: ClusterEvidence, findings: readonly Finding[]): re
   });
 }
 
-function judge({ rule, read }: ResourceCheck, subjects: readonly Subject[]): Finding | null {
+/** Less than this is usual on a healthy host. */
+const stalledShareMin = 0.1;
+
+/** What else shows that a shortage delays the member. */
+function corroboration({ name: member, harm, resources }: Subject, resource?: Resource): readonly string[] {
+  const stall = resource && resources.pressure?.[resource];
+  const isStalled = resource !== undefined && stall !== undefined && stall.share >= stalledShareMin;
+  return [
+    ...(isStalled ? [text.pressure[stall.of]({ member, share: stall.share, resource: text.pressure[resource] })] : []),
+    ...(harm === null ? [] : [harm.evidence]),
+  ];
+}
+
+function judge({ rule, resource, read }: ResourceCheck, subjects: readonly Subject[]): Finding | null {
   const readings = subjects.flatMap((subject) => {
     const reading = read(subject);
     return reading === null ? [] : { ...reading, subject };
@@ -31,8 +47,8 @@ function judge({ rule, read }: ResourceCheck, subjects: readonly Subject[]): Fin
   const shown = found.length > 0 ? found : readings;
   const members = shown.map(({ subject }) => subject);
   const evidence = shown
-    .flatMap(({ evidence, abnormal, subject: { harm } }) =>
-      abnormal?.effect === 'slow' && harm !== null ? [evidence, harm.evidence] : evidence,
+    .flatMap(({ evidence, abnormal, subject }) =>
+      abnormal?.effect === 'slow' ? [evidence, ...corroboration(subject, resource)] : evidence,
     )
     .join('; ');
   const problems = found.map(({ abnormal }) => abnormal!);
@@ -58,7 +74,10 @@ function refinementOf({ read }: ResourceCheck): Refinement {
       summary: found.map(({ subject, abnormal }) => headlineOf(subject, abnormal)).join('; '),
       impact: found.map(({ abnormal }) => abnormal.cause).join('; '),
       replacesAdvice: found.some(({ abnormal }) => abnormal.effect === 'slow'),
-      shares: Object.fromEntries(all.flatMap(({ id }) => (explains(id) ? [] : [[id, 0]]))),
+      shares: {
+        ...Object.fromEntries(all.flatMap(({ id }) => (explains(id) ? [] : [[id, 0]]))),
+        ...fullShares(found.flatMap(({ abnormal }) => abnormal.alsoExplains ?? [])),
+      },
     };
   };
 }

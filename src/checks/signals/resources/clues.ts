@@ -13,37 +13,32 @@ import {
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import type { Beside } from '../../beside.ts';
+import type { Beside, LocalMemberEvidence } from '../../beside.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Normal } from '../../diagnosis/observation.ts';
 import { runs } from '../../state/member-state.ts';
 import { resourceChecks } from './checks.ts';
 import { describeShortage } from './disk-space.ts';
 import { unresponsive } from './harm.ts';
-import { sentences } from './reading.ts';
-
-interface Explanation {
-  readonly problem: TroubleId;
-  readonly cause: string;
-  readonly remedy: string | null;
-  readonly commands?: readonly string[];
-}
+import { oomExit } from './oom-kills.ts';
+import { type Explanation, sentences } from './reading.ts';
 
 /** `stops` are the reasons that logs and configurations give for members that are not running. */
-export function withHostStops(evidence: ClusterEvidence, { local }: Beside, stops: readonly Clue[]): readonly Clue[] {
+export function withHostStops(evidence: ClusterEvidence, beside: Beside, stops: readonly Clue[]): readonly Clue[] {
   const ofHost = evidence.members.flatMap((member) => {
     const { name, resources, status } = member;
     if (resources !== undefined) return status.value === null ? haltClues(name, resources) : [];
-    const volumes = local?.members.find(({ id }) => id === member.id)?.volumes ?? [];
-    return runs(member, evidence) ? [] : downClues(name, volumes, stops);
+    const local = beside.local?.members.find(({ id }) => id === member.id);
+    return local === undefined || runs(member, evidence) ? [] : downClues({ ...local, name }, beside, stops);
   });
   return preferring(ofHost, stops);
 }
 
 /** The same when no endpoint responds. A starved member may be too slow to respond. */
-export function withSilenceClues({ local }: Beside, stops: readonly Clue[]): readonly Clue[] {
-  const ofHost = (local?.members ?? []).flatMap(({ name, resources, volumes = [] }) => {
-    if (resources === undefined) return downClues(name, volumes, stops);
+export function withSilenceClues(beside: Beside, stops: readonly Clue[]): readonly Clue[] {
+  const ofHost = (beside.local?.members ?? []).flatMap((local) => {
+    const { name, resources } = local;
+    if (resources === undefined) return downClues(local, beside, stops);
     const halts = haltClues(name, resources);
     const reason = halts.length > 0 ? null : (exhaustion(resources) ?? starvation(name, resources) ?? stall(resources));
     return reason === null ? halts : [absenceClue(name, 'unresponsive', reason)];
@@ -108,10 +103,29 @@ function starvation(name: string, resources: ResourceEvidence): Explanation | nu
 }
 
 /** What a log may say of a member that its disk has stopped. Any other reason in the log stands. */
-const ofDisk: readonly (TroubleId | null)[] = ['disk-full', 'disk-write', 'no-room', 'killed-unseen', 'unknown-end'];
+const ofDisk: readonly (TroubleId | null)[] = [
+  'disk-full',
+  'disk-write',
+  'disk-failed',
+  'no-room',
+  'killed-unseen',
+  'unknown-end',
+];
+/** The same for an OOM kill. */
+const ofMemory: readonly (TroubleId | null)[] = ['out-of-memory', 'killed-unseen'];
 
-function downClues(member: string, volumes: readonly VolumeEvidence[], stops: readonly Clue[]): readonly Clue[] {
-  if (stops.some(({ members, problem }) => members.includes(member) && !ofDisk.includes(problem))) return [];
+function downClues(local: LocalMemberEvidence, { story }: Beside, stops: readonly Clue[]): readonly Clue[] {
+  const { name, volumes = [], exit } = local;
+  const logAllows = (problems: readonly (TroubleId | null)[]): boolean =>
+    stops.every(({ members, problem }) => !members.includes(name) || problems.includes(problem));
+  const log = story?.members.findLast((each) => each.name === name);
+  const reason =
+    (logAllows(ofDisk) ? diskFailure(name, volumes) : null) ??
+    (exit !== undefined && logAllows(ofMemory) ? oomExit(name, exit, log) : null);
+  return reason === null ? [] : [absenceClue(name, 'down', reason)];
+}
+
+function diskFailure(member: string, volumes: readonly VolumeEvidence[]): Explanation | null {
   const reasons = volumes.flatMap((volume): Explanation[] => {
     const { readOnly, readOnlyRemedy, start } = text.volume;
     if (volume.isReadOnly)
@@ -123,7 +137,7 @@ function downClues(member: string, volumes: readonly VolumeEvidence[], stops: re
     const { cause, remedy } = describeShortage(member, volume, shortage);
     return [{ problem: 'disk-full', cause, remedy: sentences(remedy, start) }];
   });
-  return reasons.slice(0, 1).map((reason) => absenceClue(member, 'down', reason));
+  return reasons[0] ?? null;
 }
 
 function spaceClues(member: string, volume: VolumeEvidence): readonly Clue[] {

@@ -10,7 +10,8 @@ const { throttledShareMin, severeShareMin, totalShareMax } = clusterRules['cpu-q
 /** The check's own requests can use up a small quota for a few periods. */
 const throttledMin = 3;
 const severeMin = 7;
-const totalPeriodsMin = 100;
+/** A start and a few checks throttle a healthy member too, but not for five seconds. */
+const totalThrottledMin = 50;
 const periodMs = 100;
 
 /** These findings count events since the member started. */
@@ -18,6 +19,7 @@ const cumulative = ['round-trip', 'elections'];
 
 export const cpuQuota: ResourceCheck = {
   rule: clusterRules['cpu-quota'],
+  resource: 'cpu',
   read: (subject) => {
     const { name: member, resources, harm } = subject;
     const { quota } = resources.cpu;
@@ -40,7 +42,7 @@ export const cpuQuota: ResourceCheck = {
       };
     }
     const earlier = share(total.throttled, total.periods);
-    if (total.periods < totalPeriodsMin || earlier <= totalShareMax) return { evidence };
+    if (total.throttled < totalThrottledMin || earlier <= totalShareMax) return { evidence };
     const cause = text.cpuQuota.earlier({ member, share: earlier, limit });
     const explains = (id: string): boolean => earlier >= throttledShareMin && cumulative.includes(id);
     return { evidence: cause, abnormal: { cause, remedy, effect: 'later', explains } };
@@ -62,6 +64,7 @@ function waitShareOf({ waitingThreads, usedCores }: CpuEvidence): number {
 
 export const cpuContention: ResourceCheck = {
   rule: clusterRules['cpu-contention'],
+  resource: 'cpu',
   read: (subject) => {
     const { name: member, resources, harm } = subject;
     const { cpu } = resources;

@@ -1,7 +1,7 @@
 /** Why the disk of a member is slow: a cgroup limit, or other processes on the same device. */
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import { culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
 
 const mib = 2 ** 20;
 
@@ -10,8 +10,18 @@ function waitsForDisk({ harm, resources }: Subject): boolean {
   return harm !== null && ((harm.fsyncMs ?? harm.commitMs) !== null || resources.threads.blockedShare >= 0.5);
 }
 
+/** etcd's default. */
+const electionTimeoutMs = 1_000;
+
+/** A leader that stalls for an election timeout is replaced, so the member may be a follower by now. */
+function delay({ harm }: Subject, cause: string, remedy: string): Abnormal {
+  const stalls = harm?.isUnresponsive === true || (harm?.fsyncMs ?? 0) >= electionTimeoutMs;
+  return { cause, remedy, effect: 'slow', alsoExplains: stalls ? ['elections'] : [] };
+}
+
 export const ioThrottled: ResourceCheck = {
   rule: clusterRules['io-throttled'],
+  resource: 'io',
   read: (subject) => {
     const { name: member, resources } = subject;
     const { disk } = resources;
@@ -24,7 +34,7 @@ export const ioThrottled: ResourceCheck = {
     const culprit = culpritAmong(neighbours, 'disk', disk.ownBytesPerSec);
     const cause = text.ioThrottle.throttled({ member, max: rate(max), neighbour: culprit?.usage });
     const remedy = sentences(text.ioThrottle.remedy({ member, file }), culprit && text.ioThrottle.shared(culprit));
-    return { evidence, abnormal: { cause, remedy, effect: 'slow' } };
+    return { evidence, abnormal: delay(subject, cause, remedy) };
   },
 };
 
@@ -32,22 +42,35 @@ export const ioThrottled: ResourceCheck = {
 const otherToOwnMin = 5;
 /** The device also counts the file system's journal, so without a process to show for it, it takes more. */
 const unnamedBytesMin = 20 * mib;
+/** An fsync waits for the bursts of so much I/O, even if the disk is idle between them. */
+const heavyBytesMin = 50 * mib;
 
 export const otherWriters: ResourceCheck = {
   rule: clusterRules['other-writers'],
+  resource: 'io',
   read: (subject) => {
     const { name: member, resources, harm } = subject;
     if (resources.disk === null) return null;
     const { device, busyShare, bytesPerSec: bytes, ownBytesPerSec: ownBytes, neighbours } = resources.disk;
     const evidence = text.otherWriters.evidence({ member, device, busyShare, bytes, ownBytes });
-    if (!waitsForDisk(subject) || busyShare < clusterRules['other-writers'].limits.busyShareMin) return { evidence };
+    const { busyShareMin } = clusterRules['other-writers'].limits;
+    const isSaturated = busyShare >= busyShareMin;
+    const hasBursts = busyShare >= busyShareMin / 3 && bytes - ownBytes >= heavyBytesMin;
+    if (!waitsForDisk(subject) || !(isSaturated || hasBursts)) return { evidence };
     const otherBytes = bytes - ownBytes;
     const bytesMin = Math.max(mib, otherToOwnMin * ownBytes);
     const culprit = culpritAmong(neighbours, 'disk', Math.max(bytesMin, otherBytes / 10));
     if (otherBytes < (culprit === null ? Math.max(bytesMin, unnamedBytesMin) : bytesMin)) return { evidence };
     const words = text.otherWriters;
-    const cause = words.saturated({ member, device, busyShare, fsyncMs: harm?.fsyncMs, neighbour: culprit?.usage });
+    const cause = words.saturated({
+      member,
+      isSaturated,
+      device,
+      busyShare,
+      fsyncMs: harm?.fsyncMs,
+      neighbour: culprit?.usage,
+    });
     const remedy = culprit === null ? words.find({ member }) : words.move(culprit);
-    return { evidence, abnormal: { cause, remedy, effect: 'slow' } };
+    return { evidence, abnormal: delay(subject, cause, remedy) };
   },
 };

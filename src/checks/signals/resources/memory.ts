@@ -1,24 +1,25 @@
 /** Whether a member pages, was OOM-killed, or is about to be. */
-import type { MemoryLimitEvidence } from '../../../collect/resources/resource-evidence.ts';
+import { type MemoryLimitEvidence, recentKillSeconds } from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
+import { describeKills } from './oom-kills.ts';
 import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
 
 const { usedShareMax, faultsMin, hostAvailableShareMin } = clusterRules['memory-pressure'].limits;
 /** So many faults stall the member, even if the check's own requests were fast. */
 const severeFaults = 10 * faultsMin;
-/** An older OOM kill is history. */
-const recentSeconds = 3_600;
 
 export const memoryPressure: ResourceCheck = {
   rule: clusterRules['memory-pressure'],
+  resource: 'memory',
   read: (subject) => {
     const { limit, hostBytes } = subject.resources.memory;
     if (hostBytes === 0) return null;
     const values = valuesOf(subject);
     const ofLimit = limit && { usedBytes: limit.anonymousBytes, limitBytes: limit.bytes, file: limit.file };
     const evidence = text.memory.evidence({ ...values, ...ofLimit, swappedBytes: values.swappedBytes || null });
-    const abnormal = (limit && atLimit(subject, limit)) ?? onHost(subject);
+    const shortage = (limit && atLimit(subject, limit)) ?? onHost(subject);
+    const abnormal = shortage?.effect === 'slow' ? shortage : (restarted(subject) ?? shortage);
     return abnormal === null ? { evidence } : { evidence, abnormal };
   },
 };
@@ -40,6 +41,22 @@ function isPaging({ resources, harm }: Subject): boolean {
   return resources.memory.majorFaultsPerSec >= (harm === null ? severeFaults : faultsMin);
 }
 
+function followsRestart(id: string): boolean {
+  return ['elections', 'members', 'reads', 'member-behind', 'peer-errors'].includes(id);
+}
+
+function restarted({ name: member, resources: { kills, owner, memory } }: Subject): Abnormal | null {
+  if (kills === undefined) return null;
+  const remedy =
+    kills.last.of === 'host'
+      ? text.oom.free({ member })
+      : memory.limit === null
+        ? text.oom.raised
+        : text.memory.raise[owner?.kind ?? 'none']({ member, file: memory.limit.file });
+  const cause = text.oom.restarted({ member, kill: describeKills(kills) });
+  return { cause, remedy, effect: 'thin-margin', explains: followsRestart };
+}
+
 function atLimit(subject: Subject, limit: MemoryLimitEvidence): Abnormal | null {
   const { memory, owner, uptimeSeconds } = subject.resources;
   const { bytes: limitBytes, anonymousBytes: usedBytes, file, hits, oomKills: kills } = limit;
@@ -51,9 +68,9 @@ function atLimit(subject: Subject, limit: MemoryLimitEvidence): Abnormal | null 
   if (file.endsWith('.high') && isFull && hits > 0 && subject.harm !== null)
     return { cause: text.memory.throttled(values), remedy, effect: 'slow' };
   // The kernel does not say whom it killed. In a cgroup that others share, it may have been one of them.
-  if (kills > 0 && uptimeSeconds < recentSeconds && memory.anonymousBytes >= usedBytes / 2) {
+  if (kills > 0 && uptimeSeconds < recentKillSeconds && memory.anonymousBytes >= usedBytes / 2) {
     const cause = text.memory.killed({ ...values, kills, uptimeMs: Math.round(uptimeSeconds) * 1e3 });
-    return { cause, remedy, effect: 'thin-margin', explains: (id) => ['elections', 'members'].includes(id) };
+    return { cause, remedy, effect: 'thin-margin', explains: followsRestart };
   }
   return isFull ? { cause: text.memory.nearLimit(values), remedy, effect: 'later' } : null;
 }

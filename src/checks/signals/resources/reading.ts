@@ -1,5 +1,5 @@
 /** The form of a check of one resource. A busy resource is a finding only if etcd suffers from it, or is about to crash. */
-import type { Neighbour, ResourceEvidence } from '../../../collect/resources/resource-evidence.ts';
+import type { Neighbour, Resource, ResourceEvidence } from '../../../collect/resources/resource-evidence.ts';
 import type { Effect, Rule } from '../../../troubles/rule.ts';
 import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
@@ -15,6 +15,8 @@ export interface Subject {
 
 export interface ResourceCheck {
   readonly rule: Rule;
+  /** Whose pressure stall information corroborates a finding. */
+  readonly resource?: Resource;
   /** Null if the resource could not be measured. */
   readonly read: (subject: Subject) => Reading | null;
 }
@@ -35,6 +37,16 @@ export interface Abnormal {
   readonly trouble?: TroubleId;
   /** Whether it can account for the finding with this id. By default a delay can, and a risk cannot. */
   readonly explains?: (id: string) => boolean;
+  /** Findings that it explains only because it is so large, and for which the catalogue has no edge. */
+  readonly alsoExplains?: readonly string[];
+}
+
+/** Why a member hangs or is down. */
+export interface Explanation {
+  readonly problem: TroubleId;
+  readonly cause: string;
+  readonly remedy: string | null;
+  readonly commands?: readonly string[];
 }
 
 export function headlineOf({ name: member, harm }: Subject, { cause, effect, explains }: Abnormal): string {
@@ -44,9 +56,10 @@ export function headlineOf({ name: member, harm }: Subject, { cause, effect, exp
 }
 
 /** `sha256sum (4 processes, pod batch/checksums)` */
-function nameOf({ name, pid, processes, owner }: Neighbour): string {
+function nameOf({ name, pid, processes, owner, child }: Neighbour): string {
   const values = { name, pid: String(pid), processes, owner: owner && `${owner.kind} ${owner.name}` };
-  return text.neighbour[processes === 1 ? 'one' : 'many'](values);
+  const who = text.neighbour[processes === 1 ? 'one' : 'many'](values);
+  return child === undefined ? who : text.neighbour.launcher({ who, child });
 }
 
 export interface Culprit {
