@@ -1,8 +1,10 @@
 /** What logs, configuration and the host show that is neither a finding nor the cause of one. It decides nothing. */
 import type { MemberLog } from '../../logs/story.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
-import type { Block, Cause, Reason, Remarks } from '../answer.ts';
+import type { Block, Cause, Reason, Remarks, TimedCause } from '../answer.ts';
 import type { Beside } from '../beside.ts';
+import { catalogue } from '../diagnosis/graph.ts';
 import type { Logs } from '../signals/logs.ts';
 import { risksIn } from '../signals/settings.ts';
 import type { Unchecked } from './unchecked.ts';
@@ -17,7 +19,7 @@ interface Seen extends Beside {
 
 export function remarksOn(causes: readonly Cause[], seen: Seen): readonly Block[] {
   const used = causes.flatMap(({ reasons = [] }) => reasons);
-  return [inLogs(seen, used), inSettings(seen, used), notChecked(seen)].filter(
+  return [inLogs(seen, used, causes), inSettings(seen, used), notChecked(seen)].filter(
     ({ lines, more = [] }) => lines.length + more.length > 0,
   );
 }
@@ -25,10 +27,24 @@ export function remarksOn(causes: readonly Cause[], seen: Seen): readonly Block[
 /** More past problems need `--all`. */
 const linesMax = 3;
 
-function inLogs({ logs, foreign, names, story, local }: Seen, used: readonly Reason[]): Remarks {
+/** Whether the log shows a symptom whose cause the check has found on the same member, directly or through one of its effects. */
+function isExplained({ trouble: symptom, members, confidence }: TimedCause, causes: readonly Cause[]): boolean {
+  const found = causes
+    .filter((cause) => cause.confidence === 'confirmed' && members.every((name) => cause.members.includes(name)))
+    .flatMap(({ trouble, reasons = [] }) => [trouble, ...reasons.map(({ id }) => id)])
+    .filter((id): id is TroubleId => typeof id === 'string' && id in troubles)
+    .flatMap((id) => [id, ...(troubles[id].explains?.member ?? [])] as TroubleId[]);
+  return confidence !== 'confirmed' && found.some((id) => catalogue.scopesOf(id, symptom).length > 0);
+}
+
+function inLogs(
+  { logs, foreign, names, story, local }: Seen,
+  used: readonly Reason[],
+  causes: readonly Cause[],
+): Remarks {
   const sources = (local?.members ?? []).flatMap(({ name, log }) => (log === null ? [] : [{ member: name, ...log }]));
   const past = logs.causes
-    .filter((cause) => logs.isOfLastDay(cause))
+    .filter((cause) => logs.isOfLastDay(cause) && !isExplained(cause, causes))
     .filter(
       ({ trouble, members }) => !used.some(({ id, member }) => id === trouble && (members[0] ?? member) === member),
     )
