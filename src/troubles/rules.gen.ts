@@ -610,7 +610,7 @@ export const clusterRules = {
     "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
     "trouble": "other-writers",
     "title": "No other process saturates the disk of a member",
-    "threshold": "a disk that is {busyShareMin} busy, mostly with the I/O of other processes, while fsyncs are slow",
+    "threshold": "a disk that is {busyShareMin} busy with the I/O of other processes, or gets their heavy bursts, while fsyncs are slow",
     "limits": {
       "busyShareMin": 0.6
     }

@@ -411,7 +411,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "member-down",
         "member-silent",
         "no-client-served",
-        "failed-reads"
+        "failed-reads",
+        "http-not-served",
+        "slow-member",
+        "member-behind",
+        "lost-heartbeats"
       ]
     }
   },
@@ -714,6 +718,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "no-client-served",
         "failed-reads",
         "member-hangs",
+        "http-not-served",
         "member-apart",
         "member-down",
         "no-leader",
@@ -1731,7 +1736,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "elections",
         "member-behind",
         "slow-applies",
-        "peer-errors"
+        "peer-errors",
+        "any-slow",
+        "blocked",
+        "paused"
       ]
     }
   },
@@ -1936,6 +1944,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "member-behind",
         "failed-reads",
         "member-hangs",
+        "http-not-served",
         "member-apart",
         "member-down",
         "no-leader",
@@ -2654,6 +2663,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "no-client-served",
         "failed-reads",
         "member-hangs",
+        "http-not-served",
         "member-apart",
         "member-down",
         "no-leader",
@@ -3352,8 +3362,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "slow-disk",
         "slow-commits",
         "slow-applies",
+        "member-behind",
         "failed-reads",
         "member-hangs",
+        "http-not-served",
         "member-apart",
         "member-down",
         "no-leader",
@@ -3585,7 +3597,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "slow-network",
         "far-apart",
         "heavy-writer",
-        "member-behind"
+        "member-behind",
+        "slow-member",
+        "cpu-contention",
+        "memory-pressure",
+        "io-throttled",
+        "other-writers",
+        "blocked",
+        "paused"
       ]
     }
   },

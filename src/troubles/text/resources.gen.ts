@@ -21,6 +21,7 @@ export const text = {
   "neighbour": {
     "one": template<'name' | 'pid', 'owner'>("{name} (pid {pid}[, {owner}])"),
     "many": template<'name' | 'processes', 'owner'>("{name} ({processes} processes[, {owner}])"),
+    "launcher": template<'who', 'child'>("{who} with its short-lived [{child} ]subprocesses"),
     "cpu": template<'who' | 'cores', never>("{who} uses {cores} {cores|CPU|CPUs}"),
     "memory": template<'who' | 'bytes', never>("{who} uses {bytes}"),
     "disk": template<'who' | 'bytes', never>("{who} reads and writes {bytes}/s"),
@@ -74,6 +75,26 @@ export const text = {
     "move": template<'who', never>("Alternatively, stop or limit {who}."),
     "noSwap": "Keep etcd out of swap (MemorySwapMax=0 in systemd, or no swap on the host).",
   },
+  "oom": {
+    "cgroup": template<'ageMs', 'limitBytes' | 'count'>("was OOM-killed {ageMs} ago at its memory limit[ of {limitBytes}][ ({count} kills within an hour)]"),
+    "host": template<'ageMs', 'anonymousBytes' | 'count'>("was OOM-killed {ageMs} ago because the host ran out of memory[, while etcd used {anonymousBytes}][ ({count} kills within an hour)]"),
+    "logged": template<'kill', never>("it {kill}"),
+    "restarted": template<'member' | 'kill', never>("etcd on {member} {kill}, and has restarted"),
+    "counted": template<'podKills', 'limitBytes'>("it is OOM-killed: the cgroup of its pod has had {podKills} OOM {podKills|kill|kills}[, with a memory limit of {limitBytes}]"),
+    "suspected": template<'exits' | 'limitBytes' | 'databaseBytes', never>("it is probably OOM-killed: it exited {exits} times without logging an error, and its memory limit of {limitBytes} is smaller than its database ({databaseBytes})"),
+    "confirm": "To confirm this, look for \"Killed process\" in \"journalctl -k\", or for OOMKilled in the status of the container.",
+    "raise": template<'member', 'file' | 'databaseBytes'>("Raise or remove the memory limit of etcd on {member}[ in {file}], then start etcd.[ It needs memory for its database ({databaseBytes}), its key index and its recent Raft entries.]"),
+    "raised": "etcd now runs without that limit. Watch its memory use.",
+    "free": template<'member', never>("Add memory to the host of {member}, or move other workloads off it. \"journalctl -k\" lists the memory of each process at the time of the kill."),
+    "keepData": "An OOM kill does not corrupt the data directory, so keep it.",
+  },
+  "pressure": {
+    "cgroup": template<'member' | 'resource' | 'share', never>("the cgroup of {member} was stalled on {resource} for {share} of the time (PSI)"),
+    "host": template<'member' | 'resource' | 'share', never>("tasks on the host of {member} were stalled on {resource} for {share} of the time (PSI)"),
+    "cpu": "CPU",
+    "memory": "memory",
+    "io": "I/O",
+  },
   "ioThrottle": {
     "none": template<'member', never>("{member} has no I/O limit"),
     "rate": {
@@ -89,7 +110,7 @@ export const text = {
   },
   "otherWriters": {
     "evidence": template<'member' | 'device' | 'busyShare' | 'bytes' | 'ownBytes', never>("the disk of {member} ({device}) is {busyShare} busy with {bytes}/s, of which etcd causes {ownBytes}/s"),
-    "saturated": template<'member' | 'device' | 'busyShare', 'fsyncMs' | 'neighbour'>("other processes saturate the disk of {member} ({device}, {busyShare} busy)[, and a WAL fsync takes {fsyncMs}][; {neighbour}]"),
+    "saturated": template<'isSaturated' | 'member' | 'device' | 'busyShare', 'fsyncMs' | 'neighbour'>("other processes {isSaturated|saturate|slow down} the disk of {member} ({device}, {busyShare} busy)[, and a WAL fsync takes {fsyncMs}][; {neighbour}]"),
     "move": template<'who', never>("Stop or throttle {who}, or move its files to another disk. Give etcd a dedicated disk."),
     "find": template<'member', never>("Run \"iotop -oa\" on the host of {member} to find the other processes. Give etcd a dedicated disk."),
   },
