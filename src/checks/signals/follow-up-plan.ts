@@ -55,8 +55,7 @@ function wantedKinds(evidence: ClusterEvidence, findings: readonly Finding[]): r
     traffic: !traffic && ((isFilled && writes > 0) || (has(...overloadIds) && floodShare >= floodShareMin)),
     clients:
       !clients &&
-      (has('bulk-reads', 'connections', 'slow-watchers', 'watchers') ||
-        longReads(evidence).some(({ reader }) => reader === 'backup')),
+      (has('bulk-reads', 'slow-watchers', 'watchers') || longReads(evidence).some(({ reader }) => reader === 'backup')),
     leases: has('leases') && most(({ metrics }) => metrics.value?.use.leases ?? 0) <= listedLeasesMax,
     contents: !contents && isFilled,
   };

@@ -80,8 +80,8 @@ describe('three members of etcd', () => {
     const verdict = await checkAs('root', '--contents');
     watch.cancel();
     expect(sentences(verdict)).toEqual([
-      expect.stringMatching(/1,500 watches open on infra0, in 1 stream, .* 1 key$/),
-      expect.stringMatching(/^leases .* 3,000 are active .* 1 key$/),
+      expect.stringMatching(/1,500 watches open on infra0, in 1 stream, .* 1 key; the only client of infra0 is 127/),
+      expect.stringMatching(/^leases .* 3,000 are active .* 1 key; 40 of 40 sampled leases have no keys/),
       expect.stringMatching(/^\\x00\\x01\\xff\\x2f has an object of 1\.3 MiB, close to the request size limit/),
     ]);
   });
