@@ -31,7 +31,14 @@ import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-di
 import type { MetricsFinder } from './metrics-finder.ts';
 import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
-import { failed, passwordWithheld, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
+import {
+  failed,
+  passwordWithheld,
+  type Place,
+  type ServerCaller,
+  type ServerCalls,
+  type ServerIds,
+} from './server-calls.ts';
 import { serviceOf, snapshotsTo } from './service-counts.ts';
 import { clusterRules } from '../troubles/rules.gen.ts';
 
@@ -236,7 +243,10 @@ async function hashesOf(
         const { compact_revision: compactRevision, hash } = await calls.onMember(
           idsOf(member, cluster),
           member.places,
-          (caller) => caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs),
+          async (caller, status) => {
+            if ((status?.revision ?? 0) < revision) await untilRevision(caller, revision);
+            return caller.unary(Maintenance.HashKV, { revision }, hashTimeoutMs);
+          },
         );
         return found({ revision, compactRevision, hash });
       } catch (thrown) {
@@ -248,6 +258,19 @@ async function hashesOf(
       }
     }),
   );
+}
+
+const catchUp = { pollMs: 250, pollsMax: 10 };
+
+/**
+ * A member that has skipped writes stays behind by that many revisions. While clients write, only its hash shows that, so it gets
+ * time to reach the revision of the others. A larger gap shows in the revisions themselves (other-data.ts).
+ */
+async function untilRevision(member: ServerCaller, revision: number): Promise<void> {
+  for (let polls = 0; polls < catchUp.pollsMax; polls++) {
+    await sleep(catchUp.pollMs);
+    if (((await member.unary(Maintenance.Status, {})).header?.revision ?? 0) >= revision) return;
+  }
 }
 
 /**

@@ -67,6 +67,7 @@ space:
   staleSize: its history is compacted, and this etcd version does not show whether that freed space or live data fills it
   neverCompacted: 'none of its {revisions} revisions was ever compacted'
   compact: compact and defragment it
+  uncompacted: 'its history ({versions} versions of {keys} {keys|key|keys}) was never compacted: enable auto-compaction (--auto-compaction-retention)'
   compactAndFindWriter: compact and defragment it, and find the client that writes the most
 
 disk:

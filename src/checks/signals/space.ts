@@ -94,7 +94,21 @@ function usage(evidence: ClusterEvidence, findings: readonly Finding[]): string 
   if (isFullOfLiveData(evidence)) return text.space.liveData;
   if (evidence.members.some(isUseOld)) return text.space.staleSize;
   if (isFound(findings, 'history-kept')) return text.space.neverCompacted({ revisions: highestRevision(evidence) });
+  const history = uncompactedHistory(evidence);
+  if (history !== null) return text.space.uncompacted(history);
   return isFound(findings, 'heavy-writer') ? text.space.compact : text.space.compactAndFindWriter;
+}
+
+/** With fewer versions per key, the live keys may be what fills the database. */
+const versionsPerKeyMin = 10;
+
+/** From metrics alone, for a cluster that gets no follow-up. A transaction makes several versions in one revision. */
+function uncompactedHistory(evidence: ClusterEvidence): { readonly versions: number; readonly keys: number } | null {
+  const all = evidence.members.flatMap(({ metrics }) => metrics.value ?? []);
+  if (all.length === 0 || all.some(({ compactRevision }) => (compactRevision ?? Infinity) > 0)) return null;
+  const keys = Math.max(...all.map(({ use }) => use.keys ?? Infinity));
+  const versions = Math.max(highestRevision(evidence), ...all.map(({ use }) => use.changes ?? 0));
+  return versions >= versionsPerKeyMin * keys ? { versions, keys } : null;
 }
 
 /** For a database that its live keys do not fill. */

@@ -24,7 +24,7 @@ export function uncheckedAreas({ members, alarms }: ClusterEvidence, findings: r
   const why = voters.find(
     ({ hash, status }) => hash.missing !== null && hash.code !== 'not-wanted' && status.missing === null,
   )?.hash.missing;
-  if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status === 'skip'))
+  if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status !== 'fail'))
     areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
   return areas;
 }

@@ -74,6 +74,7 @@ export const text = {
     "staleSize": "its history is compacted, and this etcd version does not show whether that freed space or live data fills it",
     "neverCompacted": template<'revisions', never>("none of its {revisions} revisions was ever compacted"),
     "compact": "compact and defragment it",
+    "uncompacted": template<'versions' | 'keys', never>("its history ({versions} versions of {keys} {keys|key|keys}) was never compacted: enable auto-compaction (--auto-compaction-retention)"),
     "compactAndFindWriter": "compact and defragment it, and find the client that writes the most",
   },
   "disk": {

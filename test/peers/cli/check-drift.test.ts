@@ -71,3 +71,18 @@ it('names the process that holds the lock on the database', async () => {
     sleep 0.3; member 1; sleep 2; check`);
   expect(result!.causes[0]).toMatchObject({ id: 'unreachable', reasons: [{ from: 'probe', id: 'data-locked' }] });
 });
+
+it('fails for a member that skipped writes, also while clients keep writing', async () => {
+  // The bug of etcd 3.5.0 to 3.5.2: the database has a newer consistent index than its data.
+  const forge = `const db = fs.readFileSync('old.db'), key = 'consistent_index';
+    for (let i = 0; (i = db.indexOf(key, i)) >= 0; i += key.length) db.writeBigUInt64BE(BigInt(process.argv[1]), i + key.length);
+    fs.writeFileSync('m3/member/snap/db', db)`;
+  const [result] = await checksIn(`${three}; member 1; member 2; ready 1; member 3; third=$!; ready 3
+    ctl() { n=$1; shift; ${etcd37.etcdctl} --endpoints 192.0.2.$n:2379 "$@"; }
+    ctl 3 put first v >/dev/null; sleep 0.5; cp m3/member/snap/db old.db
+    for i in 1 2 3 4 5; do ctl 3 put lost$i v >/dev/null; done
+    index=$(ctl 3 endpoint status -w fields | sed -n 's/"RaftAppliedIndex" : //p'); sleep 0.5; kill -9 $third; wait $third
+    node -e "${forge}" $index; rm m3.log; member 3; ready 3
+    for i in $(seq 200); do ctl 1 put busy $i >/dev/null; sleep 0.1; done 2>&1 >/dev/null & sleep 1; check`);
+  expect(result!.findings.find(({ id }) => id === 'corruption')).toMatchObject({ status: 'fail' });
+});
