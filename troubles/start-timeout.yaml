@@ -4,6 +4,5 @@ remedy: Start all members at about the same time, and check that they reach each
 effect: does-not-start
 error:
   - 'start operation timed out'
-  - "Failed with result 'timeout'"
 examples:
   - 'etcd.service: start operation timed out. Terminating.'

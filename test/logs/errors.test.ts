@@ -47,7 +47,7 @@ it.each([
   ['open /var/lib/etcd/member/snap/x: permission denied', 'data-permission'],
   ['dial tcp: lookup infra2 on 10.0.0.10:53: no such host', 'unknown-name'],
   ['dial tcp: lookup infra2 on 10.0.0.10:53: dial udp 10.0.0.10:53: socket: too many open files', 'open-files'],
-  ['proxyconnect tcp: dial tcp 10.0.0.1:3128: connect: connection refused', 'http-proxy'],
+  ['proxyconnect tcp: dial tcp 10.0.0.1:3128: connect: connection refused', 'peer-proxy'],
   ['proxyconnect tcp: x509: certificate signed by unknown authority', 'certificate-ca'],
   ['rpc error: code = ResourceExhausted desc = grpc: message too large (4316856106 bytes)', 'huge-response'],
 ])('%s is %s, in an unknown or a harmless message', (error, trouble) => {
@@ -115,6 +115,36 @@ it.each([
   },
 ])('compares starts: $what', ({ later, found }) => {
   expect(told(...start(0, { data: old, term: 3 }), stop(100), ...later).causes).toMatchObject(found);
+});
+
+const voters = (second: number, ids: string): string =>
+  line(second, 'info', `aaaaaa switched to configuration voters=(${ids})`);
+const alone = start(0, { data: old, term: 3 });
+
+it.each([
+  { what: 'was the only one', lines: [...alone, voters(1, '1')], hasLeft: false },
+  { what: 'had three voters', lines: [...alone, voters(1, '1 2 3')], hasLeft: true },
+  { what: 'followed another leader', lines: start(0, { data: old, term: 3, leader: 'cccccc' }), hasLeft: true },
+  { what: 'was the last one left', lines: [...alone, voters(1, '1 2'), voters(2, '1')], hasLeft: false },
+  { what: 'restarts with empty peers', lines: [...alone, voters(1, '1 2 3')], after: '1 2 3', hasLeft: false },
+])('advises no restore while peers may have the data: a member that $what', ({ lines, after = '1', hasLeft }) => {
+  const { causes } = told(...lines, stop(100), ...start(200).toSpliced(2, 0, voters(200, after)));
+  expect(causes).toMatchObject([
+    { trouble: 'restarted-empty', remedy: expect.stringMatching(/^First check .*other members/) },
+  ]);
+  expect(causes[0]!.words.includes('left its cluster')).toBe(hasLeft);
+  expect(causes[0]!.remedy!.includes('restore your latest backup')).toBe(!hasLeft);
+});
+
+it.each([
+  ['start operation timed out. Terminating.', true],
+  ["State 'stop-sigterm' timed out. Killing.", false],
+])('"%s" is a start timeout: %s', (message, isStart) => {
+  const journal = [message, "Failed with result 'timeout'."].map(
+    (each) => `Mar 01 10:01:30 h systemd[1]: etcd.service: ${each}`,
+  );
+  for (const lines of [journal, [...start(0), ...journal]])
+    expect(JSON.stringify(told(...lines)).includes('start timeout')).toBe(isStart);
 });
 
 it('names the flag that changed before a problem began', () => {

@@ -63,6 +63,8 @@ circumstances:
   sends-snapshot: '{member} began to send a snapshot to {peer}'
   periodic: '; it recurred {count} times at intervals of {everyMs}, which points to a scheduled job or a probe'
 restarts:
+  leftCluster: '{member} lost its data directory and left its cluster: it now serves a new, empty cluster of its own, so clients must be kept away from it'
+  leftClusterRemedy: 'First check that the other members still have a quorum and the data ("bench check --endpoints ..." with their URLs). Stop this member, so that no client uses it. Do not restore a backup while the others have the data: that would roll them back. Replace this member instead: (1) Move its new data directory away. (2) Run "etcdctl member remove" and "etcdctl member add" against the other members. (3) Start it with --initial-cluster-state=existing and the --initial-cluster that "member add" printed.'
   revisionFell: '{member} restarted with older data: its revision fell from {before} to {after}, as it does after a restore from a backup'
 # Values for the placeholders of the same name.
 was: '{members|was|were}'

@@ -64,8 +64,27 @@ export function emptyRestarts(story: ClusterStory): readonly Seen[] {
     const holds = restored === undefined && story.toMs - empty.fromMs < acceptedMs;
     const facts = { revision: revision > 1 ? formatNumber(revision) : undefined };
     const span = { fromMs: empty.fromMs, toMs: restored?.fromMs ?? (holds ? story.toMs : empty.fromMs), holds };
-    return [{ trouble: 'restarted-empty', members: [name], facts, ...span, ...(!holds && { effect: 'later' }) }];
+    const seen: Seen = {
+      trouble: 'restarted-empty',
+      members: [name],
+      facts,
+      ...span,
+      ...(!holds && { effect: 'later' }),
+    };
+    // If it founded the new cluster together with its peers, they have lost their data too.
+    if (!hasPeers(earlier) || hasPeers([empty], empty.logged('leads')[0]?.fromMs)) return [seen];
+    return [{ ...seen, words: text.restarts.leftCluster({ member: name }), remedy: text.restarts.leftClusterRemedy }];
   });
+}
+
+/** By Raft's last list of voters up to that time. If these processes logged none, by the members that they dealt with. */
+function hasPeers(starts: readonly Start[], untilMs = Infinity): boolean {
+  const logged: Start['logged'] = (...kinds) =>
+    starts.flatMap((start) => start.logged(...kinds)).filter(({ fromMs }) => fromMs <= untilMs);
+  const voters = logged('voters').findLast(({ facts }) => facts.why)?.facts.why;
+  if (voters !== undefined) return voters.includes(' ');
+  const contacts = logged('has-leader', 'peer-active', 'peer-inactive', 'peer-lost', 'peer-unhealthy');
+  return contacts.some(({ by, facts: { peer } }) => peer !== undefined && peer !== by.id);
 }
 
 /** Raft's lines have whole seconds in 3.4, so they may seem to precede their process. */
