@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import type { MemberNetwork, PeerProbe, Transfer, UrlFault } from '../../src/collect/network/network-evidence.ts';
-import { away, healthy, newMetrics, withAll, withMember } from './cluster-cases.ts';
+import { away, healthy, newMetrics, newStatus, withAll, withMember } from './cluster-cases.ts';
 
 const small = { count: 40, stalls: 0, fastestMs: 0.3, medianMs: 0.4, slowestMs: 2 };
 const fast: Transfer = { small, large: { bytes: 32_768, ms: 1 }, sizeLimit: null };
@@ -125,4 +125,36 @@ it('a member that cannot dial its peers is the cause of its broken links, unless
     ).causes;
   expect(causesAfter(60)).toMatchObject([{ id: 'one-way-link', explains: ['one-way-link', 'peer-links'] }]);
   expect(causesAfter(3)).toEqual([]);
+});
+
+it('without a leader, closed peer ports are blamed only from the host of a member', () => {
+  const leaderless = withAll(() => newStatus({ leaderId: null }));
+  const seen = (changes: Changes) =>
+    judgeCluster(probed(changes, leaderless)).findings.find(({ id }) => id === 'leader')!.evidence;
+  for (const fault of ['dropped', 'unresolved'] as const) {
+    expect(seen({ all: failing(fault) })).not.toMatch(/firewall|DNS/);
+    expect(seen({ all: failing(fault), infra1: local })).toMatch(/firewall|DNS/);
+  }
+});
+
+it("an MTU fault on every link of an outside host is that host's own", () => {
+  const elections = withAll(newMetrics({ leaderChanges: 900 }));
+  const { causes, findings } = judgeCluster(probed({ all: blackHole }, elections));
+  expect(causes).toMatchObject([{ id: 'elections' }, { id: 'path-mtu', members: [], explains: ['path-mtu'] }]);
+  expect(findings.find(({ id }) => id === 'path-mtu')!.remedy).toContain("the MTU of this host's interface");
+});
+
+const jitter = withAll((member) => {
+  const roundTrip = { count: 500, usualMs: 1, p99Ms: 400 };
+  return newMetrics({ peers: member.metrics.value!.peers.map((each) => ({ ...each, roundTrip })) })(member);
+});
+
+it.each<[string, Changes, ClusterEvidence, boolean]>([
+  ['from outside', {}, healthy, false],
+  ['from outside, and etcd measures delays too', {}, jitter, true],
+  ["from a member's host", { infra1: local }, healthy, true],
+])('loss to one member and a little to another, %s', (_, changes, evidence, isFound) => {
+  const slight = peer({ transfer: stalling, tcp: { ...tcp, retransmits: 1 } });
+  const { causes } = judgeCluster(probed({ ...changes, infra2: lossy, infra3: slight }, evidence));
+  expect(causes.some(({ id }) => id === 'packet-loss')).toBe(isFound);
 });

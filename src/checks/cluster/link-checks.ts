@@ -24,15 +24,30 @@ function isOfCluster(affected: readonly unknown[], measured: readonly unknown[],
   return affected.length > 0 && (affected.length < measured.length || localMembers(evidence).length > 0);
 }
 
+const { largeBytes } = clusterRules['path-mtu'].limits;
+
+function acceptsLarge({ peer, client }: Probed): boolean {
+  return [peer?.transfer, client?.grpc].some((transfer) => transfer?.large?.bytes === largeBytes);
+}
+
+/** Whether large packets are lost on the way to every member from a host that runs none, as behind a VPN. */
+export function isMtuOfThisHost(evidence: ClusterEvidence): boolean {
+  const all = probedMembers(evidence);
+  const affected = all.filter((probed) => mtuProofs([probed]).length > 0);
+  const measured = all.filter((probed) => affected.includes(probed) || acceptsLarge(probed));
+  return affected.length > 0 && !isOfCluster(affected, measured, evidence);
+}
+
 export function pathMtu(evidence: ClusterEvidence): CheckJudgement | null {
   const all = probedMembers(evidence);
-  const { largeBytes } = clusterRules['path-mtu'].limits;
   const affected = all.filter((probed) => mtuProofs([probed]).length > 0);
   if (affected.length === 0) {
-    const members = all.flatMap(({ member, peer, client }) =>
-      [peer?.transfer, client?.grpc].some((transfer) => transfer?.large?.bytes === largeBytes) ? member : [],
-    );
+    const members = all.filter(acceptsLarge).map(({ member }) => member);
     return members.length === 0 ? null : { status: 'pass', evidence: text.mtu.passed({ largeBytes, members }) };
+  }
+  if (isMtuOfThisHost(evidence)) {
+    const seen = text.mtu.ofThisHost({ proofs: mtuProofs(affected).join('; ') });
+    return { status: 'warn', effect: 'later', evidence: seen, remedy: text.mtu.ofThisHostRemedy };
   }
   const stuck = all.flatMap(({ member, local }) => {
     const queues = local?.backlogs.flatMap(({ queuedBytes, tcp }) => (tcp?.ackedBytes ? [] : queuedBytes)) ?? [];
@@ -81,15 +96,25 @@ export function packetLoss(evidence: ClusterEvidence): CheckJudgement | null {
       ? { member, retransmits, segments, share, slowestMs }
       : [];
   });
-  if (isOfCluster(lossy, measured, evidence)) {
+  const affected = lossy.map(({ member }) => member);
+  if (isOfCluster(lossy, measured, evidence) && isLossAt(affected, evidence)) {
     const seen = lossy.map((facts) => text.loss.found({ ...facts, here: hereOf(evidence) }));
-    const members = lossy.map(({ member }) => member);
-    return { status: 'warn', members: endsOf(members, evidence), evidence: seen.join('; ') };
+    return { status: 'warn', members: endsOf(affected, evidence), evidence: seen.join('; ') };
   }
   const members = measured.flatMap(({ member, peer }) =>
     peer!.transfer!.small.slowestMs < retransmitMsMin ? member : [],
   );
   return members.length === 0 ? null : { status: 'pass', evidence: text.loss.passed({ members }) };
+}
+
+/** Random loss on the link of an outside host may exceed the threshold for only some members. */
+function isLossAt(affected: readonly MemberEvidence[], evidence: ClusterEvidence): boolean {
+  const others = probedMembers(evidence).filter(({ member }) => !affected.includes(member));
+  if (localMembers(evidence).length > 0 || others.every(({ peer }) => !peer?.tcp?.retransmits)) return true;
+  return (roundTrips(evidence).value ?? []).some(
+    ({ from, to, usualMs, p99Ms }) =>
+      p99Ms - usualMs >= retransmitMsMin && affected.some(({ name }) => name === from || name === to),
+  );
 }
 
 const { delayMs } = clusterRules['low-bandwidth'].limits;
@@ -133,7 +158,7 @@ export function lowBandwidth(evidence: ClusterEvidence): CheckJudgement | null {
 /** The queue drains, but slowly, and not because the receiving process does not read. */
 function isSaturated({ queuedBytes, intervalMs, tcp }: Backlog): boolean {
   if (tcp === null || tcp.ackedBytes <= 0 || tcp.receiverLimitedMs > intervalMs / 5) return false;
-  const isSubstantial = queuedBytes >= clusterRules['path-mtu'].limits.largeBytes;
+  const isSubstantial = queuedBytes >= largeBytes;
   // What is in flight for one round trip is not waiting.
   return isSubstantial && (queuedBytes / tcp.ackedBytes) * intervalMs >= delayMs + Math.min(tcp.rttMs, delayMs);
 }

@@ -8,7 +8,6 @@ import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evid
 import type { UrlProbe } from '../../collect/network/network-evidence.ts';
 import type { SocketEnd } from '../../collect/tcp-sockets.ts';
 import { text } from '../../troubles/text/network.gen.ts';
-import { quorumStateOf } from '../state/member-state.ts';
 import { localMembers, type Probed, probedMembers } from '../state/network-state.ts';
 
 const { faults } = text;
@@ -79,12 +78,12 @@ export function describeFault(probe: UrlProbe, probed: Probed): string | null {
   return joined([[probe, sentenceFor(probe, probed)]])[0] ?? null;
 }
 
-/** A fault that this host sees at every peer port is probably its own, unless it is a member's host or the whole cluster is down. */
+/** A fault at every peer port counts only on a member's host: peer ports and their DNS names are often private to the members. */
 function isTelling({ peer }: Probed, evidence: ClusterEvidence): boolean {
   if (probedMembers(evidence).some((each) => each.peer?.fault === null)) return true;
   // Peer ports often trust another CA than client ports.
   if (peer?.fault === 'tls-alert' || peer?.fault === 'reset') return false;
-  return localMembers(evidence).length > 0 || quorumStateOf(evidence).leader === null;
+  return localMembers(evidence).length > 0;
 }
 
 function sentenceFor(probe: UrlProbe, probed: Probed): Sentence | null {

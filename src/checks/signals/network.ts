@@ -2,7 +2,7 @@
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { type CheckJudgement, type Finding, findingOf } from '../check.ts';
-import { lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from '../cluster/link-checks.ts';
+import { isMtuOfThisHost, lowBandwidth, packetLoss, pathMtu, slowMember, slowNetwork } from '../cluster/link-checks.ts';
 import { clientUrls, conntrack, httpEndpoints, peerPorts } from '../cluster/listener-checks.ts';
 import { oneWayLinks } from '../cluster/one-way-links.ts';
 import { probedMembers } from '../state/network-state.ts';
@@ -31,6 +31,8 @@ export const network: Producer = {
       return judgement === null ? [] : findingOf(clusterRules[id], judgement);
     }),
   refinements: {
+    // Without a problem, the finding has no edges in the graph, and so explains nothing in the cluster.
+    'path-mtu': (evidence) => (isMtuOfThisHost(evidence) ? { problem: null } : {}),
     // etcd counts round trips since its start. What is normal now rules out a cause only if some member is still slow.
     'round-trip': (evidence) => ({
       isCumulative: !probedMembers(evidence).some(
