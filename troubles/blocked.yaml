@@ -7,6 +7,7 @@ explains:
     [
       member-hangs,
       member-apart,
+      cut-off,
       member-down,
       member-silent,
       no-client-served,

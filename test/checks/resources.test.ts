@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Beside, LocalMemberEvidence } from '../../src/checks/beside.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
+import { describeShortage } from '../../src/checks/signals/resources/disk-space.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
@@ -12,7 +13,7 @@ import {
   type VolumeEvidence,
 } from '../../src/collect/resources/resource-evidence.ts';
 import { found } from '../../src/collect/seen.ts';
-import { healthy, newMetrics, withDown, withLately, withMember } from './cluster-cases.ts';
+import { healthy, newMetrics, newStatus, withAll, withDown, withLately, withMember } from './cluster-cases.ts';
 
 const [mib, gib] = [2 ** 20, 2 ** 30];
 const volume: VolumeEvidence = {
@@ -137,6 +138,47 @@ it("does not blame one member's resources for another's symptoms", () => {
   }
 });
 
+const remedyOf = (id: string, evidence: ClusterEvidence) =>
+  judgeCluster(evidence).findings.find((finding) => finding.id === id)!.remedy;
+
+it.each<[string, ResourceEvidence, string]>([
+  ['its own', memory({ limit: { ...limit, anonymousBytes: 399 * mib } }), 'resources.limits.memory'],
+  ["an ancestor's", memory({ limit: { ...limit, anonymousBytes: 399 * mib, isShared: true } }), 'parent cgroup'],
+  [
+    "an ancestor's, after a kill",
+    { ...memory({ limit: { ...limit, bytes: gib, isShared: true } }), kills },
+    'parent cgroup',
+  ],
+  ['not the one of the kill', { ...memory({ limit: { ...limit, isShared: true } }), kills }, 'has been raised'],
+])('says where to raise a memory limit that is %s', (_, resources, advice) => {
+  expect(remedyOf('memory-pressure', at(healthy, { resources }))).toContain(advice);
+});
+
+it.each([
+  ['/var/lib/etcd/member/snap/db', /^Do not restart/],
+  ['/wal/0000000000000001-00000000000000a0.wal', /^Do not restart/],
+  ['/var/log/etcd.log', /^Restart etcd/],
+])('advises a restart to release the deleted file %s only if no data is lost', (path, advice) => {
+  const consumers = [{ path, kind: 'deleted', amount: gib, holder: { name: 'etcd', pid: 7 } }] as const;
+  const shortage = { of: 'bytes', isExhausted: true } as const;
+  expect(describeShortage('infra2', { ...volume, consumers }, shortage).remedy).toMatch(advice);
+});
+
+const frozen = { resources: threads({ stuck: { on: 'freeze', wchan: null } }) };
+
+it.each<[string, ClusterEvidence]>([
+  ['follows a former leader', at(healthy, { ...newStatus({ leaderId: 'a3' }), ...frozen })],
+  ['has no leader', at(healthy, { ...newStatus({ leaderId: null }), ...frozen })],
+  ['is the leader', at(withDown(healthy, 0), { takesConnections: true, ...frozen }, 0)],
+  ['shares it with all others', withAll(() => ({ ...newStatus({ leaderId: null }), ...frozen }))],
+])('gives no advice on peer ports if a member with a frozen file system %s', (_, evidence) => {
+  const remedies = judgeCluster(evidence)
+    .findings.map(({ remedy }) => remedy)
+    .join(' ');
+  expect(remedies).toContain('fsfreeze');
+  expect(remedies).not.toContain('peer ports');
+});
+
 describe('an absent member', () => {
   const beside = (change: Partial<LocalMemberEvidence>): Beside => ({
     local: {
@@ -178,7 +220,7 @@ describe('an absent member', () => {
   it.each<[Partial<VolumeEvidence>, string[] | undefined]>([
     [{ freeBytes: mib }, ['disk-full']],
     [{ freeInodes: 0 }, ['disk-full']],
-    [{ isReadOnly: true }, ['disk-write']],
+    [{ isReadOnly: true }, ['read-only-disk']],
     [{ freeBytes: gib }, undefined],
   ])('is down with a file system that has %j', (change, expected) => {
     const local = beside({ volumes: [{ ...volume, ...change }] });
@@ -199,10 +241,19 @@ it('is short of memory near a limit, or on a full host', () => {
 it('keeps the names of pods, files and clients out of a bundle', () => {
   const resources: ResourceEvidence = {
     ...starved,
-    volumes: [{ ...volume, consumers: [{ path: '/var/payroll.csv', kind: 'other', amount: 1 }] }],
+    volumes: [
+      {
+        ...volume,
+        consumers: [
+          { path: '/var/payroll.csv', kind: 'other', amount: 1 },
+          { path: '/payroll/member/snap/db', kind: 'deleted', amount: 1 },
+        ],
+      },
+    ],
     descriptors: { open: 900, max: 1_024, holder: { address: '10.9.8.7', program: null, connections: 800 } },
   };
   const bundled = JSON.stringify(forOthers({ kind: 'cluster', evidence: at(healthy, { resources }), host: null }));
   expect(bundled).not.toMatch(/payroll|10\.9\.8\.7/);
   expect(bundled).toContain('rsync');
+  expect(bundled).toContain('/member/snap/db');
 });

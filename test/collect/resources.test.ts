@@ -123,6 +123,15 @@ describe('cgroup v2', () => {
     expect(limit).toMatchObject({ bytes: 1000, anonymousBytes: 900, hits: 6, oomKills: 2 });
   });
 
+  it.each([
+    ['its pod', pod, undefined, 3],
+    ['all pods', '/sys/fs/cgroup/kubepods.slice', true, 0],
+  ])('does not count the events of descendants against the memory limit of %s', async (_, at, isShared, oomKills) => {
+    const before = { [`${at}/memory.max`]: '1000\n', [`${at}/memory.events.local`]: 'max 0\noom 0\noom_kill 0\n' };
+    const { limit } = await measure(meterMemory, before, { [`${at}/memory.events`]: 'max 50\noom 3\noom_kill 3\n' });
+    expect([limit!.isShared, limit!.hits, limit!.oomKills]).toEqual([isShared, 0, oomKills]);
+  });
+
   it('reads io.max, and the load of the whole disk', async () => {
     const diskstats = (sectors: number, busyMs: number) => `8 0 sda 0 0 0 0 0 0 ${sectors} 0 0 ${busyMs} 0\n`;
     const disk = await measure(

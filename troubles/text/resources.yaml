@@ -53,18 +53,19 @@ cpuContention:
 
 memory:
   evidence: '{member} uses {residentBytes} of memory[, {swappedBytes} is swapped out], with {faults} major page faults per second[; its cgroup uses {usedBytes} of {limitBytes} ({file})]; the host has {availableBytes} available'
-  atLimit: 'etcd on {member} is thrashing at its memory limit of {limitBytes}, with {faults} major page faults per second[; {neighbour} of that limit]'
-  throttled: 'the kernel throttles etcd on {member} because it exceeds its memory limit of {limitBytes} (memory.high)[; {neighbour} of that limit]'
+  atLimit: 'etcd on {member} is thrashing at its memory limit of {limitBytes}[ (shared with other cgroups, in {sharedFile})], with {faults} major page faults per second[; {neighbour} of that limit]'
+  throttled: 'the kernel throttles etcd on {member} because it exceeds its memory limit of {limitBytes} (memory.high)[ (shared with other cgroups, in {sharedFile})][; {neighbour} of that limit]'
   swapping: 'etcd on {member} is swapping, with {swappedBytes} of its memory in swap and {faults} major page faults per second[; {neighbour}]'
   hostThrashing: 'the host of {member} is out of memory ({availableBytes} available), and etcd has {faults} major page faults per second[; {neighbour}]'
-  killed: 'etcd on {member} runs out of memory: its cgroup has had {kills} OOM {kills|kill|kills} at its limit of {limitBytes}, and etcd started {uptimeMs} ago'
-  nearLimit: 'etcd on {member} is close to an OOM kill: its cgroup uses {usedBytes} of its memory limit of {limitBytes}[; {neighbour}]'
+  killed: 'etcd on {member} runs out of memory: its cgroup has had {kills} OOM {kills|kill|kills} at its limit of {limitBytes}[ (shared with other cgroups, in {sharedFile})], and etcd started {uptimeMs} ago'
+  nearLimit: 'etcd on {member} is close to an OOM kill: its cgroup uses {usedBytes} of its memory limit of {limitBytes}[ (shared with other cgroups, in {sharedFile})][; {neighbour}]'
   hostLow: 'the host of {member} is almost out of memory, with {availableBytes} of {hostBytes} available[; {neighbour}]'
   raise:
     pod: Raise resources.limits.memory of the etcd pod on {member}.
     container: Raise the memory limit (--memory) of the etcd container on {member}.
     unit: Raise MemoryMax= and MemoryHigh= in the systemd unit of etcd on {member}, or in its slice.
     none: Raise the memory limit in {file} on {member}.
+    shared: The limit in {file} on {member} is that of a parent cgroup, not etcd's own. Raise it, or move other workloads out of that cgroup.
   add: Add memory to the host of {member}.
   move: Alternatively, stop or limit {who}.
   noSwap: Keep etcd out of swap (MemorySwapMax=0 in systemd, or no swap on the host).
@@ -79,6 +80,7 @@ oom:
   confirm: To confirm this, look for "Killed process" in "journalctl -k", or for OOMKilled in the status of the container.
   raise: 'Raise or remove the memory limit of etcd on {member}[ in {file}], then start etcd.[ It needs memory for its database ({databaseBytes}), its key index and its recent Raft entries.]'
   raised: etcd now runs without that limit. Watch its memory use.
+  checkRaised: Check that the memory limit of etcd on {member} has been raised or removed since then.
   free: Add memory to the host of {member}, or move other workloads off it. "journalctl -k" lists the memory of each process at the time of the kill.
   keepData: An OOM kill does not corrupt the data directory, so keep it.
 

@@ -8,6 +8,7 @@ import { text } from '../../troubles/text/quorum.gen.ts';
 import { printSteps } from '../repairs/print-steps.ts';
 import { planForcedStart, restoreCommand } from './disaster-remedies.ts';
 import { isInside } from './member-checks.ts';
+import { isBlocked, isLeadershipBlocked } from '../state/blocked-members.ts';
 import { isOutOfReach, mayWorkApart, memberState, quorumStateOf, viewsOf } from '../state/member-state.ts';
 import { marginWords, observerNames, whoWords } from './member-words.ts';
 import { type ClusterCheck, leaderless, statuses, told, type Told, withLeader } from './needs.ts';
@@ -63,8 +64,9 @@ export const leader: ClusterCheck = check({
     const apart = all.flatMap(([member, { leaderId }]) => (leaderId === first?.id ? [] : [member]));
     if (first !== null && apart.length === 0)
       return { status: 'pass', evidence: text.leader.passed({ leader: first }) };
-    // Other checks have the remedies for lost quorum and unreachable peer URLs.
-    const isExplained = lossesLeft < 0 || evidence.members.some((member) => isOutOfReach(member, evidence));
+    // Other checks have the remedies for lost quorum, blocked members and unreachable peer URLs.
+    const isOfHost = first === null ? isLeadershipBlocked(evidence) : apart.every(isBlocked);
+    const isExplained = lossesLeft < 0 || isOfHost || evidence.members.some((member) => isOutOfReach(member, evidence));
     const failed = { status: 'fail', remedy: isExplained ? null : undefined } as const;
     if (first === null) {
       const seen = text.leader[mayWorkApart(evidence) ? 'noneReachable' : 'none'];

@@ -1,5 +1,5 @@
 /** Replaces the names of other workloads, files and clients on a member's host with numbers, for a bundle. Process names stay. */
-import type { Consumer, Owner } from '../../collect/resources/resource-evidence.ts';
+import { type Consumer, deletedDataFile, type Owner } from '../../collect/resources/resource-evidence.ts';
 import type { Evidence } from './evidence.ts';
 import { numbering } from './shared-story.ts';
 
@@ -9,7 +9,9 @@ export function withoutHostNames(evidence: Evidence): Evidence {
   const reduced = (key: string, value: unknown): unknown => {
     if (value === null) return value;
     if (key === 'owner') return { ...(value as Owner), name: workload((value as Owner).name) };
-    if (key === 'consumers') return (value as Consumer[]).map((each) => ({ ...each, path: path(each.path) }));
+    // The advice for a deleted file depends on whether it has etcd's data.
+    if (key === 'consumers')
+      return (value as Consumer[]).map((each) => ({ ...each, path: path(each.path) + (deletedDataFile(each) ?? '') }));
     if (key === 'address') return client(value as string);
     return value;
   };

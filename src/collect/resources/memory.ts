@@ -1,16 +1,18 @@
 /** The memory of a process against the limits of its cgroups and of its host, and the paging that a shortage causes. */
 import { kilobytes, parseCounter, parseMemoryAvailable, parseStatFields } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
-import { type Cgroup, fileOf, parseLimit } from './cgroups.ts';
+import { type Cgroup, fileOf, ownerOf, parseLimit } from './cgroups.ts';
 import { highest, type Meter, type Target } from './meter.ts';
 import type { MemoryEvidence, MemoryLimitEvidence } from './resource-evidence.ts';
 
 export async function meterMemory({ host, pid, cgroups }: Target): Promise<Meter<MemoryEvidence>> {
   const groups = cgroups('memory');
+  const owners = await Promise.all(groups.map(({ path }) => ownerOf(host, path)));
+  const isShared = (i: number): boolean => i > 0 && (owners[i] === null || owners[i]!.name !== owners[0]?.name);
   const sample = () =>
     Promise.all([
       host.read(`/proc/${pid}/stat`).then((stat) => parseStatFields(stat).field(12)),
-      Promise.all(groups.map((cgroup) => limitOf(host, cgroup))),
+      Promise.all(groups.map((cgroup, i) => limitOf(host, cgroup, isShared(i)))),
     ]);
   const [faultsBefore, limitsBefore] = await sample();
   return async ({ seconds, neighbours }) => {
@@ -46,25 +48,36 @@ export async function meterMemory({ host, pid, cgroups }: Target): Promise<Meter
 
 type LimitSample = Omit<MemoryLimitEvidence, 'neighbours'> & { readonly cgroup: Cgroup };
 
-async function limitOf(host: Host, cgroup: Cgroup): Promise<LimitSample> {
+async function limitOf(host: Host, cgroup: Cgroup, isShared: boolean): Promise<LimitSample> {
+  const place = { cgroup, ...(isShared && { isShared }) };
   const read = (...names: string[]) =>
     Promise.all(names.map((name) => host.read(`${cgroup.directory}/memory.${name}`)));
   if (cgroup.version === 1) {
     const [limit = '', stat = '', hits = '', oom = ''] = await read('limit_in_bytes', 'stat', 'failcnt', 'oom_control');
     return {
-      ...{ cgroup, file: fileOf(cgroup, 'memory.limit_in_bytes'), bytes: parseLimit(limit) },
+      ...{ ...place, file: fileOf(cgroup, 'memory.limit_in_bytes'), bytes: parseLimit(limit) },
       anonymousBytes: parseCounter(stat, 'total_rss') + parseCounter(stat, 'total_shmem'),
       hits: Number(hits),
       oomKills: parseCounter(oom, 'oom_kill'),
     };
   }
-  const [max = '', high = '', stat = '', events = ''] = await read('max', 'high', 'stat', 'events');
+  const [max = '', high = '', stat = '', subtree = '', local = ''] = await read(
+    'max',
+    'high',
+    'stat',
+    'events',
+    'events.local',
+  );
+  // Since Linux 5.2, memory.events includes the events at the limits of descendants.
+  const events = local || subtree;
+  const kills = parseCounter(subtree, 'oom_kill');
   // Above memory.high the kernel throttles the cgroup instead of killing in it.
   const [name, bytes] = parseLimit(high) < parseLimit(max) ? ['high', parseLimit(high)] : ['max', parseLimit(max)];
   return {
-    ...{ cgroup, file: fileOf(cgroup, `memory.${name}`), bytes },
+    ...{ ...place, file: fileOf(cgroup, `memory.${name}`), bytes },
     anonymousBytes: parseCounter(stat, 'anon') + parseCounter(stat, 'shmem'),
     hits: parseCounter(events, name),
-    oomKills: parseCounter(events, 'oom_kill'),
+    // A kill is counted in the victim's cgroup, and `oom` in the cgroup whose limit was reached.
+    oomKills: isShared ? Math.min(kills, parseCounter(events, 'oom')) : kills,
   };
 }

@@ -136,6 +136,8 @@ export interface MemoryEvidence {
 
 export interface MemoryLimitEvidence extends Limit {
   readonly bytes: number;
+  /** Set if the limit is that of an ancestor of etcd's own pod, container or unit, such as kubepods.slice. */
+  readonly isShared?: true;
   /** What the kernel cannot reclaim without swap. */
   readonly anonymousBytes: number;
   /** How often the cgroup reached the limit and had to reclaim. */
@@ -177,12 +179,18 @@ export interface VolumeEvidence {
 
 export interface Consumer {
   readonly path: string;
-  /** `deleted` and `other` are not etcd's files. */
+  /** `other` is not etcd's file. `deleted` may be anyone's. */
   readonly kind: 'database' | 'wal' | 'snapshots' | 'temporary' | 'deleted' | 'other';
   /** Bytes, or files if inodes are running out. */
   readonly amount: number;
   /** The process that keeps a deleted file open. */
   readonly holder?: { readonly name: string; readonly pid: number };
+}
+
+/** The end of the path if this is a deleted database or WAL file of etcd, otherwise null. */
+export function deletedDataFile({ kind, path }: Consumer): string | null {
+  const dataFile = /\/member\/(snap\/db|wal\/\d\.tmp)$|\/[\da-f]{16}-[\da-f]{16}\.wal$/;
+  return kind === 'deleted' ? (dataFile.exec(path)?.[0] ?? null) : null;
 }
 
 export interface DescriptorEvidence {

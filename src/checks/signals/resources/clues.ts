@@ -16,6 +16,7 @@ import { text } from '../../../troubles/text/resources.gen.ts';
 import type { Beside, LocalMemberEvidence } from '../../beside.ts';
 import { type Clue, fullShares } from '../../diagnosis/causes.ts';
 import type { Normal } from '../../diagnosis/observation.ts';
+import { isLeadershipBlocked } from '../../state/blocked-members.ts';
 import { runs } from '../../state/member-state.ts';
 import { resourceChecks } from './checks.ts';
 import { describeShortage } from './disk-space.ts';
@@ -54,13 +55,14 @@ function preferring(ofHost: readonly Clue[], stops: readonly Clue[]): readonly C
 }
 
 /** For the members whose process runs. */
-export function resourceClues({ members }: ClusterEvidence): readonly (Clue | Normal)[] {
-  return members.flatMap(({ name, resources }) => {
+export function resourceClues(evidence: ClusterEvidence): readonly (Clue | Normal)[] {
+  const shares = fullShares(isLeadershipBlocked(evidence) ? ['leader'] : []);
+  return evidence.members.flatMap(({ name, resources }) => {
     if (resources === undefined) return [];
     const blocked = resources.threads.halt === null ? stall(resources) : null;
     return [
       ...descriptorClues(name, resources),
-      ...(blocked === null ? [] : [absenceClue(name, 'hangs', blocked)]),
+      ...(blocked === null ? [] : [{ ...absenceClue(name, 'hangs', blocked), shares }]),
       ...resources.volumes.flatMap((volume) => spaceClues(name, volume)),
     ];
   });
@@ -106,6 +108,7 @@ function starvation(name: string, resources: ResourceEvidence): Explanation | nu
 const ofDisk: readonly (TroubleId | null)[] = [
   'disk-full',
   'disk-write',
+  'read-only-disk',
   'disk-failed',
   'no-room',
   'killed-unseen',
@@ -130,7 +133,11 @@ function diskFailure(member: string, volumes: readonly VolumeEvidence[]): Explan
     const { readOnly, readOnlyRemedy, start } = text.volume;
     if (volume.isReadOnly)
       return [
-        { problem: 'disk-write', cause: readOnly({ member, mountPoint: volume.mountPoint }), remedy: readOnlyRemedy },
+        {
+          problem: 'read-only-disk',
+          cause: readOnly({ member, mountPoint: volume.mountPoint }),
+          remedy: readOnlyRemedy,
+        },
       ];
     const shortage = shortageOf(volume);
     if (!shortage?.isExhausted) return [];

@@ -2,11 +2,13 @@
 import { highest } from '../../../collect/resources/meter.ts';
 import {
   type Consumer,
+  deletedDataFile,
   type Shortage,
   shortageOf,
   type VolumeEvidence,
 } from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
+import { troubles } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import type { ResourceCheck } from './reading.ts';
 
@@ -43,6 +45,9 @@ export function describeShortage(
     isExhausted,
     consumers,
   });
+  // The open file may be the only copy of the data, which a restart would destroy.
+  if (volume.consumers.some((consumer) => deletedDataFile(consumer) !== null))
+    return { cause, remedy: troubles['detached-data'].remedy };
   // Other files are easier to get rid of than etcd's own.
   const target = volume.consumers.find(({ kind }) => !['database', 'wal'].includes(kind)) ?? volume.consumers[0];
   const remedy = target ? remedyFor(target) : text.volume.remedy.unknown(volume);

@@ -1,5 +1,9 @@
 /** Whether a member pages, was OOM-killed, or is about to be. */
-import { type MemoryLimitEvidence, recentKillSeconds } from '../../../collect/resources/resource-evidence.ts';
+import {
+  type MemoryLimitEvidence,
+  type OomKill,
+  recentKillSeconds,
+} from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import { describeKills } from './oom-kills.ts';
@@ -45,24 +49,31 @@ function followsRestart(id: string): boolean {
   return ['elections', 'members', 'reads', 'member-behind', 'peer-errors'].includes(id);
 }
 
-function restarted({ name: member, resources: { kills, owner, memory } }: Subject): Abnormal | null {
+function raiseRemedy({ name: member, resources: { owner } }: Subject, { file, isShared }: MemoryLimitEvidence): string {
+  return text.memory.raise[isShared ? 'shared' : (owner?.kind ?? 'none')]({ member, file });
+}
+
+function killRemedy(subject: Subject, { of, limitBytes }: OomKill): string {
+  const [member, { limit }] = [subject.name, subject.resources.memory];
+  if (of === 'host') return text.oom.free({ member });
+  if (limit === null) return text.oom.raised;
+  return limit.isShared && limit.bytes !== limitBytes ? text.oom.checkRaised({ member }) : raiseRemedy(subject, limit);
+}
+
+function restarted(subject: Subject): Abnormal | null {
+  const { kills } = subject.resources;
   if (kills === undefined) return null;
-  const remedy =
-    kills.last.of === 'host'
-      ? text.oom.free({ member })
-      : memory.limit === null
-        ? text.oom.raised
-        : text.memory.raise[owner?.kind ?? 'none']({ member, file: memory.limit.file });
-  const cause = text.oom.restarted({ member, kill: describeKills(kills) });
-  return { cause, remedy, effect: 'thin-margin', explains: followsRestart };
+  const cause = text.oom.restarted({ member: subject.name, kill: describeKills(kills) });
+  return { cause, remedy: killRemedy(subject, kills.last), effect: 'thin-margin', explains: followsRestart };
 }
 
 function atLimit(subject: Subject, limit: MemoryLimitEvidence): Abnormal | null {
-  const { memory, owner, uptimeSeconds } = subject.resources;
+  const { memory, uptimeSeconds } = subject.resources;
   const { bytes: limitBytes, anonymousBytes: usedBytes, file, hits, oomKills: kills } = limit;
   const culprit = culpritAmong(limit.neighbours, 'memory', limitBytes / 4);
-  const values = { ...valuesOf(subject), limitBytes, usedBytes, file, neighbour: culprit?.usage };
-  const remedy = sentences(text.memory.raise[owner?.kind ?? 'none'](values), culprit && text.memory.move(culprit));
+  const sharedFile = limit.isShared ? file : null;
+  const values = { ...valuesOf(subject), limitBytes, usedBytes, sharedFile, neighbour: culprit?.usage };
+  const remedy = sentences(raiseRemedy(subject, limit), culprit && text.memory.move(culprit));
   const isFull = usedBytes >= usedShareMax * limitBytes;
   if (isPaging(subject) && (hits > 0 || isFull)) return { cause: text.memory.atLimit(values), remedy, effect: 'slow' };
   if (file.endsWith('.high') && isFull && hits > 0 && subject.harm !== null)

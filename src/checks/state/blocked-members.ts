@@ -1,0 +1,15 @@
+/** Whether members that are blocked in the kernel, as on a stalled disk or a frozen file system, account for a lost leader. */
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { quorumStateOf } from './member-state.ts';
+
+export function isBlocked({ resources }: MemberEvidence): boolean {
+  return resources !== undefined && resources.threads.halt === null && resources.threads.stuck !== null;
+}
+
+/** No leader responds, and either the last one is blocked, or too few other voters are left to elect one. */
+export function isLeadershipBlocked(evidence: ClusterEvidence): boolean {
+  const { leader, voters, majority } = quorumStateOf(evidence);
+  const blocked = voters.filter(isBlocked);
+  const isFollowed = blocked.some(({ id }) => voters.some((voter) => statusOf(voter)?.leaderId === id));
+  return leader === null && (isFollowed || voters.length - blocked.length < majority);
+}
