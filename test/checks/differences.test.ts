@@ -42,6 +42,20 @@ describe('unequal flags', () => {
     '%j is no finding',
     (third) => expect(judgeCluster(withFlags(third)).verdict).toBe('PASS'),
   );
+
+  it.each([
+    ['periodic', ['1', '1h', '60m'], 'PASS'],
+    ['periodic', ['0', '0s', ''], 'PASS'],
+    ['periodic', ['1', '1h', '1m'], 'WARN'],
+    ['revision', ['1', '1', '1h'], 'WARN'],
+  ])('in %s mode, the retentions %j are a %s', (mode, retentions, verdict) => {
+    const members = healthy.members.map((member, i) => ({
+      ...member,
+      flags: { 'auto-compaction-mode': mode, 'auto-compaction-retention': retentions[i]! },
+    }));
+    const { findings } = judgeCluster({ ...healthy, members });
+    expect(findings.find(({ id }) => id === 'unequal-flags')!.status).toBe(verdict.toLowerCase());
+  });
 });
 
 it('an unexplained symptom comes with the differences between the members', () => {

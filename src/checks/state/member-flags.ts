@@ -9,6 +9,8 @@ export function flagOf(member: MemberEvidence, name: string): string | null {
   const release = releaseOf(statusOf(member)?.version ?? '');
   if (member.flags === undefined || release === null) return null;
   const text = member.flags[name] ?? defaultIn(release, name);
+  if (name === 'auto-compaction-retention' && flagOf(member, 'auto-compaction-mode') !== 'revision')
+    return periodOf(text);
   switch (etcdFlags.get(name)?.kind) {
     case 'bool':
       return String(parseGoBool(text) ?? false);
@@ -17,6 +19,12 @@ export function flagOf(member: MemberEvidence, name: string): string | null {
     default:
       return text;
   }
+}
+
+/** In periodic mode, a plain number means hours. */
+function periodOf(retention: string): string {
+  const ms = parseGoDurationMs(/^\+?\d+$/.test(retention) ? `${retention}h` : retention);
+  return ms ? goDurationText(ms) : '0';
 }
 
 /** The members whose flags are known, grouped by the value of this one. The largest group comes last. */
