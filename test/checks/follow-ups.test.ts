@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { catalogue } from '../../src/checks/diagnosis/graph.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { planFollowUps } from '../../src/checks/signals/follow-up-plan.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
@@ -147,4 +148,8 @@ it('the prefix of leaked leases is in the headline, but not in a bundle', () => 
   };
   expect(firstCause(evidence)!.words).toContain('/planted/');
   expect(JSON.stringify(forOthers({ kind: 'cluster', evidence, host: null }))).not.toContain('planted');
+});
+
+it("a long-running read explains the log's warnings about a slow snapshot", () => {
+  expect(catalogue.scopesOf('long-read', 'slow-snapshot-stream')).toEqual(['member']);
 });

@@ -39,7 +39,8 @@ it.each<[string, Change, string, boolean]>([
   ['the hostname is loopback', { peer: { url: 'http://m2:2380', addresses: ['127.0.1.1'] } }, 'peer-url', false],
   ['the peer has moved', failing('refused', { movedTo: 'http://10.1.0.2:2380' }), 'peer-url', false],
   ['another cluster responds', { clusterId: 'c2', listsLocal: false }, 'other-cluster', false],
-  ['the peer uses TLS', failing('reset', { hasTls: true }), 'no-tls', false],
+  ['the peer uses TLS', failing('reset', { hasTls: true }), 'plain-to-tls', false],
+  ['the peer has no TLS', { peer: { url: 'https://10.0.0.3:2380' }, hasTls: false }, 'peer-without-tls', false],
   ['its certificate has expired', { certificateFault: 'expired' }, 'certificate-time', false],
   ['the handshake is lost', failing('handshake-lost'), 'path-mtu', false],
 ])('names the problem if %s', (_, change, problem, isVague) => {
