@@ -7,6 +7,10 @@ effect: wrong-data
 log:
   only-at-end: true
   last-words:
+    - stack trace in etcd's …bolt.(*DB).freepages
+    - stack trace in etcd's …bolt.(*freelist).read
+    - stack trace in etcd's …bolt.(*freelist).free
+    - stack trace in etcd's …bolt.(*page).fastCheck
     - "runtime error: …out of range… in etcd's bbolt."
     - "runtime error: …out of range… in etcd's bolt."
     - 'freepages:'

@@ -4,6 +4,7 @@ remedy: Check that the peer is running, and measure packet loss and bandwidth be
 effect: slow
 log:
   tells:
+    - dropped … to … since …sending buffer is full
     - dropped internal Raft message since sending buffer is full
     - dropped Raft message since sending buffer is full (overloaded network)
     - dropped internal Raft message since sending buffer is full (overloaded network)

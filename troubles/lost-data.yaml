@@ -10,6 +10,7 @@ run:
 log:
   only-at-end: true
   last-words:
+    - stack trace in etcd's raft.(*raftLog).commitTo
     - tocommit(…) is out of range
 examples:
   - 'panic: tocommit(2111) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?'

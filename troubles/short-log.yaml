@@ -7,6 +7,7 @@ effect: wrong-data
 log:
   only-at-end: true
   last-words:
+    - stack trace in etcd's raft.(*raft).loadState
     - state.commit … is out of range
 examples:
   - '{"level":"panic","ts":"2026-03-01T10:00:00.000Z","caller":"raft/raft.go:1612","msg":"8211f1d0f64f3269 state.commit 1852 is out of range [1821, 1850]"}'

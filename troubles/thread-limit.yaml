@@ -11,5 +11,6 @@ log:
   last-words:
     - newosproc
     - pthread_create failed
+    - 'pthread_create failed: Resource temporarily unavailable'
 examples:
   - 'fatal error: newosproc'

@@ -8,6 +8,7 @@ import { Failure, systemReason } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { type Packing, packingOf } from '../base/packing.ts';
 import { type Encoding, encodingOf } from '../base/text-file.ts';
+import { hasOnlyBareMessages, withBareMessages } from '../logs/bare-messages.ts';
 import { mendPaste } from '../logs/pasted-text.ts';
 import type { LogStory } from '../logs/story.ts';
 import { readStamp, stampPattern } from '../logs/timestamps.ts';
@@ -169,10 +170,12 @@ async function cut(
   { origin, savedMs }: LogFile,
   reader: LogPartsReader,
 ): Promise<number> {
-  let [take, cutLines] = [null as TakePart | null, 0];
+  let [take, cutLines, isBare] = [null as TakePart | null, 0, false];
   for await (const part of partsOf(decoded(chunks), () => cutLines++)) {
     const isAll = take === null && part.length < chunkBytes; // so short that it may be pasted
-    const lines = isAll ? Buffer.from(mendPaste(part.toString())) : part;
+    if (take === null && !isAll) isBare = hasOnlyBareMessages(part.toString('utf8', 0, chunkBytes));
+    const mend = isAll ? mendPaste : isBare ? withBareMessages : null;
+    const lines = mend === null ? part : Buffer.from(mend(part.toString()));
     take ??= reader.file(origin, yearIn(lines, savedMs));
     await take(lines);
   }

@@ -34,7 +34,7 @@ const tabbed = new RegExp(
 const behindError = /^Write error: [^{]*(\{"level":"fatal",.*)$/s;
 /** 2.x before 2.2, and 3.x where the time was cut off. */
 const packages =
-  '(?:etcdserver|etcdmain|etcdhttp|embed|rafthttp|raft|wal|snap|snapshot|mvcc|backend|auth|pkg|http)(?:/[\\w/]+)?';
+  '(?:etcdserver|etcdmain|etcdhttp|embed|rafthttp|raft|wal|snap|snapshot|mvcc|backend|auth|sender|pkg|http)(?:/[\\w/]+)?';
 const bare = new RegExp(
   String.raw`^(?:(${stampPattern}) )?(?:([CEWNID]) \| )?(?:${packages}|(?<=^\S+ \S+ )etcd): (.*)$`,
   's',
@@ -72,12 +72,16 @@ export function readEtcdLine({ text, stamp, program, origin }: Unwrapped, isTell
   if (behind !== null) return jsonLine(behind[1]!, stamp);
   const words = bare.exec(text);
   const isOwn = words?.[1] !== undefined || program === '' || etcdNames.test(program);
-  if (words !== null && isOwn)
+  if (words !== null && isOwn && !(words[2] === undefined && isOfClient(program)))
     return lineOf(words[1] === undefined ? stamp : readStamp(words[1]), words[2] ?? '', words[3]!);
   if (headless.test(text)) return jsonLine(text, stamp);
   const at = text.search(ownHead);
   if (at > 0) return readEtcdLine({ text: text.slice(at).replace(loggerTail, ''), stamp, program, origin }, isTelling);
   return etcdNames.test(program) ? { stamp, level: '', message: text.replace(ownTime, ''), fields: noFields } : null;
+}
+
+function isOfClient(program: string): boolean {
+  return program.startsWith('kube');
 }
 
 function lineOf(stamp: Stamp | null, level: string, message: string): EtcdLine {
@@ -113,7 +117,12 @@ function jsonLine(text: string, stamp: Stamp | null): EtcdLine | null {
   const { caller, logger, level = fields['severity'], msg = fields['message'] } = fields;
   const ts = fields['ts'] ?? fields['timestamp'] ?? fields['@timestamp'] ?? fields['time'];
   const isHeadless = !text.startsWith('{');
-  if (typeof msg !== 'string' || (typeof caller !== 'string' && !isHeadless) || logger === 'etcd-client') return null;
+  // Kubernetes components write JSON with a caller too, but with `v` or `err` instead of a level.
+  const isClient =
+    logger === 'etcd-client' ||
+    String(caller).includes('/retry_interceptor.go') ||
+    (level === undefined && ('v' in fields || 'err' in fields));
+  if (typeof msg !== 'string' || (typeof caller !== 'string' && !isHeadless) || isClient) return null;
   const own = typeof ts === 'number' ? { atMs: ts * 1e3, zoneMinutes: 0 } : typeof ts === 'string' ? stampIn(ts) : null;
   return { stamp: own ?? stamp, level: levels[String(level).toUpperCase()] ?? '', message: msg, fields };
 }

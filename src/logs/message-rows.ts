@@ -101,6 +101,8 @@ export const rows = {
     'apply entries took too long [{seconds} for …',
     'apply request took too long',
   ],
+  /** See request-traces.ts. */
+  traced: [],
   'request-timeout': [
     'publish error: etcdserver: request timed out…',
     'failed to publish local member to cluster through raft',
@@ -171,7 +173,6 @@ export const rows = {
   'write-refused': [
     'failed to apply request … with response "…" took … to execute, err is {why}',
     'failed to apply request',
-    'retrying of unary invoker failed', // a client of 3.4 and before
   ],
   'unhealthy-probe': ['serving /health false due to an alarm', '/health error; … {why}'],
   compacted: ['finished scheduled compaction at … (took {seconds})', 'finished scheduled compaction'],
@@ -179,6 +180,7 @@ export const rows = {
   defragmented: ['finished defragmenting the storage backend…', 'finished defragmenting directory', 'defragmented'],
   'sends-snapshot': ['start to send database snapshot [index: …, to {peer}]…', 'sending database snapshot'],
   'receives-snapshot': ['receiving database snapshot [index: …, from {peer}] …', 'receiving database snapshot'],
+  'snapshot-failed': ['{self} snapshot failed, resumed sending replication messages to {peer} …'],
   'backed-up': ['sending database snapshot to client …', 'sending database snapshot to client'],
 
   // Members and data

@@ -28,6 +28,8 @@ export interface Facts extends Sizes, StartFacts {
   readonly name?: string;
   /** The size of the answer to a slow request. */
   readonly bytes?: number;
+  /** How many keys a traced range returned. */
+  readonly keys?: number;
   /** The mean round trip to a peer whose clock seems to differ. */
   readonly tripSeconds?: number;
   /** The listener that rejected a connection, if the line names it. */
@@ -180,7 +182,7 @@ function fieldOf(fields: Fields, fact: keyof typeof fieldNames): string | undefi
 }
 
 /** Up to the second slash, as in `/registry/pods`. */
-const keyStart = /key:\\?"((?:\/[^/"\\]*){1,2}|[^/"\\]*)/;
+export const keyStart = /key:\\?"((?:\/[^/"\\]*){1,2}|[^/"\\]*)/;
 const answerBytes = /\bsize:(\d+)/;
 
 /** Most lines of a long log are these, so it makes one object. */

@@ -2,15 +2,16 @@
  * Mends what pasting does to the lines of a log: quoted mail has `> ` before them, and terminals break long ones anywhere. Only short
  * texts are pasted, so all of it is here.
  */
-import { lastWordsIn } from '../troubles/find-trouble.ts';
+import { isClientLine, withBareMessages } from './bare-messages.ts';
 import { noFields } from './etcd-line.ts';
 import { readMessage } from './messages.ts';
+import { withFrame, withPanicLine } from './stack-traces.ts';
 import { stampPattern } from './timestamps.ts';
 import { objectIn } from './wrappings.ts';
 
 /** What every line of a log begins with, in one form or another. */
 const head = new RegExp(
-  String.raw`^(?:\[|\{"|==>|\* |time="|"?\d{2}:\d{2}:\d{2}|${stampPattern}|raft\d{4}/|[^\s\d]\S{1,5} +\d{1,2} \d\d:\d\d:\d\d|[A-Z]{4,7}(?:\[|: )|[\w.-]+\[\d+\]: |[\w.-]+ +\| |panic: |fatal error: |goroutine |\S+ \S+ \{")`,
+  String.raw`^(?:\[|\{"|==>|\* |time="|level=|[IWEF]\d{4} |"?\d{2}:\d{2}:\d{2}|${stampPattern}|raft\d{4}/|[^\s\d]\S{1,5} +\d{1,2} \d\d:\d\d:\d\d|[A-Z]{4,7}(?:\[|: )|[\w.-]+\[\d+\]: |[\w.-]+ +\| |panic: |fatal error: |goroutine |\S+ \S+ \{")`,
 );
 const quoted = /^(?:> ?|`+(?=\S))+|(?<=\S) *`+ *$/g;
 /** The lines of a stack, and of shells. */
@@ -60,25 +61,15 @@ export function mendPaste(text: string): string {
     else whole.push(line);
     lastPiece = line;
   }
-  return (whole.some((line) => head.test(line)) ? whole.map(withFrame) : whole.map(withHead)).join('\n');
-}
-
-const etcdFrame = /(?:^|\s)[\w./-]*(?:etcd|bolt)[\w./%-]*?\/([\w%]+\.(?:\(\*?\w+\)\.)?[\w.]+)\(/;
-const frameLinesMax = 20;
-
-/** Only the stack shows that an unknown panic is etcd's, and where it happened. */
-function withFrame(line: string, at: number, lines: readonly string[]): string {
-  if (!/(?:^|\]: )(?:panic|fatal error): /.test(line) || line.includes('[recovered') || lastWordsIn(line) !== null)
-    return line;
-  const frames = lines.slice(at + 1, at + frameLinesMax).flatMap((each) => etcdFrame.exec(each)?.[1] ?? []);
-  return frames.length === 0 ? line : `${line} in etcd's ${frames[0]!}`;
+  const full = withPanicLine(whole);
+  return withBareMessages((full.some((line) => head.test(line)) ? full.map(withFrame) : full.map(withHead)).join('\n'));
 }
 
 /** Somebody who pastes a single message may leave out all before it. */
 function withHead(line: string, _: number, lines: readonly string[]): string {
   const told = readMessage({ stamp: null, level: '', message: line.trim(), fields: noFields });
   const isOwn = told?.facts.self !== undefined || (told !== null && lines.some((each) => /etcd/i.test(each)));
-  return isOwn ? `etcd[1]: ${line.trim()}` : line;
+  return isOwn && !isClientLine(line) ? `etcd[1]: ${line.trim()}` : line;
 }
 
 /** etcd's longest ones, with all flags, have about 3,000. */

@@ -38,7 +38,7 @@ const single: ReadonlySet<LogEntry['kind']> = new Set<LogEntry['kind']>([
   ...(['started', 'asked-to-stop', 'stopped', 'panicked', 'ended', 'peer-active', 'peer-inactive'] as const),
   ...(['has-leader', 'lost-leader', 'leads', 'took-over', 'asked-for-vote', 'gave-vote', 'got-vote'] as const),
   ...(['alarm-raised', 'alarm-disarmed', 'voters', 'serves', 'member-removed', 'member-added'] as const),
-  ...(['bootstrapped', 'resumed', 'database-opened'] as const),
+  ...(['bootstrapped', 'resumed', 'database-opened', 'traced'] as const),
 ]);
 
 /** Without lines of etcd, these are no basis for a diagnosis. */

@@ -11,6 +11,7 @@ import { readEtcdLine } from './etcd-line.ts';
 import { isTelling, type LogEvent, readMessage } from './messages.ts';
 import { readOutsideMessage } from './outside-messages.ts';
 import { entryOf, type Life, type LogEntry, ProcessLog, type ProcessPart } from './process-log.ts';
+import { isTrace, readTrace } from './request-traces.ts';
 import { isStaticPod, type Runner, runnerIn } from './runners.ts';
 import type { Stamp } from './timestamps.ts';
 import { isUnclear, readUnclear } from './unknown-messages.ts';
@@ -54,6 +55,10 @@ function needsFields(message: string, level: string): boolean {
   return isTelling(message) || isUnclear(message, level);
 }
 
+function needsFieldsInExcerpt(message: string, level: string): boolean {
+  return isTrace(message) || needsFields(message, level);
+}
+
 /** What a part of a file tells by itself, as plain data. */
 export interface StoryPart {
   readonly origins: ReadonlyMap<string, readonly ProcessPart[]>;
@@ -90,7 +95,8 @@ export class LogStoryReader {
   }
 
   #read(unwrapped: Unwrapped, origin: string): void {
-    const line = readEtcdLine(unwrapped, needsFields);
+    const isExcerpt = !this.#isPart && this.#lines < excerptLinesMax;
+    const line = readEtcdLine(unwrapped, isExcerpt ? needsFieldsInExcerpt : needsFields);
     if (line === null) {
       if (unwrapped.program === '' && crash.test(unwrapped.text)) {
         const isOwn = isLastWord(unwrapped.text) || unwrapped.text.includes('etcd');
@@ -109,7 +115,7 @@ export class LogStoryReader {
       return;
     }
     this.#lines++;
-    const event = readMessage(line) ?? readUnclear(line);
+    const event = (isExcerpt ? readTrace(line) : null) ?? readMessage(line) ?? readUnclear(line);
     const process = this.#processAt(origin, event);
     process.addLine(line, event);
     process.runner ??= runnerIn(unwrapped, event);
@@ -179,7 +185,9 @@ export class LogStoryReader {
     // Somebody who pastes a line or two may leave out the time of all.
     const logs = timed.length > 0 ? timed : [...members.values()].filter(({ processes }) => processes.some(isTold));
     return {
-      members: logs.map(({ origin, processes }) => memberOf(origin, processes)),
+      members: logs
+        .map(({ origin, processes }) => memberOf(origin, processes))
+        .map((member) => (this.#lines > excerptLinesMax ? withoutTraces(member) : member)),
       lines: this.#lines,
       otherLines: this.#otherLines,
       ...this.#otherForm,
@@ -288,6 +296,11 @@ function memberOf(origin: string, processes: readonly ProcessLog[]): MemberLog {
   };
 }
 
+/** Those of the first lines say nothing about a long log. */
+function withoutTraces(member: MemberLog): MemberLog {
+  return { ...member, entries: member.entries.filter(({ kind }) => kind !== 'traced') };
+}
+
 /** The first line of a paste often lacks its beginning, and so its time. */
 function timedEntries(process: ProcessLog): readonly LogEntry[] {
   const first = process.entries.findIndex(({ fromMs }) => fromMs > 0);
@@ -306,7 +319,13 @@ export interface OtherTold {
 }
 
 /** Clients say so of whatever keeps them from etcd. A later line may say more. */
-const vague: ReadonlySet<TroubleId> = new Set(['no-answer', 'no-listener', 'k3s-own-etcd', 'wrapper-error'] as const);
+const vague: ReadonlySet<TroubleId> = new Set([
+  'no-answer',
+  'no-listener',
+  'k3s-own-etcd',
+  'wrapper-error',
+  'talos-service',
+] as const);
 
 function isVague({ trouble }: OtherTold): boolean {
   return vague.has(trouble);
@@ -319,10 +338,16 @@ const isOfClient = /etcd|:23(?:79|80)\b|port=2379\b|data ?store/i;
 const fatalOfWrapper =
   /^starting kubernetes: |^etcd .*\bERROR +==> |^Error: |^etcd\S*\.service: Failed (?!with)|Reason: +OOMKilled/;
 
+/** In the kernel log, and in the events of "talosctl service etcd". */
+const failureInTalos =
+  /(?:service\[etcd\]\(\w+\)|\[(?:Running|Waiting|Failed)\]): (?:Health check failed|Error running|Failed to run|Condition failed)/;
+
 function otherToldIn(line: string, program: string): OtherTold | null {
   const isFatal = fatalOfWrapper.test(line);
   const found =
     isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? troubleIn(line)) : null;
+  const isOfTalos = failureInTalos.test(line) && line.includes('etcd');
+  if (isOfTalos && (found === null || vague.has(found.id))) return { trouble: 'talos-service', what: '', line };
   if (found !== null) return { trouble: found.id, what: found.what, line };
   return isFatal ? { trouble: 'wrapper-error', what: '', line } : null;
 }

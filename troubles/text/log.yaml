@@ -28,6 +28,19 @@ validity:
   before: is not valid until {date}
   unknown: has expired or is not yet valid
 clientCertificate: "Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. The certificates of etcd are not at fault, unless --trusted-ca-file lacks that client's CA. {remedy}"
+# etcd rejects its own HTTP gateway.
+gateway:
+  whose: the server certificate of {member} (--cert-file), which its own gRPC gateway presents to the client port {address},
+  usage: Reissue the certificate in --cert-file with both serverAuth and clientAuth, and restart etcd. The peer certificates are not involved.
+  authority: Add the CA that signed --cert-file to --trusted-ca-file, or reissue that certificate from the trusted CA, and restart etcd. The peer certificates are not involved.
+# The slowest step of a traced request. They are appended to a sentence.
+steps:
+  agreement: '; the slowest one waited for Raft agreement (ReadIndex), which depends on the leader, the network and the disks, not on the size of the request'
+  backlog: '; the slowest one waited for the member to apply earlier writes'
+  commit: '; the slowest one waited for its Raft commit, which needs a WAL fsync on a quorum of members and so points to a slow disk or network'
+  largeRange: '; the slowest one was a large range read of {count} keys[ under "{prefix}"]'
+  range: '; the slowest one spent its time scanning the keys[ under "{prefix}"] in the index or the database'
+  other: '; the slowest one spent its time in the step "{step}"'
 # Problems that are known only from an error. {quote} is the line, in parentheses.
 errors:
   logged: '{member} reported that {problem}{quote}[; this was logged {repeats}]'
@@ -101,6 +114,9 @@ quiet:
   knownMessage: '{member} logged a warning[ {repeats}]{quote}.'
   lateHeartbeats: '{member} sent heartbeats up to {ms} late, which points to a slow disk or CPU starvation. That is a problem only if it happens often.'
   slowRequests: 'Requests on {member} took up to {ms}, which points to a slow disk or CPU starvation. That is a problem only if it happens often.'
+  tracedRequests: 'Requests on {member} took up to {ms}{step}. That is a problem only if it happens often.'
+  failedSnapshot: '{member} failed to send a snapshot to {peer}, which lags behind. If this repeats, check the log of that member and the network to it.'
+  notFromServer: The input has no lines of the etcd server itself.
   briefAbsence: '{member} could not reach {peer}{quote}. That is a problem only if it happens often.'
   lostPeer: '{member} lost its connection to {peer}{quote}, and did not reconnect in these lines.'
   stuckReads: 'Reads on {member} waited more than 500 ms for the leader, which points to a slow disk, a slow network or an election.'

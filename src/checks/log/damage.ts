@@ -1,12 +1,12 @@
 /** Members whose data is lost, corrupt, or inconsistent with their peers. */
 import { formatList } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
-import { lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import { about, type Seen } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import type { ProcessEnd } from './ends.ts';
+import { reasonIn } from './fatal-errors.ts';
 
 /** Whether etcd exited because of its data. */
 export function isDamage(last: Told): boolean {
@@ -15,7 +15,7 @@ export function isDamage(last: Told): boolean {
 
 function damageOf({ kind, facts: { why = '' } }: Told): Pick<Seen, 'trouble' | 'facts'> | null {
   if (kind === 'lost-data') return { trouble: 'lost-data' };
-  const trouble = lastWordsIn(why)?.id;
+  const trouble = reasonIn(why)?.id;
   const isKnown = trouble !== undefined && troubles[trouble].effect === 'wrong-data';
   if (isKnown) return { trouble, facts: { error: why, how: text.how.didNotStart } };
   return kind === 'broken-data' ? { trouble: 'broken-data', facts: { error: why } } : null;

@@ -2,16 +2,16 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
-import { errorIn, lastWordsIn, rootErrorIn } from '../../troubles/find-trouble.ts';
+import { errorIn, lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { evidence, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/log.gen.ts';
-import type { FoundWords } from '../../troubles/word-index.ts';
 import { about, endMs, longestMs, type Seen, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { isDamage } from './damage.ts';
 import type { ProcessEnd } from './ends.ts';
 import { lastProof, toldOf } from './errors.ts';
+import { reasonIn } from './fatal-errors.ts';
 import { between } from './sorted.ts';
 
 /** The problem for each kind of final log entry. */
@@ -53,20 +53,6 @@ function troubleOf({ member, last, hasServed, backMs }: ProcessEnd): EndTrouble 
   if (lastWordsIn(error ?? '')?.id === reason.id) return seen;
   // The sentence of such a problem may be about a running member.
   return { ...seen, words: text.errors.fatal({ member, how, problem: toldOf(reason), quote: evidence(error) }) };
-}
-
-/** These say only what etcd was doing when it failed. */
-const vagueEnds: ReadonlySet<TroubleId | undefined> = new Set([
-  undefined,
-  'etcd-bug',
-  'disk-write',
-  'listener-failed',
-  'discovery',
-] as const);
-
-function reasonIn(error: string): FoundWords<TroubleId> | null {
-  const known = lastWordsIn(error);
-  return vagueEnds.has(known?.id) ? (rootErrorIn(error) ?? known) : known;
 }
 
 type EndTrouble = Pick<Seen, 'trouble' | 'id' | 'facts' | 'words' | 'remedy' | 'after'>;

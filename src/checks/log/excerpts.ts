@@ -5,6 +5,7 @@ import { text } from '../../troubles/text/log.gen.ts';
 import { about, countOf, longestMs, pickedLinesMax, type Seen } from './cause.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { reasonFor } from './reach.ts';
+import { describeSlowestStep } from './slow-steps.ts';
 
 /** The only log, if it is short and shows neither a start nor a shutdown. */
 export function excerptOf({ members, entries }: ClusterStory): MemberLog | null {
@@ -13,14 +14,23 @@ export function excerptOf({ members, entries }: ClusterStory): MemberLog | null 
   return about(member, ['started', 'asked-to-stop'], entries).length > 0 ? null : member;
 }
 
+const failedSend = /^(?:failed to dial|failed to write|error posting to) ([0-9a-f]{5,16})\b/;
+
 /** Peers that the member could not dial, and did not reach afterwards. An excerpt does not show whether that lasted. */
 export function failedDials(story: ClusterStory): readonly Seen[] {
   const member = excerptOf(story);
   if (member === null) return [];
   const failures = new Map<string, Seen>();
-  const kinds = ['peer-silent', 'peer-inactive', 'routine', 'peer-active', 'member-removed'] as const;
+  const kinds = [
+    'peer-silent',
+    'peer-inactive',
+    'routine',
+    'unknown-warning',
+    'peer-active',
+    'member-removed',
+  ] as const;
   for (const { kind, facts, fromMs, toMs } of about(member, kinds, story.entries)) {
-    const { why: error = '', peer = /^failed to dial (\w+) on /.exec(error)?.[1] } = facts;
+    const { why: error = '', peer = failedSend.exec(error)?.[1] } = facts;
     if (peer === undefined) continue;
     if (kind === 'peer-active' || kind === 'member-removed') failures.delete(peer);
     if (!error.includes('dial tcp')) continue;
@@ -41,7 +51,9 @@ export function describeExcerpt(story: ClusterStory): readonly string[] {
   if (member === null) return [];
   const { entries, nameOf } = story;
   const lateMs = longestMs(about(member, ['late-heartbeat'], entries));
-  const slow = about(member, ['slow-request'], entries);
+  const slow = about(member, ['slow-request', 'traced'], entries);
+  const step = describeSlowestStep(member, story);
+  const [snapshot] = about(member, ['snapshot-failed'], entries);
   const [absent] = about(member, ['peer-unhealthy', 'peer-silent'], entries);
   const votes = about(member, ['ignored-vote'], entries).find(({ count }) => count > 1);
   const lastOfPeers = new Map(
@@ -59,7 +71,10 @@ export function describeExcerpt(story: ClusterStory): readonly string[] {
     lateMs > 0 && text.quiet.lateHeartbeats({ member, ms: lateMs }),
     countOf(slow) * 3 >= member.lines &&
       longestMs(slow) > 0 &&
-      text.quiet.slowRequests({ member, ms: longestMs(slow) }),
+      (step === ''
+        ? text.quiet.slowRequests({ member, ms: longestMs(slow) })
+        : text.quiet.tracedRequests({ member, ms: longestMs(slow), step })),
+    snapshot && text.quiet.failedSnapshot({ member, peer: nameOf(snapshot.facts.peer) }),
     about(member, ['stuck-read'], entries).length > 0 && text.quiet.stuckReads({ member }),
     about(member, ['late-tick'], entries).length > 0 && text.quiet.missedTicks({ member }),
     compactionMs >= slowCompactionMs && text.quiet.slowCompaction({ member, ms: compactionMs }),

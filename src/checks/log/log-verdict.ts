@@ -69,7 +69,8 @@ const common = { verdict: null, checkedAt: null, findings: [], notes: [], next: 
 
 function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogStory['otherTold']): Answer {
   const noEtcd = text.logs.noEtcd({ lines: otherLines, form: form?.what });
-  const meaning = told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: noEtcd });
+  const meaning =
+    told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: logText.quiet.notFromServer });
   const remedies = told === undefined ? [] : [tell({ trouble: told.trouble, members: [] }).remedy];
   return {
     ...common,

@@ -97,11 +97,37 @@ export function refusedCertificates(story: ClusterStory): readonly Seen[] {
   const { port, name: address = '' } = caller.entry.facts;
   const who = text.subject[port ?? 'caller']({ address: callerAt(address) });
   const { by } = caller.entry;
+  const gateway = trouble === 'certificate-use' || trouble === 'certificate-ca' ? gatewayOf(caller.entry, story) : null;
+  if (gateway !== null) {
+    const whose = text.gateway.whose({ member: by, address: gateway });
+    return [
+      {
+        ...seen,
+        facts: { ...facts, whose },
+        remedy: trouble === 'certificate-use' ? text.gateway.usage : text.gateway.authority,
+      },
+    ];
+  }
   if (refusal.test(caller.why))
     return [{ ...seen, facts: { ...facts, whose: text.subject.presented({ by, to: who }) } }];
   const whose = text.subject.presented({ by: who, to: by });
   const remedy = port === 'client' && { remedy: text.clientCertificate({ who, remedy: troubles[trouble].remedy }) };
   return [{ ...seen, facts: { ...facts, whose }, ...remedy }];
+}
+
+const failedDial =
+  /(?:createTransport failed to connect to|Failed to dial) \W*(?:Addr\W+)?([\w.:[\]-]*:\d+).*remote error: tls/s;
+const loopback = /^(?:127\.|::1$)/;
+const togetherDialMs = 2_000;
+
+/** etcd's HTTP gateway dials the client port with the server certificate. Returns the address, if the rejected caller was that gateway. */
+function gatewayOf({ by, facts, fromMs, toMs }: Told, { entries }: ClusterStory): string | null {
+  if (facts.port === 'peer') return null;
+  const caller = callerAt(facts.name ?? '');
+  const addresses = about(by, ['routine', 'sign', 'unknown-warning', 'unknown-error'], entries)
+    .filter((each) => each.toMs >= fromMs - togetherDialMs && each.fromMs <= toMs + togetherDialMs)
+    .flatMap((each) => failedDial.exec(each.facts.why ?? '')?.[1] ?? []);
+  return addresses.find((address) => loopback.test(caller) || callerAt(address) === caller) ?? null;
 }
 
 /** Since Go 1.14, the error has the date that was exceeded. */

@@ -19,6 +19,7 @@ import {
 } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
 import { excerptOf } from './excerpts.ts';
+import { describeSlowestStep } from './slow-steps.ts';
 import { between, indexFrom } from './sorted.ts';
 
 const slowDefragmentMs = 1_000;
@@ -167,7 +168,9 @@ export const heavyReads: Finder = (story) => readsFrom(20_000_000, story);
 export const largeReads: Finder = (story) => readsFrom(1_000_000, story);
 
 function readsFrom(bytes: number, story: ClusterStory): readonly Seen[] {
-  const reads = story.entries.filter(({ kind, facts }) => kind === 'slow-request' && (facts.bytes ?? 0) >= bytes);
+  const reads = story.entries.filter(
+    ({ kind, facts }) => (kind === 'slow-request' || kind === 'traced') && (facts.bytes ?? 0) >= bytes,
+  );
   const largest = [...reads].sort((a, b) => b.facts.bytes! - a.facts.bytes!)[0];
   if (largest === undefined) return [];
   const time = formatDurationMs(largest.seconds! * 1e3);
@@ -204,9 +207,11 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
   const { members, entries } = story;
   return members.flatMap((member) => {
     const stuck = about(member, ['stuck-read'], entries);
-    const isSelected =
-      dominatesExcerpt(about(member, ['slow-request'], entries), member) && member.lines <= pickedLinesMax;
-    const told = about(member, ['slow-request', 'request-timeout'], entries).filter((each) =>
+    // A trace repeats a slow request, so it counts only in an excerpt that lacks those.
+    const isTraced = about(member, ['slow-request'], entries).length === 0 && excerptOf(story) !== null;
+    const kind = isTraced ? 'traced' : 'slow-request';
+    const isSelected = dominatesExcerpt(about(member, [kind], entries), member) && member.lines <= pickedLinesMax;
+    const told = about(member, [kind, 'request-timeout'], entries).filter((each) =>
       each.kind === 'request-timeout'
         ? !isFirstRequest(each, entries)
         : (each.seconds ?? 0) >= (isSelected ? selectedSeconds : slowRequestSeconds) || areSlowWrites(each),
@@ -221,6 +226,7 @@ export function slowRequests(story: ClusterStory): readonly Seen[] {
     if (worst > 0 && worst < 2 * slowRequestSeconds * 1e3 && count < 3 && !isAll) return []; // it happens to healthy clusters
     const trouble = worst > 0 ? 'slow-requests' : isStuck ? 'stuck-reads' : 'timed-out-requests';
     const facts = { time: formatDurationMs(worst) };
-    return [{ trouble, members: [member.name], facts, ...spanOf(slow, story, endMs) }];
+    const after = describeSlowestStep(member, story);
+    return [{ trouble, members: [member.name], facts, after, ...spanOf(slow, story, endMs) }];
   });
 }

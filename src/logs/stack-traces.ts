@@ -1,0 +1,34 @@
+/** Go's stack traces in pasted text. Only the stack shows that an unknown panic is etcd's, and where it happened. */
+import { lastWordsIn } from '../troubles/find-trouble.ts';
+
+const etcdFrame = /(?:^|\s)[\w./-]*(?:etcd|bolt|coreos(?=\/b?bolt))[\w./%-]*?\/([\w%]+\.(?:\(\*?\w+\)\.)?[\w.]+)\(/;
+const frameLinesMax = 20;
+
+/** Appends the innermost function of etcd to a panic that the catalogue does not know. */
+export function withFrame(line: string, at: number, lines: readonly string[]): string {
+  if (
+    !/(?:^|\]: )(?:panic|fatal error): /.test(line) ||
+    /\[recovered| in etcd's /.test(line) ||
+    lastWordsIn(line) !== null
+  )
+    return line;
+  const frames = lines.slice(at + 1, at + frameLinesMax).flatMap((each) => etcdFrame.exec(each)?.[1] ?? []);
+  return frames.length === 0 ? line : `${line} in etcd's ${frames[0]!}`;
+}
+
+/** The reason is there, or it is a dump of all goroutines, or the program is another one that uses bbolt. */
+const notHeadless =
+  /(?:panic|fatal error): |"level":"(?:fatal|panic)"| C \| |SIG[A-Z]+|goroutine \d+ \[(?!running)|goroutine profile|containerd\/|moby\/|hashicorp\//;
+const serverFunction = /^(?:b?bolt|raft|v3|wal|mvcc|backend|etcdserver)\.(?!.*(?:Panic|Fatal))/;
+const serverPackage = /bolt|raft|\/server\/|etcdserver|\/wal\.|\/mvcc/;
+
+/** Adds the line that a stack trace lacks if it was copied without its beginning. */
+export function withPanicLine(lines: readonly string[]): readonly string[] {
+  const functionIn = (line: string): string => (serverPackage.test(line) && etcdFrame.exec(line)?.[1]) || '';
+  const at = lines.findIndex((line) => serverFunction.test(functionIn(line)));
+  if (at === -1 || lines.some((line) => notHeadless.test(line))) return lines;
+  const running = lines.findIndex((line) => /goroutine \d+ \[running\]/.test(line));
+  const wrapping = /^.*?\]: /.exec(lines[at]!)?.[0] ?? '';
+  const name = functionIn(lines[at]!).replace(/^v3\./, 'raft.');
+  return lines.toSpliced(running === -1 ? at : running, 0, `${wrapping}panic: stack trace in etcd's ${name}`);
+}
