@@ -54,6 +54,8 @@ export type TroubleId =
   | 'dropped-messages'
   | 'election-timeout'
   | 'elections'
+  | 'empty-host'
+  | 'empty-path'
   | 'equal-names'
   | 'etcd-bug'
   | 'even-voters'
@@ -77,7 +79,6 @@ export type TroubleId =
   | 'hidden-in-container'
   | 'host-refused'
   | 'http-not-served'
-  | 'http-proxy'
   | 'huge-response'
   | 'io-priority'
   | 'io-throttled'
@@ -235,6 +236,8 @@ export type TroubleId =
   | 'stopped'
   | 'stored-members'
   | 'stuck-reads'
+  | 'talos-bootstrap'
+  | 'talos-service'
   | 'talos-spec'
   | 'thin-margin'
   | 'thread-limit'
@@ -252,6 +255,7 @@ export type TroubleId =
   | 'unequal-flags'
   | 'unequal-releases'
   | 'unequal-users'
+  | 'unexpanded-variable'
   | 'unfit-file-system'
   | 'unit-path-missing'
   | 'unknown-end'
@@ -267,7 +271,8 @@ export type TroubleId =
   | 'wal-mount'
   | 'wrapper-error'
   | 'wrong-architecture'
-  | 'wrong-client-url';
+  | 'wrong-client-url'
+  | 'wrong-file-type';
 
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
   "aborted-handshakes": {
@@ -408,6 +413,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "member": [
         "member-hangs",
         "member-apart",
+        "cut-off",
         "member-down",
         "member-silent",
         "no-client-served",
@@ -565,7 +571,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "certificate-use": {
     "told": "a certificate has the wrong extended key usage",
     "why": "The extended key usage limits a certificate to server authentication, client authentication, or both.",
-    "remedy": "Issue peer certificates with both serverAuth and clientAuth, because each member also connects to its peers. \"bench check --endpoints ...\" checks the certificates of all members.",
+    "remedy": "Reissue the rejected certificate. Client certificates need clientAuth. Peer and server certificates need both serverAuth and clientAuth, because each member also connects to its peers and to itself. \"bench check --endpoints ...\" checks the certificates of all members.",
     "effect": "away",
     "check": "\"openssl x509 -noout -ext extendedKeyUsage -in FILE\" lists the allowed usages.",
     "says": "{whose} was rejected because it has the wrong extended key usage[: {error}]",
@@ -669,7 +675,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "connect-denied": {
     "told": "a firewall or security policy on this host blocks outgoing connections",
-    "why": "The kernel returns this error when a local packet filter, SELinux or a network policy rejects a connection.",
+    "why": "The kernel returns this error when a local packet filter, SELinux or a network policy rejects a connection. With Cilium, it also means a Service without endpoints.",
     "remedy": "Check the host's firewall rules, network policies and SELinux denials (\"ausearch -m avc\") for the address in the error.",
     "effect": "away",
     "log": {
@@ -876,6 +882,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "failed to open db file (…): …"
       ],
       "last-words": [
+        "stack trace in etcd's …bolt.(*DB).freepages",
+        "stack trace in etcd's …bolt.(*freelist).read",
+        "stack trace in etcd's …bolt.(*freelist).free",
+        "stack trace in etcd's …bolt.(*page).fastCheck",
         "runtime error: …out of range… in etcd's bbolt.",
         "runtime error: …out of range… in etcd's bolt.",
         "freepages:",
@@ -1394,6 +1404,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "slow",
     "log": {
       "tells": [
+        "dropped … to … since …sending buffer is full",
         "dropped internal Raft message since sending buffer is full",
         "dropped Raft message since sending buffer is full (overloaded network)",
         "dropped internal Raft message since sending buffer is full (overloaded network)",
@@ -1439,6 +1450,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "slow-network",
         "cpu-quota",
         "far-apart"
+      ]
+    }
+  },
+  "empty-host": {
+    "told": "the URL {what} has an empty host, usually because a variable was unset when the configuration was written",
+    "why": "A template or shell replaces an unset variable with nothing.",
+    "remedy": "Put this member's IP address into the URL. Check the other listen and advertise URLs, and the list of initial members, for the same gap.",
+    "effect": "does-not-start",
+    "log": {
+      "last-words": [
+        "expected IP in URL for binding (http://:",
+        "expected IP in URL for binding (https://:"
+      ],
+      "only-at-end": true
+    }
+  },
+  "empty-path": {
+    "told": "a required file name is empty, such as --cert-file or --key-file for an https:// URL",
+    "why": "The option is missing, or its value comes from an unset variable.",
+    "remedy": "Set --cert-file and --key-file for https:// client URLs, and --peer-cert-file and --peer-key-file for https:// peer URLs. Look for other options with an empty value.",
+    "effect": "does-not-start",
+    "log": {
+      "last-words": [
+        "open : no such file or directory"
       ]
     }
   },
@@ -1899,19 +1934,6 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
-  "http-proxy": {
-    "told": "connections to etcd go through an HTTP proxy, which does not forward them",
-    "why": "Go sends requests to the proxy in HTTP_PROXY or HTTPS_PROXY, unless NO_PROXY lists the destination.",
-    "remedy": "Add the addresses and hostnames of all members to NO_PROXY, or remove the proxy variables from the environment of the process, and restart it.",
-    "effect": "away",
-    "check": "The environment of the process (/proc/PID/environ) has HTTP_PROXY or HTTPS_PROXY.",
-    "log": {
-      "errors": [
-        "proxyconnect tcp",
-        "failed to do connect handshake"
-      ]
-    }
-  },
   "huge-response": {
     "told": "a client requested more data in one range read than gRPC can send",
     "why": "etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, this is an unpaginated list of a resource with too many or too large objects.",
@@ -2333,7 +2355,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "a slow backup or another long-running read makes a member's database grow",
     "why": "etcd cannot reuse the pages that an open read transaction may still see, so every write extends the file until the read ends.",
     "remedy": "Cancel the backup or let it finish, then run \"bench fix space\". Save future snapshots to a local disk first, and upload them afterwards.",
-    "effect": "later"
+    "effect": "later",
+    "explains": {
+      "member": [
+        "slow-snapshot-stream"
+      ]
+    }
   },
   "lost-data": {
     "told": "the member has lost writes that it had acknowledged",
@@ -2348,6 +2375,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     },
     "log": {
       "last-words": [
+        "stack trace in etcd's raft.(*raftLog).commitTo",
         "tocommit(…) is out of range"
       ],
       "only-at-end": true
@@ -3621,11 +3649,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "peer-proxy": {
-    "told": "etcd sends its peer traffic through an HTTP proxy",
-    "why": "etcd uses HTTP_PROXY and HTTPS_PROXY for connections to other members. Most proxies cannot reach them, or break the long-lived streams.",
-    "remedy": "Add the addresses of all members to NO_PROXY, or remove the proxy variables from the environment of etcd. Then restart the member.",
+    "told": "connections to etcd members go through an HTTP proxy",
+    "why": "etcd and its Go clients use HTTP_PROXY and HTTPS_PROXY, unless NO_PROXY lists the destination. Most proxies cannot reach the members, or break the long-lived streams.",
+    "remedy": "Add the addresses and hostnames of all members to NO_PROXY, or remove the proxy variables from the environment of the member or client that connects. Then restart that process.",
     "effect": "away",
-    "check": "\"tr '\\0' '\\n' < /proc/PID/environ | grep -i proxy\" shows the variables of the etcd process.",
+    "check": "\"tr '\\0' '\\n' < /proc/PID/environ | grep -i proxy\" shows the variables of a process.",
     "explains": {
       "member": [
         "cut-off",
@@ -3638,6 +3666,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "voter": [
         "no-answer"
+      ]
+    },
+    "log": {
+      "errors": [
+        "proxyconnect tcp",
+        "failed to do connect handshake"
       ]
     }
   },
@@ -3983,10 +4017,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "restarted-empty": {
     "told": "etcd lost its data directory and restarted as a new, empty cluster",
     "why": "Without a WAL, etcd bootstraps a new cluster and serves it as if nothing had happened. The data directory was deleted, its volume was not mounted or is not persistent, or --data-dir changed.",
-    "remedy": "Stop etcd and its clients, so that nothing acts on the empty cluster. Delete nothing. Look for the old data: an unmounted volume, or a directory that etcd used before. If it is gone, restore your latest backup with \"bench fix restore FILE\". If you reset the cluster on purpose, ignore this finding, which clears a day after the restart.",
+    "remedy": "First check whether other members exist and still have the data. If they do, replace this member, and restore no backup. Otherwise, stop etcd and its clients, so that nothing acts on the empty cluster. Delete nothing. Look for the old data: an unmounted volume, or a directory that etcd used before. If it is gone, restore your latest backup with \"bench fix restore FILE\". If you reset the cluster on purpose, ignore this finding, which clears a day after the restart.",
     "effect": "wrong-data",
     "check": "The files in member/wal are no older than the last start.",
-    "says": "{who} lost its data directory and restarted as a new, empty cluster: all earlier keys are gone[ (it had reached revision {revision})]"
+    "says": "{who} lost its data directory and restarted as a new, empty cluster: it has none of its earlier keys[ (it had reached revision {revision})]"
   },
   "reverted-learners": {
     "told": "promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it",
@@ -4094,6 +4128,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "cause": "broken-data",
     "log": {
       "last-words": [
+        "stack trace in etcd's raft.(*raft).loadState",
         "state.commit … is out of range"
       ],
       "only-at-end": true
@@ -4409,8 +4444,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Start all members at about the same time, and check that they reach each other on the peer port. For a large database, raise TimeoutStartSec=.",
     "effect": "does-not-start",
     "error": [
-      "start operation timed out",
-      "Failed with result 'timeout'"
+      "start operation timed out"
     ]
   },
   "stopped-once": {
@@ -4478,6 +4512,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "talos-bootstrap": {
+    "told": "Talos has not started etcd, because the node is waiting to join a cluster or to be bootstrapped",
+    "why": "A control plane node joins the etcd of the others. The first node of a new cluster has none to join.",
+    "remedy": "For a new cluster, run \"talosctl bootstrap\" once, on one node. Never do that in an existing cluster: check that this node reaches the control plane endpoint and port 2379 of the others.",
+    "effect": "does-not-start",
+    "error": [
+      "etcd is waiting to join the cluster"
+    ]
+  },
+  "talos-service": {
+    "told": "the etcd service of Talos is failing",
+    "why": "Talos reports the state of the service, but not the reason.",
+    "remedy": "Run \"talosctl logs etcd > etcd.log\" and \"bench check --log etcd.log\".",
+    "effect": "none",
+    "symptom": true
+  },
   "talos-spec": {
     "told": "Talos has not started etcd, because it has no address to advertise",
     "why": "Talos derives the etcd configuration from the hostname and addresses of the node. It needs an address within cluster.etcd.advertisedSubnets.",
@@ -4511,7 +4561,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "log": {
       "last-words": [
         "newosproc",
-        "pthread_create failed"
+        "pthread_create failed",
+        "pthread_create failed: Resource temporarily unavailable"
       ],
       "only-at-end": true
     }
@@ -4774,6 +4825,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "With --auth-token=jwt, give all members the same key pair. Otherwise, restart that member, and upgrade etcd.",
     "effect": "away"
   },
+  "unexpanded-variable": {
+    "told": "the configuration contains the unexpanded variable {what}",
+    "why": "etcd does not expand variables. Neither does an EnvironmentFile of systemd, and Kubernetes expands only $(NAME) of variables that the container defines.",
+    "remedy": "Replace the variable with its value, or define it where the command line is expanded.",
+    "effect": "does-not-start",
+    "log": {
+      "last-words": [
+        "expected IP in URL for binding (…://$"
+      ],
+      "only-at-end": true
+    }
+  },
   "unfit-file-system": {
     "told": "the file system of the data directory does not support file locks or mmap",
     "why": "etcd locks and memory-maps its database file. VM shared folders and some network file systems do not allow that. The error does not corrupt the data.",
@@ -5019,6 +5082,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "Clients that discover endpoints from the member list connect to that URL, as do \"etcdctl --cluster\" and kubeadm.",
     "remedy": "Check that the member's --listen-client-urls include the address in --advertise-client-urls. If they do, check the DNS record and the firewall between the clients and the member.",
     "effect": "later"
+  },
+  "wrong-file-type": {
+    "told": "the path {what} has a directory where etcd expects a file, or a file where it expects a directory",
+    "why": "Docker and Kubernetes create an empty directory if the source of a mount does not exist.",
+    "remedy": "Inspect the path and its parents with \"ls -ld\", and correct the option or the mount.",
+    "effect": "does-not-start",
+    "log": {
+      "last-words": [
+        "read {what}: is a directory"
+      ]
+    }
   }
 };
 

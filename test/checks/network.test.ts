@@ -52,6 +52,7 @@ const distant = {
   large: { bytes: 32_768, ms: 370 },
 };
 const far = peer({ connectMs: 120, transfer: distant });
+const erratic = peer({ connectMs: 300, transfer: { ...fast, small: { ...small, fastestMs: 290, medianMs: 450 } } });
 const hangs: Change = ({ client }) => ({ client: { ...client!, failedPaths: [{ path: '/version', status: null }] } });
 
 it.each<[string, Changes]>([
@@ -60,6 +61,8 @@ it.each<[string, Changes]>([
   ['the link of this host loses packets', { all: lossy }],
   ['the link of this host is narrow', { all: narrow }],
   ['this process stalls', { all: starved }],
+  ['this process is slow for every member, also the local one', { all: far, infra1: local }],
+  ['this process waits for a CPU while it probes one member', { infra1: local, infra3: erratic }],
   ['a firewall admits only members to the peer ports', { all: failing('dropped') }],
   ['the peer ports trust another CA', { all: failing('tls-alert'), infra1: local }],
   ['a client URL is behind NAT', { infra1: clientUrl('dropped') }],

@@ -27,7 +27,7 @@ validity:
   after: expired on {date}
   before: is not valid until {date}
   unknown: has expired or is not yet valid
-clientCertificate: "Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. The certificates of etcd are not at fault, unless --trusted-ca-file lacks that client's CA. {remedy}"
+clientCertificate: "Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. Also check that --trusted-ca-file has that client's CA. A caller on the member's own host may be etcd's gRPC gateway, which presents --cert-file. {remedy}"
 # etcd rejects its own HTTP gateway.
 gateway:
   whose: the server certificate of {member} (--cert-file), which its own gRPC gateway presents to the client port {address},

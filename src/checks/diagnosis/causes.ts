@@ -168,7 +168,9 @@ function blamed(heads: readonly Head[], group: Group): readonly Head[] {
 
 /** When no endpoint responds, only the clues know which members are affected. */
 function membersOf({ measurement, clues }: Head): readonly string[] {
-  const isJoint = clues.some(({ shares }) => shares?.[measurement.signal] === undefined);
+  const isJoint = clues.some(
+    ({ shares, reason }) => shares?.[measurement.signal] === undefined || reason.from === 'host',
+  );
   return measurement.members.length === 0 && isJoint ? clues.flatMap(({ members }) => members) : measurement.members;
 }
 

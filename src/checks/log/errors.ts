@@ -95,9 +95,10 @@ function isConsequence({ by, toMs, facts: { peer } }: Told, { entries, ends }: C
   return isDown || about(by, ['member-removed'], entries).some(({ facts }) => facts.peer === peer);
 }
 
-/** Hostnames often resolve only some time after their pods start. */
+/** While a pod starts, its hostname may not resolve, and an eBPF load balancer rejects connections to its Service. */
 function isTransient(id: TroubleId, { by, toMs }: Told, { entries }: ClusterStory): boolean {
-  return id === 'unknown-name' && about(by, ['serves', 'peer-active'], entries).some((each) => each.toMs >= toMs);
+  const mayPass = id === 'unknown-name' || id === 'connect-denied';
+  return mayPass && about(by, ['serves', 'peer-active'], entries).some((each) => each.toMs >= toMs);
 }
 
 const ongoingLinesMin = 3;
@@ -161,7 +162,9 @@ const hourMs = 3_600_000;
 
 function isFlood(entries: readonly Told[]): boolean {
   const hours = (maxOf(entries.map(({ toMs }) => toMs)) - entries[0]!.fromMs) / hourMs;
-  return countOf(entries) >= floodLinesMin * Math.max(1, hours);
+  // A busy control plane cancels a watch every few seconds.
+  const factor = expectedError.test(entries[0]!.facts.why ?? '') ? 20 : 1;
+  return countOf(entries) >= factor * floodLinesMin * Math.max(1, hours);
 }
 
 /** What every member logs when it starts, when it stops, or when a client goes away. */

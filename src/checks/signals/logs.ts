@@ -164,7 +164,7 @@ export class Logs {
   /** Null if the problem is not recent or not frequent enough to count for the verdict. */
   #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
     const withinMs = (this.#beside.local?.members ?? []).some(isRead) ? liveMs : recentMs;
-    if (!this.#isCurrent(cause, withinMs)) return null;
+    if (!this.#isCurrent(cause, withinMs) || this.#precedesRestart(cause)) return null;
     const lines = this.#linesOf(cause, withinMs);
     if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
     const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
@@ -196,6 +196,13 @@ export class Logs {
     return (
       (holds || (effect === 'later' && (id === errorCause || log?.tells !== undefined))) && this.#ageOf(to) < withinMs
     );
+  }
+
+  #precedesRestart({ members, to }: TimedCause): boolean {
+    const logs = this.#logs.filter(({ name }) => members.includes(name));
+    const hasRestarted = (log: MemberLog): boolean =>
+      log.lives.length > 1 && this.#ageMs(log.lives.at(-1)!.fromMs, log) < this.#ageOf(to);
+    return logs.length > 0 && logs.every(hasRestarted);
   }
 
   #isRejected(name: string, id: string | null): boolean {

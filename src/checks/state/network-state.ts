@@ -38,16 +38,21 @@ export interface PeerLatency {
 const { roundTripMsMax } = clusterRules['slow-network'].limits;
 /** Below this, the kernel's smoothed round trip may consist of delayed ACKs. */
 const smoothedMsMin = 150;
+const steadyCountMin = 4;
+const steadyFactorMax = 1.2;
 
 export function peerLatencies(evidence: ClusterEvidence): readonly PeerLatency[] {
   return probedMembers(evidence).flatMap(({ member, peer, client }) => {
     if (!peer?.transfer || peer.connectMs === null) return [];
     const { tcp } = peer;
-    const { fastestMs } = peer.transfer.small;
+    const { fastestMs, medianMs, count } = peer.transfer.small;
     // The kernel's own measurement excludes the time that this process waited for a CPU.
     const connectMs = Math.min(peer.connectMs, tcp?.minRttMs ?? Infinity);
+    // A path delays every request alike. Waiting for a CPU, at either end, does not.
+    const isSteady = count >= steadyCountMin && medianMs <= steadyFactorMax * fastestMs;
+    if (!isSteady && !tcp?.minRttMs && Math.min(connectMs, fastestMs) > roundTripMsMax) return [];
     // A proxy completes the TCP handshake itself. If the process responds quickly on its other port, the delay is still on the way.
-    const isProcessFast = (client?.grpc?.small.slowestMs ?? Infinity) < fastestMs / 2;
+    const isProcessFast = isSteady && (client?.grpc?.small.slowestMs ?? Infinity) < fastestMs / 2;
     const baseMs = isProcessFast ? fastestMs : Math.min(connectMs, fastestMs);
     // On a congested link, some packets find the queue empty.
     const linkMs = tcp !== null && tcp.rttMs >= smoothedMsMin ? Math.max(baseMs, tcp.rttMs) : baseMs;
@@ -63,6 +68,9 @@ export function peerLatencies(evidence: ClusterEvidence): readonly PeerLatency[]
 export function slowLinks(evidence: ClusterEvidence): readonly PeerLatency[] {
   const all = peerLatencies(evidence);
   const nearestMs = Math.min(...all.map(({ linkMs }) => linkMs));
+  // The path to a member on this host is no link, so it shows how slow the measurement itself is.
   const isInside = localMembers(evidence).length > 0 && evidence.members.length > 1;
-  return all.filter(({ linkMs }) => linkMs - (isInside ? 0 : nearestMs) > roundTripMsMax);
+  const own = all.filter(({ member }) => localMembers(evidence).includes(member));
+  const baselineMs = isInside && own.length === 0 ? 0 : nearestMs;
+  return all.filter(({ linkMs }) => linkMs - baselineMs > roundTripMsMax);
 }

@@ -6,6 +6,8 @@ export const text = {
   "mtu": {
     "passed": template<'largeBytes' | 'members', never>("{largeBytes} requests arrive at {members}"),
     "found": template<'here' | 'members' | 'proofs', never>("large packets between {here} and {members|member|members} {members} are lost while small ones arrive, so the MTU is too large for the path: {proofs}"),
+    "ofThisHost": template<'proofs', never>("large packets between this host and every member are lost while small ones arrive, so the MTU is too large for the path from this host: {proofs}"),
+    "ofThisHostRemedy": "Find the path MTU with \"ping -M do -s SIZE ADDRESS\", which sends SIZE + 28 bytes, and lower the MTU of this host's interface, VPN or tunnel to that value. To test the links between the members, run \"bench check --endpoints local\" on one of them.",
     "sizeLimit": template<'ports' | 'delivered' | 'lost', never>("on the {ports} {ports|port|ports}, packets of {delivered} bytes arrive and packets of {lost} bytes never do"),
     "handshake": "the TLS handshake stalls on its first full-size packet",
     "responses": "large HTTP responses never arrive",
