@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { createReadStream, type Stats, type StatsFs } from 'node:fs';
-import { lstat, readdir, readFile, readlink, realpath, stat, statfs } from 'node:fs/promises';
+import { lstat, opendir, readdir, readFile, readlink, realpath, stat, statfs } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { type Dial, dialDirectly } from '../client/dial.ts';
@@ -21,6 +21,8 @@ export interface Host {
   /** The reads that are not text. Each fails with the system's error code. */
   readonly files: {
     list(path: string): Promise<readonly string[]>;
+    /** Streams the names of a directory that may be too large for `list`. */
+    names(path: string): AsyncIterable<string>;
     link(path: string): Promise<string>;
     stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid' | 'ino' | 'blocks'>>;
     /** Does not follow a symbolic link. */
@@ -46,6 +48,9 @@ export const localHost: Host = {
   read: (path) => readFile(path, 'utf8').catch(() => ''),
   files: {
     list: readdir,
+    async *names(path) {
+      for await (const { name } of await opendir(path, { bufferSize: 1_024 })) yield name;
+    },
     link: readlink,
     stat,
     lstat,

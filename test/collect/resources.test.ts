@@ -15,6 +15,7 @@ import { exitOf } from '../../src/collect/resources/oom-kills.ts';
 import { meterPressure } from '../../src/collect/resources/pressure.ts';
 import { findConsumers } from '../../src/collect/resources/space-consumers.ts';
 import { meterThreads } from '../../src/collect/resources/threads.ts';
+import { parseMounts } from '../../src/metrics/proc-texts.ts';
 
 type Files = Record<string, string>;
 
@@ -275,7 +276,7 @@ it('finds the files that use the space or the inodes', async () => {
   const write = (path: string, kib: number) => writeFile(join(top, path), Buffer.alloc(kib * 1024, 1));
   await Promise.all([write('etcd/member/snap/db.tmp.1', 400), write('etcd/member/snap/db', 4)]);
   await Promise.all(Array.from({ length: 20 }, (_, i) => write(`logs/${i}`, 16)));
-  const search = { prefix: '', top, first };
+  const search = { prefix: '', top, first, mounts: parseMounts(await localHost.read('/proc/self/mountinfo')) };
   // Other processes of this host may have deleted files too.
   const list: Host['files']['list'] = async (path) =>
     path === '/proc' ? [String(process.pid)] : localHost.files.list(path);
@@ -295,4 +296,59 @@ it('finds the files that use the space or the inodes', async () => {
       ? [{ kind: 'deleted', path: `${top}/old?.log`, holder: { pid: process.pid } }]
       : []),
   ]);
+});
+
+describe('a dead network mount', () => {
+  const mountinfo = '1 0 8:16 / / rw - ext4 /dev/sdb rw\n2 1 0:50 / /var rw - nfs server:/ rw\n';
+  const hang = new Promise<never>(() => {});
+
+  it('does not hang the search for the users of a disk', async () => {
+    const base = hostWith({
+      ...{ '/proc/diskstats': '8 1 sda1 0 0 0 0 0 0 0 0 0 0 0', '/proc/9/mountinfo': mountinfo },
+      ...{
+        '/proc/9/fd/3': '',
+        '/proc/9/fdinfo/3': 'mnt_id:\t2\n',
+        '/proc/9/fd/4': '',
+        '/proc/9/fdinfo/4': 'mnt_id:\t1\n',
+      },
+    });
+    const stat = async (path: string) =>
+      path === '/proc/9/fd/3' ? hang : { ...(await base.files.stat(path)), size: 2 ** 30 };
+    const meter = await meterDisk(
+      { host: { ...base, files: { ...base.files, stat } }, pid: 7, cgroups: () => [] },
+      '/wal',
+    );
+    let mayUse: boolean | undefined;
+    await meter({
+      seconds: 1,
+      neighbours: async (_, query) => {
+        mayUse = await query?.where?.({ pid: 9 } as ProcessSample);
+        return [];
+      },
+    });
+    expect(mayUse).toBe(false);
+  });
+
+  it('does not hang the search for space, which only samples a large directory', async () => {
+    let lstats = 0;
+    const base = hostWith({});
+    const files: Host['files'] = {
+      ...base.files,
+      async *names(path) {
+        if (path === '/') yield* ['var', 'spool'];
+        if (path === '/spool') for (let i = 0; i < 64_000; i++) yield String(i);
+      },
+      lstat: async (path) => {
+        lstats++;
+        return path.startsWith('/var') ? hang : { isDirectory: () => !/\d$/.test(path), blocks: 1, dev: 1 };
+      },
+    };
+    const search = { prefix: '', top: '/', first: '/etcd', mounts: parseMounts(mountinfo), used: 64_000 };
+    for (const [of, amount] of [
+      ['inodes', 64_000],
+      ['bytes', 512 * 64_000],
+    ] as const)
+      expect(await findConsumers({ ...base, files }, { ...search, of })).toMatchObject([{ path: '/spool', amount }]);
+    expect(lstats).toBeLessThan(2_100);
+  });
 });

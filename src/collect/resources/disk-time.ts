@@ -4,6 +4,7 @@ import { parseCounter } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
 import { type Cgroup, fileOf } from './cgroups.ts';
 import { highest, type Meter, share, type Target } from './meter.ts';
+import { openFileDevices } from './open-file-devices.ts';
 import type { DiskEvidence, ThrottleEvidence } from './resource-evidence.ts';
 
 /** `wal` is a path of a WAL file. */
@@ -59,10 +60,17 @@ async function mayUse(host: Host, pid: number, disk: string): Promise<boolean> {
   const names = await host.files.list(`/proc/${pid}/fd`).catch(() => []);
   // Standard streams and a shell's script say nothing about where a process works.
   const opened = names.filter((name) => !['0', '2', '255'].includes(name)).slice(0, descriptorsMax);
-  const files = await Promise.all(opened.map((name) => host.files.stat(`/proc/${pid}/fd/${name}`).catch(() => null)));
-  const ids = new Set(files.flatMap((file) => (file?.isFile() && file.size > 2 ** 20 ? deviceId(file.dev) : [])));
-  // Major 0 is a file system without a device of its own, such as a container's overlay.
-  const disks = await Promise.all([...ids].filter((id) => !id.startsWith('0:')).map((id) => diskOf(host, id)));
+  const deviceOf = openFileDevices(host, pid);
+  const devices = opened.map(async (name) => {
+    const descriptor = `/proc/${pid}/fd/${name}`;
+    const id = await deviceOf(descriptor);
+    // Major 0 is a file system without a device of its own, such as NFS or a container's overlay.
+    if (id === null || id.startsWith('0:')) return [];
+    const file = await host.files.stat(descriptor).catch(() => null);
+    return file?.isFile() && file.size > 2 ** 20 ? [id] : [];
+  });
+  const ids = new Set((await Promise.all(devices)).flat());
+  const disks = await Promise.all([...ids].map((id) => diskOf(host, id)));
   return disks.length === 0 || disks.includes(disk);
 }
 

@@ -1,15 +1,18 @@
 /** Finds what fills a file system, like a `du -x` with a budget, and the deleted files that `du` cannot see. */
 import { basename, dirname, join } from 'node:path';
 import { nowMs } from '../../base/clock.ts';
-import { isAbove, parseProcessName } from '../../metrics/proc-texts.ts';
+import { isAbove, mountAbove, type MountEntry, parseProcessName } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
 import { openFilesOf, processIds } from '../tcp-sockets.ts';
 import { printable } from './meter.ts';
+import { openFileDevices } from './open-file-devices.ts';
 import type { Consumer, Shortage } from './resource-evidence.ts';
 
 export interface Search {
   /** Leads to the root directory that the other paths refer to. */
   readonly prefix: string;
+  /** The mounts under that root. */
+  readonly mounts: readonly MountEntry[];
   /** The mount point. */
   readonly top: string;
   /** etcd's directory, which is searched first. */
@@ -23,6 +26,8 @@ const searchMsMax = 1_500;
 const entriesMax = 50_000;
 /** A larger directory is estimated from an evenly spaced sample of its entries. */
 const sampleMax = 1_000;
+/** The entries of one directory are counted for this long. The amount of a larger one is a lower bound. */
+const listMsMax = 3_000;
 /** Where disks usually fill up. The budget may not cover the rest of a root file system. */
 const usualPlaces = ['var/log', 'tmp', 'var/tmp', 'var/backups', 'var/lib'];
 /** Anything smaller does not explain the shortage. */
@@ -35,7 +40,7 @@ export async function findConsumers(host: Host, search: Search): Promise<readonl
   const deadlineMs = nowMs() + searchMsMax;
   const [totals, deleted] = await Promise.all([
     walk(host, search, top.dev, deadlineMs),
-    search.of === 'bytes' ? deletedFiles(host, top.dev, deadlineMs) : [],
+    search.of === 'bytes' ? deletedFiles(host, search, top.dev, deadlineMs) : [],
   ]);
   const min = usedShareMin * search.used;
   const visible = narrowest(totals, min).map(([path, amount]) => ({ path, amount, kind: kindOf(path, search.first) }));
@@ -53,7 +58,8 @@ async function walk(host: Host, search: Search, dev: number, deadlineMs: number)
     totals.set(path, (totals.get(path) ?? 0) + amount);
     if (path !== top && path !== '/') add(dirname(path), amount);
   };
-  const lstat = (path: string) => host.files.lstat(prefix + path).catch(() => null);
+  const isForeign = foreignPaths(search);
+  const lstat = async (path: string) => (isForeign(path) ? null : host.files.lstat(prefix + path).catch(() => null));
   const queue = new Set<string>();
   for (const start of [first, ...usualPlaces.map((place) => join(top, place))]) {
     const stats = await lstat(start);
@@ -62,12 +68,11 @@ async function walk(host: Host, search: Search, dev: number, deadlineMs: number)
   let entries = 0;
   for (const directory of queue.add(top)) {
     if (entries > entriesMax || nowMs() > deadlineMs) break;
-    const names = await host.files.list(prefix + directory).catch(() => []);
-    const step = Math.ceil(names.length / sampleMax);
-    const paths = names.filter((_, i) => i % step === 0).map((name) => join(directory, name));
+    const { count, names, step } = await sampleDirectory(host, prefix + directory);
+    const paths = names.map((name) => join(directory, name));
     const isItemized = step === 1 && !directory.endsWith('/member/wal');
     entries += paths.length;
-    if (of === 'inodes') add(directory, names.length);
+    if (of === 'inodes') add(directory, count);
     for (const [i, stats] of (await Promise.all(paths.map(lstat))).entries()) {
       if (stats?.dev !== dev) continue;
       if (stats.isDirectory()) queue.add(paths[i]!);
@@ -75,6 +80,34 @@ async function walk(host: Host, search: Search, dev: number, deadlineMs: number)
     }
   }
   return totals;
+}
+
+/** Whether a path is on another file system. An lstat there never returns if that is a dead network mount. */
+function foreignPaths({ mounts, top }: Search): (path: string) => boolean {
+  const own = mountAbove(top, mounts)?.deviceId;
+  const points = new Set(mounts.flatMap(({ deviceId, point }) => (deviceId === own ? [] : point)));
+  const isForeign = (path: string): boolean =>
+    path !== top && path !== '/' && (points.has(path) || isForeign(dirname(path)));
+  return isForeign;
+}
+
+/** Counts the entries, and keeps every `step`th name. */
+async function sampleDirectory(host: Host, path: string): Promise<{ count: number; names: string[]; step: number }> {
+  const deadlineMs = nowMs() + listMsMax;
+  const sample = { count: 0, names: [] as string[], step: 1 };
+  try {
+    for await (const name of host.files.names(path)) {
+      if (sample.count++ % sample.step !== 0) continue;
+      if (sample.names.push(name) > sampleMax) {
+        sample.names = sample.names.filter((_, i) => i % 2 === 0);
+        sample.step *= 2;
+      }
+      if (nowMs() > deadlineMs) break;
+    }
+  } catch {
+    // The directory is unreadable, or was removed meanwhile.
+  }
+  return sample;
 }
 
 /** The most specific paths that use at least `min`. A directory stands for many similar files, such as rotated logs. */
@@ -97,12 +130,20 @@ function kindOf(path: string, etcdDirectory: string): Consumer['kind'] {
   return /\/member\/wal$|\.wal$/.test(path) ? 'wal' : 'other';
 }
 
-async function deletedFiles(host: Host, dev: number, deadlineMs: number): Promise<readonly Consumer[]> {
+async function deletedFiles(
+  host: Host,
+  { top, mounts }: Search,
+  dev: number,
+  deadlineMs: number,
+): Promise<readonly Consumer[]> {
+  const own = mountAbove(top, mounts)?.deviceId;
   const byInode = new Map<number, Consumer>();
   for (const pid of (await processIds(host)).toReversed()) {
     if (nowMs() > deadlineMs) break;
+    const deviceOf = openFileDevices(host, pid);
     for (const [descriptor, target] of (await openFilesOf(host, pid)) ?? []) {
-      const stats = target.endsWith(' (deleted)') ? await host.files.stat(descriptor).catch(() => null) : null;
+      if (!target.endsWith(' (deleted)') || (await deviceOf(descriptor)) !== own) continue;
+      const stats = await host.files.stat(descriptor).catch(() => null);
       if (stats?.dev !== dev) continue;
       const holder = { pid, name: printable(parseProcessName(await host.read(`/proc/${pid}/stat`)) ?? '') };
       const path = target.replace(/ \(deleted\)$/, '');

@@ -64,5 +64,6 @@ async function volumeOf(
   const shortage = searches ? shortageOf(volume) : null;
   if (shortage === null) return { ...volume, consumers: [] };
   const used = shortage.of === 'bytes' ? (blocks - bfree) * bsize : inodes - freeInodes;
-  return { ...volume, consumers: await findConsumers(host, { ...place, of: shortage.of, used }) };
+  const mounts = whole ? ours : parseMounts(await host.read(`/proc/${pid}/mountinfo`));
+  return { ...volume, consumers: await findConsumers(host, { ...place, mounts, of: shortage.of, used }) };
 }
