@@ -1,5 +1,6 @@
 /** Compares a running etcd with what it was started with: the files on disk may no longer be those that it read or opened. */
 import { BlockList, isIP } from 'node:net';
+import { dirname, isAbsolute, join } from 'node:path';
 import { systemCodeOf } from '../base/failure.ts';
 import { type Host, localHost } from './host.ts';
 import { ownPath } from './local-etcds.ts';
@@ -42,7 +43,7 @@ export async function driftOf(started: Started, host = localHost): Promise<Proce
     binary === null ? files : [...files, { path: `/proc/${pid}/root${kept(binary)}`, kind: 'binary' as const }];
   const changed = await Promise.all(
     all.map(async ({ path, kind }) => {
-      const { mtimeMs = 0 } = (await host.files.stat(path).catch(() => null)) ?? {};
+      const { mtimeMs = 0 } = (await host.files.stat(await resolvedInRoot(host, path)).catch(() => null)) ?? {};
       const isNewer = mtimeMs > startedMs + startSlackMs && mtimeMs <= Date.now();
       return isNewer ? [{ path: ownPath(path), kind, changedAt: new Date(mtimeMs).toISOString() }] : [];
     }),
@@ -52,6 +53,27 @@ export async function driftOf(started: Started, host = localHost): Promise<Proce
     detached: await detachedData(started, host),
     proxy: proxyFor(peerUrls, await host.read(`/proc/${pid}/environ`)),
   };
+}
+
+/** The kernel's limit. */
+const linksMax = 40;
+
+/** Below /proc/PID/root, the kernel resolves an absolute symlink such as /var/run against our root, not the container's. */
+async function resolvedInRoot(host: Host, path: string): Promise<string> {
+  const inner = ownPath(path);
+  if (inner === path) return path;
+  const root = path.slice(0, -inner.length);
+  const rest = inner.split('/');
+  let resolved = '/';
+  for (let links = 0; rest.length > 0;) {
+    resolved = join(resolved, rest.shift()!);
+    const target = resolved === '/' ? null : await host.files.link(root + resolved).catch(() => null);
+    if (target === null) continue;
+    if (++links > linksMax) return path;
+    resolved = isAbsolute(target) ? '/' : dirname(resolved);
+    rest.unshift(...target.split('/'));
+  }
+  return root + resolved;
 }
 
 /** The kernel marks the link to a file that was unlinked. */
@@ -68,7 +90,7 @@ async function detachedData({ pid, dataDirectory }: Started, host: Host): Promis
   const path = `${dataDirectory}/member/snap/db`;
   try {
     const [onDisk, ...inUse] = await Promise.all([
-      host.files.stat(path),
+      host.files.stat(await resolvedInRoot(host, path)),
       ...databases.map(([descriptor]) => host.files.stat(descriptor).catch(() => null)),
     ]);
     if (inUse.every((file) => file !== null && file.ino !== onDisk.ino))
