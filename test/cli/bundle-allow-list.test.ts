@@ -125,6 +125,21 @@ const configurations = {
     'ETCD_NAME=a\nETCD_DATA_DIR=/d\nETCD_ROOT_PASSWORD = plantedPassword\nETCD-TOKEN=plantedValue\nDB=plantedKey\n# plantedComment\n',
   'a Compose file':
     'services:\n  etcd:\n    image: quay.io/coreos/etcd:v3.5.21\n    environment:\n      - "ETCD_ROOT_PASSWORD: plantedPassword"\n      - OTHER=plantedValue\n',
+  'the logins of a Compose file': `services:
+  etcd:
+    image: quay.io/coreos/etcd:v3.5.21
+    command: etcd --name a
+    healthcheck:
+      test: ETCDCTL_PASSWORD=plantedValue etcdctl --user root:plantedPassword endpoint health
+  app:
+    command: app --etcd-auth plantedFlag:1234
+    environment:
+      - ETCDCTL_USER=plantedUser:12345
+      - SECRET_FOR_ETCD=plantedSecret:1234
+      - ETCD_LOGIN=plantedLogin:123456
+`,
+  'the other lines of a unit':
+    '[Service]\nExecStartPre=/bin/login plantedPassword\nSetCredential=a:plantedValue\nExecStart=/usr/bin/etcd --name a\n',
   'unknown keys': 'name: a\ndata-dir: /d\nroot-password: plantedPassword\nmore:\n  key: plantedValue\n',
   'invalid YAML': 'name: a\ndata-dir: /d\ninitial-cluster-token: "plantedPassword\n',
   'arguments of k3s':

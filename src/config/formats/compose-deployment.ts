@@ -115,8 +115,10 @@ function endpointsOf({ key, value: service }: YamlEntry): readonly ClientEndpoin
     ...[command.scalar() ?? command.scalars()].flat(),
   ];
   return settings.flatMap((setting) => {
-    const [, name = '', scheme = null, host, port] = endpointSetting.exec(setting.text) ?? [];
+    const [, prefix = '', name = '', scheme = null, host, port] = endpointSetting.exec(setting.text) ?? [];
     if (host === undefined || /listen|advertise|peer|initial/i.test(name)) return [];
+    // A login such as root:123456 looks like an endpoint, and would end up in a bundle.
+    if (/user|auth|pass|cred|token|secret/i.test(prefix + name) || Number(port) > 65_535) return [];
     const v2Variable = /^PATRONI_ETCD_(HOSTS?|URL)\b/.exec(setting.text)?.[0];
     return [
       {
@@ -131,7 +133,7 @@ function endpointsOf({ key, value: service }: YamlEntry): readonly ClientEndpoin
   });
 }
 
-const endpointSetting = /(etcd[\w.-]{0,40})[= ]["']?(?:(https?):\/\/)?([\w.-]+):(\d+)(?=$|[\s,"'/])/i;
+const endpointSetting = /([\w.-]{0,40}?)(etcd[\w.-]{0,40})[= ]["']?(?:(https?):\/\/)?([\w.-]+):(\d+)(?=$|[\s,"'/])/i;
 
 function aliasesOf(service: YamlPart): readonly string[] {
   const networks = service.at('networks').entries();
