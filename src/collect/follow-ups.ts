@@ -18,11 +18,13 @@ import { found, type Seen, unseen } from './seen.ts';
 
 export type FollowUpKind = 'traffic' | 'clients' | 'leases' | 'contents';
 
-/** Why no follow-up runs. */
-export type FollowUpObstacle = 'switched-off' | 'no-spare-voter' | 'memory-pressure' | 'no-healthy-follower';
+/** Why a follow-up does not run. */
+export type FollowUpObstacle =
+  'switched-off' | 'no-spare-voter' | 'memory-pressure' | 'no-healthy-follower' | 'no-healthy-leader';
 
 export type FollowUpPlan = { readonly kinds: readonly FollowUpKind[] } & (
-  { readonly followerId: string } | { readonly obstacle: FollowUpObstacle }
+  | { readonly followerId: string; readonly skipped: readonly FollowUpEvidence[] }
+  | { readonly obstacle: FollowUpObstacle }
 );
 
 /** What became of a follow-up that the findings called for. */
@@ -105,16 +107,16 @@ export async function withFollowUps(
   const plan = options.plan(evidence);
   const { kinds } = plan;
   if ('obstacle' in plan) return { ...evidence, followUps: kinds.map((kind) => ({ kind, reason: plan.obstacle })) };
-  if (kinds.length === 0) return { ...evidence, followUps: [] };
+  if (kinds.length === 0) return { ...evidence, followUps: plan.skipped };
   options.onStart(kinds);
   const { places } = around.known.find(({ id }) => id === plan.followerId)!;
   const place = places.find(({ isTrusted }) => isTrusted) ?? places[0]!;
   let client: Client | undefined;
   try {
-    client = await around.calls.clientOf(plan.followerId, [place]);
+    client = await around.calls.clientWithoutLogin(plan.followerId, place, followUpLimits.responseMs);
     return { ...evidence, ...(await runFollowUps(plan, { ...around, client, endpoint: place.endpoint }, options)) };
   } catch (thrown) {
-    return { ...evidence, followUps: kinds.map((kind) => ({ kind, ...interruptionBy(thrown) })) };
+    return { ...evidence, followUps: [...plan.skipped, ...kinds.map((kind) => ({ kind, ...interruptionBy(thrown) }))] };
   } finally {
     await client?.close();
   }
@@ -123,11 +125,11 @@ export async function withFollowUps(
 type Results = Partial<Pick<ClusterEvidence, 'traffic' | 'clients' | 'contents' | 'leaseSample' | 'followUps'>>;
 
 async function runFollowUps(
-  { kinds, followerId }: Extract<FollowUpPlan, { followerId: string }>,
+  { kinds, followerId, skipped }: Extract<FollowUpPlan, { followerId: string }>,
   { client, endpoint, members, host }: Surveyed & { readonly client: Client; readonly endpoint: Endpoint },
   options: FollowUpOptions,
 ): Promise<Results> {
-  const followUps: FollowUpEvidence[] = [];
+  const followUps = [...skipped];
   let isSlow = false;
   const run = async <T>(kind: FollowUpKind, budget: Budget, ask: () => Promise<T | null>): Promise<T | null> => {
     if (!kinds.includes(kind)) return null;

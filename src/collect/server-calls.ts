@@ -144,6 +144,20 @@ export class ServerCalls {
     throw failure;
   }
 
+  /** A client of this member that reuses the token, because a login is a Raft entry. Rejects if another member responds. */
+  async clientWithoutLogin(memberId: string, place: Place, timeoutMs: number): Promise<Client> {
+    const token = (place.isTrusted && this.#token[0]?.[1]) || '';
+    const client = new Client({ ...optionsFor(place), user: null, token });
+    try {
+      const { header } = await client.unary(Maintenance.Status, {}, { timeoutMs });
+      if (hex(header?.member_id) !== memberId) throw otherServer;
+      return client;
+    } catch (thrown) {
+      void client.close(); // a server that hangs does not answer a close
+      throw thrown;
+    }
+  }
+
   /** Asks who answers there. Rejects with the last error. */
   async identify(place: Place): Promise<Answer> {
     for (let tries = 1; ; tries++) {

@@ -33,6 +33,12 @@ describe('the plan', () => {
     ['one that is still written to', changed(full, ['a1'], writing), { kinds: ['traffic', 'contents'] }],
     ['one that is mostly free pages', withAll(() => sized(1_900, 200)), { kinds: [] }],
     ['leaked leases', leaking, { kinds: ['leases'] }],
+    [
+      'leaked leases and a burdened leader',
+      changed(leaking, ['a1'], largeHeap),
+      { kinds: [], skipped: [{ kind: 'leases', reason: 'no-healthy-leader' }] },
+    ],
+    ['a full quota and a burdened leader', changed(full, ['a1'], largeHeap), { kinds: ['contents'], skipped: [] }],
     ['a member that is down', withDown(full, 2), { kinds: ['contents'], obstacle: 'no-spare-voter' }],
     ['a single member', { ...full, members: full.members.slice(0, 1) }, { obstacle: 'no-spare-voter' }],
     ['one follower with a large heap', changed(full, ['a2'], largeHeap), { followerId: 'a3' }],

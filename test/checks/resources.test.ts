@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Beside, LocalMemberEvidence } from '../../src/checks/beside.ts';
 import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { describeShortage } from '../../src/checks/signals/resources/disk-space.ts';
+import { planFollowUps } from '../../src/checks/signals/follow-up-plan.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
 import { judgeSilence } from '../../src/checks/verdicts/silence-verdict.ts';
 import type { ClusterEvidence, MemberEvidence } from '../../src/collect/cluster-evidence.ts';
@@ -236,6 +237,14 @@ it('is short of memory near a limit, or on a full host', () => {
     memory({ hostAvailableBytes: 99 * mib }),
   ];
   expect(cases.map(isShortOfMemory)).toEqual([false, true, true]);
+});
+
+it.each([
+  [calm, { followerId: expect.any(String) }],
+  [memory({ swappedBytes: 100 * mib, majorFaultsPerSec: 5_000 }), { obstacle: 'memory-pressure' }],
+])('plans no follow-up while a member swaps: %#', (resources, plan) => {
+  const members = healthy.members.map((member) => ({ ...member, resources }));
+  expect(planFollowUps({ ...healthy, members }, { isSwitchedOff: false })).toMatchObject(plan);
 });
 
 it('keeps the names of pods, files and clients out of a bundle', () => {

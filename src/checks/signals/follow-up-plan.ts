@@ -12,6 +12,7 @@ import { quorumStateOf } from '../state/member-state.ts';
 import { isAlarmLeft, isOutOfSpace, quotaOf } from '../state/quota.ts';
 import { rateOf, scrapesOf } from '../state/scrape-window.ts';
 import { metricFindings } from './metrics.ts';
+import { resources } from './resources.ts';
 
 export function planFollowUps(
   evidence: ClusterEvidence,
@@ -22,14 +23,20 @@ export function planFollowUps(
   if (isSwitchedOff) return { kinds, obstacle: 'switched-off' };
   const { voting, leader, lossesLeft } = quorumStateOf(evidence);
   if (leader === null || lossesLeft < 1) return { kinds, obstacle: 'no-spare-voter' };
-  if (voting.some(({ resources }) => resources !== undefined && isShortOfMemory(resources)))
+  const isShort = voting.some((member) => member.resources !== undefined && isShortOfMemory(member.resources));
+  if (isShort || isFound(resources.findings(evidence, findings, {}), 'memory-pressure'))
     return { kinds, obstacle: 'memory-pressure' };
   const healthy = voting.filter((member) => member !== leader && isHealthy(member, findings));
   if (healthy.length === 0) return { kinds, obstacle: 'no-healthy-follower' };
   const [follower] = healthy
     .filter((member) => !hasLargeHeap(member))
     .sort((a, b) => burdenOf(a, findings) - burdenOf(b, findings));
-  return follower === undefined ? { kinds, obstacle: 'memory-pressure' } : { kinds, followerId: follower.id };
+  if (follower === undefined) return { kinds, obstacle: 'memory-pressure' };
+  // A follower forwards LeaseTimeToLive to the leader.
+  const skipsLeases = kinds.includes('leases') && (!isHealthy(leader, findings) || hasLargeHeap(leader));
+  if (!skipsLeases) return { kinds, followerId: follower.id, skipped: [] };
+  const skipped = [{ kind: 'leases', reason: 'no-healthy-leader' }] as const;
+  return { kinds: kinds.filter((kind) => kind !== 'leases'), followerId: follower.id, skipped };
 }
 
 /** Free pages or a single member's excess explain a full quota if the data uses less of it. */
