@@ -5,6 +5,7 @@
  * Promises: a scrape counts only if it has the member's `etcd_server_id`. A guessed port where no etcd responds gets one GET in the
  * life of the finder, without credentials: on kops, 2381 is a peer port.
  */
+import { nowMs } from '../base/clock.ts';
 import type { Dial } from '../client/dial.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isLocal } from './ask-servers.ts';
@@ -17,6 +18,10 @@ import type { Route } from './server-calls.ts';
 
 /** A firewall drops the connection attempts to a guessed port, and a healthy cluster must not wait for that. */
 const guessConnectMs = 400;
+/** For a port that is no guess. Long enough for one retransmitted SYN. */
+const connectMs = 1_200;
+/** A port that dropped the connection attempt is left alone for the longest duration of one check. */
+const droppedMs = 20_000;
 /** For each search. */
 const routesMax = 24;
 
@@ -28,6 +33,8 @@ export class MetricsFinder {
   readonly #routes = new Map<string, Route>();
   /** By URL: why a guess has failed, or null if an etcd has responded. */
   readonly #guesses = new Map<string, Promise<Missing | null>>();
+  /** By URL: the last connect timeout of a route that is no guess. */
+  readonly #dropped = new Map<string, { readonly why: Missing; readonly untilMs: number }>();
   /** By URL: whether it leads to a process on this host. */
   readonly #nearby = new Map<string, Promise<boolean>>();
 
@@ -61,16 +68,43 @@ export class MetricsFinder {
     const routes = isDown
       ? metricsRoutes(member, { given: this.#given, configured: [], nearby: [] }).filter(({ isGuess }) => !isGuess)
       : await this.#routesOf(member);
+    const attempt = async (route: MetricsRoute): Promise<Attempt> => ({
+      route,
+      scrape: ofMember(member.id, await (route.isGuess ? this.#guess(route) : this.#scrapeUnlessDropped(route)), route),
+    });
+    const tried = routes.slice(0, routesMax);
+    // All known routes at once, and then one guess at a time.
+    const batches = [
+      tried.filter(({ isGuess }) => !isGuess),
+      ...tried.filter(({ isGuess }) => isGuess).map((route) => [route]),
+    ];
     const reasons = [atClientUrl.missing];
-    for (const route of routes.slice(0, routesMax)) {
-      const scrape = ofMember(member.id, await (route.isGuess ? this.#guess(route) : scrapeAt(route)), route);
-      if (scrape.value !== null) {
-        this.#routes.set(member.id, route);
-        return scrape;
+    for (const batch of batches) {
+      for (const { route, scrape } of await firstSuccessOrAll(batch.map(attempt))) {
+        if (scrape.value !== null) {
+          this.#routes.set(member.id, route);
+          return scrape;
+        }
+        if (!route.isGuess || scrape.code === 'permission-denied') reasons.push(scrape.missing);
       }
-      if (!route.isGuess || scrape.code === 'permission-denied') reasons.push(scrape.missing);
     }
     return unseen(reasons.slice(0, 3).join('; '));
+  }
+
+  async #scrapeUnlessDropped({ host = localHost, ...route }: Route): Promise<Seen<Scrape>> {
+    const { url } = route.endpoint;
+    const earlier = this.#dropped.get(url);
+    if (earlier !== undefined && nowMs() < earlier.untilMs) return earlier.why;
+    const dial: Dial = (address, signal) => {
+      const timeout = AbortSignal.timeout(connectMs);
+      return host.dial(address, AbortSignal.any([signal, timeout])).catch((thrown: unknown) => {
+        if (!timeout.aborted) throw thrown;
+        const message = `no connection within ${connectMs} ms`;
+        this.#dropped.set(url, { why: unseen(`${url}/metrics: ${message}`), untilMs: nowMs() + droppedMs });
+        throw new Error(message);
+      });
+    };
+    return scrapeAt({ ...route, host: { ...host, dial } });
   }
 
   async #routesOf(member: Witness): Promise<readonly MetricsRoute[]> {
@@ -98,6 +132,20 @@ export class MetricsFinder {
     this.#guesses.set(url, scraping.then(missOf));
     return scraping;
   }
+}
+
+interface Attempt {
+  readonly route: MetricsRoute;
+  readonly scrape: Seen<Scrape>;
+}
+
+/** A success does not wait for the other attempts. */
+function firstSuccessOrAll(attempts: readonly Promise<Attempt>[]): Promise<readonly Attempt[]> {
+  const all = Promise.all(attempts);
+  return Promise.race([
+    all,
+    ...attempts.map(async (each) => ((await each).scrape.value === null ? all : [await each])),
+  ]);
 }
 
 function missOf(scrape: Seen<Scrape>): Missing | null {

@@ -1,4 +1,5 @@
 /** No test dials the addresses that it names: a fake host leads each of them to a server of the test, or refuses it. */
+import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -75,7 +76,7 @@ describe('the finder', () => {
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
 
   /** `dialed` has the ports that the finder has asked for. */
-  async function hostWith(byPort: Readonly<Record<number, RequestListener>>) {
+  async function hostWith(byPort: Readonly<Record<number, RequestListener>>, dropped: readonly number[] = []) {
     const ports = new Map<number, number>();
     for (const [port, listener] of Object.entries(byPort)) {
       const server = createServer(listener);
@@ -86,6 +87,7 @@ describe('the finder', () => {
     const dialed: number[] = [];
     const dial: Host['dial'] = async ({ port }, signal) => {
       dialed.push(port);
+      if (dropped.includes(port)) await once(signal, 'abort');
       if (!ports.has(port)) throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
       return dialDirectly({ host: '127.0.0.1', port: ports.get(port)!, socketPath: null }, signal);
     };
@@ -121,6 +123,20 @@ describe('the finder', () => {
     const { missing } = await finder.scrape(member);
     expect(missing).toBe('http://192.0.2.1:2379/metrics: the port does not serve HTTP/1.1');
     expect(dialed.filter((port) => port !== 2379)).toEqual([2381, 2382, 2383]);
+  });
+
+  it('tries known routes at once, and does not redial a port that drops connections', async () => {
+    const { member, dialed } = await hostWith({ 2379: grpcOnly, 9002: etcd('a1') }, [9000, 9001]);
+    const finderOf = (...ports: number[]) =>
+      new MetricsFinder(endpointsOf(ports.map((port) => `http://192.0.2.1:${port}`)));
+    const finder = finderOf(9000, 9001);
+    const searching = finder.scrape(member);
+    expect(await Promise.race([finderOf(9000, 9001, 9002).scrape(member), searching])).toMatchObject({ missing: null });
+    const { missing } = await searching;
+    expect(missing).toContain('9001/metrics: no connection within');
+    dialed.length = 0;
+    expect((await finder.scrape(member)).missing).toBe(missing);
+    expect(new Set(dialed)).toEqual(new Set([2379]));
   });
 
   it('guesses nothing while the member is down', async () => {
