@@ -3,6 +3,7 @@
  * run here too. The kernel tells the connections, and `ss` how many bytes each has carried.
  */
 import { basename } from 'node:path';
+import { nowMs } from '../base/clock.ts';
 import type { Host, RunError } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import {
@@ -43,11 +44,26 @@ export interface Reading {
   readonly withoutBytes: string | null;
 }
 
+export interface ReadingOptions {
+  readonly countsBytes?: boolean;
+  /** The programs that are not found by then stay unknown. */
+  readonly deadlineMs?: number;
+}
+
 /** `pid` is that of the etcd, and `ports` are those for its clients. */
-export async function connectionsTo(host: Host, pid: number, ports: ReadonlySet<number>): Promise<Reading> {
-  const [all, bytes] = await Promise.all([tcpSockets(host, pid), bytesAt(host, pid, ports)]);
+export async function connectionsTo(
+  host: Host,
+  pid: number,
+  ports: ReadonlySet<number>,
+  { countsBytes = true, deadlineMs = Infinity }: ReadingOptions = {},
+): Promise<Reading> {
+  const [all, bytes] = await Promise.all([
+    tcpSockets(host, pid),
+    countsBytes ? bytesAt(host, pid, ports) : unseen('not asked'),
+  ]);
   const sockets = all.filter(({ local, state }) => state === 'open' && ports.has(local.port));
-  const others = await otherEnds(host, pid, new Set(sockets.map(({ local, remote }) => pairOf(remote, local))));
+  const pairs = new Set(sockets.map(({ local, remote }) => pairOf(remote, local)));
+  const others = await otherEnds(host, pid, pairs, deadlineMs);
   const connections = sockets.map((socket): Connection => {
     const pair = pairOf(socket.remote, socket.local);
     const { program = null, unreadBytes = 0 } = others.get(pair) ?? {};
@@ -69,23 +85,30 @@ interface OtherEnd {
 }
 
 /** The other ends of these connections, by `pairOf`, in all network namespaces of this machine. */
-async function otherEnds(host: Host, pid: number, pairs: ReadonlySet<string>): Promise<ReadonlyMap<string, OtherEnd>> {
+async function otherEnds(
+  host: Host,
+  pid: number,
+  pairs: ReadonlySet<string>,
+  deadlineMs: number,
+): Promise<ReadonlyMap<string, OtherEnd>> {
   const pids = await processIds(host);
   const own = await namespaceOf(host, pid);
   const spaces = new Map<string, number>([[own, pid]]);
   for (const each of pids) {
+    if (nowMs() > deadlineMs) break;
     const space = await namespaceOf(host, each);
     if (space !== '' && !spaces.has(space) && spaces.size < namespacesMax) spaces.set(space, each);
   }
   const sockets = new Map<string, TcpSocket>();
   for (const [space, member] of spaces) {
+    if (nowMs() > deadlineMs) break;
     for (const socket of await tcpSockets(host, member)) {
       // Each namespace has a loopback address of its own.
       const isReachable = space === own || !/^(127\.|::1$)/.test(socket.local.address);
       if (isReachable && pairs.has(pairOf(socket.local, socket.remote))) sockets.set(socket.inode, socket);
     }
   }
-  return sockets.size === 0 ? new Map() : ownersOf(host, sockets, pids);
+  return sockets.size === 0 ? new Map() : ownersOf(host, sockets, pids, deadlineMs);
 }
 
 /** `sockets` by inode. Looks at one process after the other, because there may be thousands. */
@@ -93,9 +116,11 @@ async function ownersOf(
   host: Host,
   sockets: ReadonlyMap<string, TcpSocket>,
   pids: readonly number[],
+  deadlineMs: number,
 ): Promise<ReadonlyMap<string, OtherEnd>> {
   const ends = new Map<string, OtherEnd>();
   for (const pid of pids) {
+    if (nowMs() > deadlineMs) break;
     const held = [...socketsAmong((await openFilesOf(host, pid)) ?? [])].flatMap((inode) => sockets.get(inode) ?? []);
     if (held.length === 0) continue;
     const program = { pid, name: programName((await host.read(`/proc/${pid}/cmdline`)).split('\0')) };
@@ -109,13 +134,16 @@ async function ownersOf(
 
 /** Node loads the file behind these before the script. */
 const loaders = /^(-r|--require|--import|--loader)$/;
+const interpreters = /^(python|pypy|node|nodejs|deno|bun|ruby|perl|java|(a|ba|da|k|z)?sh)[\d.]*$/;
+/** Neither an option, an assignment nor the command of `sh -c`. */
+const scriptPath = /^(?!-)[^=\s]+\.(py|[cm]?js|rb|pl|sh|jar)$/;
 
 /** With the script of an interpreter, and what makes a client of etcd another one. Other words may be secrets. */
 export function programName([program = '', ...words]: readonly string[]): string {
   const name = basename(program.split(/:? /)[0]!); // some write what they do behind their name
-  const script = words.find(
-    (word, i) => /\.(py|[cm]?js|rb|pl|sh|jar)$/.test(word) && !loaders.test(words[i - 1] ?? ''),
-  );
+  const script = interpreters.test(name)
+    ? words.find((word, i) => scriptPath.test(word) && !loaders.test(words[i - 1] ?? ''))
+    : undefined;
   const mode = words.find((word) => ['grpc-proxy', 'gateway', 'snapshot'].includes(word));
   const more = /^etcd/.test(name) ? mode : script && basename(script);
   return more === undefined ? name : `${name} ${more}`;

@@ -41,6 +41,9 @@ it.each([
   [['/usr/bin/python3', '-u', '/opt/jobs/list.py', '--password=x'], 'python3 list.py'],
   [['node', '--require', '/a/load.cjs', '/a/server.js'], 'node server.js'],
   [['/usr/local/bin/etcdctl', '--user', 'root:secret', 'snapshot', 'save', '/b.sh'], 'etcdctl snapshot'],
+  [['backup', '--password', 'secret.sh'], 'backup'],
+  [['java', '-Dpassword=secret.py', '-psecret.pl', '-jar', '/a/app.jar'], 'java app.jar'],
+  [['sh', '-c', 'login secret; run.sh'], 'sh'],
   [['nginx: worker process'], 'nginx'],
   [['kube-apiserver', '--etcd-servers=https://127.0.0.1:2379'], 'kube-apiserver'],
 ])('calls %j %s, without its secrets', (words, name) => expect(programName(words)).toBe(name));

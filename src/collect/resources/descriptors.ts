@@ -1,10 +1,13 @@
 /** The file descriptors of a process against its limit, and the client that holds them. Needs no response from etcd. */
+import { nowMs } from '../../base/clock.ts';
 import { parseSoftLimit } from '../../metrics/proc-texts.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { type Connection, connectionsTo } from '../client-connections.ts';
 import { openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
 import { highest, printable, type Target } from './meter.ts';
 import { type DescriptorEvidence, descriptorShare } from './resource-evidence.ts';
+
+const searchMsMax = 2_000;
 
 /** `searches`: whether to look for the client, near the limit. */
 export async function descriptorsOf({ host, pid }: Target, searches: boolean): Promise<DescriptorEvidence | null> {
@@ -13,11 +16,13 @@ export async function descriptorsOf({ host, pid }: Target, searches: boolean): P
   if (open === undefined || max === null || max === Infinity) return null;
   if (!searches || descriptorShare({ open, max }) < clusterRules.connections.limits.connectionShareWarn)
     return { open, max };
+  const deadlineMs = nowMs() + searchMsMax;
   const sockets = socketsAmong((await openFilesOf(host, pid)) ?? []);
   const listening = (await tcpSockets(host, pid)).filter(
     ({ state, inode }) => state === 'listening' && sockets.has(inode),
   );
-  const { connections } = await connectionsTo(host, pid, new Set(listening.map(({ local }) => local.port)));
+  const ports = new Set(listening.map(({ local }) => local.port));
+  const { connections } = await connectionsTo(host, pid, ports, { countsBytes: false, deadlineMs });
   const holder = largestClient(connections);
   return { open, max, sockets: sockets.size, ...(holder && { holder }) };
 }
