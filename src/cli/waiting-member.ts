@@ -1,7 +1,7 @@
 /** Reads from the configuration of a running member what the probes of its peers need. */
 import { isOn, listOf, valueOf } from '../checks/config/settings.ts';
-import { localHost } from '../collect/host.ts';
 import type { WaitingMember } from '../collect/network/gather-startup.ts';
+import { machineFiles } from './config-files.ts';
 import type { LocalMember } from './local-members.ts';
 
 export async function waitingMember(
@@ -11,7 +11,7 @@ export async function waitingMember(
 ): Promise<WaitingMember> {
   const pemOf = async (...flags: readonly string[]): Promise<string | null> => {
     const path = flags.map((flag) => valueOf(settings, flag)).find((each) => each !== '');
-    return path === undefined ? null : (await localHost.read(pathOf(path))) || null;
+    return path === undefined ? null : (await machineFiles().read(pathOf(path), null)) || null;
   };
   const isUnverified = isOn(settings, 'peer-auto-tls') && valueOf(settings, 'peer-cert-file') === '';
   return {
