@@ -129,6 +129,9 @@ export class Scraper {
   }
 }
 
+/** The server has responded, with a status other than 200. */
+export class HttpStatusError extends Error {}
+
 class StaleConnection extends Error {
   constructor(cause: Error) {
     super(cause.message, { cause });
@@ -144,7 +147,7 @@ function firstOf(thrown: unknown): unknown {
 async function readBody(response: IncomingMessage): Promise<string> {
   if (response.statusCode !== 200) {
     response.resume();
-    throw new Error(`HTTP ${response.statusCode ?? 0}`);
+    throw new HttpStatusError(`HTTP ${response.statusCode ?? 0}`);
   }
   const chunks: Buffer[] = [];
   let bytes = 0;

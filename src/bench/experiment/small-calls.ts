@@ -5,7 +5,7 @@
 import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
-import { Scraper } from '../../metrics/scrape.ts';
+import { HttpStatusError, Scraper } from '../../metrics/scrape.ts';
 
 /** Each costs a member about 0.1 ms of CPU. */
 const intervalMs = 100;
@@ -42,7 +42,8 @@ export class SmallCalls {
     const startMs = nowMs();
     const isAnswered = await this.#scraper.text().then(
       () => true,
-      () => false, // the scrapes of the metrics say why
+      // A metrics listener has no /version, and its 404 is a round trip too. The scrapes report other failures.
+      (thrown: unknown) => thrown instanceof HttpStatusError,
     );
     if (isAnswered) this.#fastestMs = Math.min(this.#fastestMs, nowMs() - startMs);
     this.#isUnderWay = false;

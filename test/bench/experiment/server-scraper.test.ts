@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ServerScraper } from '../../../src/bench/experiment/server-scraper.ts';
+import { SmallCalls } from '../../../src/bench/experiment/small-calls.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 
 it('a series has no sample of metrics that the server had cached', async () => {
@@ -23,4 +24,16 @@ it('a series has no sample of metrics that the server had cached', async () => {
     server.closeAllConnections();
     server.close();
   }
+});
+
+it('measures the round trip to a metrics listener, which has no /version', async () => {
+  const server = createServer((_, response) => response.writeHead(404).end()).listen({ port: 0, host: '127.0.0.1' });
+  await once(server, 'listening');
+  const calls = new SmallCalls(parseEndpoint(`http://127.0.0.1:${(server.address() as AddressInfo).port}`), null);
+  onTestFinished(() => {
+    calls.close();
+    server.close();
+  });
+  calls.start();
+  await vi.waitFor(() => expect(calls.takeFastestMs()).not.toBeNull(), 4_000);
 });
