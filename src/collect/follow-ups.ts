@@ -167,7 +167,8 @@ async function sampleClients(
   budget: Budget,
 ): Promise<ClientsEvidence | null> {
   const { client, endpoint, members, host } = subject;
-  const deadline = AbortSignal.timeout(followUpLimits.watchMs + readingsMs);
+  // Reading /proc costs etcd nothing, so a busy host may use the time of both phases.
+  const deadline = AbortSignal.timeout(followUpLimits.watchMs + followUpLimits.sampleMs);
   const apiServers = await orAborted(apiServersAt(client, endpoint), AbortSignal.timeout(followUpLimits.responseMs));
   if (apiServers === null) {
     budget.interruption = { reason: 'slow' };

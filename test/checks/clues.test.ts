@@ -195,6 +195,21 @@ describe('beside a cluster that serves', () => {
     },
   ])('$what', ({ story, ids }) => expect(idsOf({ story })).toEqual(ids));
 
+  it('timeouts count only if the member has not restarted since', () => {
+    const serving = (agoMs: number): Line[] => [
+      ...start(agoMs, 'infra3', 'a3'),
+      [agoMs, 'info', 'ready to serve client requests'],
+    ];
+    const timeouts = Array.from({ length: 12 }, (_, i): Line => [
+      20_000 - i * 1_000,
+      'warn',
+      'got unexpected response error (etcdserver: request timed out)',
+    ]);
+    const restart: Line[] = [[6_000, 'info', 'received signal; shutting down'], ...serving(4_000)];
+    expect(idsOf({ story: logOf(...serving(hour), ...timeouts) })).toEqual([0, 'log-timed-out-requests']);
+    expect(idsOf({ story: logOf(...serving(hour), ...timeouts, ...restart) })).toEqual([0]);
+  });
+
   it('a full quota in the log is no second cause beside the alarm', () => {
     const story = repeated(2_000, 10, 'message exceeded backend quota; raising alarm', {});
     const full = { ...healthy, alarms: found([{ memberId: 'a3', name: 'NOSPACE' }]) };

@@ -74,6 +74,12 @@ it('quotes a harmless message only if it floods the log', () => {
   );
 });
 
+it('takes the canceled watches of a busy cluster for routine', () => {
+  const canceled = (i: number): string =>
+    line(5 + i, 'warn', 'failed to send watch response to gRPC stream', { error: 'context canceled' });
+  expect(told(...healthy, ...times(600, canceled)).answer).toMatch(/^No problems found/);
+});
+
 it.each([
   ['client', 'a client at 10.0.0.6'],
   ['peer', 'a peer at 10.0.0.6'],

@@ -21,6 +21,7 @@ export const text = {
     "no-spare-voter": "the cluster has no voting member to spare",
     "memory-pressure": "a member is short of memory",
     "no-healthy-follower": "no follower is healthy enough for extra requests",
+    "no-healthy-leader": "the leader is not healthy enough for extra requests",
     "slow": "the follower responded too slowly",
     "over-budget": "the follow-up budget ran out",
   },
