@@ -49,6 +49,7 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   const found = await gatherLocal(local, {
     endpoints: access.endpoints.map(({ url }) => url),
     cluster: asked.kind === 'cluster' ? asked.evidence : null,
+    hasClientCertificate: Boolean(access.tls?.certPem),
     readsLogs: given.story === undefined,
   });
   return { ...asked, ...found, ...given, zoneMinutes };

@@ -48,7 +48,7 @@ async function withLocalCluster(typed: Typed): Promise<NamedCluster> {
   if (typed.flags.text('endpoints') !== 'local') return typed;
   const { findLocalCluster } = await import('./local-cluster.ts');
   const local = await (await import('./local-members.ts')).localMembers();
-  const { from, ...found } = await findLocalCluster(local);
+  const { from, ...found } = await findLocalCluster(local, typed.words[0] === 'check');
   const texts = new Map(
     Object.entries(found).flatMap(([name, text]) =>
       text === null || (name !== 'endpoints' && typed.flags.has(name)) ? [] : [[name, text] as const],

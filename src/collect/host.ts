@@ -24,7 +24,9 @@ export interface Host {
     /** Streams the names of a directory that may be too large for `list`. */
     names(path: string): AsyncIterable<string>;
     link(path: string): Promise<string>;
-    stat(path: string): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid' | 'ino' | 'blocks'>>;
+    stat(
+      path: string,
+    ): Promise<Pick<Stats, 'isFile' | 'size' | 'mtimeMs' | 'dev' | 'uid' | 'gid' | 'mode' | 'ino' | 'blocks'>>;
     /** Does not follow a symbolic link. */
     lstat(path: string): Promise<Pick<Stats, 'isDirectory' | 'blocks' | 'dev'>>;
     realpath(path: string): Promise<string>;

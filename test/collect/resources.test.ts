@@ -24,7 +24,17 @@ function hostWith(files: Files): Host {
     const below = Object.keys(files).filter((name) => name.startsWith(`${path}/`));
     return [...new Set(below.map((name) => name.slice(path.length + 1).split('/')[0]!))];
   };
-  const stat = async () => ({ isFile: () => true, size: 0, mtimeMs: 0, dev: 0x801, uid: 0, ino: 1, blocks: 0 });
+  const stat = async () => ({
+    isFile: () => true,
+    size: 0,
+    mtimeMs: 0,
+    dev: 0x801,
+    uid: 0,
+    gid: 0,
+    mode: 0,
+    ino: 1,
+    blocks: 0,
+  });
   const link = async () => 'net:[1]';
   return { ...localHost, read: async (path) => files[path] ?? '', files: { ...localHost.files, list, stat, link } };
 }

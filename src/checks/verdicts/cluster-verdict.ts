@@ -13,6 +13,7 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
+import { withObstacles } from '../signals/obstacles.ts';
 import { producers } from '../signals/producers.ts';
 import { resourceClues, withHostStops } from '../signals/resources/clues.ts';
 import { settingsFindings } from '../signals/settings.ts';
@@ -60,7 +61,7 @@ export function judgeCluster(
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
   const { causes, findings } = diagnoseFindings(measured, [
-    ...withHostStops(settled, beside, stops),
+    ...withObstacles(beside.local?.members ?? [], withHostStops(settled, beside, stops)),
     ...clusterSignals(settled, measured),
     ...resourceClues(settled),
     ...clues,
