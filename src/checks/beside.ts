@@ -1,9 +1,11 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import type { StartupEvidence } from '../collect/network/startup-evidence.ts';
+import type { Obstacle } from '../collect/obstacles.ts';
 import type { ProcessDrift } from '../collect/process-drift.ts';
 import type { ExitEvidence, ResourceEvidence, VolumeEvidence } from '../collect/resources/resource-evidence.ts';
 import type { Seen } from '../collect/seen.ts';
+import type { UnlistedPeer } from '../collect/unlisted-peers.ts';
 import type { ConnectFailureKind } from '../client/connect-failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { ConfigEvidence } from './config/config-verdict.ts';
@@ -44,6 +46,12 @@ export interface LocalMemberEvidence {
   readonly startup?: StartupEvidence;
   /** Of a member that is not running. */
   readonly exit?: ExitEvidence;
+  /** What would make a start fail. Of a running member, only the faults of its TLS files. */
+  readonly obstacles?: readonly Obstacle[];
+  /** The peers in its `--initial-cluster` that its member list lacks. */
+  readonly unlistedPeers?: readonly UnlistedPeer[];
+  /** No endpoint responds, and the check had no client certificate to present. */
+  readonly lacksClientCertificate?: boolean;
 }
 
 export interface CertificateFile {

@@ -1,39 +1,43 @@
 /** What `bench check --endpoints local` sees on this machine: the settings, logs and certificates of members, and other etcds. */
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { trustedIn } from '../base/certificate-chain.ts';
 import { shellLine } from '../base/shell-line.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../collect/cluster-evidence.ts';
 import { hasStartedAt, ownPath, startOf } from '../collect/local-etcds.ts';
-import { type LogHints, type LogPlace, logPlaceOf, readLogAt } from '../collect/member-log.ts';
+import { type LogPlace, logPlaceOf } from '../collect/member-log.ts';
 import { gatherStartup } from '../collect/network/gather-startup.ts';
+import { findObstacles } from '../collect/obstacles.ts';
 import { driftOf, type Started } from '../collect/process-drift.ts';
 import { exitOf } from '../collect/resources/oom-kills.ts';
 import { volumesOfStopped } from '../collect/resources/volumes.ts';
 import { sampleProcess } from '../collect/resources/watch-resources.ts';
-import { found, type Seen } from '../collect/seen.ts';
+import type { Seen } from '../collect/seen.ts';
+import { unlistedPeers } from '../collect/unlisted-peers.ts';
 import { localHost } from '../collect/host.ts';
 import { limitsOf } from '../checks/config/resource-checks.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import { memberWith, servesAt } from '../checks/state/whose.ts';
-import { runnerOfPath } from '../logs/runners.ts';
-import type { LogStory, MemberLog } from '../logs/story.ts';
+import type { LogStory } from '../logs/story.ts';
 import { machineFiles } from './config-files.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
+import { hintsOf, readLog, together } from './local-logs.ts';
+import { requirementsOf } from './local-requirements.ts';
 import { waitingMember } from './waiting-member.ts';
-import { fromNode, lasting, type LocalMember, localMembers } from './local-members.ts';
+import { fromNode, lasting, type LocalMember, localMembers, wordsOf } from './local-members.ts';
 
 export interface LocalOptions {
   /** Those that were asked. */
   readonly endpoints: readonly string[];
   /** Null if nobody answers. */
   readonly cluster: ClusterEvidence | null;
+  readonly hasClientCertificate: boolean;
   readonly readsLogs: boolean;
 }
 
 export async function gatherLocal(etcds: readonly LocalMember[], options: LocalOptions): Promise<Beside> {
-  const { endpoints, cluster, readsLogs } = options;
+  const { endpoints, cluster, hasClientCertificate, readsLogs } = options;
   const asked = etcds.find(({ settings }) => servesAt(settings, endpoints)) ?? etcds[0];
   const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
   const own = all.filter(({ etcd, member }) => member !== null || etcd === asked);
@@ -42,16 +46,24 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
   const stories = new Map<string, Seen<LogStory>>(); // several members may write into one file
   for (const { etcd, member } of own) {
     const name = member?.name ?? nameOf(etcd);
-    const startedMs = etcd.pid === null ? null : await startOf(etcd.pid);
     const isWaiting = !hasLeader && etcd.pid !== null && servesAt(etcd.settings, endpoints.slice(0, 1));
-    const startup = isWaiting && (await gatherStartup(await waitingMember(etcd, etcd.pid, endpoints[0]!)));
+    const running = etcd.pid === null ? null : await waitingMember(etcd, etcd.pid, endpoints[0]!);
+    const startup = isWaiting && running && (await gatherStartup(running));
+    const unlisted = running && member && cluster ? await unlistedPeers(localHost, running, cluster) : [];
+    const present = await afterExit(etcd);
+    const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid);
+    const requirements = await requirementsOf(present);
+    const obstacles = requirements === null ? [] : await findObstacles(localHost, requirements);
     members.push({
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
-      log: readsLogs ? await readLog(etcd, name, stories) : null,
-      certificates: await certificatesOf(etcd, etcd === asked),
+      log: readsLogs ? await readLog(present, name, stories) : null,
+      certificates: await certificatesOf(present, etcd === asked),
       ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }) }),
       ...(await resourcesOf(etcd, cluster)),
       ...(startup && { startup }),
+      ...(obstacles.length > 0 && { obstacles }),
+      ...(unlisted.length > 0 && { unlistedPeers: unlisted }),
+      ...(cluster === null && !hasClientCertificate && { lacksClientCertificate: true }),
     });
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));
@@ -65,6 +77,14 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
   };
 }
 
+/** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
+async function afterExit(etcd: LocalMember): Promise<LocalMember> {
+  if (etcd.pid === null || (await wordsOf(etcd.pid)).length > 0) return etcd;
+  const isSame = (other: LocalMember): boolean =>
+    valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
+  return (await localMembers()).find(isSame) ?? { ...etcd, pid: null, pathOf: (named) => ownPath(etcd.pathOf(named)) };
+}
+
 async function resourcesOf(
   etcd: LocalMember,
   cluster: ClusterEvidence | null,
@@ -73,10 +93,7 @@ async function resourcesOf(
   const resources = pid !== null && cluster === null ? await sampleProcess(localHost, pid) : null;
   if (resources !== null) return { resources };
   if (pid !== null && (await startOf(pid)) !== null) return {};
-  // In a crash loop, the process may have exited during the check. Only its manifest or unit has its limits.
-  const isSame = (other: LocalMember): boolean =>
-    valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
-  const { settings, launch, pathOf } = (pid === null ? null : (await localMembers()).find(isSame)) ?? etcd;
+  const { settings, launch, pathOf } = await afterExit(etcd);
   const [data = '', wal = ''] = ['data-dir', 'wal-dir'].map((flag) => {
     const path = valueOf(settings, flag);
     return path && ownPath(pathOf(path));
@@ -143,55 +160,6 @@ function settingsWith(
   const running = pid === null || member === null ? undefined : statusOf(member)?.version;
   const ofKubernetes = launch.ofKubernetes || (cluster?.keyMarks?.value ?? []).length > 0;
   return settingsOf({ ...launch, ofKubernetes, version: running ?? launch.version });
-}
-
-/** Adds it to `stories`, and says where it was. */
-async function readLog(etcd: LocalMember, name: string, stories: Map<string, Seen<LogStory>>): Promise<Seen<string>> {
-  const place = await logPlaceOf(await hintsOf(etcd));
-  if (place.value === null) return { value: null, missing: `${place.missing}; give it with --log` };
-  const { shown } = place.value;
-  const story = stories.get(shown) ?? completed(await readLogAt(place.value, name), name, etcd.settings);
-  stories.set(shown, story);
-  return story.value === null ? story : found(shown);
-}
-
-/** Only the lines of a start say what the member is called, and who runs it. Without them a log goes by its host. */
-function completed(story: Seen<LogStory>, name: string, settings: Settings): Seen<LogStory> {
-  if (story.value === null) return story;
-  const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join());
-  const isNamed = (log: MemberLog): boolean =>
-    log.entries.some(({ kind, facts }) => ['named', 'started', 'published'].includes(kind) && facts.name === log.name);
-  const members = story.value.members.map((log) => ({
-    ...log,
-    ...(runner && { runner }),
-    ...(!isNamed(log) && { name }),
-  }));
-  return found({ ...story.value, members });
-}
-
-function together(stories: readonly LogStory[]): LogStory {
-  const sum = (of: 'lines' | 'otherLines'): number => stories.reduce((all, story) => all + story[of], 0);
-  return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
-}
-
-async function hintsOf({ settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
-  const outputs = listOf(settings, 'log-outputs').filter(
-    (each) => !/^(default|(\/dev\/)?std(err|out)|systemd\/journal)$/.test(each),
-  );
-  const isUnit = file.endsWith('.service');
-  const redirected = isUnit
-    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await localHost.read(file))
-    : null;
-  const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
-  return {
-    ...{
-      pid,
-      isStaticPod,
-      isOnStdout: /^(\/dev\/)?stdout$/.test(valueOf(settings, 'log-outputs')),
-      files: [...outputs.map(pathOf), ...(redirected?.slice(1) ?? [])],
-    },
-    unit: isUnit ? basename(file) : file.includes('/k3s/') ? 'k3s.service' : 'etcd.service',
-  };
 }
 
 /** Each with the flag of the CA that others check it by. */

@@ -4,7 +4,7 @@
  *
  * Promises: it only reads, and never prints a key. What it takes is a path, so the rest goes as if somebody had typed it.
  */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
@@ -29,11 +29,11 @@ interface Pair {
 }
 
 /** Throws a Failure LOCAL that says what is missing. */
-export async function findLocalCluster(members?: readonly LocalMember[]): Promise<LocalCluster> {
+export async function findLocalCluster(members?: readonly LocalMember[], isForCheck = false): Promise<LocalCluster> {
   const server = await apiServer();
   for (const member of members ?? (await localMembers())) {
     const found = await accessTo(member, server);
-    if (found !== null) return demandReadable(found);
+    if (found !== null) return demandReadable(isForCheck ? await withUsableCa(found) : found);
   }
   if (server !== null) return demandReadable(server);
   throw new Failure('LOCAL', '--endpoints local finds no etcd here, and no Kubernetes that has one', {
@@ -115,9 +115,29 @@ async function firstFitting(pairs: readonly Pair[], cacert: string | null): Prom
     const certificate = await certificateIn(pair.cert);
     if (certificate === null || Date.parse(certificate.validTo) < Date.now()) continue;
     const isOfCluster = authorities.length === 0 || authorities.some(({ x509 }) => certificate.checkIssued(x509));
-    if (isOfCluster && isMeantFor(certificate, 'client')) return pair;
+    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(certificate, pair.key))) return pair;
   }
   return null;
+}
+
+/** True for a key that this user cannot read, so that the advice is to use sudo. */
+async function mayBeKeyOf(certificate: X509Certificate, path: string): Promise<boolean> {
+  try {
+    return certificate.checkPrivateKey(createPrivateKey({ key: await readFile(path), passphrase: '' }));
+  } catch (thrown) {
+    return isDenial(systemCodeOf(thrown));
+  }
+}
+
+function isDenial(code: string | null): boolean {
+  return code === 'EACCES' || code === 'EPERM';
+}
+
+/** Without a CA file that is missing or invalid. The connection then fails, and the check reports that file as the cause. */
+async function withUsableCa(found: LocalCluster): Promise<LocalCluster> {
+  if (found.cacert === null || (await certificateIn(found.cacert)) !== null) return found;
+  const code = await access(found.cacert, constants.R_OK).then(() => null, systemCodeOf);
+  return isDenial(code) ? found : { ...found, cacert: null };
 }
 
 async function certificateIn(path: string): Promise<X509Certificate | null> {
@@ -153,7 +173,7 @@ async function demandReadable(found: LocalCluster): Promise<LocalCluster> {
   for (const path of [cluster.cacert, cluster.cert, cluster.key]) {
     const code = path === null ? null : await access(path, constants.R_OK).then(() => null, systemCodeOf);
     if (code === null) continue;
-    const isDenied = code === 'EACCES' || code === 'EPERM';
+    const isDenied = isDenial(code);
     throw new Failure(
       'LOCAL',
       `--endpoints local: ${cluster.from} names ${path}, which ${isDenied ? 'this user may not read' : 'is missing'}`,

@@ -3,6 +3,7 @@
  * that runs, the process tells where that is, so that the log is its own.
  */
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
@@ -24,14 +25,15 @@ export interface LogHints {
   readonly isStaticPod: boolean;
 }
 
-/** Files with the oldest first, or what selects its lines in the journal. */
+/** Files with the oldest first, of which `only` selects lines if other programs share them, or what selects its lines in the journal. */
 export type LogPlace =
-  | { readonly shown: string; readonly files: readonly string[] }
+  | { readonly shown: string; readonly files: readonly string[]; readonly only?: RegExp }
   | { readonly shown: string; readonly journal: readonly string[] };
 
 const dayMs = 86_400_000;
 /** Of all files together, and of the journal. An etcd in trouble writes gigabytes a day, and their end says the same. */
 const bytesMax = 64 * 2 ** 20;
+const sharedBytesMax = 16 * 2 ** 20;
 const journalLinesMax = 50_000;
 const journalMs = 15_000;
 
@@ -57,7 +59,9 @@ async function placeOfProcess(host: Host, pid: number, output: string): Promise<
     return found(isThere ? { shown: file, files: [file] } : journalOf(`CONTAINER_ID_FULL=${container}`));
   }
   if (unit !== null) return found(journalOf('-u', unit));
-  return unseen(target === null ? 'only root sees where it is' : 'it goes to another program');
+  if (target !== null) return unseen('it goes to another program');
+  const hasExited = (await host.read(`/proc/${pid}/cmdline`)) === '';
+  return unseen(hasExited ? 'etcd exited during the check' : 'only root sees where it is');
 }
 
 /** What the control groups of a process say of it. systemd writes the dashes of a pod's id as underscores. */
@@ -99,7 +103,7 @@ async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
 /** `origin` names the member where its lines do not. */
 export async function readLogAt(place: LogPlace, origin: string, host = localHost): Promise<Seen<LogStory>> {
   try {
-    const sources = 'files' in place ? await endsOf(host, place.files, origin) : [await journal(host, place, origin)];
+    const sources = 'files' in place ? await endsOf(host, place, origin) : [await journal(host, place, origin)];
     const story = await readLogSources(sources);
     if (story.members.length > 0) return found(story);
     return unseen(`${place.shown} has no line of etcd${process.getuid?.() === 0 ? '' : ' for this user'}`);
@@ -108,9 +112,13 @@ export async function readLogAt(place: LogPlace, origin: string, host = localHos
   }
 }
 
-async function endsOf(host: Host, files: readonly string[], origin: string): Promise<readonly LogSource[]> {
+async function endsOf(
+  host: Host,
+  { files, only }: Extract<LogPlace, { files: unknown }>,
+  origin: string,
+): Promise<readonly LogSource[]> {
   const sources: LogSource[] = [];
-  let leftBytes = bytesMax;
+  let leftBytes = only === undefined ? bytesMax : sharedBytesMax;
   for (const path of files.toReversed()) {
     const file = await host.files.stat(path);
     const { size, mtimeMs: savedMs } = file;
@@ -120,10 +128,15 @@ async function endsOf(host: Host, files: readonly string[], origin: string): Pro
     const bytes = isPacked ? 10 * size : size;
     if (leftBytes <= 0 || (isPacked && bytes > leftBytes)) break;
     const part = { start: Math.max(0, size - leftBytes), end: size - 1 };
-    sources.unshift({ path, savedMs, origin, open: () => host.files.stream(path, part) });
+    const open = (): Readable => host.files.stream(path, part);
+    sources.unshift({ path, savedMs, origin, open: only === undefined ? open : () => linesMatching(open(), only) });
     leftBytes -= bytes;
   }
   return sources;
+}
+
+async function* linesMatching(input: Readable, pattern: RegExp): AsyncGenerator<Buffer> {
+  for await (const line of createInterface({ input })) if (pattern.test(line)) yield Buffer.from(`${line}\n`);
 }
 
 /** Its last lines, whenever they were written: those of an etcd that ended last week say why. */

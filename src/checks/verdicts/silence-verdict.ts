@@ -12,6 +12,7 @@ import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes
 import { expiryClues } from '../signals/certificates.ts';
 import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
+import { handshakeClues, withObstacles } from '../signals/obstacles.ts';
 import { withSilenceClues } from '../signals/resources/clues.ts';
 import { settingsClues, settingsFindings } from '../signals/settings.ts';
 import { startupCause, startupClue } from '../signals/startup.ts';
@@ -32,8 +33,7 @@ export function judgeSilence(seen: Seen): Answer {
   const logs = new Logs(sortLogs(seen.story?.members ?? [], null).own, seen, checkedAt);
   const isOfTls = kind === 'certificate' || kind === 'clientCertificate';
   // Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is.
-  const reasons = isOfTls ? expiredCertificates(seen) : withSilenceClues(seen, absences(seen, logs));
-  const clues = reasons.map((clue): Clue => ({
+  const clues = reasonsFor(seen, logs, isOfTls).map((clue): Clue => ({
     ...clue,
     roles: ['voter'],
     reason: { ...clue.reason, isOfData: false },
@@ -71,6 +71,13 @@ export function judgeSilence(seen: Seen): Answer {
   });
   const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [], names: new Map() });
   return { ...answer, exitCode: ExitCode.unreachable, blocks: [...remarks, ...answer.blocks] };
+}
+
+function reasonsFor(seen: Seen, logs: Logs, isOfTls: boolean): readonly Clue[] {
+  const members = seen.local?.members ?? [];
+  const ofFiles = members.slice(0, 1).flatMap((member) => handshakeClues(member, seen.evidence));
+  if (isOfTls) return [...expiredCertificates(seen), ...ofFiles].slice(0, 1);
+  return ofFiles.length > 0 ? ofFiles : withObstacles(members, withSilenceClues(seen, absences(seen, logs)));
 }
 
 /** A server that presents a certificate is running, whatever an old log says. */

@@ -1,0 +1,88 @@
+/** Reads the log of a member on this host, wherever it is. */
+import { basename } from 'node:path';
+import { localHost } from '../collect/host.ts';
+import { type LogHints, logPlaceOf, readLogAt } from '../collect/member-log.ts';
+import { otherLogPlaces } from '../collect/other-logs.ts';
+import { found, type Seen } from '../collect/seen.ts';
+import { isKnown, listOf, type Settings, valueOf } from '../checks/config/settings.ts';
+import { runnerOfPath } from '../logs/runners.ts';
+import type { LogStory, MemberLog } from '../logs/story.ts';
+import type { LocalMember } from './local-members.ts';
+
+/** Adds the log to `stories`, and returns where it was. */
+export async function readLog(
+  etcd: LocalMember,
+  name: string,
+  stories: Map<string, Seen<LogStory>>,
+): Promise<Seen<string>> {
+  const hints = await hintsOf(etcd);
+  const place = await logPlaceOf(hints);
+  if (place.value === null) return { value: null, missing: `${place.missing}; give it with --log` };
+  const { shown } = place.value;
+  const story = stories.get(shown) ?? completed(await readLogAt(place.value, name), name, etcd.settings);
+  stories.set(shown, story);
+  if (story.value !== null) return found(shown);
+  const other = 'journal' in place.value ? await logElsewhere(etcd, name, hints) : null;
+  if (other === null) return story;
+  stories.set(`${other.shown} ${name}`, completed(found(other.story), name, etcd.settings));
+  return found(other.shown);
+}
+
+/** Of the files that may have the member's log, the one with its latest line. They may also have the logs of other etcds. */
+async function logElsewhere(
+  { pid, settings }: LocalMember,
+  name: string,
+  { unit }: LogHints,
+): Promise<{ readonly shown: string; readonly story: LogStory } | null> {
+  const logs = [];
+  for (const place of await otherLogPlaces(localHost, unit ?? 'etcd', pid !== null)) {
+    const story = (await readLogAt(place, name)).value;
+    const members = story?.members.filter((log) => log.name === name || !isNamed(log) || !isKnown(settings, 'name'));
+    if (story === null || !members?.length) continue;
+    logs.push({ shown: place.shown, story: { ...story, members }, toMs: Math.max(...members.map(({ toMs }) => toMs)) });
+  }
+  return logs.sort((a, b) => b.toMs - a.toMs)[0] ?? null;
+}
+
+/** Only the lines of a start say what the member is called, and who runs it. Without them a log goes by its host. */
+function completed(story: Seen<LogStory>, name: string, settings: Settings): Seen<LogStory> {
+  if (story.value === null) return story;
+  const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join());
+  const members = story.value.members.map((log) => ({
+    ...log,
+    ...(runner && { runner }),
+    ...(!isNamed(log) && { name }),
+  }));
+  return found({ ...story.value, members });
+}
+
+function isNamed(log: MemberLog): boolean {
+  return log.entries.some(
+    ({ kind, facts }) => ['named', 'started', 'published'].includes(kind) && facts.name === log.name,
+  );
+}
+
+export function together(stories: readonly LogStory[]): LogStory {
+  const sum = (of: 'lines' | 'otherLines'): number => stories.reduce((all, story) => all + story[of], 0);
+  return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
+}
+
+export async function hintsOf({ settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
+  const outputs = listOf(settings, 'log-outputs').filter(
+    (each) => !/^(default|(\/dev\/)?std(err|out)|systemd\/journal)$/.test(each),
+  );
+  const isUnit = file.endsWith('.service');
+  const redirected = isUnit
+    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await localHost.read(file))
+    : null;
+  const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
+  return {
+    ...{
+      pid,
+      isStaticPod,
+      isOnStdout: /^(\/dev\/)?stdout$/.test(valueOf(settings, 'log-outputs')),
+      files: [...outputs.map(pathOf), ...(redirected?.slice(1) ?? [])],
+    },
+    unit: isUnit ? basename(file) : file.includes('/k3s/') ? 'k3s.service' : 'etcd.service',
+  };
+}

@@ -1,0 +1,41 @@
+/** Asks the peers that a member's `--initial-cluster` names, but its member list lacks, which cluster they belong to. */
+import { endpointOf } from './ask-servers.ts';
+import type { ClusterEvidence } from './cluster-evidence.ts';
+import type { Host } from './host.ts';
+import type { WaitingMember } from './network/gather-startup.ts';
+import { type PeerList, peerListAt } from './peer-port.ts';
+import { namespaceOf } from './tcp-sockets.ts';
+
+export interface UnlistedPeer {
+  readonly name: string;
+  /** Null if its cluster ID could not be compared. */
+  readonly isInOtherCluster: boolean | null;
+  /** Its member list has the peer URL of the local member. */
+  readonly listsLocal: boolean;
+}
+
+const peersMax = 8;
+
+/** None if the cluster outnumbers them: they are then former members, whatever they run now. */
+export async function unlistedPeers(
+  host: Host,
+  { pid, name: own, initialCluster, advertisedPeerUrls, tls }: WaitingMember,
+  { members }: ClusterEvidence,
+): Promise<readonly UnlistedPeer[]> {
+  const unlisted = initialCluster
+    .filter(({ name }, i) => name !== own && initialCluster.findIndex((each) => each.name === name) === i)
+    .filter(({ name, url }) => !members.some((member) => member.name === name || member.peerUrls.includes(url)));
+  if (unlisted.length < members.length) return [];
+  const [theirs, ours] = await Promise.all([namespaceOf(host, pid), namespaceOf(host, 'self')]);
+  const listAt = async (url = ''): Promise<PeerList | null> => {
+    const endpoint = theirs === ours ? endpointOf(url) : null;
+    return endpoint?.host ? peerListAt({ endpoint, tls, host }) : null;
+  };
+  const asked = unlisted.slice(0, peersMax);
+  const [local, ...lists] = await Promise.all([advertisedPeerUrls[0], ...asked.map(({ url }) => url)].map(listAt));
+  return lists.map((list, i) => ({
+    name: asked[i]!.name.replace(/\p{Cc}/gu, '?'),
+    isInOtherCluster: list && local ? list.clusterId !== local.clusterId : null,
+    listsLocal: list?.members.some(({ peerURLs }) => peerURLs.some((url) => advertisedPeerUrls.includes(url))) === true,
+  }));
+}

@@ -1,0 +1,9 @@
+told: a running member cannot load its certificate or key
+why: etcd reads both files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.
+remedy: Restore the certificate and its key, and make them readable for the etcd user. No restart is needed.
+effect: away
+rule:
+  title: The local member can load its certificates and keys
+  threshold: the files exist, are readable for its user, and form pairs
+  effect: thin-margin
+examples: []
