@@ -2,7 +2,7 @@
  * Parses the text of etcd's configuration file, in YAML or JSON, as go-yaml does, and says which limits of our parser a YAML
  * exceeds. Apart from file-values.ts, because yaml takes 30 ms to load.
  */
-import { type Document, type LineCounter, parseDocument, type YAMLError } from 'yaml';
+import { type Document, type LineCounter, parseDocument, type Tags, type YAMLError } from 'yaml';
 import { messageOf } from '../base/failure.ts';
 import { excessIn } from './yaml-limits.ts';
 
@@ -25,6 +25,7 @@ export function parseConfigYaml(text: string, lineCounter?: LineCounter): Parsed
   }
   const document = parseDocument(text, {
     version: '1.1',
+    customTags: withGoFloats,
     uniqueKeys: false,
     prettyErrors: true,
     logLevel: 'silent',
@@ -38,6 +39,14 @@ export function parseConfigYaml(text: string, lineCounter?: LineCounter): Parsed
     const reason = yamlLimit(messageOf(thrown)) ?? excessive;
     return { fault: { message: `error converting YAML to JSON: yaml: ${reason}`, line: 1, isLimit: true } };
   }
+}
+
+/** Our parser reads `e1` and `.` as floats. go-yaml requires a digit before the exponent, so they are valid member names and paths. */
+function withGoFloats(tags: Tags): Tags {
+  return tags.map((tag) => {
+    if (typeof tag === 'string' || tag.collection !== undefined || !tag.tag.endsWith(':float')) return tag;
+    return { ...tag, test: new RegExp(`(?![-+]?\\.?(?:[eE]|$))${tag.test!.source}`) };
+  });
 }
 
 const excessive = 'document contains excessive aliasing'; // as go-yaml says it
