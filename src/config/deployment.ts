@@ -106,6 +106,8 @@ export interface ClientEndpoint extends Location {
   readonly scheme: string | null;
   readonly host: string;
   readonly port: number;
+  /** Of the client; missing if it may resolve names in another way. */
+  readonly networks?: readonly string[];
   /** The variable that names the endpoint, if it selects etcd's v2 API. */
   readonly v2Variable?: string;
 }
@@ -125,6 +127,8 @@ export interface KubernetesService extends Location {
   readonly isHeadless: boolean;
   /** Whether its selector matches the pods; null if a template hides that. */
   readonly selectsPods: boolean | null;
+  /** It has one of etcd's ports, but selects no pod in the file. */
+  readonly isOrphan?: boolean;
 }
 
 /** The [Service] section of a systemd unit. */

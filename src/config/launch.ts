@@ -20,6 +20,12 @@ export interface Variable extends Placed {
   readonly name: string;
 }
 
+/** A line that does not reach etcd as written, with the reason in `text`. */
+export interface Dropped extends Placed {
+  /** The flag that gets another value because of it. */
+  readonly flag?: string;
+}
+
 /** The name of a variable that stands for those that a file may set. Its text is the path. */
 export const anyVariable = 'ETCD_*';
 
@@ -43,6 +49,8 @@ export interface Launch {
   readonly version: string | null;
   /** Kubernetes compacts the database itself. */
   readonly ofKubernetes: boolean;
+  /** The file also mentions a Kubernetes control plane, which is probably its client. */
+  readonly namesKubernetes?: boolean;
   /** What completes it, such as `the unit that reads it`; null if it is all that etcd gets. */
   readonly partOf: string | null;
   /** Runs before etcd in its container, and may set more: the entry point of an image that is not etcd's own. */
@@ -71,7 +79,7 @@ export interface Launch {
   /** Files that it names and that could not be read, with the reason. */
   readonly unread: readonly string[];
   /** Lines that never reach etcd, or not as they look, with the reason in `text`. */
-  readonly dropped: readonly Placed[];
+  readonly dropped: readonly Dropped[];
   /** The first word of the command, where systemd or a container finds no program by it. */
   readonly noProgram?: Placed | null;
   /** The first line with `export`, if nothing tells whether a shell or systemd reads the file. */

@@ -108,7 +108,7 @@ known-flags:
 ignored-settings:
   title: Every setting takes effect
   threshold: no line that systemd ignores, and no flag or variable alongside a configuration file
-  warns: a line without effect, an unexpanded placeholder, or a flag or variable alongside a configuration file
+  warns: a line without effect, a setting given twice, an unset or unexpanded variable, or a flag or variable alongside a configuration file
   source: systemd.exec(5); etcd's configuration guide
   why: The setting appears to be applied, but etcd does not use it.
 
@@ -225,9 +225,19 @@ unusual-values:
   warns: >-
     heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below
     {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention
-    below a minute, or no member to join
+    below a minute, keepalives below {keepaliveMs} ms, backend commits over {batchMs} ms apart, or no member to join
   # k3s and RKE use 500 and 5000 ms, and guides for Patroni up to 1000 and 10000 ms.
-  limits: { heartbeatMs: 1000, electionMs: 10000, quotaMiB: 256, requestKiB: 512, txnOps: 64, streams: 100 }
+  limits:
+    {
+      heartbeatMs: 1000,
+      electionMs: 10000,
+      quotaMiB: 256,
+      requestKiB: 512,
+      txnOps: 64,
+      streams: 100,
+      keepaliveMs: 1000,
+      batchMs: 5000,
+    }
   source: etcd's tuning guide; own
   why: etcd accepts the value, and its effect shows only later, under load or after a failure.
 

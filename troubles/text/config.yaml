@@ -9,6 +9,7 @@ verdict:
   PASS: no problems found in this configuration
   WARNING: this configuration has risky settings
   FAIL: this configuration is unsafe for production
+  onlyAdvice: no mistake found; general advice
   noStart: etcd does not start
   neverForms: the cluster cannot bootstrap
   nothingChecked: no setting of etcd could be checked
@@ -16,6 +17,7 @@ verdict:
   failed:
     valid-file: this file is invalid
     image: the container does not start
+    ignored-settings: a setting does not reach etcd as written
     listeners: etcd does not listen where it is advertised
     peer-urls: the members cannot form a cluster
     one-cluster: the members cannot form a cluster
@@ -35,7 +37,8 @@ verdict:
     ignored-settings: some settings do not reach etcd as written
     known-flags: a setting is unknown, misplaced or deprecated
     unusual-values: a setting has an unusual value
-    open-ports: no error found, but etcd is exposed
+    open-ports: etcd is exposed despite its TLS settings
+    election-ratio: the election timeout is too short
     tls-settings: the TLS settings are inconsistent
     probes: the liveness probe may restart a working etcd
     paths: etcd's files are in an unsuitable location
@@ -54,6 +57,15 @@ verdict:
 parsing:
   configFile: the configuration file {path}
   repeatedFlag: '--{flag} is given more than once, and etcd uses only the last value: join the values with commas'
+  repeated: '{name} is set again[ in line {line}], and only the last value takes effect'
+  oneArgument: '"--{flag} VALUE" is one list item, which etcd rejects as an unknown flag unless a shell splits it: write --{flag}=VALUE'
+  unquoted: 'the value of {name} in {key} must be a string: put it in quotes (cannot unmarshal into a field of type string)'
+  unsetVariable: 'nothing in the unit sets {variable}, so systemd replaces it with an empty string in --{flag}'
+  notExpanded: '{variable} refers to {reference}, which systemd does not expand in an environment file'
+  variablesAsConfig: '--config-file expects YAML, but {path} looks like an environment file, which belongs only in EnvironmentFile='
+  secondExecStart: 'systemd rejects a second ExecStart= unless Type=oneshot: remove one, or put an empty ExecStart= line before this one'
+  mapAsArgument: 'this item of etcd-arg is a YAML map, so it does not set {name}: write {name}=VALUE'
+  spaceInName: '{name} is ignored, because the space before "=" is part of its name'
   unknownKubeadmKey: '{key} is ignored: kubeadm has no such key below etcd.local, and takes flags in extraArgs'
   misspelledKey: '{key} is ignored: the key is {expected}'
   unreadVariables: 'no EnvironmentFile= of the unit names {path}, so etcd does not get its settings'
@@ -115,6 +127,12 @@ noMismatch: no mismatch found
 quoting:
   merged: the value also contains the next setting, {next}, because of wrong quoting or indentation
   comment: the value includes the comment after it, unless a shell reads this file
+  spacedName: the space after a comma becomes part of the member name {name}, so that member does not find itself in the list
+  emptyHost: a URL has no host, probably because a variable was unset when it was expanded
+  empty: the value is empty, probably because a variable was unset when it was expanded
+  invalidAddress: '{host} is not a valid IP address'
+  bareIpv6: an IPv6 address in a URL needs square brackets
+  joinedArguments: a comma does not separate settings, so the value also contains {next}
   quotes: the quotes are part of the value, because no shell removes them
 
 listeners:
@@ -140,6 +158,14 @@ listeners:
   clientV2: the service {service} uses etcd's v2 API through {variable}, and this etcd does not serve that API (404)
   clientV2Fix: Use PATRONI_ETCD3_HOSTS, which selects the v3 API.
   clientFix: Connect to {url}. Published ports apply only to connections from the host.
+
+routes:
+  noPods: the selector of the Service {name} matches no pod in this file, so the Service has no endpoints
+  noPodsFix: Use the labels of etcd's pods as the selector.
+  noNetwork: the service {service} connects to {host}, but has no network in common with it
+  noNetworkFix: Attach the client and etcd to one network.
+  unknownHost: the service {service} looks for etcd at {host}, but no service in this file has that name
+  unknownHostFix: Use the name of etcd's service as the hostname.
 
 peers:
   otherScheme: --initial-cluster lists {name} at {url}, but this member uses another scheme ({own})
@@ -302,9 +328,15 @@ unusual:
   streams: blocks further requests on a connection that has this many watches or requests open
   wals: keeps every WAL file, so the disk fills up
   snapshots: keeps every Raft snapshot file, so the data directory keeps growing
+  keepaliveTimeout: closes the connection of every client that does not answer a ping within that time
+  keepaliveInterval: pings idle clients constantly
+  keepaliveMinTime: disconnects clients that ping more often (too_many_pings)
+  batchInterval: delays backend commits, so pending writes accumulate in memory and each commit stalls requests for longer
   fix: Remove these settings, or use values near the defaults.
   retention: '{setting} keeps less than a minute of history, so watches fail (required revision has been compacted)'
   retentionFix: Use a retention of at least 5m.
+  walIsData: '{setting} is also the data directory, which etcd deletes and replaces when it creates the WAL'
+  walIsDataFix: Remove --wal-dir, or give the WAL a directory of its own.
   joinsNobody: '{setting} joins a running cluster, but --initial-cluster lists no other member: etcd does not start without data'
   joinsNobodyFix: To join a cluster, list all its members. To bootstrap a new one, use the state "new".
 
@@ -408,6 +440,7 @@ start:
   container: the container runtime
   upgradeWhy: etcd may fail to start after an upgrade.
   fix: Correct {faults|this setting|these settings}.
+  variablesFile: --config-file names an environment file
   walMount: '{setting} is a mount point'
   dataWalMount: member/wal under {setting} is a mount point
 
@@ -420,6 +453,7 @@ expects:
   value: a value for this flag
   flagOrVariable: either the flag or the environment variable, not both
   yaml: a YAML file with one setting per line
+  yamlNotVariables: YAML in --config-file; ETCD_* variables belong in the unit's EnvironmentFile=
   entrypoint: the binary, /usr/local/bin/etcd, before the flags, because this image has no entrypoint
   executable: an executable at this path
   closedQuotes: balanced quotes, and ignores this command

@@ -127,7 +127,9 @@ function ofOneNode({ settings, isForAllNodes = false }: Settings): CheckJudgemen
 
 function hiddenInContainer(settings: Settings): CheckJudgement | null {
   const [at, urls] = [settingOf(settings, clientUrls), listOf(settings, clientUrls)];
-  const isBoxed = settings.isBoxed === true && settings.partOf === null && isKnown(settings, clientUrls);
+  // A known entrypoint, such as Bitnami's, keeps an explicit value.
+  const isFinal = settings.partOf === null || (at !== null && settings.addsNoMembers === true);
+  const isBoxed = settings.isBoxed === true && isFinal && isKnown(settings, clientUrls);
   if (!isBoxed || !urls.every((url) => isLoopback(url) && !url.startsWith('unix'))) return null;
   return warnAt(at, text.listen.containerLoopback({ urls }), about('hidden-in-container'));
 }

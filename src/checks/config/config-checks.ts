@@ -7,15 +7,16 @@ import { text } from '../../troubles/text/config.gen.ts';
 import type { CheckJudgement } from '../check.ts';
 import { fileLines, flagWords, hourlyCompaction } from '../setting-words.ts';
 import { addressChecks, type ConfigCheck, isOnOneHost } from './address-checks.ts';
+import { servesKubernetes } from './kubernetes-signs.ts';
 import { listenerCheck } from './listener-checks.ts';
 import { ownerCheck, pathCheck } from './path-checks.ts';
 import { clusterSizeCheck, peerCheck } from './peer-checks.ts';
 import { imageCheck, probeCheck } from './probe-checks.ts';
-import { quotingMistake } from './quoting.ts';
 import { resourceCheck, unitsCheck } from './resource-checks.ts';
 import { serviceCheck } from './service-checks.ts';
 import { tlsCheck } from './tls-checks.ts';
 import { unusualCheck } from './unusual-values.ts';
+import { valueMistake } from './value-mistakes.ts';
 import { asWritten, judgeProblems, type Problem, unplaced, warnAt } from './places.ts';
 import { isKnown, isOn, type PassedOver, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { meantFlag, possibleReleases } from './start-faults.ts';
@@ -164,6 +165,7 @@ function isRemovedLater(flag: EtcdFlag, { release, ofKubernetes }: Settings): bo
 function unrecognized(at: PassedOver, version: string | null): Problem[] {
   const { name, from, isWritten = false } = at;
   if (version !== null && flagsByVariable.has(name)) return [{ at, words: text.flags.notInVersion({ name, version }) }];
+  if (flagsByVariable.has(name.trim())) return [{ at, words: text.parsing.spaceInName({ name: name.trim() }) }];
   // Nested under the wrong key: `peer-client-cert-auth` in `peer-transport-security`.
   const key = etcdFlags.get(name.slice(name.lastIndexOf('.') + 1))?.key ?? name;
   if (from === 'file' && !isWritten && key !== name) return [{ at, words: text.flags.ignored({ name, meant: key }) }];
@@ -184,7 +186,9 @@ const ignoredSettings: ConfigCheck = {
     const misquoted = settings.flatMap((at) => {
       const isTyped =
         (at.from === 'flag' || at.from === 'variable') && /^name$|-(dir|file|urls|cluster)$/.test(at.name);
-      const mistake = isTyped && !isOpen(at) ? quotingMistake(at.text) : null;
+      if (at.from === 'flag' && at.text === '' && /^(name|data-dir)$/.test(at.name))
+        return [{ at, words: `--${at.name}: ${text.quoting.empty}` }];
+      const mistake = isTyped && !isOpen(at) ? valueMistake(at.text) : null;
       return mistake === null ? [] : [{ at, words: `--${at.name}: ${mistake}` }];
     });
     const hasDefaults = dropped.length > 0 && settings.length === 0 && partOf === null;
@@ -212,12 +216,16 @@ const ignoredSettings: ConfigCheck = {
 
 const { hours: hoursMax, revisions: revisionsMin } = configRules['auto-compaction'].limits;
 
+export function hasRetention(settings: Settings): boolean {
+  return !/^(0[a-z]*)?$/.test(settingOf(settings, 'auto-compaction-retention')?.text ?? '');
+}
+
 /** The number in --auto-compaction-retention means hours or revisions, depending on the mode. */
 const compaction: ConfigCheck = {
   ...configRules['auto-compaction'],
   judge: (settings) => {
     const at = settingOf(settings, 'auto-compaction-retention');
-    if (at === null || /^(0[a-z]*)?$/.test(at.text)) return withoutCompaction(settings, at);
+    if (at === null || !hasRetention(settings)) return withoutCompaction(settings, at);
     if (isOpen(at)) return unknown;
     // In these versions only flags and variables have a default mode.
     const versions = possibleReleases(settings).filter((release) => release === '3.4' || release === '3.5');
@@ -230,13 +238,9 @@ const compaction: ConfigCheck = {
 };
 
 function withoutCompaction(settings: Settings, setting: Setting | null): CheckJudgement {
-  const { ofKubernetes, partOf, version } = settings;
+  const { partOf, version } = settings;
   const say = text.compaction;
-  // The certificate paths show that an external etcd serves Kubernetes.
-  const hasItsFiles = settings.settings.some(
-    (each) => each.name.endsWith('-file') && /kubernetes(?!\.io)|k8s|\/rancher\/(k3s|rke2)\//i.test(each.text),
-  );
-  if (ofKubernetes || hasItsFiles) return { status: 'pass', evidence: say.byKubernetes };
+  if (servesKubernetes(settings)) return { status: 'pass', evidence: say.byKubernetes };
   if (partOf !== null && setting === null) return { status: 'skip', evidence: say.elsewhere({ partOf }) };
   if (isOnOneHost(settings)) return { status: 'skip', evidence: say.testCluster };
   if (/^v?2\b/.test(version ?? '')) return { status: 'skip', evidence: say.version2 };

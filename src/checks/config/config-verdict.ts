@@ -10,8 +10,8 @@ import { diagnoseFindings } from '../diagnosis/causes.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { hasBlank, isOpen, unparsed } from '../../config/launch.ts';
 import { distinctMembers } from './distinct-members.ts';
-import { configChecks } from './config-checks.ts';
-import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
+import { configChecks, hasRetention } from './config-checks.ts';
+import { isKnown, isOn, listOf, settingOf, type Settings, valueOf } from './settings.ts';
 import { judgeWithFaults, possibleReleases, type StartFault, startFaults } from './start-faults.ts';
 import { unboundPeerUrls } from './address-checks.ts';
 import { misspelledFlags, withRootCauses } from './root-cause.ts';
@@ -45,7 +45,8 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
   const troubles = byImpact(findings, configurations);
   const rankOf = ({ explains }: Cause): number => troubles.findIndex(({ id }) => explains.includes(id));
   const isDefault = verdict === 'PASS' && configurations.every(hasDistributionDefaults);
-  const meaning = isDefault ? text.verdict.defaults : meaningOf(troubles, verdict);
+  const isAdvice = verdict === 'WARNING' && troubles.every((each) => isGeneralAdvice(each, configurations));
+  const meaning = isDefault ? text.verdict.defaults : isAdvice ? text.verdict.onlyAdvice : meaningOf(troubles, verdict);
   const [first] = troubles;
   // A finding that was raised to a failure is followed by the error that it causes.
   const consequence = first && !judged.includes(first) ? troubles.find((each) => judged.includes(each)) : undefined;
@@ -60,6 +61,18 @@ export function judgeSettings({ configurations, name, checkedAt, leftOut }: Conf
     findings,
     table: tableOf(configurations),
   });
+}
+
+/** etcd's defaults have neither TLS nor compaction, so their absence is no mistake in the file. */
+function isGeneralAdvice({ id }: Finding, configurations: readonly Settings[]): boolean {
+  if (id === 'open-ports') return !configurations.some(disablesOwnAuth);
+  return id === 'auto-compaction' && !configurations.some(hasRetention);
+}
+
+function disablesOwnAuth(settings: Settings): boolean {
+  return ['', 'peer-'].some(
+    (prefix) => isOn(settings, `${prefix}auto-tls`) && isOn(settings, `${prefix}client-cert-auth`),
+  );
 }
 
 function withEvidence(meaning: string, first: Finding, consequence: Finding | undefined): string {
@@ -105,15 +118,15 @@ const impactOrder = [
 function byImpact(findings: readonly Finding[], configurations: readonly Settings[]): readonly Finding[] {
   const severityRank = ({ status, effect }: Finding): number =>
     status !== 'fail' ? 2 : effect === 'no-writes' ? 0 : 1;
-  // A retention that is set but wrong is a mistake, while a missing one is only a default.
-  const hasRetention = configurations.some((settings) => settingOf(settings, 'auto-compaction-retention') !== null);
   // Without peers, only clients that sync their endpoints use the advertised URLs.
   const hasPeers = configurations.some((settings) => listOf(settings, 'initial-cluster').length > 1);
   // A misspelled or misplaced setting leaves a default that other findings complain about.
   const hasTypo = configurations.some((settings) => misspelledFlags(settings).length > 0);
   const rankedAs: Readonly<Record<string, string>> = {
     ...(hasTypo && { 'known-flags': 'ignored-settings' }),
-    ...(hasRetention && { 'auto-compaction': 'value-units' }),
+    // A retention that is set but wrong is a mistake, while a missing one is only a default.
+    ...(configurations.some(hasRetention) && { 'auto-compaction': 'value-units' }),
+    ...(configurations.some(disablesOwnAuth) && { 'open-ports': 'cluster-size' }),
     ...(!hasPeers && { 'advertised-urls': 'volume-owner' }),
   };
   const idRank = ({ id }: Finding): number => impactOrder.indexOf(rankedAs[id] ?? id);

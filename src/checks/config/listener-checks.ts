@@ -3,6 +3,7 @@ import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
+import { orphanServices, unreachableEndpoints } from './route-checks.ts';
 import { isKnown, isOn, listOf, settingOf, type Settings } from './settings.ts';
 import {
   hasAllUrls,
@@ -174,4 +175,6 @@ export const listenerCheck = mismatchCheck(
   advertisedUrls,
   forwardedPorts,
   composeClients,
+  unreachableEndpoints,
+  orphanServices,
 );

@@ -2,6 +2,7 @@
 import { flagsByVariable } from '../../config/launch.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import type { Finding } from '../check.ts';
+import { locationOf } from './places.ts';
 import { type PassedOver, settingOf, type Settings } from './settings.ts';
 import { meantFlag, type StartFault } from './start-faults.ts';
 
@@ -35,18 +36,28 @@ function droppedFlags(settings: Settings): readonly string[] {
   ].filter((name) => settingOf(settings, name) === null);
 }
 
+/** The flags that have another value than intended, because of a repeated line or an unset variable. */
+function alteredFlags({ dropped }: Settings): readonly string[] {
+  return dropped.flatMap(({ flag }) => flag ?? []);
+}
+
+function isAboutAlteredFlag({ evidence }: Finding, settings: Settings): boolean {
+  const places = alteredFlags(settings).flatMap((flag) => settingOf(settings, flag) ?? []);
+  return places.some((place) => evidence.startsWith(locationOf(place)));
+}
+
 /** The ids of the checks whose findings explain one of `faults`. */
 function explainingChecks(settings: Settings, faults: readonly StartFault[]): readonly string[] {
   const concerns = (flags: readonly string[]): boolean =>
     faults.some(({ names }) => names.some((name) => flags.includes(name)));
   const unexpanded = settings.settings.filter(({ final }) => final !== undefined).map(({ name }) => name);
   return [
-    ...(concerns([...droppedFlags(settings), ...unexpanded]) ? ['ignored-settings'] : []),
+    ...(concerns([...droppedFlags(settings), ...alteredFlags(settings), ...unexpanded]) ? ['ignored-settings'] : []),
     ...(concerns(misspelledFlags(settings)) ? ['known-flags'] : []),
   ];
 }
 
-/** An ignored setting normally warns. It fails if etcd does not start without it. */
+/** An ignored setting normally warns. It fails if etcd does not start without it, or if it causes another failure. */
 export function withRootCauses(
   findings: readonly Finding[],
   faultsOf: ReadonlyMap<Settings, readonly StartFault[]>,
@@ -54,9 +65,13 @@ export function withRootCauses(
   const fails = ({ theme }: StartFault): boolean =>
     findings.some(({ id, status }) => id === theme && status === 'fail');
   const ids = [...faultsOf].flatMap(([settings, faults]) => explainingChecks(settings, faults.filter(fails)));
-  return findings.map((finding) =>
-    finding.status === 'warn' && ids.includes(finding.id)
-      ? { ...finding, status: 'fail', effect: 'no-writes' }
-      : finding,
+  const consequence = findings.find(
+    (each) => each.status === 'fail' && [...faultsOf.keys()].some((settings) => isAboutAlteredFlag(each, settings)),
   );
+  return findings.map((finding) => {
+    if (finding.status !== 'warn') return finding;
+    if (ids.includes(finding.id)) return { ...finding, status: 'fail', effect: 'no-writes' };
+    const isCause = finding.id === 'ignored-settings' && consequence !== undefined;
+    return isCause ? { ...finding, status: 'fail', effect: consequence.effect } : finding;
+  });
 }

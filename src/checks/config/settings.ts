@@ -5,6 +5,7 @@ import { goDurationText, parseGoBool } from '../../flags/go-values.ts';
 import { defaultIn, hasFlag, patchOf, type Release, releaseOf } from '../../flags/releases.ts';
 import {
   anyVariable,
+  type Dropped,
   flagsByVariable,
   isOneWord,
   isOpen,
@@ -15,6 +16,7 @@ import {
 } from '../../config/launch.ts';
 import { text as sentences } from '../../troubles/text/config.gen.ts';
 import { configLines } from '../../config/text/config-file.ts';
+import { repeatsIn } from '../../config/text/repeats.ts';
 
 export interface Setting extends Placed {
   /** Of the flag, without dashes; as it was written if etcd has no such flag. */
@@ -53,7 +55,7 @@ export interface Settings extends Omit<Launch, ReadParts | 'added'> {
   readonly passedOver: readonly PassedOver[];
   readonly badWords: readonly BadWord[];
   /** A configuration file that is no YAML, or no map. */
-  readonly brokenFile: Placed | null;
+  readonly brokenFile: (Placed & { readonly isVariables?: boolean }) | null;
   /** What the tool that starts it sets itself, also where the file sets something else. */
   readonly added?: Launch['added'];
   /** Null if the file does not tell it: then a fault has to be one of all releases. */
@@ -80,13 +82,29 @@ export function settingsOf(launch: Launch): Settings {
     [...flags, ...variables.known].flatMap((each) => (each.name === 'config-file' ? [] : [{ ...each, why: 'file' }]));
 
   if (configFile !== null) {
-    const { settings, unknown, brokenFile } = readFile(configFile, version);
-    return { ...common, settings, passedOver: [...unknown, ...beside()], brokenFile };
+    const { settings, unknown, brokenFile, repeats } = readFile(configFile, version);
+    return {
+      ...common,
+      dropped: [...common.dropped, ...repeats],
+      settings,
+      passedOver: [...unknown, ...beside()],
+      brokenFile,
+    };
   }
   const named = [...flags, ...variables.known].find(({ name, text }) => name === 'config-file' && text !== '');
   if (named !== undefined) {
     const missing = sentences.parsing.configFile({ path: named.text });
-    return { ...common, settings: [], passedOver: beside(), brokenFile: null, partOf: partOf ?? missing };
+    const words = sentences.parsing.variablesAsConfig({ path: named.text });
+    const isVariables = /\.env$|^\/etc\/(default|sysconfig)\/etcd$/.test(named.text);
+    const misnamed = isVariables ? [{ text: words, file: named.file, line: named.line }] : [];
+    return {
+      ...common,
+      dropped: [...common.dropped, ...misnamed],
+      settings: [],
+      passedOver: beside(),
+      brokenFile: null,
+      partOf: partOf ?? missing,
+    };
   }
   const typed = new Set(flags.map(({ name }) => name));
   const used = variables.known.filter(({ name, text }) => !typed.has(name) && text !== '');
@@ -114,8 +132,8 @@ interface Words {
   readonly badWords: readonly BadWord[];
   /** `$ETCD_OPTS` or `--{{ $name }}=1`, which may be any flags; null if there is none. */
   readonly openWord: string | null;
-  /** URL lists that a later flag of the same name replaces. */
-  readonly repeated: readonly Placed[];
+  /** Flags that a later one of the same name replaces. */
+  readonly repeated: readonly Dropped[];
 }
 
 /**
@@ -125,7 +143,8 @@ interface Words {
 function readWords(words: readonly Placed[]): Words {
   const flags = new Map<string, Setting>();
   const badWords: BadWord[] = [];
-  const repeated: Placed[] = [];
+  const repeated: Dropped[] = [];
+  const singleValued: Variable[] = [];
   let openWord: string | null = null;
   for (let at = 0; at < words.length; at++) {
     const word = words[at]!;
@@ -151,12 +170,16 @@ function readWords(words: readonly Placed[]): Words {
       const text = takesNext ? next!.text : (given ?? 'true');
       const earlier = flags.get(name);
       // A tool's `-urls` flag is often overridden on purpose, from another file.
-      if (earlier?.file === word.file && /-urls$|^initial-cluster$/.test(name) && !text.includes(earlier.text))
-        repeated.push({ file: word.file, line: earlier.line, text: sentences.parsing.repeatedFlag({ flag: name }) });
+      if (!/-urls$|^initial-cluster$/.test(name)) singleValued.push({ ...word, name: `--${name}`, text });
+      else if (earlier?.file === word.file && !text.includes(earlier.text)) {
+        const reason = sentences.parsing.repeatedFlag({ flag: name });
+        repeated.push({ file: word.file, line: earlier.line, text: reason, flag: name });
+      }
       flags.set(name, { ...word, name, text, value: text, from: 'flag', final });
     }
     if (takesNext) at++;
   }
+  repeated.push(...repeatsIn(singleValued, (typed) => etcdFlags.get(typed.slice(2))?.name));
   return { flags: [...flags.values()], badWords, openWord, repeated };
 }
 
@@ -217,7 +240,7 @@ const flagsByKey = new Map(
 
 /** etcd takes no notice of keys that it does not know. */
 function readFile(text: Placed, version: string | null) {
-  const { lines, fault } = configLines(text);
+  const { lines, fault, assignments } = configLines(text);
   const settings = new Map<string, Setting>();
   const unknown: PassedOver[] = [];
   for (const { key, ...line } of lines) {
@@ -226,7 +249,8 @@ function readFile(text: Placed, version: string | null) {
     if (knows(version, flag)) settings.set(key, { ...setting, name: flag.name });
     else unknown.push({ ...setting, name: key, why: 'unknown' });
   }
-  return { settings: inOrder([...settings.values()]), unknown: inOrder(unknown), brokenFile: fault };
+  const repeats = repeatsIn(assignments, (key) => flagsByKey.get(key)?.name);
+  return { settings: inOrder([...settings.values()]), unknown: inOrder(unknown), brokenFile: fault, repeats };
 }
 
 /** Of their lines. */

@@ -16,8 +16,8 @@ import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
 import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
 import { asWritten, locationOf, report } from './places.ts';
-import { quotingMistake } from './quoting.ts';
 import { hasAllUrls, membersOf } from './urls.ts';
+import { valueMistake } from './value-mistakes.ts';
 import { type BadWord, isKnown, listOf, type Setting, settingOf, type Settings, valueOf } from './settings.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 
@@ -158,8 +158,13 @@ function wordFaults({ badWords, settings, passedOver, brokenFile, version }: Set
       const at = { ...placeOf(first), text: formatList(names.map(variableOf)) };
       return faultOf(at, expects.flagOrVariable, message, names, 'set-twice');
     }),
-    ...(brokenFile === null ? [] : [faultOf(brokenFile, expects.yaml, brokenFile.text)]),
+    ...(brokenFile === null ? [] : [fileFault(brokenFile)]),
   ];
+}
+
+function fileFault(file: NonNullable<Settings['brokenFile']>): Fault {
+  if (file.isVariables !== true) return faultOf(file, expects.yaml, file.text);
+  return faultOf({ ...file, text: text.start.variablesFile }, expects.yamlNotVariables, file.text);
 }
 
 function badWord(word: BadWord, release: Release, settings: readonly Setting[]): Fault {
@@ -348,7 +353,7 @@ function describeFault(fault: StartFault, possible: readonly Release[], isNew: b
   const when = fault.isOfFirstStart ? text.start.firstStart : null;
   const isOne = isOfAll || rejecting.length === 1;
   // In etcd's own file, quotes are YAML's.
-  const mistake = quotingMistake(/^[\w-]+=(.*)/s.exec(at.text)?.[1] ?? '');
+  const mistake = valueMistake(/^[\w-]+=(.*)/s.exec(at.text)?.[1] ?? '');
   return text.start.fault({ place: locationOf(at), setting: at.text, who, isOne, wants, when, mistake, message });
 }
 

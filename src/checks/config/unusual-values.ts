@@ -1,12 +1,16 @@
 /** Finds values that etcd accepts, but that are far from its defaults in the harmful direction. */
+import { join } from 'node:path/posix';
+import { etcdFlags } from '../../flags/flag-table.ts';
+import { parseGoDurationMs } from '../../flags/go-values.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { asWritten } from './places.ts';
-import { isKnown, settingOf, type Settings } from './settings.ts';
+import { isKnown, type Setting, settingOf, type Settings } from './settings.ts';
 
 const say = text.unusual;
-const { heartbeatMs, electionMs, quotaMiB, requestKiB, txnOps, streams } = configRules['unusual-values'].limits;
+const { heartbeatMs, electionMs, quotaMiB, requestKiB, txnOps, streams, keepaliveMs, batchMs } =
+  configRules['unusual-values'].limits;
 
 interface Range {
   readonly flag: string;
@@ -18,6 +22,9 @@ interface Range {
 
 /** etcd rejects timeouts above this, which is a start fault. */
 const acceptedMs = 50_000;
+
+/** The keepalive interval of the Kubernetes API server's etcd client. */
+const apiServerPingMs = 30_000;
 
 const above = (max: number) => (value: number) => value > max && value <= acceptedMs;
 /** Zero selects the default. */
@@ -33,12 +40,27 @@ const ranges: readonly Range[] = [
   { flag: 'max-concurrent-streams', isUnusual: below(streams), usual: '4294967295', effect: say.streams },
   { flag: 'max-wals', isUnusual: isZero, usual: '5', effect: say.wals },
   { flag: 'max-snapshots', isUnusual: isZero, usual: '5', effect: say.snapshots },
+  { flag: 'grpc-keepalive-timeout', isUnusual: below(keepaliveMs), usual: '20s', effect: say.keepaliveTimeout },
+  { flag: 'grpc-keepalive-interval', isUnusual: below(keepaliveMs), usual: '2h', effect: say.keepaliveInterval },
+  {
+    flag: 'grpc-keepalive-min-time',
+    isUnusual: (ms) => ms > apiServerPingMs,
+    usual: '5s',
+    effect: say.keepaliveMinTime,
+  },
+  { flag: 'backend-batch-interval', isUnusual: (ms) => ms > batchMs, usual: '100ms', effect: say.batchInterval },
 ];
+
+/** Durations in milliseconds. NaN for anything but a number or a duration. */
+function numberOf({ name, text: value }: Setting): number {
+  if (etcdFlags.get(name)?.kind === 'duration') return parseGoDurationMs(value) ?? NaN;
+  return /^\d+$/.test(value) ? Number(value) : NaN;
+}
 
 function outOfRange(settings: Settings): readonly Mismatch[] {
   return ranges.flatMap(({ flag, isUnusual, usual, effect }) => {
     const at = settingOf(settings, flag);
-    if (at === null || !/^\d+$/.test(at.text) || !isUnusual(Number(at.text))) return [];
+    if (at === null || !isUnusual(numberOf(at))) return [];
     return [mismatch('risk', at, say.value({ setting: asWritten(at), usual, effect }), say.fix)];
   });
 }
@@ -56,4 +78,16 @@ function joinsNobody(settings: Settings): readonly Mismatch[] {
   return [mismatch('risk', at, say.joinsNobody({ setting: asWritten(at) }), say.joinsNobodyFix)];
 }
 
-export const unusualCheck = mismatchCheck(configRules['unusual-values'], outOfRange, shortRetention, joinsNobody);
+function walInPlaceOfData(settings: Settings): readonly Mismatch[] {
+  const [at, data] = [settingOf(settings, 'wal-dir'), settingOf(settings, 'data-dir')];
+  if (at === null || data === null || at.text === '' || join(at.text, '.') !== join(data.text, '.')) return [];
+  return [mismatch('risk', at, say.walIsData({ setting: asWritten(at) }), say.walIsDataFix)];
+}
+
+export const unusualCheck = mismatchCheck(
+  configRules['unusual-values'],
+  outOfRange,
+  shortRetention,
+  joinsNobody,
+  walInPlaceOfData,
+);

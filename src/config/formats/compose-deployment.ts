@@ -85,20 +85,22 @@ function shortVolume(volume: YamlPart): string {
   return `${volume.text('source') ?? ''}:${volume.text('target') ?? ''}${mode}`;
 }
 
+/** With these keys, a service may resolve names that the file does not define. */
+const otherSources = ['extra_hosts', 'links', 'external_links', 'dns', 'dns_search', 'network_mode', 'extends'];
+
+function networksOf(parts: readonly YamlPart[]): readonly string[] {
+  const networks = parts
+    .map((part) => part.at('networks'))
+    .flatMap((each) => [...each.scalars(), ...each.entries().map(({ key }) => key)]);
+  return networks.length === 0 ? ['default'] : networks.map(({ text }) => text);
+}
+
 function namesOf({ name, parts }: Service, { allNames, endpoints }: Neighbors): ComposeService {
   const has = (...path: readonly string[]): boolean => parts.some((part) => !part.at(...path).isMissing());
-  const networks = parts.flatMap((part) => [
-    ...part.at('networks').scalars(),
-    ...part
-      .at('networks')
-      .entries()
-      .map(({ key }) => key),
-  ]);
-  const otherSources = ['extra_hosts', 'links', 'external_links', 'dns', 'dns_search', 'network_mode', 'extends'];
   return {
     names: [name, ...parts.flatMap(aliasesOf)],
     allNames: otherSources.some((key) => has(key)) ? null : allNames,
-    networks: networks.length === 0 ? ['default'] : networks.map(({ text }) => text),
+    networks: networksOf(parts),
     endpoints,
     mayRunApart: has('profiles') || has('deploy', 'placement'),
   };
@@ -127,6 +129,7 @@ function endpointsOf({ key, value: service }: YamlEntry): readonly ClientEndpoin
         scheme,
         host,
         port: Number(port),
+        ...(otherSources.every((name) => service.at(name).isMissing()) && { networks: networksOf([service]) }),
         ...(v2Variable && { v2Variable }),
       },
     ];

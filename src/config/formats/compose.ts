@@ -11,6 +11,7 @@ import {
 } from '../launch.ts';
 import { dotenvVariables, interpolated, type KnownValues } from '../text/compose-variables.ts';
 import { dockerVariables, isShared, passedVariable, storageOf } from '../text/docker-options.ts';
+import { repeatsIn } from '../text/repeats.ts';
 import { merged, wordsIn } from '../text/words.ts';
 import { composeDeployment, type Neighbors, neighborsIn } from './compose-deployment.ts';
 import { isOfRke } from './kubernetes-tools.ts';
@@ -123,10 +124,7 @@ async function startOf({ name, parts }: Service, project: Project): Promise<Star
     what: `the service ${name}`,
     file: document.file,
     unread,
-    dropped: parts
-      .flatMap((part) => part.at('environment').scalars())
-      .filter(({ text }) => withColon.test(text))
-      .map((word) => ({ ...word, text: `${word.text.split(':')[0]} sets nothing: in a list it is NAME=value` })),
+    dropped: parts.flatMap((part) => droppedVariables(part.at('environment'), known)),
     container: {
       image: (image === '' || /^\$\{[^}]*\}$/.test(image)) && isNameOfEtcd(name) ? 'etcd' : image,
       entrypoint: wordsOf('entrypoint'),
@@ -154,6 +152,14 @@ function isNameOfEtcd(service: string): boolean {
 
 /** As in a map. Docker takes all of it for a name. */
 const withColon = /^\w+:\s/;
+
+function droppedVariables(environment: YamlPart, known: KnownValues): readonly Placed[] {
+  const withoutValue = environment
+    .scalars()
+    .filter(({ text }) => withColon.test(text))
+    .map((word) => ({ ...word, text: `${word.text.split(':')[0]} sets nothing: in a list it is NAME=value` }));
+  return [...withoutValue, ...repeatsIn(environmentOf(environment, known))];
+}
 
 /** A list of `NAME=value`, or a map. */
 function environmentOf(environment: YamlPart, known: KnownValues): readonly Variable[] {

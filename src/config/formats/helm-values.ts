@@ -5,6 +5,7 @@ import { kubernetesQuantity } from '../text/quantities.ts';
 import { merged } from '../text/words.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 import { limitsIn } from './pod-deployment.ts';
+import { unquotedValues } from './pod-validation.ts';
 
 /** The values that the chart passes on unchanged. */
 const variableNames = {
@@ -33,6 +34,7 @@ export function startsInHelmValues(document: YamlPart, seen: () => Start | undef
   const { args = [], variables = [] } = seen() ?? {};
   const isPersistent = values.text('persistence', 'enabled') !== 'false';
   const copies = Number(values.text('replicaCount'));
+  const rejected = unquotedValues(values, 'extraEnvVars');
   return [
     {
       format: "a Helm chart's values",
@@ -44,6 +46,7 @@ export function startsInHelmValues(document: YamlPart, seen: () => Start | undef
       volumes: isPersistent ? [mountPath] : [],
       partOf: 'the chart',
       deployment: deploymentOf(values, isPersistent),
+      ...(rejected.length > 0 && { rejected }),
       ...(copies > 0 && { copies }),
     },
   ];

@@ -37,6 +37,10 @@ const accepted =
   "give etcd's YAML, a file of ETCD_* variables, a systemd unit, a compose file, a pod, a script that starts etcd, or " +
   "kubeadm's ClusterConfiguration";
 
+/** An API server next to etcd, or a unit that is described as, or ordered before, a part of Kubernetes. */
+const controlPlane =
+  /kube-?api-?server|--etcd-servers\b|^(Description|Before|WantedBy|RequiredBy|PartOf)=.*(kube|k8s)/im;
+
 /** `path` is as it was typed. Throws a Failure CONFIG that names the kind of a file that starts none, and what to give instead. */
 export async function launchesIn(text: string, path: string, others: OtherFiles): Promise<readonly Launch[]> {
   const deep = tooDeepLine(text);
@@ -59,9 +63,11 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
     return [{ ...emptyLaunch, format: unparsed, file: path, partOf: path, rejected: errors }];
   if (launches.length > 0) {
     const pasted = droppedSigns(text, path, signs);
+    const namesKubernetes = controlPlane.test(plain);
     return launches.map((launch) => ({
       ...launch,
       dropped: [...launch.dropped, ...pasted],
+      ...(namesKubernetes && { namesKubernetes }),
       ...(errors.length > 0 && { rejected: [...errors, ...(launch.rejected ?? [])] }),
     }));
   }

@@ -2,6 +2,7 @@
 import { text } from '../../troubles/text/config.gen.ts';
 import type { Placed, Reading } from '../launch.ts';
 import { nameOf, type YamlPart, yamlParts } from '../text/yaml-part.ts';
+import { unquotedValues } from './pod-validation.ts';
 
 /** Null for another document. `all` are those of the file: an InitConfiguration among them knows the node. */
 export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Reading | null {
@@ -15,6 +16,7 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
   const local = configuration.at('etcd', 'local');
   const own = all.find((each) => each.text('kind') === 'InitConfiguration') ?? document;
   const dataDir = local.text('dataDir') || '/var/lib/etcd';
+  const rejected = ['extraArgs', 'extraEnvs'].flatMap((key) => unquotedValues(local, key));
   const start = {
     format,
     what,
@@ -37,6 +39,7 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
     // Without an endpoint of the control plane kubeadm takes no second node into it.
     isForAllNodes: Boolean(configuration.text('controlPlaneEndpoint')) || Number(document.text('spec', 'replicas')) > 1,
     dropped: [...ofOtherVersion(configuration), ...misplaced(configuration), ...unknownKeys(local)],
+    ...(rejected.length > 0 && { rejected }),
   };
   return { starts: [start], kind: null };
 }

@@ -43,7 +43,22 @@ function rancherArgs(document: YamlPart): ReturnType<typeof rancherStart> {
     const part = document.at(key);
     return part.isList() ? part.scalars() : (part.scalar() ?? []);
   });
-  return rancherStart(words);
+  const start = rancherStart(words);
+  return { ...start, dropped: [...start.dropped, ...lostRancherArgs(document)] };
+}
+
+/** An `etcd-arg` key that a later one replaces, and items written as `name: value`. */
+function lostRancherArgs(document: YamlPart): readonly Placed[] {
+  const keys = document.keys().filter((key) => key.text === 'etcd-arg');
+  const line = String(keys.at(-1)?.line);
+  const maps = document
+    .at('etcd-arg')
+    .items()
+    .flatMap((item) => item.keys());
+  return [
+    ...keys.slice(0, -1).map((key) => ({ ...key, text: text.parsing.repeated({ name: key.text, line }) })),
+    ...maps.map((key) => ({ ...key, text: text.parsing.mapAsArgument({ name: key.text }) })),
+  ];
 }
 
 /** Its `services` are not those of a compose file. */
@@ -187,6 +202,21 @@ const coreos: Reader = (document) => {
   };
 };
 
+/** The variables that Kubespray's etcd.env template passes on unchanged. */
+const ofKubespray = /^etcd_(quota_backend_bytes|max_request_bytes|heartbeat_interval|election_timeout|snapshot_count)$/;
+
+const kubespray: Reader = (document) => {
+  const all = document.variables();
+  const isKubespray = all.some(({ name }) => /^etcd_(deployment_type|memory_limit|extra_vars)$/.test(name));
+  const variables = merged(
+    all.filter(({ name }) => ofKubespray.test(name)).map((each) => ({ ...each, name: each.name.toUpperCase() })),
+    document.at('etcd_extra_vars').variables(),
+  );
+  if (!isKubespray || variables.length === 0) return null;
+  const added = { 'heartbeat-interval': '250', 'election-timeout': '5000' };
+  return { format: "Kubespray's variables", variables, added, partOf: 'Kubespray' };
+};
+
 const readers: readonly Reader[] = [
   coreos,
   rancher,
@@ -198,6 +228,7 @@ const readers: readonly Reader[] = [
   k0s,
   kops,
   operator,
+  kubespray,
 ];
 
 /** `name=value` with or without dashes, or a name and its value. */

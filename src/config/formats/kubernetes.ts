@@ -8,6 +8,7 @@ import {
   type Reading,
   type Start,
 } from '../launch.ts';
+import { repeatsIn } from '../text/repeats.ts';
 import { nameOf, type YamlPart } from '../text/yaml-part.ts';
 import { toLocation, type Probe } from '../deployment.ts';
 import { podDeployment, relatedObjects } from './pod-deployment.ts';
@@ -43,6 +44,7 @@ export function readPods(objects: readonly YamlPart[], isDraft: boolean): Readin
           ...namesOf(pod, container, ofKubernetes),
           container: { ...start.container, deployment },
           ofKubernetes,
+          dropped: repeatsIn(container.at('env').namedValues()),
           ...(gate && { gate }),
           ...(rejected.length > 0 && { rejected }),
         },

@@ -3,6 +3,7 @@
  * of an operator, Terraform. Nothing tells what else they get, so only what is there is judged.
  */
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
+import { text as sentences } from '../../troubles/text/config.gen.ts';
 import { flagsByVariable, type Launch, type Placed, type Start, type Variable } from '../launch.ts';
 import { linesBefore } from '../text/words.ts';
 
@@ -22,6 +23,8 @@ const flag = new RegExp(
   `(?=--?[a-z])(?<=${start}|--?[a-z][\\w-]*=\\S{0,500}[ \\t])--?([a-z][a-z0-9-]+)(?:=|["'],\\s*["'](?!-))((?:[^\\s"',<]|,(?=[\\w$]))+)`,
   'gm',
 );
+/** `- --name a`, which a container gets as one argument. */
+const spacedItem = /^([ \t]*-[ \t]+["']?--([a-z][a-z0-9-]+))[ \t]+(?=[^\s#-])/gm;
 /** `etcd.exe --name a` */
 const commandLine = /^.*\betcd(?:\.exe)?[ \t]+-.*$/gm;
 
@@ -40,7 +43,9 @@ export const plainSight = 'a file with settings of etcd';
 
 export function startsInPlainSight(text: string, file: string): readonly Start[] {
   const version = /\betcd[\w-]*:v?(\d+\.\d+\.\d+)/.exec(text)?.[1] ?? null;
-  const members = membersIn(settingsIn(text, file));
+  const members = membersIn(settingsIn(text.replace(spacedItem, '$1='), file));
+  const lines = text.split('\n');
+  const isSpaced = ({ isFlag, line }: Seen): boolean => isFlag && lines[line! - 1]!.search(spacedItem) !== -1;
   const noProgram = programNotFound(text, file);
   return (members.length === 0 && noProgram !== null ? [[]] : members).map((settings) => ({
     format: plainSight,
@@ -48,6 +53,9 @@ export function startsInPlainSight(text: string, file: string): readonly Start[]
     version,
     partOf: 'what reads them',
     noProgram,
+    dropped: settings
+      .filter(isSpaced)
+      .map(({ name, line }) => ({ text: sentences.parsing.oneArgument({ flag: name }), file, line })),
     ...partsOf(settings),
   }));
 }

@@ -16,10 +16,22 @@ export interface PodContainer {
 /** Each is compared with each container. */
 const relatedMax = 50;
 
-/** The Services and volume claims of a file; none if it has too many. */
+/** The Services, volume claims and workloads of a file; none if it has too many. */
 export function relatedObjects(objects: readonly YamlPart[]): readonly YamlPart[] {
   const related = objects.filter((each) => /^(Service|PersistentVolumeClaim)$/.test(each.text('kind') ?? ''));
-  return related.length > relatedMax ? [] : related;
+  const workloads = objects.filter(isWorkload);
+  return related.length > relatedMax ? [] : [...related, ...(workloads.length > relatedMax ? [] : workloads)];
+}
+
+function isWorkload(object: YamlPart): boolean {
+  return object.text('kind') === 'Pod' || !object.at('spec', 'template').isMissing();
+}
+
+function isOrphan(service: YamlPart, related: readonly YamlPart[]): boolean {
+  const ports = service.at('spec', 'ports').items();
+  const workloads = related.filter(isWorkload);
+  const isForEtcd = ports.some((port) => /^23(79|80)$/.test(port.text('port') ?? ''));
+  return isForEtcd && workloads.length > 0 && workloads.every((each) => selects(service, each) === false);
 }
 
 /** `variables` is null if the file does not show all of them. */
@@ -54,6 +66,7 @@ export function podDeployment(pod: PodContainer, variables: readonly Variable[] 
         name: service.text('metadata', 'name') ?? '',
         isHeadless: service.text('spec', 'clusterIP') === 'None',
         selectsPods: selects(service, object),
+        ...(selects(service, object) === false && isOrphan(service, pod.related) && { isOrphan: true }),
       })),
       areIdentical: sources.every((variable) => variable.at('valueFrom', 'fieldRef').isMissing()),
     },

@@ -1,4 +1,5 @@
 /** Mistakes for which Kubernetes rejects a manifest. The kubelet skips such a static pod, and reports it only in its own log. */
+import { text as sentences } from '../../troubles/text/config.gen.ts';
 import { hasBlank, type Placed } from '../launch.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 import { isExcerpt, matchesPods, type PodContainer, portNumber, probeKinds, volumesOf } from './pod-deployment.ts';
@@ -11,6 +12,18 @@ function fault(part: YamlPart, text: string): Placed {
   return { ...part.location(), text };
 }
 
+/** The numbers and booleans below `key`, which is a map or a list of `name` and `value` that allows only strings. */
+export function unquotedValues(parent: YamlPart, key: string): readonly Placed[] {
+  const part = parent.at(key);
+  const entries = [
+    ...part.entries().map((entry) => ({ name: entry.key.text, value: entry.value })),
+    ...part.items().map((item) => ({ name: item.text('name') ?? '', value: item.at('value') })),
+  ];
+  return entries
+    .filter(({ value }) => value.isNumberOrBoolean())
+    .map(({ name, value }) => fault(value, sentences.parsing.unquoted({ name, key })));
+}
+
 function nonStrings(container: YamlPart): readonly Placed[] {
   const words = ['command', 'args'].flatMap((key) => {
     const list = container.at(key);
@@ -18,13 +31,7 @@ function nonStrings(container: YamlPart): readonly Placed[] {
     const wrong = list.items().filter((item) => item.isNumberOrBoolean());
     return wrong.map((item) => fault(item, `each entry of ${key} must be a string: put this one in quotes`));
   });
-  const variables = container.at('env').items();
-  const values = variables
-    .filter((variable) => variable.at('value').isNumberOrBoolean())
-    .map((variable) =>
-      fault(variable.at('value'), `the value of ${variable.text('name')} must be a string: put it in quotes`),
-    );
-  return [...words, ...values];
+  return [...words, ...unquotedValues(container, 'env')];
 }
 
 function undefinedVolumes(pod: PodContainer): readonly Placed[] {

@@ -3,7 +3,9 @@
  * variables win over `Environment=`.
  */
 import { basename, dirname, resolve } from 'node:path';
+import { text as sentences } from '../../troubles/text/config.gen.ts';
 import {
+  type Dropped,
   unclosed,
   giveItsScript,
   hasBlank,
@@ -14,6 +16,7 @@ import {
   type Unread,
 } from '../launch.ts';
 import { lostAssignments, systemdWords, type UnitLine, unitLines, valuesOf, variablesOf } from '../text/unit-lines.ts';
+import { repeatsIn } from '../text/repeats.ts';
 import { optionsIn, type VariableLines, variablesIn } from '../text/variable-lines.ts';
 import { isScriptFile, isShell, merged, programOf, wordsIn } from '../text/words.ts';
 import { dockerDeployment } from '../text/docker-deployment.ts';
@@ -42,7 +45,7 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
   const typed = given.map((command) => ({ ...command, text: command.text + openQuote(command.text) }));
   const variables = [...environment.variables, ...missingVariables(typed, environment)];
   const isAll = environment.missing.length === 0 && isFinal;
-  const left: Placed[] = [];
+  const left: Dropped[] = [];
   // ExecStart= may be a `docker start` of what `docker create` has made before, or the `docker logs` of a `docker run -d`.
   const isOfContainer = /\bcreate\b|\brun\b[^]*\s(-[a-z]*d[a-z]*|--detach)\s/;
   const before = valuesOf(lines, 'Service', 'ExecStartPre').filter((command) => isOfContainer.test(command.text));
@@ -64,11 +67,13 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
     partOf: unit,
     unit: unitService(lines),
     noProgram: isFinal ? await missingProgram(given.at(-1), isInstalled ? others : null) : null,
+    ...(isFinal && rejectedCommands(text, lines)),
     unread,
     dropped: [
       ...files.flatMap((file) => file.dropped),
       ...environment.dropped,
       ...lostAssignments(valuesOf(lines, 'Service', 'Environment')),
+      ...repeatsIn(variablesOf(lines)),
       ...left,
     ],
   };
@@ -83,6 +88,17 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
           : undefined,
     },
   };
+}
+
+/** A second ExecStart=, typically in a drop-in that does not reset the first. */
+function rejectedCommands(text: string, lines: readonly UnitLine[]): { readonly rejected: readonly Placed[] } | null {
+  const second = valuesOf(lines, 'Service', 'ExecStart')[1];
+  const isOneshot = valuesOf(lines, 'Service', 'Type').at(-1)?.text.trim() === 'oneshot';
+  // Several units may be pasted into one file, and a template has branches. `systemctl cat` names each drop-in in a comment.
+  const dropIns = text.match(/^# \S+\.service\.d\/\S+$/gm)?.length ?? 0;
+  const isOneUnit = text.split('[Service]').length === 2 + dropIns && !/\{[{%]|<%/.test(text);
+  if (second === undefined || isOneshot || !isOneUnit) return null;
+  return { rejected: [{ ...second, text: sentences.parsing.secondExecStart }] };
 }
 
 /** systemd wants a name that it looks for, or a whole path. `machine` is null if the unit is not for the machine that it is on. */
@@ -207,7 +223,7 @@ interface CommandVariables {
   /** Within a word, `$NAME` and `$(command)` stay as they are written. */
   readonly isFinal: boolean;
   /** Takes the words that systemd leaves out, although a flag needs them. */
-  readonly left: Placed[];
+  readonly left: Dropped[];
 }
 
 /** The words that systemd starts. */
@@ -243,15 +259,29 @@ function expanded(
     return [];
   }
   const text = word.text.replace(/\$\$|\$\{([A-Za-z_]\w*)\}/g, (all, name?: string) =>
-    name === undefined ? '$' : (valueOf(name)?.text ?? (isEmptied ? '' : all)),
+    name === undefined ? '$' : (valueOf(name)?.text ?? (isEmptied && !setBySystemd.test(name) ? '' : all)),
   );
   const plain = word.text.replaceAll('$$', '');
+  if (isAll) left.push(...unsetVariable({ ...word, text: plain }, before, variables));
   const bare = isFinal ? /\$(?:[A-Za-z_]\w*|\([^)]*\)?)/.exec(plain)?.[0] : undefined;
   if (bare === undefined || hasBlank(text.replace(/\$(\w+|\([^)]*\)?)/g, ''))) return [{ ...word, text }];
   const why = bare.startsWith('$(')
     ? 'systemd runs no shell'
     : `within a word systemd fills in \${${bare.slice(1)}} alone`;
   return [{ ...word, text, final: `etcd gets ${bare} as it is written, because ${why}` }];
+}
+
+/** systemd.exec(5), "Environment variables in spawned processes". */
+const setBySystemd = /^(HOME|USER|LOGNAME|[A-Z]+_DIRECTORY)$/;
+
+/** An unset `${NAME}` in the value of a flag that must not be empty. */
+function unsetVariable(word: Placed, before: Placed | undefined, variables: readonly Variable[]): readonly Dropped[] {
+  const typed = word.text.startsWith('-') ? word.text : (before?.text ?? '');
+  const flag = /^--(name|data-dir|initial-cluster|[a-z-]+-urls)(?:=|$)/.exec(typed)?.[1];
+  const names = [...word.text.matchAll(/\$\{(\w+)\}/g)].map(([, name]) => name!);
+  const variable = names.find((name) => !setBySystemd.test(name) && !variables.some((each) => each.name === name));
+  if (flag === undefined || variable === undefined || (typed !== word.text && typed.includes('='))) return [];
+  return [{ ...word, text: sentences.parsing.unsetVariable({ variable, flag }), flag }];
 }
 
 export function isQuadlet(text: string): boolean {

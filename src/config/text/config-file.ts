@@ -2,7 +2,7 @@
 import { type Document, isMap as isYamlMap, isScalar, LineCounter } from 'yaml';
 import { parseConfigYaml } from '../../flags/config-yaml.ts';
 import { fileEntries, isMap } from '../../flags/file-keys.ts';
-import type { Placed } from '../launch.ts';
+import type { Placed, Variable } from '../launch.ts';
 import { maskedTemplates } from './templates.ts';
 
 export interface ConfigLine extends Pick<Placed, 'file' | 'line'> {
@@ -16,7 +16,9 @@ export interface ConfigLines {
   /** In the order in which etcd reads them: the last one counts of those with the same key. */
   readonly lines: readonly ConfigLine[];
   /** Why it is no YAML, or no map; null if it is. */
-  readonly fault: Placed | null;
+  readonly fault: (Placed & { readonly isVariables?: boolean }) | null;
+  /** The top-level scalars as written, including repeated keys. */
+  readonly assignments: readonly Variable[];
 }
 
 export function configLines({ text, file, line: firstLine }: Placed): ConfigLines {
@@ -27,19 +29,30 @@ export function configLines({ text, file, line: firstLine }: Placed): ConfigLine
     file,
     line: firstLine === null ? null : firstLine + line - 1,
   });
-  if ('fault' in parsed) return { lines: [], fault: { text: parsed.fault.message, ...placeAt(parsed.fault.line) } };
+  const isVariables = /^(export +)?ETCD_\w+=/m.test(text);
+  const broken = (reason: string, line: number): ConfigLines => ({
+    lines: [],
+    assignments: [],
+    fault: { text: reason, ...placeAt(line), ...(isVariables && { isVariables }) },
+  });
+  if ('fault' in parsed) return broken(parsed.fault.message, parsed.fault.line);
   const { root, document } = parsed;
-  if (!isMap(root)) {
-    const isEmpty = root === null || root === undefined;
-    return { lines: [], fault: isEmpty ? null : { text: 'it is no list of settings', ...placeAt(1) } };
-  }
+  if (root === null || root === undefined) return { lines: [], assignments: [], fault: null };
+  if (!isMap(root)) return broken(isVariables ? notAMap : 'it is no list of settings', 1);
   const lines = fileEntries(root).map(({ path, key, value }) => ({
     key,
     value: typeof value === 'string' ? restored(value) : value,
     ...placeAt(counter.linePos(offsetOf(document, path)).line),
   }));
-  return { lines, fault: null };
+  const assignments = (isYamlMap(document.contents) ? document.contents.items : []).flatMap(({ key, value }) => {
+    if (!isScalar(key) || !isScalar(value)) return [];
+    return [{ name: String(key), text: value.source ?? '', ...placeAt(counter.linePos(key.range?.[0] ?? 0).line) }];
+  });
+  // A template may have one line for each branch of a condition.
+  return { lines, assignments: masked === text ? assignments : [], fault: null };
 }
+
+const notAMap = 'cannot unmarshal string into Go value of type embed.configYAML';
 
 /** Where the key stands; 0 if another part of the file brings it, with `<<`. */
 function offsetOf(document: Document, path: readonly string[]): number {

@@ -1,11 +1,13 @@
 /** Lines with variables, with names and quotes as systemd reads them (its load_env_file) in an `EnvironmentFile=`. */
-import { hasBlank, type Placed, type Variable } from '../launch.ts';
-import { linesBefore, wordsIn } from './words.ts';
+import { text as sentences } from '../../troubles/text/config.gen.ts';
+import { type Dropped, flagsByVariable, hasBlank, type Placed, type Variable } from '../launch.ts';
+import { repeatsIn } from './repeats.ts';
+import { linesBefore, merged, wordsIn } from './words.ts';
 
 export interface VariableLines {
   readonly variables: readonly Variable[];
   /** Lines that set nothing, with the reason. */
-  readonly dropped: readonly Placed[];
+  readonly dropped: readonly Dropped[];
 }
 
 /** A value goes on over lines within quotes at its start, and after a backslash. */
@@ -14,18 +16,31 @@ const line =
 
 /** Later values replace earlier ones. */
 export function variablesIn(text: string, file: string): VariableLines {
-  const variables = new Map<string, Variable>();
+  const assignments: Variable[] = [];
   const dropped: Placed[] = [];
   const before = linesBefore(text);
   for (const { 0: all, 1: name, 2: value = '', index } of text.matchAll(line)) {
     const place = { file, line: before(index) + 1 };
     if (name !== undefined && /^[A-Za-z_]\w*$/.test(name)) {
-      variables.set(name, { name, text: valueOf(value), ...place });
+      assignments.push({ name, text: valueOf(value), ...place });
     } else if (!/^\s*[#;]/.test(all) && !hasBlank(name ?? all)) {
       dropped.push({ text: `${all.trim().split('\n')[0]!}: ${whyDropped(name)}`, ...place });
     }
   }
-  return { variables: [...variables.values()], dropped };
+  const variables = merged(assignments);
+  // A template or a script may have one line for each branch of a condition.
+  const isPlain = !/\{[{%]|<%|^[ \t]*(if|case) /m.test(text) && !/\.(j2|erb|te?mpl|tpl)$/.test(file);
+  return { variables, dropped: isPlain ? [...dropped, ...repeatsIn(assignments), ...references(variables)] : dropped };
+}
+
+/** Settings that refer to another variable of the same file. Compose expands these in its `.env`. */
+function references(variables: readonly Variable[]): readonly Dropped[] {
+  const names = new Set(variables.filter(({ text }) => !hasBlank(text)).map(({ name }) => name));
+  return variables.flatMap(({ name, text, file, line }) => {
+    const [reference = '', other = ''] = /\$\{?(\w+)\}?/.exec(text) ?? [];
+    if (!flagsByVariable.has(name) || !names.has(other) || /(^|\/)\.env$/.test(file)) return [];
+    return [{ text: sentences.parsing.notExpanded({ variable: name, reference }), file, line }];
+  });
 }
 
 function whyDropped(name: string | undefined): string {

@@ -85,6 +85,11 @@ export class YamlPart {
     return [...first.values()];
   }
 
+  /** The keys of a map as they are written, including repeated ones. */
+  keys(): readonly Placed[] {
+    return isMap(this.#node) ? this.#node.items.flatMap(({ key }) => this.#part(key).scalar() ?? []) : [];
+  }
+
   /** A text, number or boolean, as it is written. */
   scalar(): Placed | null {
     const node = this.#node;

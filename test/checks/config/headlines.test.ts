@@ -37,7 +37,7 @@ describe('the headline', () => {
     ['WARNING', 'a.sh', `etcd ${urls} --auto-compaction-retention 5s`, /less than a minute/],
     ['WARNING', 'a.sh', `etcd ${urls} --listen-client-urls http://127.0.0.1:2379`, /more than once/],
     ['WARNING', 'a.sh', '#!/bin/sh\nETCD_DATA_DIR=/data\netcd --name a', /ETCD_DATA_DIR is a shell variable/],
-    ['WARNING', 'a.sh', `./app-etcd ${urls} --auto-compaction-retention 1`, /^no error found, but .* has no TLS/],
+    ['WARNING', 'a.sh', `./app-etcd ${urls} --auto-compaction-retention 1`, /^no mistake found; general advice: .* has no TLS/],
     ['WARNING', 'a.yaml', `${kubeadm}etcd: { local: { extraargs: { a: b } } }`, /extraargs is ignored/],
     ['WARNING', 'a.yaml', 'cluster-init: true\netcd-args: [a=b]', /the key is etcd-arg/],
     ['WARNING', 'a.yaml', patroni, /v2 API/],

@@ -1,0 +1,10 @@
+/** Recognizes an external etcd that serves Kubernetes, whose API server compacts. */
+import type { Settings } from './settings.ts';
+
+/** kubernetes.io also appears in the paths of any pod. /etc/ssl/etcd/ssl is Kubespray's. */
+const sign = /kube(?!rnetes\.io)|k8s|k3s|rke2|api-?server|control-?plane|^\/etc\/ssl\/etcd\/ssl\//i;
+
+export function servesKubernetes({ ofKubernetes, namesKubernetes = false, settings }: Settings): boolean {
+  const names = settings.filter(({ name }) => /-(file|dir|token)$|^name$/.test(name));
+  return ofKubernetes || namesKubernetes || names.some(({ text }) => sign.test(text));
+}

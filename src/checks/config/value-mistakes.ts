@@ -1,0 +1,25 @@
+/** Mistakes that show in the text of a value: stray quotes, a comment, further settings, or a malformed host. */
+import { isIPv4 } from 'node:net';
+import { text } from '../../troubles/text/config.gen.ts';
+
+/** Describes the mistake without repeating the value; null if there is none. */
+export function valueMistake(value: string): string | null {
+  const next = /\s(--[a-z][a-z-]+|ETCD_[A-Z_]+(?==))/.exec(value)?.[1];
+  if (next !== undefined) return text.quoting.merged({ next });
+  const spaced = /,\s+([\w.-]+)=https?:/.exec(value)?.[1];
+  if (spaced !== undefined) return text.quoting.spacedName({ name: spaced });
+  if (/\s#/.test(value)) return text.quoting.comment;
+  return /^(["']).*\1$/.test(value) ? text.quoting.quotes : (joinedSetting(value) ?? hostMistake(value));
+}
+
+function joinedSetting(value: string): string | null {
+  const next = /^\d+,-*([a-z]+-[a-z-]+)=/.exec(value)?.[1];
+  return next === undefined ? null : text.quoting.joinedArguments({ next });
+}
+
+function hostMistake(value: string): string | null {
+  if (/https?:\/\/:\d/.test(value)) return text.quoting.emptyHost;
+  if (/https?:\/\/[\da-f]*:[\da-f]*:[\da-f]*:/i.test(value)) return text.quoting.bareIpv6;
+  const host = value.match(/(?<=https?:\/\/)\d+\.[\d.]+(?=:)/g)?.find((each) => !isIPv4(each));
+  return host === undefined ? null : text.quoting.invalidAddress({ host });
+}

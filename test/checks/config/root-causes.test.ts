@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { troublesOf } from '../../../src/report/answer-words.ts';
+import { verdictOn } from '../config-cases.ts';
+
+const unit = (flags: string, lines = ''): string => `[Service]\nExecStart=/usr/bin/etcd ${flags}\n${lines}\n`;
+const member = (name: string): string =>
+  `name: ${name}\ninitial-cluster: ${name}=http://localhost:2380\ninitial-advertise-peer-urls: http://localhost:2380\n`;
+const kubeadm = (value: string): string =>
+  `kind: ClusterConfiguration\netcd: { local: { extraArgs: { election-timeout: ${value} } } }\n`;
+const pod = (app: string): string => `kind: Pod
+metadata: { name: ${app}, labels: { app: ${app} } }
+spec: { hostNetwork: true, containers: [{ command: [etcd, --name=${app}] }] }
+---
+`;
+const service = 'kind: Service\nmetadata: { name: kv }\nspec: { selector: { app: b }, ports: [{ port: 2379 }] }\n';
+const compose = (client: string): string => `services:
+  etcd: { image: 'bitnami/etcd:3.5', environment: [ALLOW_NONE_AUTHENTICATION=yes], volumes: ['data:/bitnami/etcd'] }
+  app: { image: app, ${client} }
+`;
+
+describe('the headline', () => {
+  it.each([
+    ['FAIL', 'etcd.yml', `${member('a')}name: b\n`, 'name is set again in line 4'],
+    ['WARNING', 'etcd.conf', 'ETCD_DATA_DIR=/a\nETCD_DATA_DIR=/b\n', 'ETCD_DATA_DIR is set again in line 2'],
+    ['WARNING', 'etcd.service', unit('--data-dir /a --data-dir /b'), '--data-dir is set again'],
+    ['WARNING', 'config.yaml', 'etcd-arg: max-wals=6\netcd-arg: max-snapshots=6\n', 'etcd-arg is set again'],
+    ['WARNING', 'config.yaml', 'etcd-arg:\n  - max-wals: 6\n', 'is a YAML map'],
+    ['WARNING', 'args.yaml', '  - --quota-backend-bytes 8589934592\n', 'is one list item'],
+    ['FAIL', 'kubeadm.yaml', kubeadm('5000'), 'election-timeout in extraArgs must be a string'],
+    ['FAIL', 'etcd.yml', 'etcd_deployment_type: host\netcd_quota_backend_bytes: 8G\n', 'expects an integer'],
+    ['WARNING', 'etcd.service', unit('--config-file /etc/etcd.env'), 'looks like an environment file'],
+    ['WARNING', 'etcd.service', unit('--name ${NODE}'), 'nothing in the unit sets NODE'],
+    ['FAIL', 'etcd.service', unit('--listen-peer-urls http://:2380'), 'a URL has no host'],
+    ['FAIL', 'etcd.service', unit('', 'ExecStart=/usr/bin/etcd --name b'), 'second ExecStart='],
+    ['WARNING', 'etcd.conf', 'HOST=a\nETCD_NAME=${HOST}\n', 'does not expand'],
+    ['WARNING', 'etcd.conf', 'ETCD_GRPC_KEEPALIVE_TIMEOUT=20ms\n', 'does not answer a ping'],
+    ['WARNING', 'etcd.conf', 'ETCD_BACKEND_BATCH_INTERVAL=100s\n', 'delays backend commits'],
+    ['WARNING', 'etcd.conf', 'ETCD_DATA_DIR=/a\nETCD_WAL_DIR=/a/\n', 'is also the data directory'],
+    ['WARNING', 'pod.yaml', pod('a') + service, 'matches no pod'],
+    ['WARNING', 'compose.yaml', compose('environment: [ETCD_HOST=my-etcd:2379]'), 'no service in this file'],
+    ['WARNING', 'compose.yaml', compose('networks: [b], environment: [ETCD_HOST=etcd:2379]'), 'no network in common'],
+    ['WARNING', 'etcd.service', unit('--name a'), 'no mistake found; general advice: --auto-compaction-retention'],
+  ])('is %s for %s: %#', async (verdict, path, text, words) => {
+    expect(await verdictOn(text, path)).toMatchObject({ verdict, meaning: expect.stringContaining(words) as string });
+  });
+
+  it('says that --config-file names an environment file', async () => {
+    const files = { '/etc/etcd.conf': 'ETCD_NAME=a\n' };
+    const { meaning } = await verdictOn(unit('--config-file /etc/etcd.conf'), 'etcd.service', files);
+    expect(meaning).toContain('names an environment file');
+  });
+});
+
+describe('a correct file', () => {
+  it.each([
+    ['a name that looks like an exponent', 'etcd.yml', member('e1')],
+    ['a stock value that is overridden', 'etcd.conf', 'ETCD_NAME=default\nETCD_NAME=a\n'],
+    ['a quoted number', 'kubeadm.yaml', kubeadm('"5000"')],
+    ['a command that is reset', 'etcd.service', unit('', 'ExecStart=\nExecStart=/usr/bin/etcd --name b')],
+    ['a variable of systemd', 'etcd.service', unit('--data-dir ${STATE_DIRECTORY}', 'StateDirectory=etcd')],
+    ['a Service for another pod', 'pods.yaml', pod('a') + pod('b') + service],
+  ])('has no mistake with %s', async (_, path, text) => {
+    const ids = troublesOf(await verdictOn(text, path)).map(({ id }) => id);
+    expect(ids.filter((id) => id !== 'auto-compaction' && id !== 'data-volume')).toEqual([]);
+  });
+
+  it.each([
+    unit('--trusted-ca-file /etc/etcd/kube-ca.crt'),
+    unit('--initial-cluster-token k8s_etcd'),
+    `[Unit]\nDescription=etcd for Kubernetes\n${unit('--name a')}`,
+    `[Unit]\nBefore=kube-apiserver.service\n${unit('--name a')}`,
+  ])('needs no compaction if it serves Kubernetes: %#', async (text) => {
+    expect(troublesOf(await verdictOn(text, 'etcd.service')).map(({ id }) => id)).not.toContain('auto-compaction');
+  });
+});
