@@ -184,8 +184,7 @@ const ignoredSettings: ConfigCheck = {
     );
     const final = settings.filter((each) => each.final !== undefined);
     const misquoted = settings.flatMap((at) => {
-      const isTyped =
-        (at.from === 'flag' || at.from === 'variable') && /^name$|-(dir|file|urls|cluster)$/.test(at.name);
+      const isTyped = at.from !== 'added' && /^name$|-(dir|file|urls|cluster)$/.test(at.name);
       if (at.from === 'flag' && at.text === '' && /^(name|data-dir)$/.test(at.name))
         return [{ at, words: `--${at.name}: ${text.quoting.empty}` }];
       const mistake = isTyped && !isOpen(at) ? valueMistake(at.text) : null;

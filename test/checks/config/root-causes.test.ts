@@ -36,6 +36,7 @@ describe('the headline', () => {
     ['WARNING', 'etcd.conf', 'ETCD_GRPC_KEEPALIVE_TIMEOUT=20ms\n', 'does not answer a ping'],
     ['WARNING', 'etcd.conf', 'ETCD_BACKEND_BATCH_INTERVAL=100s\n', 'delays backend commits'],
     ['WARNING', 'etcd.conf', 'ETCD_DATA_DIR=/a\nETCD_WAL_DIR=/a/\n', 'is also the data directory'],
+    ['WARNING', 'etcd.yml', member('a').replace('2380', '2380, b=http://b:2380'), 'the space after a comma'],
     ['WARNING', 'pod.yaml', pod('a') + service, 'matches no pod'],
     ['WARNING', 'compose.yaml', compose('environment: [ETCD_HOST=my-etcd:2379]'), 'no service in this file'],
     ['WARNING', 'compose.yaml', compose('networks: [b], environment: [ETCD_HOST=etcd:2379]'), 'no network in common'],
