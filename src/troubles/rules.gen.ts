@@ -683,6 +683,15 @@ export const clusterRules = {
     "effect": "slow",
     "evidence": "etcd rejects {method} requests on {members} {reason} ({code}): {counts}"
   },
+  "separate-cluster": {
+    "id": "separate-cluster",
+    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and serves none of theirs.",
+    "remedy": "Keep clients away from this member, and save its data with \"etcdctl snapshot save\": it may have writes that the others lack. Then compare both clusters (\"etcdctl endpoint status -w json\") to decide which has the data that you need. Keep every data directory. \"bench explain other-cluster\" has the steps to rejoin a member.",
+    "trouble": "separate-cluster",
+    "title": "The local member is in the same cluster as its configured peers",
+    "threshold": "no peer that --initial-cluster names and the member list lacks has another cluster ID",
+    "effect": "wrong-data"
+  },
   "slow-applies": {
     "id": "slow-applies",
     "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
@@ -750,6 +759,15 @@ export const clusterRules = {
     "limits": {
       "usedShareMax": 0.9
     }
+  },
+  "tls-files": {
+    "id": "tls-files",
+    "why": "etcd reads both files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
+    "remedy": "Restore the certificate and its key, and make them readable for the etcd user. No restart is needed.",
+    "trouble": "tls-files",
+    "title": "The local member can load its certificates and keys",
+    "threshold": "the files exist, are readable for its user, and form pairs",
+    "effect": "thin-margin"
   },
   "unequal-flags": {
     "id": "unequal-flags",
@@ -906,7 +924,7 @@ export const configRules = {
     "why": "The setting appears to be applied, but etcd does not use it.",
     "title": "Every setting takes effect",
     "threshold": "no line that systemd ignores, and no flag or variable alongside a configuration file",
-    "warns": "a line without effect, an unexpanded placeholder, or a flag or variable alongside a configuration file",
+    "warns": "a line without effect, a setting given twice, an unset or unexpanded variable, or a flag or variable alongside a configuration file",
     "source": "systemd.exec(5); etcd's configuration guide"
   },
   "one-cluster": {
@@ -1049,14 +1067,16 @@ export const configRules = {
     "why": "etcd accepts the value, and its effect shows only later, under load or after a failure.",
     "title": "No timeout or limit is far from its default",
     "threshold": "heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default",
-    "warns": "heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention below a minute, or no member to join",
+    "warns": "heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention below a minute, keepalives below {keepaliveMs} ms, backend commits over {batchMs} ms apart, or no member to join",
     "limits": {
       "heartbeatMs": 1000,
       "electionMs": 10000,
       "quotaMiB": 256,
       "requestKiB": 512,
       "txnOps": 64,
-      "streams": 100
+      "streams": 100,
+      "keepaliveMs": 1000,
+      "batchMs": 5000
     },
     "source": "etcd's tuning guide; own"
   },

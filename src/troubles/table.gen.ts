@@ -211,6 +211,7 @@ export type TroubleId =
   | 'reverted-learners'
   | 'revision-fall'
   | 'scarce-memory'
+  | 'separate-cluster'
   | 'set-twice'
   | 'settings'
   | 'short-log'
@@ -242,6 +243,7 @@ export type TroubleId =
   | 'thin-margin'
   | 'thread-limit'
   | 'timed-out-requests'
+  | 'tls-files'
   | 'tls-ignored'
   | 'tls-mismatch'
   | 'tls-to-plain'
@@ -4054,6 +4056,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "separate-cluster": {
+    "told": "a member runs as a separate cluster, apart from the peers in its --initial-cluster",
+    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and serves none of theirs.",
+    "remedy": "Keep clients away from this member, and save its data with \"etcdctl snapshot save\": it may have writes that the others lack. Then compare both clusters (\"etcdctl endpoint status -w json\") to decide which has the data that you need. Keep every data directory. \"bench explain other-cluster\" has the steps to rejoin a member.",
+    "effect": "wrong-data",
+    "check": "\"etcdctl member list\" shows different members on this host and on its peers."
+  },
   "set-twice": {
     "told": "an option is set both as a flag and as the environment variable {what}",
     "why": "etcd rejects an option that is set both ways, even if the values are equal.",
@@ -4598,6 +4607,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "no-way-between"
       ]
     }
+  },
+  "tls-files": {
+    "told": "a running member cannot load its certificate or key",
+    "why": "etcd reads both files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
+    "remedy": "Restore the certificate and its key, and make them readable for the etcd user. No restart is needed.",
+    "effect": "away"
   },
   "tls-ignored": {
     "told": "etcd serves plain HTTP on one of its URLs, although a certificate is configured",
