@@ -186,8 +186,8 @@ peers:
   serviceFix: 'Define a Service named {name} with clusterIP: None, publishNotReadyAddresses: true, and a selector that matches the pods.'
   identical: all {copies} replicas start as the same member, {name}
   identicalFix: Use a StatefulSet, and derive --name and the advertised URLs from metadata.name.
-  allJoin: 'all members have --initial-cluster-state=existing: without data, none of them bootstraps the cluster'
-  allJoinFix: Use --initial-cluster-state=new for the first start. A member that has data ignores this setting.
+  allJoin: 'all members have --initial-cluster-state=existing: if this cluster has never started, none of them bootstraps it'
+  allJoinFix: Use --initial-cluster-state=new for the first start only. On a running cluster keep "existing", which stops a member that lost its data from bootstrapping an empty cluster.
   twoMembers: 'the cluster has two members: no fault tolerance'
   twoMembersFix: Add a third member.
 

@@ -37,10 +37,12 @@ function hasKnownFiles({ deployment, partOf, entrypoint }: Settings): boolean {
   return publicImage.test(deployment.image ?? '') && (partOf === null || partOf === entrypoint);
 }
 
+/** The image's CA bundle, the secrets that Kubernetes mounts by itself, and those that Vault's injector adds. */
+const providedFiles = /^\/(etc\/ssl\/certs\/ca-certificates\.crt$|var\/run\/secrets\/|vault\/secrets\/)/;
+
 function unmountedFiles(settings: Settings): readonly Mismatch[] {
   if (!hasKnownFiles(settings)) return [];
-  // The image has the system's CA bundle.
-  const files = absolutePaths(settings, tlsFiles).filter((at) => at.text !== '/etc/ssl/certs/ca-certificates.crt');
+  const files = absolutePaths(settings, tlsFiles).filter((at) => !providedFiles.test(at.text));
   const missing = files.filter((at) => mountOf(at.text, settings) === undefined);
   if (missing.length > 0) {
     const paths = [...new Set(missing.map((at) => at.text))];
