@@ -1,6 +1,6 @@
 told: client requests fail or hang inside etcd
 why: A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.
-remedy: Run "bench check --endpoints local" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.
+remedy: Check the member's server log, CPU and disk; "bench check --endpoints local" on its host includes them. If etcd is fast, check whether the client's timeout is too short.
 effect: slow
 symptom: true
 caused-by:

@@ -1,7 +1,7 @@
 told: requests take longer than 100 ms to apply
 why: etcd applies requests one at a time, so a slow one delays all that follow it.
 check: The server log has "apply request took too long", with each request and the size of its response.
-remedy: Run "bench check --endpoints local" on the member's host, which reads the slow requests from its log.
+remedy: Find the slow requests in the server log; "bench check --endpoints local" on the member's host groups them by prefix.
 effect: slow
 symptom: true
 caused-by:

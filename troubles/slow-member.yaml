@@ -1,6 +1,6 @@
 told: a member is slow to respond, although the network is fast
 why: The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.
-remedy: Run "bench check --endpoints local" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.
+remedy: Check the member's CPU use and limit, competing processes and swapping; "bench check --endpoints local" on its host includes them. Do not raise the timeouts.
 effect: slow
 symptom: true
 explains:

@@ -492,7 +492,7 @@ export const clusterRules = {
   "failing-requests": {
     "id": "failing-requests",
     "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
-    "remedy": "Run \"bench check --endpoints local\" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.",
+    "remedy": "Check the member's server log, CPU and disk; \"bench check --endpoints local\" on its host includes them. If etcd is fast, check whether the client's timeout is too short.",
     "trouble": "failing-requests",
     "title": "Requests complete",
     "threshold": "less than {shareMin} of the calls of each gRPC method fail, and none hang",
@@ -695,7 +695,7 @@ export const clusterRules = {
   "slow-applies": {
     "id": "slow-applies",
     "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
-    "remedy": "Run \"bench check --endpoints local\" on the member's host, which reads the slow requests from its log.",
+    "remedy": "Find the slow requests in the server log; \"bench check --endpoints local\" on the member's host groups them by prefix.",
     "trouble": "slow-applies",
     "title": "Requests are applied within 100 ms",
     "threshold": "{countMin} slow applies during the check",
@@ -724,7 +724,7 @@ export const clusterRules = {
   "slow-member": {
     "id": "slow-member",
     "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
-    "remedy": "Run \"bench check --endpoints local\" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.",
+    "remedy": "Check the member's CPU use and limit, competing processes and swapping; \"bench check --endpoints local\" on its host includes them. Do not raise the timeouts.",
     "trouble": "slow-member",
     "title": "Members respond as quickly as the network allows",
     "threshold": "fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link",

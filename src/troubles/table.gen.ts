@@ -1753,7 +1753,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "failing-requests": {
     "told": "client requests fail or hang inside etcd",
     "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
-    "remedy": "Run \"bench check --endpoints local\" on the member's host, which adds its server log and its resources. If etcd is fast, check whether the client's timeout is too short.",
+    "remedy": "Check the member's server log, CPU and disk; \"bench check --endpoints local\" on its host includes them. If etcd is fast, check whether the client's timeout is too short.",
     "effect": "slow",
     "symptom": true,
     "caused-by": {
@@ -4155,7 +4155,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "slow-applies": {
     "told": "requests take longer than 100 ms to apply",
     "why": "etcd applies requests one at a time, so a slow one delays all that follow it.",
-    "remedy": "Run \"bench check --endpoints local\" on the member's host, which reads the slow requests from its log.",
+    "remedy": "Find the slow requests in the server log; \"bench check --endpoints local\" on the member's host groups them by prefix.",
     "effect": "slow",
     "check": "The server log has \"apply request took too long\", with each request and the size of its response.",
     "symptom": true,
@@ -4241,7 +4241,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "slow-member": {
     "told": "a member is slow to respond, although the network is fast",
     "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
-    "remedy": "Run \"bench check --endpoints local\" on that member's host, which shows its CPU limit, competing processes and swapping. Do not raise the timeouts.",
+    "remedy": "Check the member's CPU use and limit, competing processes and swapping; \"bench check --endpoints local\" on its host includes them. Do not raise the timeouts.",
     "effect": "slow",
     "symptom": true,
     "explains": {

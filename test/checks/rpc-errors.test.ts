@@ -7,7 +7,7 @@ import { isConnected } from '../../src/collect/metrics-digest.ts';
 import { found } from '../../src/collect/seen.ts';
 import { serviceOf } from '../../src/collect/service-counts.ts';
 import { parseExposition } from '../../src/metrics/exposition.ts';
-import { healthy, withDown, withMember } from './cluster-cases.ts';
+import { healthy, newMetrics, service as usualService, withDown, withMember } from './cluster-cases.ts';
 
 /** A series, with its values in the first and the second scrape. */
 type Series = readonly [name: string, before: number, after: number];
@@ -154,4 +154,9 @@ it.each([
   [2, true],
 ])('etcd_network_active_peers %i means connected: %s', (value, expected) => {
   expect(isConnected(parseExposition(`etcd_network_active_peers{Remote="a2"} ${value}\n`), 'a2')).toBe(expected);
+});
+
+it('logins are skipped, not passed, where the gRPC counters miss requests', () => {
+  const { findings } = judgeCluster(withMember(0, newMetrics({ service: { ...usualService, uncounted: 900 } })));
+  expect(findings.find(({ id }) => id === 'logins')!.status).toBe('skip');
 });

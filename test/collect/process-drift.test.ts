@@ -13,7 +13,7 @@ it.each([
   const links: Record<string, string> = { '/proc/7/fd/3': '/run/etcd/member/snap/db', [`${root}/var/run`]: target };
   const inodes: Record<string, number> = { '/proc/7/fd/3': 1, [`${root}/run/etcd/member/snap/db`]: inode };
   const absent = () => Promise.reject(Object.assign(new Error('no such file'), { code: 'ENOENT' }));
-  const file = { isFile: () => true, size: 0, mtimeMs: 0, dev: 1, uid: 0, blocks: 0 };
+  const file = { isFile: () => true, size: 0, mtimeMs: 0, dev: 1, uid: 0, gid: 0, mode: 0o600, blocks: 0 };
   const files: Host['files'] = {
     ...localHost.files,
     list: async () => ['3'],

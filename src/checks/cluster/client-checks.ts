@@ -6,6 +6,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { text } from '../../troubles/text/clients.gen.ts';
+import { text as rpc } from '../../troubles/text/rpc.gen.ts';
 import { type ClusterCheck, inMetrics, type Told } from './needs.ts';
 
 type With<Name extends keyof UseEvidence> = UseEvidence & { readonly [Key in Name]: NonNullable<UseEvidence[Key]> };
@@ -53,7 +54,11 @@ export const logins: ClusterCheck = check({
     const isNow = lately.logins >= latelyMin && lately.share >= loginShareMin;
     const shown = isNow && !isLong ? lately : total;
     const counts = text.logins.counts({ ...shown, isNow: shown === lately });
-    if (!isLong && !isNow) return { status: 'pass', evidence: counts };
+    if (!isLong && !isNow) {
+      const blind = all.flatMap(([member]) => (member.metrics.value?.service?.uncounted === undefined ? [] : member));
+      if (blind.length > 0) return { status: 'skip', evidence: rpc.uncounted({ members: blind }), isOver: true };
+      return { status: 'pass', evidence: counts };
+    }
     const every = Math.round(1 / shown.share);
     return { status: 'warn', evidence: text.logins[every <= 1 ? 'always' : 'often']({ every, counts }) };
   },
