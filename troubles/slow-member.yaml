@@ -6,7 +6,8 @@ symptom: true
 explains:
   cluster: [far-apart]
 caused-by:
-  member: [cpu, cpu-quota, any-slow]
+  # `cpu` is not named as a suspect: low CPU use of its own does not rule out that a member waits for one.
+  member: [cpu-quota, any-slow]
 rule:
   title: Members respond as quickly as the network allows
   threshold: fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link

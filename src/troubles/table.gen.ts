@@ -4251,7 +4251,6 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     },
     "caused-by": {
       "member": [
-        "cpu",
         "cpu-quota",
         "any-slow"
       ]

@@ -208,6 +208,8 @@ describe('beside a cluster that serves', () => {
     const restart: Line[] = [[6_000, 'info', 'received signal; shutting down'], ...serving(4_000)];
     expect(idsOf({ story: logOf(...serving(hour), ...timeouts) })).toEqual([0, 'log-timed-out-requests']);
     expect(idsOf({ story: logOf(...serving(hour), ...timeouts, ...restart) })).toEqual([0]);
+    const slowStart = [...start(30_000, 'infra3', 'a3'), ...timeouts, restart.at(-1)!];
+    expect(idsOf({ story: logOf(...serving(hour), ...slowStart) })).toEqual([0]);
   });
 
   it('a full quota in the log is no second cause beside the alarm', () => {

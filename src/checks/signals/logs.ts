@@ -164,7 +164,7 @@ export class Logs {
   /** Null if the problem is not recent or not frequent enough to count for the verdict. */
   #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
     const withinMs = (this.#beside.local?.members ?? []).some(isRead) ? liveMs : recentMs;
-    if (!this.#isCurrent(cause, withinMs) || this.#precedesRestart(cause)) return null;
+    if (!this.#isCurrent(cause, withinMs) || this.#precedesReadiness(cause)) return null;
     const lines = this.#linesOf(cause, withinMs);
     if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;
     const times = lines?.flatMap(({ fromMs, toMs }) => [fromMs, toMs]) ?? [msOf(cause.from), msOf(cause.to)];
@@ -198,11 +198,14 @@ export class Logs {
     );
   }
 
-  #precedesRestart({ members, to }: TimedCause): boolean {
+  /** A member that starts while the leader changes logs timeouts until it is ready. */
+  #precedesReadiness({ members, to }: TimedCause): boolean {
     const logs = this.#logs.filter(({ name }) => members.includes(name));
-    const hasRestarted = (log: MemberLog): boolean =>
-      log.lives.length > 1 && this.#ageMs(log.lives.at(-1)!.fromMs, log) < this.#ageOf(to);
-    return logs.length > 0 && logs.every(hasRestarted);
+    const isReadySince = (log: MemberLog): boolean => {
+      const ready = log.entries.findLast(({ kind }) => kind === 'serves');
+      return ready !== undefined && this.#ageMs(ready.toMs, log) <= this.#ageOf(to);
+    };
+    return logs.length > 0 && logs.every(isReadySince);
   }
 
   #isRejected(name: string, id: string | null): boolean {
