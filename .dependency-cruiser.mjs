@@ -80,7 +80,7 @@ export default {
     only(
       'config-parses',
       under('config'),
-      ['base', 'flags'].map(under),
+      ['base', 'troubles', 'flags'].map(under),
       'It finds what starts an etcd in a file. Judging that is for the checks.',
     ),
     only('wire-knows-no-etcd', under('wire'), [under('base')], 'HTTP/2 and gRPC framing serve any service.'),
@@ -114,7 +114,7 @@ export default {
     only(
       'collect-reads',
       under('collect'),
-      ['base', 'wire', 'api', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics'].map(under),
+      ['base', 'wire', 'api', 'flags', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics'].map(under),
       'It gathers evidence for the checks and for the load generator, and knows neither.',
     ),
     only(

@@ -35,7 +35,11 @@ describe('unequal flags', () => {
     { third: { 'heartbeat-interval': '2000', 'election-timeout': '10000' }, says: 'whenever infra3 is the leader' },
   ])('$third warns about the odd member', ({ third, says }) => {
     const [cause] = judgeCluster(withFlags(third)).causes;
-    expect(cause).toMatchObject({ id: 'unequal-flags', members: ['infra3'], words: expect.stringContaining(says) });
+    expect(cause).toMatchObject({
+      id: 'unequal-flags',
+      members: ['infra3'],
+      words: expect.stringContaining(says) as string,
+    });
   });
 
   it.each([{ 'max-txn-ops': '128' }, { 'election-timeout': '2000' }, { 'log-level': 'debug' }, undefined])(

@@ -240,7 +240,7 @@ it('is short of memory near a limit, or on a full host', () => {
 });
 
 it.each([
-  [calm, { followerId: expect.any(String) }],
+  [calm, { followerId: expect.any(String) as string }],
   [memory({ swappedBytes: 100 * mib, majorFaultsPerSec: 5_000 }), { obstacle: 'memory-pressure' }],
 ])('plans no follow-up while a member swaps: %#', (resources, plan) => {
   const members = healthy.members.map((member) => ({ ...member, resources }));

@@ -32,7 +32,7 @@ it('names the CPU limit of a throttled member, and advises no timeouts', async (
   try {
     await expect.poll(async () => (await check('cp2')).causes[0]?.words, { timeout: 120_000 }).toMatch(/throttled/);
     const { causes, findings } = await check('cp2');
-    expect(causes[0]).toMatchObject({ members: ['cp2'], words: expect.stringContaining('throttled') });
+    expect(causes[0]).toMatchObject({ members: ['cp2'], words: expect.stringContaining('throttled') as string });
     expect(findings.map(({ remedy }) => remedy).join()).not.toMatch(/--election-timeout=/);
   } finally {
     await withEtcdStopped('cp2', 'cp /etc/kubernetes/unlimited.yaml /etc/kubernetes/etcd.yaml');

@@ -83,10 +83,8 @@ export function longReadFindings(evidence: ClusterEvidence): readonly Finding[] 
   if (reads.length === 0) return [];
   const seen = reads.map((read) => {
     const client = evidence.clients?.value?.clients.find((each) => each.member === read.member.id && isBackup(each));
-    const reader = text.longRead.reader[read.reader]({
-      member: read.member,
-      who: client && whoWords(client, evidence),
-    });
+    const facts = { member: read.member, who: client && whoWords(client, evidence) };
+    const reader = text.longRead.reader[read.reader](facts);
     const { member, bytes, neededBytes, isEstimate } = read;
     const isCertain = !isEstimate && read.reader !== 'unknown';
     return text.longRead.found({ member, bytes, neededBytes, isEstimate, isCertain, reader });

@@ -38,8 +38,14 @@ it('fails when the data directory is deleted or replaced under a running member'
     mv m1 old; cp -a old m1; check
     rm -r m1 old; check`);
   expect(intact!.causes.map(({ id }) => id)).not.toContain('detached-data');
-  expect(replaced!.causes[0]).toMatchObject({ id: 'detached-data', words: expect.stringContaining('was replaced') });
-  expect(deleted!.causes[0]).toMatchObject({ id: 'detached-data', words: expect.stringContaining('was deleted') });
+  expect(replaced!.causes[0]).toMatchObject({
+    id: 'detached-data',
+    words: expect.stringContaining('was replaced') as string,
+  });
+  expect(deleted!.causes[0]).toMatchObject({
+    id: 'detached-data',
+    words: expect.stringContaining('was deleted') as string,
+  });
   expect(deleted!.verdict).toBe('FAIL');
 });
 

@@ -90,7 +90,8 @@ function haltClues(member: string, { pid: id, threads: { halt } }: ResourceEvide
 
 function stall({ pid, threads: { stuck } }: ResourceEvidence): Explanation | null {
   if (stuck === null) return null;
-  const cause = text.halt[stuck.on]({ pid: String(pid), wchan: stuck.wchan });
+  const facts = { pid: String(pid), wchan: stuck.wchan };
+  const cause = text.halt[stuck.on](facts);
   return { problem: 'blocked', cause, remedy: text.halt[`${stuck.on}Remedy`] };
 }
 
