@@ -83,11 +83,12 @@ function brokenPromises(old: unknown, now: unknown, path = ''): string[] {
   return old === now || isNear ? [] : [`${path} is ${JSON.stringify(now)}, and was ${JSON.stringify(old)}`];
 }
 
-/** What has its id, or else its place. */
+/** What has its id, or else its place. Released causes have no id, and are known by the first finding that they explain. */
 function counterpart(old: unknown, now: readonly unknown[], place: number): unknown {
-  const idOf = (value: unknown): unknown =>
-    typeof value === 'object' && value !== null && 'id' in value ? value.id : undefined;
-  return idOf(old) === undefined ? now[place] : now.find((each) => idOf(each) === idOf(old));
+  type Item = { readonly id?: string; readonly explains?: readonly string[] } | null;
+  const { id, explains } = (old as Item) ?? {};
+  if (id !== undefined) return now.find((each) => (each as Item)?.id === id);
+  return explains === undefined ? now[place] : now.find((each) => (each as Item)?.explains?.[0] === explains[0]);
 }
 
 /** Each field of a JSON schema with its path; its default, choices and constant are lines too. */
