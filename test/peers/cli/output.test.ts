@@ -71,7 +71,7 @@ it('a run whose files find no room gives its verdict all the same, and says what
 
 it('so does a check, with the code of its verdict, and a device stays one', async () => {
   const log = join(out.path, 'etcd.log');
-  await writeFile(log, '{"level":"info","ts":"2026-05-01T12:00:00.000Z","msg":"ready to serve client requests"}\n');
+  await writeFile(log, 'a line of another program\n');
   const { code, stdout, stderr } = await bench('check', '--log', log, '--html', '/dev/full');
   expect({ code, lines: linesOf(stderr) }).toEqual({
     code: 4,
