@@ -1,5 +1,5 @@
-// `npm run troubles`: makes modules and docs of the files in this folder, which say what can be wrong with an etcd, and what is checked.
-// `npm run troubles -- --unknown LOG`: lists the warnings and errors of a log that none of them knows.
+// `npm run troubles`: generates modules and docs from the YAML files in this directory, which describe etcd problems and checks.
+// `npm run troubles -- --unknown LOG`: lists the warnings and errors in a server log that match no known problem.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { rolldown } from 'rolldown';
@@ -20,7 +20,7 @@ const names = readdirSync(here, { recursive: true })
   .sort();
 try {
   const sources = new Map(names.map((name) => [name, readFileSync(new URL(name, here), 'utf8')]));
-  const manual = readFileSync(new URL('../docs/check.md', here), 'utf8');
+  const manual = readFileSync(new URL('../docs/checks.md', here), 'utf8');
   for (const [path, text] of files(sources, manual)) writeFileSync(new URL(`../${path}`, here), text);
 } catch (error) {
   process.stderr.write(`${error.message}\n`);

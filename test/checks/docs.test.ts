@@ -1,4 +1,4 @@
-/** The tables of docs/check.md have each check once, under the id that `--json` gives, and docs/troubles.md each cause. */
+/** The tables of docs/checks.md have each check once, under the id that `--json` gives, and docs/troubles.md each cause. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -26,8 +26,8 @@ import { freshBackup, route, users } from '../../src/checks/upgrade/step-checks.
 import { storedMembers } from '../../src/checks/upgrade/stored-members.ts';
 import { clusterRules } from '../../src/troubles/rules.gen.ts';
 
-it('docs/check.md has a row for each check', async () => {
-  const text = await readFile(join(import.meta.dirname, '../../docs/check.md'), 'utf8');
+it('docs/checks.md has a row for each check', async () => {
+  const text = await readFile(join(import.meta.dirname, '../../docs/checks.md'), 'utf8');
   const tables = text.match(/^\| Check .*\n(\|.*\n)+/gm)!.join('');
   const told = [...tables.matchAll(/^\| `([\w-]+)`/gm)].map(([, id]) => id);
   const checks = [

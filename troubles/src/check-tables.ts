@@ -1,22 +1,22 @@
-/** The tables of checks in docs/check.md. Each follows a line that names its file: `<!-- troubles/checks/cluster.yaml -->`. */
+/** The tables of checks in docs/checks.md. The section `<!-- generated: checks cluster -->` comes from checks/cluster.yaml. */
 import type { Rule } from '../../src/troubles/rule.ts';
 import { withLimits } from '../../src/troubles/tell.ts';
 import type { Rules } from './read-rules.ts';
 
 export function withCheckTables(manual: string, rules: Rules): string {
   return manual.replace(
-    /^(<!-- troubles\/checks\/([\w-]+)\.yaml -->\n\n)(?:\|.*\n)*/gm,
-    (_, mark: string, subject: string) => mark + tableOf(rules.get(subject) ?? []),
+    /^(<!-- generated: checks ([\w-]+) -->)$[^]*?^(<!-- end generated -->)/gm,
+    (_, start: string, subject: string, end: string) => `${start}\n\n${tableOf(rules.get(subject) ?? [])}\n${end}`,
   );
 }
 
 /** With its columns aligned, as Prettier wants them. */
 function tableOf(rules: readonly Rule[]): string {
-  const head = ['Check', 'Warns or fails', 'Source'];
+  const head = ['Check', 'Condition for a warning or failure', 'Source of the rule'];
   const rows = rules.map(({ id, threshold, warns = threshold, limits, source = 'own' }) => [
     `\`${id}\``,
     withLimits(warns, limits),
-    source,
+    source.replace(/(?<=^|; )own\b/g, 'quorumbench'),
   ]);
   const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => row[column]!.length)));
   const line = (cells: readonly string[]): string =>
