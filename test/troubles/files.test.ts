@@ -7,7 +7,7 @@ const folder = new URL('../../troubles/', import.meta.url);
 const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.yaml'));
 const sources = new Map(names.sort().map((name) => [name, readFileSync(new URL(name, folder), 'utf8')]));
 
-const manual = readFileSync(new URL('../../docs/check.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../docs/checks.md', import.meta.url), 'utf8');
 
 it.each([...files(sources, manual)])('%s is what the files in troubles say: npm run troubles', (path, text) => {
   expect(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')).toBe(text);
@@ -27,21 +27,25 @@ examples:
 it.each([
   { what: 'a missing field', text: good.replace(/^remedy.*\n/m, ''), says: /disk\.yaml:1: remedy is missing: add it/ },
   { what: 'a mistyped field', text: good.replace('why', 'wy'), says: /disk\.yaml:1: wy: no such field/ },
-  { what: 'an unknown effect', text: good.replace('ends', 'bad'), says: /disk\.yaml:4: effect is one of: wrong-data,/ },
+  {
+    what: 'an unknown effect',
+    text: good.replace('ends', 'bad'),
+    says: /disk\.yaml:4: effect must be one of: wrong-data,/,
+  },
   {
     what: 'an example without its words',
     text: good.replace('panic: disk', 'panic: a disk that'),
-    says: /disk\.yaml:9: no words of disk are in this example/,
+    says: /disk\.yaml:9: no pattern of disk matches this example/,
   },
   {
     what: "an example with another one's words",
     text: good.replace("'panic: disk sleeps'", "'panic: disk sleeps deeply in its case'"),
-    says: /disk\.yaml:9: this example is found as other: give this one more of the words/,
+    says: /disk\.yaml:9: this example matches the problem other: add a longer pattern/,
   },
   {
     what: 'words that another one has',
     text: good.replace('- disk sleeps', '- disk sleeps deeply'),
-    says: /other\.yaml:7: "disk sleeps deeply" stands at troubles\/disk\.yaml:7 too/,
+    says: /other\.yaml:7: "disk sleeps deeply" also appears at troubles\/disk\.yaml:7/,
   },
   { what: 'YAML that is none', text: `${good}  x: [`, says: /disk\.yaml:1\d: / },
 ])('$what is told with its line and what to do', ({ text, says }) => {
@@ -82,9 +86,14 @@ function withRule(text: string, page = ''): ReadonlyMap<string, string> {
 }
 
 it('a check takes the words of its trouble and the limit of another check, and gets a row in the manual', () => {
-  const made = withRule(rule, '<!-- troubles/checks/sofa.yaml -->\n\n| old |\n');
+  const other = '<!-- generated: other -->\n\n| kept |\n\n<!-- end generated -->\n';
+  const made = withRule(rule, `<!-- generated: checks sofa -->\n\n| old |\n\n<!-- end generated -->\n${other}`);
   expect(made.get('src/troubles/rules.gen.ts')).toContain('"remedy": "Wake it."');
-  expect(made.get('docs/check.md')).toMatch(/\n\| `sleep` \| 20 % of the time \| own +\|\n$/);
+  expect(made.get('docs/checks.md')).toMatch(
+    /\n\| `sleep` \| 20 % of the time +\| quorumbench +\|\n\n<!-- end generated -->\n/,
+  );
+  expect(made.get('docs/checks.md')).not.toContain('| old |');
+  expect(made.get('docs/checks.md')).toContain(other);
 });
 
 it.each([
@@ -94,8 +103,12 @@ it.each([
     says: /bed\.yaml:1: sleep: there is no troubles\/disc/,
   },
   { what: 'no why', text: rule.replace(/ +trouble.*\n/, ''), says: /bed\.yaml:1: sleep: why is missing/ },
-  { what: 'an unknown limit', text: rule.replace('{sleptShare}', '{slept}'), says: /its limits have no slept/ },
-  { what: 'a limit of nobody', text: rule.replace('0.2', 'bed.nap.ms'), says: /bed\.nap\.ms is no number/ },
+  {
+    what: 'an unknown limit',
+    text: rule.replace('{sleptShare}', '{slept}'),
+    says: /slept is not defined: add it to "limits"/,
+  },
+  { what: 'a limit of nobody', text: rule.replace('0.2', 'bed.nap.ms'), says: /bed\.nap\.ms is neither a number/ },
   {
     what: 'a mistyped field',
     text: rule.replace('title', 'titel'),

@@ -10,7 +10,7 @@ const titles: Readonly<Record<Trouble['effect'], string>> = {
   'no-writes': 'Write outages',
   away: 'Unreachable members and connection failures',
   slow: 'Performance problems',
-  later: 'Warnings',
+  later: 'Risks and early warnings',
   none: 'Client errors on a healthy cluster',
 };
 
@@ -22,9 +22,9 @@ export function documentOf(troubles: readonly TroubleFile[]): string {
   return `${[start, ...sections].join('\n\n')}\n`;
 }
 
-const start = `# Troubleshooting etcd
+const start = `# etcd problems and error messages
 
-Every problem that \`bench\` recognizes, with its cause, how to confirm it, and how to fix it. Search this page for part of an error
+This page lists every etcd problem that \`bench\` recognizes, with its cause and its fix. Search the page for part of an error
 message, or pass the message or a problem id to \`bench explain\`:
 
 \`\`\`sh
@@ -32,7 +32,9 @@ bench explain 'etcdserver: mvcc: database space exceeded'
 bench explain data-locked
 \`\`\`
 
-\`npm run troubles\` generates this page from the files in \`troubles\`. In messages, \`…\` matches any text.`;
+In the lists of messages, \`…\` stands for any text. To find out which problem a running cluster has, see [Diagnose a cluster](check.md).
+
+This page is generated. To change it, edit the YAML files in \`troubles/\` and run \`npm run troubles\`.`;
 
 function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {}, error = [] } }: TroubleFile): string {
   const words = [...error, ...(log['last-words'] ?? []), ...(log.tells ?? []), ...(log.outside ?? [])];
@@ -40,10 +42,10 @@ function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {},
   return [
     `### ${id}`,
     `${capital(told.replace(/ ?\{what\}/g, ''))}. ${why}`,
-    ...(check === undefined ? [] : [`To confirm: ${check}`]),
-    remedy,
+    ...(check === undefined ? [] : [`**How to confirm:** ${check}`]),
+    `**What to do:** ${remedy}`,
     ...(procedure === undefined ? [] : procedureBlocks(procedure)),
-    ...(spans.length === 0 ? [] : [`Messages: ${spans.join(', ')}`]),
+    ...(spans.length === 0 ? [] : [`**Log and error messages:** ${spans.join(', ')}`]),
   ].join('\n\n');
 }
 

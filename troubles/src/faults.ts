@@ -34,8 +34,11 @@ function sharedWords(troubles: readonly TroubleFile[]): readonly string[] {
     wordsOf(trouble).flatMap((words) => {
       const [place, known] = [placeOf(words), owners.get(words.toLowerCase())];
       owners.set(words.toLowerCase(), place);
-      if (keyOf(words) === '') return [`${place}: "${words}" has no whole word: add some of the words beside it`];
-      return known === undefined ? [] : [`${place}: "${words}" stands at ${known} too: take it out of one of them`];
+      if (keyOf(words) === '')
+        return [`${place}: "${words}" contains no complete word: add adjacent words from the message`];
+      return known === undefined
+        ? []
+        : [`${place}: "${words}" also appears at ${known}: remove it from one of the files`];
     }),
   );
 }
@@ -46,13 +49,13 @@ function strayExamples(troubles: readonly TroubleFile[]): readonly string[] {
   );
   return troubles.flatMap(({ id, trouble, placeOf }) => {
     if (trouble.examples.length === 0 && wordsOf(trouble).length > 0)
-      return [`troubles/${id}.yaml: examples are missing: add a line that somebody has had`];
+      return [`troubles/${id}.yaml: examples are missing: add a real log line or error message`];
     return trouble.examples.flatMap((example) => {
       const found = foundIn(example, index);
       if (found?.id === id) return [];
-      const fix = 'give this one more of the words in the example';
+      const fix = 'add a longer pattern that matches the example';
       return [
-        `${placeOf(example)}: ${found === null ? `no words of ${id} are in this example` : `this example is found as ${found.id}`}: ${fix}`,
+        `${placeOf(example)}: ${found === null ? `no pattern of ${id} matches this example` : `this example matches the problem ${found.id}`}: ${fix}`,
       ];
     });
   });

@@ -53,15 +53,15 @@ function faultsOf(
   hasTrouble: boolean,
 ): readonly string[] {
   if (trouble !== undefined && !hasTrouble)
-    return [`there is no troubles/${trouble}.yaml: add it, or name another one`];
-  if (why === undefined) return ['why is missing: add it, or name its trouble'];
+    return [`there is no troubles/${trouble}.yaml: add it, or name another problem`];
+  if (why === undefined) return ['why is missing: add it, or name a problem in "trouble"'];
   const names = Array.from(`${title} ${threshold} ${warns}`.matchAll(/\{([^}]*)\}/g), ([, name]) => name!);
   return [
-    ...names.filter((name) => !(name in limits)).map((name) => `its limits have no ${name}: add it there`),
+    ...names.filter((name) => !(name in limits)).map((name) => `${name} is not defined: add it to "limits"`),
     ...Object.values(limits).flatMap((limit) =>
       typeof limit === 'number'
         ? []
-        : `${limit} is no number, and no limit of another check such as cluster.elections.perHour`,
+        : `${limit} is neither a number nor a limit of another check, such as cluster.elections.perHour`,
     ),
   ];
 }

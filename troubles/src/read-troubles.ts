@@ -79,7 +79,7 @@ function readTrouble(name: string, text: string, ways: Ways): TroubleFile | read
   if ('faults' in read) return read.faults;
   const id = name.replace(/\.yaml$/, '');
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(id))
-    return [`troubles/${name}: name it by words in small letters: data-locked.yaml`];
+    return [`troubles/${name}: use a lowercase file name with hyphens, such as data-locked.yaml`];
   const { rule, ...data } = read.data;
   return { id, trouble: { ...data, remedy: withWays(data.remedy, ways) }, rule, placeOf: read.placeOf };
 }
@@ -107,11 +107,11 @@ export function readYaml<T>(name: string, text: string, form: z.ZodType<T>, desc
 function faultOf(issue: z.core.$ZodIssue, described: string): string {
   const field = issue.path.join('.');
   if (issue.code === 'unrecognized_keys') {
-    return `${issue.keys.join(', ')}: no such field; ${described} has them all`;
+    return `${issue.keys.join(', ')}: no such field; ${described} lists the valid fields`;
   }
-  if (issue.code === 'invalid_value') return `${field} is one of: ${issue.values.join(', ')}`;
+  if (issue.code === 'invalid_value') return `${field} must be one of: ${issue.values.join(', ')}`;
   const isMissing = issue.code === 'invalid_type' && issue.input === undefined;
-  return isMissing ? `${field} is missing: add it; ${described} says what it is` : `${field}: ${issue.message}`;
+  return isMissing ? `${field} is missing: add it; ${described} describes the field` : `${field}: ${issue.message}`;
 }
 
 /** Of what is missing: the beginning of what it belongs to. */
@@ -129,6 +129,6 @@ export function readHarmless(text: string): readonly Harmless[] {
   if (error === undefined) return data;
   const faults = error.issues.map(({ path: [row = 0], message }) => `row ${Number(row) + 1}: ${message}`);
   throw new Error(
-    `troubles/harmless.yaml: ${faults.join('; ')}: each row has a message, and the proof that it is harmless`,
+    `troubles/harmless.yaml: ${faults.join('; ')}: each row needs a "message" and a "proof" that the message is harmless`,
   );
 }
