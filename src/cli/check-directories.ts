@@ -13,14 +13,14 @@ const taken = ['backup', 'json', 'all', 'html', 'junit', 'bundle'];
 export async function examineDirectories(flags: TypedFlags): Promise<Evidence> {
   const lost = flags.names.find((name) => !taken.includes(name));
   if (lost !== undefined)
-    throw new Failure('USAGE', `several --backup compare data directories, and take no --${lost}`, {
-      remedy: 'leave it out, or give one --backup',
+    throw new Failure('USAGE', `--${lost} cannot be combined with more than one --backup`, {
+      remedy: `remove --${lost}, or pass a single --backup`,
     });
   const directories = await gatherDirectories(flags.all('backup'));
   const running = directories.find(({ isRunning }) => isRunning);
   if (running !== undefined)
-    throw new Failure('BACKUP', `a running etcd holds ${running.path}`, {
-      remedy: 'stop it first, or ask it with --endpoints',
+    throw new Failure('BACKUP', `${running.path} is in use by a running etcd`, {
+      remedy: 'stop that etcd first, or check the running cluster with --endpoints',
     });
   return { kind: 'directories', evidence: { checkedAt: new Date().toISOString(), directories } };
 }

@@ -34,14 +34,17 @@ interface Request {
 export async function bringBackCommand(request: Request, interrupts: Interrupts): Promise<number> {
   const { given, subject } = request;
   const { flags } = given;
-  if (subject === '') throw new Failure('USAGE', 'the prefix is empty', { remedy: 'name what is to come back' });
+  if (subject === '')
+    throw new Failure('USAGE', 'the prefix is empty', {
+      remedy: 'pass the key prefix or Kubernetes object to restore',
+    });
   const [revision, path] = [revisionIn(flags), flags.text('from')];
   const cluster = await clusterFrom(given);
   const progress = new Progress(stderrSink(), nowMs);
   let client: Client | null = null;
   let quota: WriteQuota | null = null;
   try {
-    progress.status('looks for what the cluster lacks');
+    progress.status('searching for deleted keys');
     const backup = path === null ? null : await findBackup(path);
     const saved = backup === null ? null : { backup, past: await snapshotAt(backup, revision) };
     const evidence = await cluster.look();
@@ -66,7 +69,7 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
     return code === ExitCode.pass && isMissed && flags.has('yes') ? ExitCode.fail : code;
   } catch (thrown) {
     throw isCompaction(thrown)
-      ? refused('the revision was compacted just now', 'use --from SNAPSHOT')
+      ? refused('the requested revision has just been compacted', 'use --from SNAPSHOT')
       : failureOf(thrown);
   } finally {
     progress.clear();
@@ -78,8 +81,8 @@ export async function bringBackCommand(request: Request, interrupts: Interrupts)
 function revisionIn(flags: TypedFlags): number | null {
   const text = flags.text('rev');
   if (text === null || /^[1-9]\d{0,14}$/.test(text)) return text === null ? null : Number(text);
-  throw new Failure('USAGE', `--rev ${text} is no revision`, {
-    remedy: 'leave it out to be told the one before the deletion',
+  throw new Failure('USAGE', `--rev ${text} is not a valid revision number`, {
+    remedy: 'omit --rev, and bench prints the last revision before the deletion',
   });
 }
 
@@ -92,10 +95,13 @@ function showPlan(
   }: { readonly subject: string; readonly past: Past; readonly quotaNotes: readonly string[] },
 ): void {
   const lacks = left.length + away.size;
-  const lacking = lacks === 0 ? 'none of them: there is nothing to do' : lacks.toLocaleString('en-US');
-  print('', `Of ${subject}, ${past.name} has ${formatCount(formerCount, 'key')}. The cluster lacks ${lacking}.`);
+  const lacking =
+    lacks === 0
+      ? 'The cluster still has all of them, so there is nothing to restore'
+      : `The cluster is missing ${lacks.toLocaleString('en-US')} of them`;
+  print('', `Found ${formatCount(formerCount, 'key')} for ${subject} in ${past.name}. ${lacking}.`);
   if (lacks === 0)
-    print('', 'A key that was changed is never overwritten. "bench ctl get" with --from or --rev shows its old value.');
+    print('', 'Modified keys are never overwritten. To read an old value, use "bench ctl get" with --from or --rev.');
   const steps = [
     ...(first.length === 0 ? [] : [putStep(first)]),
     ...(afterRestart.length === 0 ? [] : [{ words: restartWords, lines: [] }, putStep(afterRestart)]),
@@ -105,7 +111,7 @@ function showPlan(
   showAway(away);
   if (left.length === 0) return;
   process.stdout.write('\n');
-  print('', 'Values come back byte for byte, at new revisions. No key that exists is overwritten.');
+  print('', 'Restored keys get their original values and new revisions. Existing keys are never overwritten.');
   for (const note of [...notesOn(left, afterRestart.length > 0), ...quotaNotes]) print('', note);
 }
 
@@ -115,13 +121,13 @@ function putStep(lost: readonly Lost[]): { readonly words: string; readonly line
     { title: 'size', align: 'right' },
     { title: 'last changed', align: 'left' },
   ] as const;
-  const words = `Put back ${formatCount(lost.length, 'key')}, ${formatBytes(bytesOf(lost))}:`;
+  const words = `Restore ${formatCount(lost.length, 'key')}, ${formatBytes(bytesOf(lost))}:`;
   return { words, lines: textTable(columns, rowsOf(lost)) };
 }
 
 function showAway(away: Recovery['away']): void {
   if (away.size === 0) return;
-  process.stdout.write(`\n${formatCount(away.size, 'key')} ${away.size === 1 ? 'stays' : 'stay'} away:\n`);
+  process.stdout.write(`\n${formatCount(away.size, 'key')} skipped:\n`);
   for (const words of awayWords(away)) print('- ', words);
 }
 
@@ -158,17 +164,17 @@ async function carryOut(
     say(`Done: ${backWords(recovery)}.`);
     return ExitCode.pass;
   }
-  const rest = `${backWords(recovery)}, and ${recovery.left.length.toLocaleString('en-US')} left`;
+  const rest = `${backWords(recovery)}, ${recovery.left.length.toLocaleString('en-US')} remaining`;
   const next =
     recovery.first.length > 0
-      ? 'run it again to go on'
-      : 'restart the controller manager, and run it again with --restarted';
-  say(`${interrupts.stop.aborted ? 'Interrupted' : 'Not done'}: ${rest}: ${next}.`);
+      ? 'Run the same command again to resume'
+      : 'Restart kube-controller-manager, then run the same command with --restarted';
+  say(`${interrupts.stop.aborted ? 'Interrupted' : 'Incomplete'}: ${rest}. ${next}.`);
   return interrupts.stop.aborted ? ExitCode.interrupted : ExitCode.fail;
 }
 
 function backWords({ back }: Recovery): string {
-  return `${formatCount(back.length, 'key')} ${back.length === 1 ? 'is' : 'are'} back`;
+  return `${formatCount(back.length, 'key')} restored`;
 }
 
 function summaryOf({ back, first, afterRestart, away }: Recovery, subject: string, past: Past): object {

@@ -7,7 +7,10 @@ import { repeatingCommand } from './run-finish.ts';
 
 export async function clusterFrom({ flags, words }: Typed): Promise<FixedCluster> {
   const access = await readClusterAccess(flags);
-  if (access === null) throw new Failure('USAGE', 'which cluster?', { remedy: 'name one member in --endpoints' });
+  if (access === null)
+    throw new Failure('USAGE', 'no cluster was specified', {
+      remedy: 'pass the client URL of a member to --endpoints',
+    });
   return new FixedCluster({
     ...access,
     user: await readUser(flags, process.env),

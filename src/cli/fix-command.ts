@@ -31,9 +31,9 @@ import { Progress, stderrSink } from './progress.ts';
 
 const procedures = ['space', 'defrag', 'replace', 'restore', 'bring-back', 'upgrade'];
 const subjectsOf: Readonly<Record<string, string>> = {
-  replace: 'names',
-  restore: 'a snapshot, or data directories',
-  'bring-back': 'one prefix, or one object such as namespace/demo',
+  replace: 'one or more member names',
+  restore: 'a snapshot file or data directories',
+  'bring-back': 'one key prefix, or one Kubernetes object such as namespace/demo',
 };
 /** Flags that only these procedures take. */
 const ownFlags: Readonly<Record<string, readonly string[]>> = {
@@ -50,13 +50,13 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
   const given = await withNamedCluster(typed, process.env);
   const [procedure, ...subjects] = given.positional;
   if (procedure === undefined || !procedures.includes(procedure))
-    throw usage(`which procedure? ${procedures.join(', ')}`, 'see bench fix --help');
-  const takes = subjectsOf[procedure] ?? 'no name';
-  if ((subjects.length === 0) !== (takes === 'no name') || (subjects.length > 1 && procedure === 'bring-back'))
-    throw usage(`bench fix ${procedure} takes ${takes}`, 'see bench fix --help');
+    throw usage(`bench fix needs one of these subcommands: ${procedures.join(', ')}`, 'see bench fix --help');
+  const takes = subjectsOf[procedure] ?? 'no arguments';
+  if ((subjects.length === 0) !== (takes === 'no arguments') || (subjects.length > 1 && procedure === 'bring-back'))
+    throw usage(`bench fix ${procedure} expects ${takes}`, 'see bench fix --help');
   for (const [name, owners] of Object.entries(ownFlags)) {
     if (given.flags.has(name) && !owners.includes(procedure))
-      throw usage(`--${name} is for bench fix ${formatList(owners)}`, 'leave it out');
+      throw usage(`--${name} applies only to bench fix ${formatList(owners)}`, `remove --${name}`);
   }
   const to = procedure === 'upgrade' ? readTarget(given, 'to') : null;
   const awayMsMax = waitIn(given.flags);
@@ -93,7 +93,8 @@ function usage(message: string, remedy: string): Failure {
 function waitIn(flags: TypedFlags): number {
   const text = flags.text('wait');
   const ms = text === null ? usualAwayMsMax : parseDurationMs(text);
-  if (ms === null || ms <= 0) throw usage(`--wait ${text} is no time to wait`, 'write --wait 10m');
+  if (ms === null || ms <= 0)
+    throw usage(`--wait ${text} is not a positive duration`, 'use a value such as --wait 10m');
   return ms;
 }
 
@@ -186,7 +187,7 @@ async function carryOutAll(
 }
 
 function interrupted(left: number): number {
-  const rest = left === 0 ? '' : ` with ${formatCount(left, 'step')} left: run it again to go on`;
+  const rest = left === 0 ? '' : ` with ${formatCount(left, 'step')} left: run the same command again to resume`;
   print('', `Interrupted${rest}.`);
   return ExitCode.interrupted;
 }

@@ -21,8 +21,8 @@ export function showLines(prefix: string, words: string, lines: readonly string[
 
 export async function isAgreed(flags: TypedFlags): Promise<boolean> {
   if (flags.has('yes')) return true;
-  if (/^y(es)?$/i.test((await ask('\nDo it now? [y/N] ')) ?? '')) return true;
-  print('', 'Nothing was changed. Add --yes to do it.');
+  if (/^y(es)?$/i.test((await ask('\nApply this plan? [y/N] ')) ?? '')) return true;
+  print('', 'Nothing was changed. Add --yes to apply this plan.');
   return false;
 }
 

@@ -1,14 +1,14 @@
 # What `bench fix replace` says. An error is printed as "why; remedy".
-plan: '{members} {members|receives|receive} the data of the other members. Keys that exist only on {members|its disk|their disks} will not be in the cluster.'
+plan: '{members} will get a fresh copy of the data from the other members. Keys that exist only on {members|its disk|their disks} will be lost from the cluster.'
 planAdded: '{members} {members|has|have} already been added, but {members|has|have} not started.'
-faultTolerance: Until all members have caught up, the cluster tolerates one failure fewer.
+faultTolerance: Until all members have caught up, the cluster has reduced fault tolerance.
 resume: 'To resume after an interrupt: bench fix replace {members} --endpoints ...'
 removed: the member has been removed
 
 severalUrls: --peer-urls applies to a single member
 severalUrlsRemedy: 'give each member with its URL: infra1=http://10.0.0.5:2380'
 twice: '{member} is named twice'
-twiceRemedy: name it once
+twiceRemedy: name each member only once
 moved: '{member} is running at {actual}, not at {peerUrls}'
 movedRemedy: 'to replace it, give its ID: {id}; if another member called {name} has already been removed, run "etcdctl member add" first'
 unknown: 'no member is called "{wanted}": the cluster has {members}'

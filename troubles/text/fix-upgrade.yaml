@@ -40,5 +40,5 @@ failedRemedy: run "bench check --log" on its server log to find the cause, and r
 rollback: 'Do not upgrade any other member. To roll back, {where}:'
 noRollback: >-
   Once all members have started with {to}, the cluster version is raised, and the old binary exits at startup.
-  In that case, fix what keeps the new version from running, or
+  If that has happened, fix the error that stops the new version, or
   {canReplace|replace the member ("bench fix replace")|restore the snapshot ("bench fix restore")}.

@@ -60,7 +60,7 @@ save:
   failedRemedy: run bench in a directory with enough free space
   unusable: '{path} cannot be restored: {reason}'
   noHash: it has no checksum
-  saved: 'saved as {path}: {bytes}, revision {revision}[; the database of {member} is corrupt, and the snapshot has what is left: {damage}]'
+  saved: 'saved as {path}: {bytes}, revision {revision}[; the database of {member} is corrupt, so the snapshot may be incomplete: {damage}]'
 
 defrag:
   plan: 'Unused space in the database files: {sizes}.'
@@ -80,7 +80,7 @@ space:
   corruptRemedy: follow the advice of "bench check --endpoints ...", and then run this again
   nothing: 'Nothing to do: {share} of the quota is in use.'
   plan: '{share} of the quota is in use{isRejecting|, and all writes are rejected|}.'
-  compaction: Compaction removes old revisions, not keys. Clients that watch or read at a removed revision must start again.
+  compaction: Compaction removes old revisions, not keys. Watches and reads at a compacted revision fail, and must be retried at a newer one.
   lastHour: If that does not free enough space, the last hour of history is compacted too.
   stillFull: '{share} of the quota is still in use: the last hour of history does not fit.'
   liveData: live data fills {share} of the quota, and no compaction or defragmentation can free it

@@ -4,7 +4,7 @@ whereToolWorks: where {tool} works
 
 # Tests obey these lines, by the words that test/tools/hand-lines.ts looks for.
 step:
-  moveData: once removed, stop etcd, and move away {itsData}. Keep what you move
+  moveData: once removed, stop etcd, and move away {itsData}. Keep the moved data
   join: start etcd with --initial-cluster-state=existing and {initialCluster}
   startFirst: start etcd before anything else, or replace it first
   startForQuorum: start etcd, because nothing can be changed without it
@@ -25,7 +25,7 @@ hint:
 
 compaction:
   keepsHour: the last {revisions} {revisions|revision is|revisions are} kept, about an hour
-  includesHour: this includes the last hour
+  includesHour: no history is kept, not even the last hour
   rateUnknown: no history is kept, as the write rate is unknown
 
 defragmentation:

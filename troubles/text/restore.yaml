@@ -15,13 +15,13 @@ badMemberRemedy: 'list the name and peer URL of each member once: infra0=http://
 snapshot:
   intact: '{file} is intact: {bytes}[, {keys} {keys|key|keys}], up to revision {revision}. All later writes will be lost.'
   noChecksum: |-
-    As a copy of a member's database it has no SHA-256, so a changed value would go unnoticed.
+    This file is a copy of a member's database and has no SHA-256 checksum, so corrupt values cannot be detected.
     It lacks the writes that only the WAL of that member has.
-  authentication: Authentication is enabled in it, with the passwords and roles of that time.
+  authentication: The snapshot has authentication enabled. Passwords and roles revert to their state in the snapshot.
   addChecksum: "A distribution's restore requires the checksum. Write a copy that has one:"
 
 directories:
-  divergedRemedy: keep all of them, and pass only those that your clients used last
+  divergedRemedy: keep all the directories, and pass only those that your clients used last
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'
@@ -33,7 +33,7 @@ directories:
   preferQuorum: If {quorum} of the {voters} members can start with their data, start them, and do nothing else.
   noWal: >-
     {path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes:
-    make a copy of the data directory that has a copy of the WAL as member/wal, and run this again on that.
+    copy the data directory, copy the WAL into it as member/wal, and run this again on the copy.
   bestDatabase: The database of {label} has the best data.
   notInWal: Its WAL does not list it as a member, so only the database is restored.
   vendorLoss: >-
@@ -42,10 +42,10 @@ directories:
 
 copy:
   plan: >-
-    The new cluster starts from a copy in which the whole WAL counts as
+    The new cluster starts from a copy of the data directory in which the entire WAL is marked as
     committed.[ --force-new-cluster alone would drop {dropped} {dropped|write|writes}.] Writes that got no response may take effect.
   target: bench writes that copy to {to} ({bytes}), and prints the steps. {directory} is not changed.
-  done: 'The copy is complete. Move {folder} to {member} if that is another host, and keep it private: it has all keys.'
+  done: 'The copy is complete. Move {folder} to {member} if that is another host, and restrict access to it, because it contains all keys.'
   noSpace: a copy of {directory} needs {neededBytes}, and {target} has {freeBytes} free
   noSpaceRemedy: run bench in a directory with more free space
   changed: '{directory} changed while it was being copied'
@@ -66,21 +66,21 @@ steps:
     On every control plane node, stop the control plane. Keep unreachable nodes powered off.
     A member that keeps running, or starts later with its old data, forms a second cluster.
   stop: |-
-    Stop etcd on every host that has had a member, including hosts that are not named here.
+    Stop etcd on every host that has ever run a member, including hosts that are not named here.
     A member that keeps running, or starts later with its old data, forms a second cluster.{isKubernetes|
     This is the data of a Kubernetes cluster: stop all API servers first.|}
   forceStart: |-
     On {member}, in the directory that contains {folder}, force-start etcd on that copy and take a snapshot.
     A forced start cannot bump the revision, so clients must not use this etcd.
   distribute: |-
-    Copy the snapshot to each host of the new cluster. The restore there only creates a directory called DIR.
+    Copy the snapshot to each host of the new cluster. The restore command only creates a directory named DIR (keep that name).
     {alternative}
   insteadOfBench: etcdutl 3.5.10 or later, and etcdctl 3.4.27 or later, accept the same arguments as "bench ctl".
   insteadOfTool: If {tool} is missing, "bench ctl" accepts the same arguments.
   restore: 'Only on {member}, in the directory that contains the snapshot:'
   setPathsKubeadm: On each of these hosts, set DATA and WAL. Change WAL if etcd has a --wal-dir.
   setPaths: On each of these hosts, set DATA to the --data-dir of etcd, and WAL to its --wal-dir if it has one.
-  recreate: Only on a host that has lost its data, create the directories, and give them to the user that runs etcd.
+  recreate: Only on a host that has lost its data, create the directories, and make the etcd user their owner.
   swap: |-
     Move the new data into place. The old data is kept in $DATA/{kept}.
     If the first line reports a missing file, nothing has changed: correct DATA or WAL, or repeat the restore.
@@ -96,5 +96,5 @@ steps:
     The snapshot does not record its etcd version. With etcd 3.4, use etcdctl instead of etcdutl. With "bench node", move the
     data directory away instead, and start each member with --restore SNAPSHOT.
   optionalBump: |-
-    If clients watch keys, add {flags} to the restore lines, so that the revision does
+    If clients watch keys, add {flags} to each restore command, so that the revision does
     not go backwards. These flags exist in "bench ctl", and in etcd from 3.4.27 and 3.5.10 on.

@@ -5,7 +5,7 @@ alarms:
   corruptUnnamed: the CORRUPT alarm names no member
   raised: '{member} raised {alarm}'
   unknown: 'Check the server log for the reason: this version of bench does not know that alarm.'
-  seeAlarm: See the advice for the alarm.
+  seeAlarm: To clear the alarm, follow the "alarms" finding.
 
 quota:
   none: no member has a quota
@@ -15,7 +15,7 @@ quota:
 
 fragmentation:
   passed: little free space in the database files
-  stale: 'not known until the next write: {member} was compacted after the last one'
+  stale: 'unknown until the next write: {member} has not updated its size since the last compaction'
   use: '{member} uses {usedBytes} of {fileBytes}'
   found: 'database files are mostly free space: {uses}'
   noQuorum: Do not defragment until quorum is restored.
@@ -23,7 +23,7 @@ fragmentation:
   remedy: 'Defragment one member at a time, the leader last. Each member blocks requests meanwhile: {pauses}.'
   later: 'Defragment once {down} {down|is|are} back: if another member crashed meanwhile, quorum would be lost.'
   blocked: 'Do not defragment now: {reason}. {remedy}. Then run this check again.'
-  compactMeanwhile: Compacting is safe meanwhile, and makes the copy smaller.
+  compactMeanwhile: You can safely compact in the meantime, which reduces the disk space that defragmentation needs.
 
 history:
   kept: '{kept} {kept|revision|revisions} kept{isCompacted||, never compacted}'
@@ -40,20 +40,20 @@ reclaim:
   liveData: find the keys that fill the database ("bench check --contents"), delete those that you do not need, and run "bench fix space". If you need all of them, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB), and run "bench fix space" to disarm the alarm
   deleteFirst: Live data uses {share} of the quota, so delete some keys first. {advice} Then reclaim the space. If you need all keys, restart one member at a time with a larger --quota-backend-bytes (up to 8 GiB) instead.
   # Comments among commands.
-  seeContents: 'to see first whether live data fills the quota, and which keys: {command}'
+  seeContents: 'to check first whether live keys fill the quota: {command}'
   compactAll: 'if that is not enough, compact the last hour of history too, then defragment again: {command}'
   restart: start etcd again with {flags}
   inFile: 'if etcd uses a configuration file, it ignores flags; set this there: {lines}'
 
 full:
   disarm: 'Disarm the alarm: there is free space again, but etcd never clears the alarm by itself.'
-  smallQuota: '{restart}, then disarm the alarm. Compacting would not help for long.'
+  smallQuota: '{restart}, then disarm the alarm. Compaction alone would help only briefly.'
   largeFiles: Defragment {members}, then disarm the alarm. The other members need much less space for the same data.
   reclaim: '{reclaim} one member at a time, then disarm the alarm.'
-  staleUse: The size "in use" is only accurate after that, or after the next write.
+  staleUse: The reported "in use" size is stale until the next defragmentation or write.
   learners: A learner such as {learners} can only be defragmented while it is stopped.
   down: '{down} will raise the alarm again: repeat this check once {down|it is|they are} back.'
-  ifItReturns: 'If the alarm returns although no history is left, live data fills the quota: delete some keys and check again, or restart each member with a larger --quota-backend-bytes.'
+  ifItReturns: 'If the alarm returns after a full compaction, live data fills the quota. In that case, delete some keys and check again, or restart each member with a larger --quota-backend-bytes.'
 
 nearlyFull:
   smallQuota: '[Start {down} first: a restart now would lose quorum. ]{restart}.'

@@ -24,7 +24,7 @@ verdict:
 files:
   headline: '{meaning}; not checked: {areas} (add --endpoints to include them)'
   PASS: nothing in {files} blocks the upgrade to {to}
-  INCONCLUSIVE: cannot tell from this input whether the upgrade to {to} is safe
+  INCONCLUSIVE: these files are not enough to determine whether the upgrade to {to} is safe
   tableTitle: Current versions
   health: cluster health
   # By the id of a skipped check.
@@ -61,8 +61,8 @@ route:
   laterStop: ', then to {stop}'
   stopsFix: Upgrade all members to {first}{later}. Run this check again before each step.
   advisedFix: >-
-    {fix} If your distribution does not offer that version, continue once replayed-log and v2-keys pass on every member: they check the
-    same as the tools in {version}.
+    {fix} If your distribution does not offer that version, continue once replayed-log and v2-keys pass on every member: these checks
+    cover the same problems as the tools in {version}.
   knownBugFix: Upgrade to the latest {minor} instead of {to}.
   knownBug:
     '3.5': before 3.5.4, members can become inconsistent, or crash at startup with authentication enabled
