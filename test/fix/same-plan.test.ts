@@ -43,7 +43,7 @@ const procedures: Readonly<Record<string, (evidence: ClusterEvidence, words: rea
 
 const guide = '# bench can do this step by step: ';
 /** They stand around the steps. */
-const hints = /^# (to see first|if etcd uses a configuration file|if that is not enough|each command prompts|only )/;
+const hints = /^# (to check first|if etcd uses a configuration file|if that is not enough|each command prompts|only )/;
 
 /** What the checks print for a cluster, below the words of `bench fix` if there are any. Some of them stand alone. */
 const printed = cases.flatMap(({ what, evidence }) =>

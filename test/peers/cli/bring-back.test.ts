@@ -197,9 +197,7 @@ it('brings back 500 of 20,000 objects beside running writers, and changes nothin
   const before = await large.below('/registry/');
 
   const plan = await large.bringBack('namespace/demo', '--from', file).ended;
-  expect(plan.stdout).toMatch(
-    /Put back 500 keys.*\n(.*\n)*.*pods\/demo\/app-1 and 165 more .* 2026-03-01 10:00:00 UTC/,
-  );
+  expect(plan.stdout).toMatch(/Restore 500 keys.*\n(.*\n)*.*pods\/demo\/app-1 and 165 more .* 2026-03-01 10:00:00 UTC/);
   expect(plan.stdout).toMatch(/events\/demo\/a: attached to a lease(.*\n)*.*load balancers(.*\n)*Nothing was changed/);
   expect(plan.stdout.split('\n').length).toBeLessThan(25);
 
@@ -299,5 +297,5 @@ it('works as root when users are switched on', async () => {
   const command = ['own/', '--rev', String(revision), '--yes'];
   expect((await small.bringBack(...command).ended).stderr).toContain('--user');
   const asRoot = await small.bringBack(...command, '--user', 'root:secret').ended;
-  expect(asRoot.stdout).toContain('Done: 1 key is back.');
+  expect(asRoot.stdout).toContain('Done: 1 key restored.');
 });

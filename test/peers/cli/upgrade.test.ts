@@ -87,8 +87,8 @@ it.each([
   ['check --endpoints 127.0.0.1:1 --upgrade-to latest', '--upgrade-to latest is not a supported'],
   ['check --endpoints 127.0.0.1:1 --upgrade-to 3.6 --every 5s', '--upgrade-to is for one look'],
   ['fix upgrade --endpoints 127.0.0.1:1', 'target version is missing'],
-  ['fix upgrade --endpoints 127.0.0.1:1 --to 3.6 --wait soon', '--wait soon is no time to wait'],
-  ['fix defrag --endpoints 127.0.0.1:1 --to 3.6', '--to is for bench fix upgrade'],
+  ['fix upgrade --endpoints 127.0.0.1:1 --to 3.6 --wait soon', '--wait soon is not a positive duration'],
+  ['fix defrag --endpoints 127.0.0.1:1 --to 3.6', '--to applies only to bench fix upgrade'],
 ])('bench %s is refused', async (words, says) => {
   expect(await bench(...words.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(says) as string });
 });
