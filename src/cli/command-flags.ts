@@ -2,466 +2,454 @@
 import { profiles } from '../checks/profiles.ts';
 import type { Flag } from './flags.ts';
 
-const target = 'Server';
-const cluster = "Connection to --endpoints (or etcdctl's variables: ETCDCTL_CACERT, ETCDCTL_USER, …)";
-const load = 'Load (instead of what the workload says)';
-const results = 'Results';
-const upgrade = 'Rehearsal of an upgrade (docs/upgrade.md)';
-const machines = 'Several machines (docs/parts.md)';
+/** The help shows groups in the order of their first flag. */
+function group(title: string, flags: readonly Omit<Flag, 'group'>[]): readonly Flag[] {
+  return flags.map((flag) => ({ ...flag, group: title }));
+}
 
-const junit: Flag = {
-  name: 'junit',
-  value: 'FILE',
-  group: results,
-  help: 'write JUnit XML there too, for build servers',
-};
+const endpointsHelp =
+  'Client URLs of a running cluster. Use "local" for the etcd on this host, or "env" to read ETCDCTL_ENDPOINTS.';
+const endpoints = { name: 'endpoints', value: 'URL,…', help: endpointsHelp };
+const junit = { name: 'junit', value: 'FILE', help: 'Also write the result as JUnit XML, for CI.' };
+const gateExitCodes =
+  'Exit with 1 if the candidate is worse by more than PERCENT (such as 10%), 0 if it is not, and 4 if the result is inconclusive.';
 
-export const runFlags: readonly Flag[] = [
-  {
-    name: 'target',
-    value: 'NAME',
-    group: target,
-    repeatable: true,
-    help: "start one: embedded (quorumbench's own node, the default), etcd, or etcd@PATH; etcd:3 is a cluster of three; several take turns",
-  },
-  {
-    name: 'disk',
-    value: 'NAME=DIR',
-    group: target,
-    repeatable: true,
-    help: 'a folder on a disk to compare, for workloads that place data on several',
-  },
-  {
-    name: 'endpoints',
-    value: 'URL,…',
-    group: target,
-    repeatable: true,
-    help: 'use a cluster that runs already; "local" finds that of this machine, "env" takes ETCDCTL_ENDPOINTS; once more, or beside --target, to compare two',
-  },
+const connection = 'Connection to a running cluster';
+
+/** How to reach the cluster of `--endpoints`. */
+const accessFlags = group(connection, [
   {
     name: 'cacert',
     value: 'FILE',
-    group: cluster,
-    help: "CA of the servers' certificates (PEM); default: the system's",
+    help: "CA certificate (PEM) that verifies the servers. Default: ETCDCTL_CACERT, or the system's CAs.",
   },
-  { name: 'cert', value: 'FILE', group: cluster, help: 'client certificate (PEM)' },
-  { name: 'key', value: 'FILE', group: cluster, help: 'private key of the client certificate (PEM)' },
+  { name: 'cert', value: 'FILE', help: 'Client certificate (PEM). Default: ETCDCTL_CERT.' },
+  { name: 'key', value: 'FILE', help: 'Private key (PEM) of the client certificate. Default: ETCDCTL_KEY.' },
+  { name: 'insecure-skip-tls-verify', value: null, help: 'Do not verify server certificates.' },
   {
-    name: 'insecure-skip-tls-verify',
-    value: null,
-    group: cluster,
-    help: 'accept any certificate of the servers',
+    name: 'user',
+    value: 'NAME[:PASSWORD]',
+    help: 'etcd user to log in as. Default: ETCDCTL_USER. If you omit the password, it is read from ETCDCTL_PASSWORD or prompted for.',
   },
-  { name: 'user', value: 'NAME[:PASSWORD]', group: cluster, help: 'etcd user; without a password bench asks for it' },
-  { name: 'password-file', value: 'FILE', group: cluster, help: 'read the password of --user from this file' },
+  { name: 'password-file', value: 'FILE', help: 'Read the password for --user from this file.' },
   {
     name: 'metrics-url',
     value: 'URL,…',
-    group: target,
     repeatable: true,
-    help: 'where members serve /metrics, if not on the client port, at a configured URL or on ports 2381 to 2383',
+    help: 'URLs at which the members serve /metrics. By default, the client port, the configured metrics URLs and ports 2381 to 2383 are tried.',
   },
-  {
-    name: 'prefix',
-    value: 'KEY',
-    group: target,
-    help: 'put keys below this prefix, which must be empty; default /quorumbench/',
-  },
-  {
-    name: 'max-bytes',
-    value: 'SIZE',
-    group: target,
-    help: 'write no more than this, such as 500MB or 2GiB; rounds share it equally',
-  },
-  { name: 'duration', value: 'TIME', group: load, help: 'length of each phase but warm-ups, such as 30s or 2m' },
-  { name: 'rate', value: 'PER-SECOND', group: load, help: 'requests per second of an open loop' },
-  { name: 'clients', value: 'N', group: load, help: 'requests in flight at most' },
-  { name: 'connections', value: 'N', group: load, help: 'TCP connections that the clients share' },
-  { name: 'seed', value: 'N', group: load, help: 'the same seed sends the same requests at the same times' },
-  {
-    name: 'set',
-    value: 'PATH=VALUE',
-    group: load,
-    repeatable: true,
-    help: 'any field of the workload, such as values.size=4KiB',
-  },
-  {
-    name: 'search',
-    value: 'PARAMETER',
-    group: load,
-    help: 'find how much of a parameter is carried: --search nodes tries twice as many, until a threshold fails',
-  },
-  {
-    name: 'transport',
-    value: 'wire|grpc-js',
-    group: load,
-    help: "client library: wire (quorumbench's own, the default) or grpc-js",
-  },
-  {
-    name: 'quick',
-    value: null,
-    group: load,
-    help: 'a first answer in two minutes, for workloads that compare variants',
-  },
-  {
-    name: 'rounds',
-    value: 'N',
-    group: results,
-    help: 'repeat the load N times for each target or variant; several give an interval',
-  },
-  {
-    name: 'fail-if-worse',
-    value: 'SHARE',
-    group: results,
-    help: 'two targets take turns: end with 1 if the second one is surely worse by more than that, such as 10%, with 4 if that is not sure, else with 0',
-  },
-  { name: 'within', value: 'TIME', group: results, help: 'how long --fail-if-worse may take; default 10m' },
-  {
-    name: 'out',
-    value: 'DIR',
-    group: results,
-    help: 'folder for results and for the data of started servers, so also the disk to test; default: results',
-  },
-  {
-    name: 'name',
-    value: 'TEXT',
-    group: results,
-    help: 'what reports call this run, such as before-upgrade; bench report A B uses it',
-  },
-  { name: 'json', value: null, group: results, help: 'print one summary object on stdout, and no progress' },
-  junit,
-  {
-    name: 'metrics-listen',
-    value: 'HOST:PORT',
-    group: results,
-    help: 'serve the figures of the running load to Prometheus at /metrics there, such as 127.0.0.1:9179',
-  },
-  {
-    name: 'to',
-    value: 'PATH',
-    group: upgrade,
-    repeatable: true,
-    help: 'during the load each member gets this etcd in place of that of --target; several are steps',
-  },
-  {
-    name: 'data',
-    value: 'NAME=DIR',
-    group: upgrade,
-    repeatable: true,
-    help: 'begin with a copy of this data directory, in a network namespace; once for each member',
-  },
-  { name: 'raft-snapshot', value: null, group: upgrade, help: 'each member writes a raft snapshot before each step' },
-  {
-    name: 'part',
-    value: 'N/P',
-    group: machines,
-    help: 'send this part of the load, such as 3/8, together with the others; bench report - reads what they print',
-  },
-  { name: 'parts', value: 'P', group: machines, help: 'send all parts from here, to try it' },
-  {
-    name: 'manifest',
-    value: null,
-    group: machines,
-    help: 'with --parts: print a Kubernetes Job with a pod for each part',
-  },
-  { name: 'image', value: 'NAME', group: machines, help: 'with --manifest: the image of bench; default: quorumbench' },
-  {
-    name: 'secret',
-    value: 'NAME',
-    group: machines,
-    help: 'with --manifest: the Secret with ca.crt, client.crt and client.key; default: etcd-client',
-  },
-  {
-    name: 'run-id',
-    value: 'ID',
-    group: machines,
-    help: 'parts with the same one belong together; default: from the workload',
-  },
+]);
+
+/** For commands that connect to one cluster. */
+const connectionFlags = [...group(connection, [endpoints]), ...accessFlags];
+
+export const runFlags: readonly Flag[] = [
+  ...group('Choose the target', [
+    {
+      name: 'target',
+      value: 'NAME',
+      repeatable: true,
+      help: 'Server to start and benchmark: "embedded" (the built-in server, default), "etcd" (found in PATH), or "etcd@/path/to/etcd". Use "etcd:3" for a three-member cluster. Repeat the flag to compare targets.',
+    },
+    {
+      ...endpoints,
+      repeatable: true,
+      help: `${endpointsHelp} To compare two targets, repeat the flag or add --target.`,
+    },
+    {
+      name: 'disk',
+      value: 'NAME=DIR',
+      repeatable: true,
+      help: 'A name and a directory for a disk, for workloads that compare disks, such as disk-placement. Repeat the flag for each disk.',
+    },
+  ]),
+  ...accessFlags,
+  ...group('Limit what is written', [
+    {
+      name: 'prefix',
+      value: 'KEY',
+      help: 'Write all keys under this prefix, which must not contain any keys yet. Default: /quorumbench/.',
+    },
+    {
+      name: 'max-bytes',
+      value: 'SIZE',
+      help: 'Maximum amount of data to write, such as 500MB or 2GiB. The limit is divided equally among the rounds.',
+    },
+  ]),
+  ...group('Override the workload', [
+    { name: 'duration', value: 'TIME', help: 'Duration of each phase except warm-up, such as 30s or 2m.' },
+    { name: 'rate', value: 'PER-SECOND', help: 'Requests per second, for a fixed-rate (open-loop) workload.' },
+    { name: 'clients', value: 'N', help: 'Maximum number of concurrent requests.' },
+    { name: 'connections', value: 'N', help: 'Number of TCP connections that the clients share.' },
+    { name: 'seed', value: 'N', help: 'Random seed. The same seed produces the same requests on the same schedule.' },
+    {
+      name: 'set',
+      value: 'PATH=VALUE',
+      repeatable: true,
+      help: 'Override any field or parameter of the workload, such as values.size=4KiB. Can be repeated.',
+    },
+    {
+      name: 'quick',
+      value: null,
+      help: 'Run the short form of a long workload (about two minutes). The result is less precise.',
+    },
+    {
+      name: 'transport',
+      value: 'wire|grpc-js',
+      help: "gRPC client library: wire (quorumbench's own, default) or grpc-js.",
+    },
+  ]),
+  ...group('Repeat, search and compare', [
+    {
+      name: 'rounds',
+      value: 'N',
+      help: 'Run the workload N times for each target or variant. With several rounds, the report shows confidence intervals.',
+    },
+    {
+      name: 'search',
+      value: 'PARAMETER',
+      help: 'Find the highest value of a workload parameter that the target sustains, such as "--search nodes".',
+    },
+    {
+      name: 'fail-if-worse',
+      value: 'PERCENT',
+      help: `Compare two targets: first the baseline, then the candidate. ${gateExitCodes}`,
+    },
+    { name: 'within', value: 'TIME', help: 'Time limit for --fail-if-worse. Default: 10m.' },
+  ]),
+  ...group('Rehearse an upgrade', [
+    {
+      name: 'to',
+      value: 'PATH',
+      repeatable: true,
+      help: 'etcd binary to upgrade each member to while the workload runs. Repeat the flag to upgrade through several versions.',
+    },
+    {
+      name: 'data',
+      value: 'NAME=DIR',
+      repeatable: true,
+      help: 'Start member NAME from a copy of this data directory, isolated in a network namespace. Repeat the flag for each member.',
+    },
+    {
+      name: 'raft-snapshot',
+      value: null,
+      help: 'Make each member write a Raft snapshot before each upgrade step.',
+    },
+  ]),
+  ...group('Generate load from several hosts', [
+    {
+      name: 'part',
+      value: 'N/P',
+      help: 'Send part N of a workload that is split among P load generators, such as 3/8. Merge their output with "bench report".',
+    },
+    { name: 'parts', value: 'P', help: 'Split the workload into P parts and run them all on this host, as a test.' },
+    {
+      name: 'manifest',
+      value: null,
+      help: 'With --parts: print a Kubernetes Job that runs one pod per part, instead of running the workload.',
+    },
+    { name: 'image', value: 'NAME', help: 'With --manifest: container image of the pods. Default: quorumbench.' },
+    {
+      name: 'secret',
+      value: 'NAME',
+      help: 'With --manifest: Secret that contains ca.crt, client.crt and client.key. Default: etcd-client.',
+    },
+    {
+      name: 'run-id',
+      value: 'ID',
+      help: 'ID shared by all parts of one run. Default: derived from the workload.',
+    },
+  ]),
+  ...group('Output', [
+    {
+      name: 'out',
+      value: 'DIR',
+      help: 'Directory for the results. Servers that the run starts keep their data here too, so this flag selects the disk under test. Default: results.',
+    },
+    { name: 'name', value: 'TEXT', help: 'Label for this run in reports and comparisons, such as before-upgrade.' },
+    { name: 'json', value: null, help: 'Print the summary as one JSON object, without progress output.' },
+    junit,
+    {
+      name: 'metrics-listen',
+      value: 'HOST:PORT',
+      help: 'Serve live Prometheus metrics of the run at this address, such as 127.0.0.1:9179.',
+    },
+  ]),
 ];
 
-export const explainFlags: readonly Flag[] = [
-  { name: 'json', value: null, group: results, help: 'print the explanation as an object' },
-];
+export const explainFlags = group('Output', [{ name: 'json', value: null, help: 'Print the explanation as JSON.' }]);
 
 export const reportFlags: readonly Flag[] = [
-  {
-    name: 'out',
-    value: 'DIR',
-    group: results,
-    help: 'folder for a new result, of a load in parts (default: results) or of a comparison (default: beside the first run), or for the page of a folder of runs',
-  },
-  {
-    name: 'fail-if-worse',
-    value: 'SHARE',
-    group: results,
-    help: 'of two runs: end with 1 if the second one is surely worse by more than that, such as 10%, with 4 if that is not sure, else with 0',
-  },
-  { name: 'json', value: null, group: results, help: 'print the summary object on stdout' },
-  junit,
-  {
-    name: 'openmetrics',
-    value: null,
-    group: results,
-    help: 'print the figures as OpenMetrics text for promtool, and write no file',
-  },
+  ...group('Compare', [
+    {
+      name: 'fail-if-worse',
+      value: 'PERCENT',
+      help: `Compare two saved runs: first the baseline, then the candidate. ${gateExitCodes}`,
+    },
+  ]),
+  ...group('Output', [
+    {
+      name: 'out',
+      value: 'DIR',
+      help: 'Directory for a comparison (default: next to the first run), a merged run (default: results), or a history page.',
+    },
+    { name: 'json', value: null, help: 'Print the summary as one JSON object.' },
+    junit,
+    {
+      name: 'openmetrics',
+      value: null,
+      help: "Print the run's metrics in OpenMetrics format, for import with promtool. No files are written.",
+    },
+  ]),
 ];
 
-const connection = ['cacert', 'cert', 'key', 'insecure-skip-tls-verify', 'user', 'password-file', 'metrics-url'];
-/** For one cluster. */
-const connectionFlags: readonly Flag[] = [
-  {
-    name: 'endpoints',
-    value: 'URL,…',
-    group: target,
-    help: 'use a cluster that runs already; "local" finds that of this machine, "env" takes ETCDCTL_ENDPOINTS',
-  },
-  ...runFlags.filter(({ name }) => connection.includes(name)),
-];
-
-const machine = 'This machine (without --endpoints)';
-
-/** `etcd (local SSDs, 10 and 25 ms), …` */
+/** `etcd (local SSDs: 10 and 25 ms), …` */
 const profileWords = Object.entries(profiles)
-  .map(([name, { help, fsync, commit }]) => `${name} (${help}, ${fsync.ms} and ${commit.ms} ms)`)
+  .map(([name, { help, fsync, commit }]) => `${name} (${help}: ${fsync.ms} and ${commit.ms} ms)`)
   .join(', ');
 
 export const checkFlags: readonly Flag[] = [
-  {
-    name: 'config',
-    value: 'PATH',
-    group: target,
-    help: "look for settings that will hurt, in a file or a folder: etcd's own, a systemd unit, containers, Kubernetes; combines with --endpoints, --log and --backup",
-  },
-  {
-    name: 'log',
-    value: 'PATH',
-    group: target,
-    repeatable: true,
-    help: "say what happened by etcd's logs: files, folders, or - for standard input; one --log for each; combines with --endpoints, --config and --backup",
-  },
-  {
-    name: 'for',
-    value: 's|m|l|xl',
-    group: machine,
-    help: 'the load that it shall carry: 150, 1,000, 8,000 or 15,000 puts per second; default s',
-  },
-  { name: 'nodes', value: 'N', group: machine, help: 'the same, by the number of Kubernetes nodes' },
-  { name: 'dir', value: 'DIR', group: machine, help: 'a folder on the disk that etcd will use; default: this one' },
-  { name: 'no-load', value: null, group: machine, help: 'test the disk with synced writes, and send no load after it' },
-  {
-    name: 'yes',
-    value: null,
-    group: machine,
-    help: 'test the disk without asking, though an etcd runs here and is slower meanwhile; only --endpoints is without load',
-  },
-  { name: 'quick', value: null, group: machine, help: 'a first answer in 20 s instead of a minute' },
-  { name: 'discovery-srv', value: 'DOMAIN', group: target, help: 'instead of --endpoints: those of its SRV records' },
-  {
-    name: 'insecure-discovery',
-    value: 'false',
-    group: target,
-    help: 'with --discovery-srv: take only servers that have a certificate for that domain',
-  },
-  ...connectionFlags,
-  {
-    name: 'every',
-    value: 'TIME',
-    group: target,
-    help: 'go on looking, such as every 30s, and say what changes, until Ctrl-C',
-  },
-  {
-    name: 'metrics-listen',
-    value: 'HOST:PORT',
-    group: target,
-    help: 'with --every: serve the findings to Prometheus at /metrics there',
-  },
-  {
-    name: 'prometheus',
-    value: 'URL',
-    group: target,
-    help: 'the one that scrapes the cluster: adds the worst hour of the last week, and when the quota will be full',
-  },
-  {
-    name: 'hash',
-    value: null,
-    group: target,
-    help: 'compare the data of the members even above 100 MiB: each reads its whole database',
-  },
-  {
-    name: 'backup',
-    value: 'PATH',
-    group: target,
-    repeatable: true,
-    help: 'whether the newest snapshot in this file or folder is whole and new; with --endpoints also how far behind it is; of data directories, one --backup for each, whose data to start from',
-  },
-  {
-    name: 'try',
-    value: null,
-    group: target,
-    help: 'with --backup: restore it in TMPDIR, start the etcd in PATH or bench node, compare all keys, and remove it again',
-  },
-  {
-    name: 'upgrade-to',
-    value: 'VERSION',
-    group: target,
-    help: 'check what blocks an upgrade to this version, such as 3.6; needs --endpoints, --backup or --config',
-  },
-  {
-    name: 'contents',
-    value: 'TIME',
-    valueOptional: true,
-    group: target,
-    help: 'say what fills the database: reads all keys, slowly, for a minute or TIME at most; or with --backup alone, the snapshot',
-  },
-  {
-    name: 'traffic',
-    value: 'TIME',
-    valueOptional: true,
-    group: target,
-    help: 'say what writes so much, and on a member who its clients are: watches for 30 s or TIME; needs the right to read all keys',
-  },
-  {
-    name: 'no-follow-up',
-    value: null,
-    group: target,
-    help: 'do not sample keys, writes, leases or clients when the check finds a full quota or an overload',
-  },
-  {
-    name: 'profile',
-    value: 'NAME',
-    group: results,
-    help: `how slow disks may be, as the p99 of an fsync and of a commit: ${profileWords}`,
-  },
-  { name: 'html', value: 'FILE', group: results, help: 'write a report for others there too' },
-  {
-    name: 'show-keys',
-    value: null,
-    group: results,
-    help: 'with --log: show keys and addresses in --html and --bundle too',
-  },
-  junit,
-  {
-    name: 'bundle',
-    value: 'FILE',
-    group: results,
-    help: 'write an archive for a bug report there too, without keys, values and passwords; bench check FILE shows it again',
-  },
-  { name: 'all', value: null, group: results, help: 'show what passed too, and what could not be looked at' },
-  { name: 'json', value: null, group: results, help: 'print the verdict and all findings as one object' },
+  ...group('Check whether this host is ready for etcd (the default)', [
+    {
+      name: 'for',
+      value: 's|m|l|xl',
+      help: 'Workload that the host must sustain: 150, 1,000, 8,000 or 15,000 puts per second. Default: s.',
+    },
+    { name: 'nodes', value: 'N', help: 'Choose the workload by the number of Kubernetes nodes, instead of --for.' },
+    {
+      name: 'dir',
+      value: 'DIR',
+      help: 'A directory on the disk that etcd will use. Default: the current directory.',
+    },
+    { name: 'no-load', value: null, help: 'Run only the disk (fsync) test, and skip the workload.' },
+    { name: 'quick', value: null, help: 'Finish in about 20 seconds instead of a minute.' },
+    {
+      name: 'yes',
+      value: null,
+      help: 'Run the tests without asking, even if etcd is running on this host. The tests slow that etcd down.',
+    },
+  ]),
+  ...group('Diagnose a running cluster', [
+    endpoints,
+    {
+      name: 'discovery-srv',
+      value: 'DOMAIN',
+      help: 'Find the endpoints in the DNS SRV records of this domain, instead of --endpoints.',
+    },
+    {
+      name: 'insecure-discovery',
+      value: 'false',
+      help: 'With --discovery-srv: use only servers that have a TLS certificate for the domain.',
+    },
+    {
+      name: 'prometheus',
+      value: 'URL',
+      help: 'Prometheus server that scrapes the cluster. Adds the worst hour of the past week to the report, and a forecast of when the quota will be full.',
+    },
+    {
+      name: 'hash',
+      value: null,
+      help: "Compare the members' data hashes even if the database is larger than 100 MiB. Each member reads its entire database.",
+    },
+    {
+      name: 'no-follow-up',
+      value: null,
+      help: 'Do not sample keys, writes, leases or clients automatically when the check finds a full quota or an overload.',
+    },
+  ]),
+  ...accessFlags,
+  ...group('Check logs, configuration and backups (with or without --endpoints)', [
+    {
+      name: 'log',
+      value: 'PATH',
+      repeatable: true,
+      help: 'Diagnose problems from etcd server logs. PATH is a file, a directory, or "-" for standard input. Can be repeated.',
+    },
+    {
+      name: 'config',
+      value: 'PATH',
+      help: 'Find risky settings in an etcd configuration file, a systemd unit, a container definition or a Kubernetes manifest. PATH is a file or a directory.',
+    },
+    {
+      name: 'backup',
+      value: 'PATH',
+      repeatable: true,
+      help: 'Verify that a snapshot (or the newest one in a directory) is intact and recent. With --endpoints, also report how far it lags behind the cluster. To find the best data directory to restore from, repeat the flag for each one.',
+    },
+    {
+      name: 'try',
+      value: null,
+      help: 'With --backup: run a test restore in TMPDIR and compare all keys. Uses the etcd in PATH, or else the built-in server.',
+    },
+  ]),
+  ...group('Analyze database usage', [
+    {
+      name: 'contents',
+      value: 'TIME',
+      valueOptional: true,
+      help: 'Report which keys use the most space. Scans the cluster at a limited rate for at most TIME (default: 1m). With --backup and no --endpoints, scans the snapshot.',
+    },
+    {
+      name: 'traffic',
+      value: 'TIME',
+      valueOptional: true,
+      help: "Watch the cluster for TIME (default: 30s) and report which keys are written most. On a member's host, also list its clients. Requires read access to all keys.",
+    },
+  ]),
+  ...group('Prepare an upgrade', [
+    {
+      name: 'upgrade-to',
+      value: 'VERSION',
+      help: 'Report what blocks an upgrade to this etcd version, such as 3.6. Requires --endpoints, --backup or --config.',
+    },
+  ]),
+  ...group('Monitor continuously', [
+    {
+      name: 'every',
+      value: 'TIME',
+      help: 'Repeat the check at this interval, such as 30s, and print what changes. Stop with Ctrl-C.',
+    },
+    {
+      name: 'metrics-listen',
+      value: 'HOST:PORT',
+      help: 'With --every: serve the findings as Prometheus metrics at this address.',
+    },
+  ]),
+  ...group('Thresholds', [
+    {
+      name: 'profile',
+      value: 'NAME',
+      help: `Limits for the p99 latency of WAL fsyncs and backend commits: ${profileWords}. Default: etcd.`,
+    },
+  ]),
+  ...group('Output', [
+    { name: 'all', value: null, help: 'Also list the checks that passed or were skipped.' },
+    { name: 'json', value: null, help: 'Print the verdict and all findings as one JSON object.' },
+    { name: 'html', value: 'FILE', help: 'Also write an HTML report.' },
+    junit,
+    {
+      name: 'bundle',
+      value: 'FILE',
+      help: 'Also write a support bundle: an archive without keys, values or passwords. View it with "bench check FILE".',
+    },
+    {
+      name: 'show-keys',
+      value: null,
+      help: 'With --log: do not redact key names and addresses in the --html and --bundle files.',
+    },
+  ]),
 ];
-
-const recording = 'Recording';
 
 export const recordFlags: readonly Flag[] = [
+  ...group('Recording', [
+    { name: 'duration', value: 'TIME', help: 'How long to record, such as 1h. Ctrl-C stops early. Default: 10m.' },
+    {
+      name: 'max-rate',
+      value: 'SIZE',
+      help: 'Limit on watch traffic, in bytes per second. Above this rate, writes are sampled instead of watched continuously. Default: 10MB.',
+    },
+    {
+      name: 'prometheus',
+      value: 'URL',
+      help: 'Prometheus server that scrapes the Kubernetes API servers. Adds their reads to the workload, by resource kind.',
+    },
+    {
+      name: 'show-keys',
+      value: null,
+      help: "Show all key prefixes in the workload's comments. By default, only built-in Kubernetes resources are named.",
+    },
+  ]),
   ...connectionFlags,
-  { name: 'duration', value: 'TIME', group: recording, help: 'how long, such as 1h; default 10m, or until Ctrl-C' },
-  {
-    name: 'max-rate',
-    value: 'SIZE',
-    group: recording,
-    help: 'above so many bytes a second it watches one second in several; default 10MB',
-  },
-  {
-    name: 'prometheus',
-    value: 'URL',
-    group: recording,
-    help: 'the one that scrapes the API servers of this cluster: adds what they read, by kind',
-  },
-  {
-    name: 'show-keys',
-    value: null,
-    group: recording,
-    help: 'name all prefixes in the comments, and not only the built-in kinds of Kubernetes',
-  },
 ];
 
-export const fixFlags: readonly Flag[] = [
-  ...connectionFlags,
-  {
-    name: 'yes',
-    value: null,
-    group: 'Procedure',
-    help: 'change the cluster without asking; without it the plan is shown',
-  },
-  {
-    name: 'confirm',
-    value: 'WHAT,…',
-    group: 'Procedure',
-    help: 'vouch for what bench cannot check, which --yes never does: disk-space, copy (the data has been copied) or data-loss',
-  },
-  {
-    name: 'peer-urls',
-    value: 'URL,…',
-    group: 'Procedure',
-    help: 'for replace: the peer URLs of a member that is removed already',
-  },
-  {
-    name: 'initial-cluster',
-    value: 'NAME=URL,…',
-    group: 'Procedure',
-    help: 'for restore: all members with their peer URLs, if the snapshot does not know them',
-  },
-  {
-    name: 'to',
-    value: 'VERSION',
-    group: 'Procedure',
-    help: 'for upgrade: the version of etcd, such as 3.6.14, or 3.6 for any of these',
-  },
-  {
-    name: 'wait',
-    value: 'TIME',
-    group: 'Procedure',
-    help: 'for upgrade: how long a member may be away before the way back is shown; for bring-back: how long to wait for a restart; default 10m',
-  },
-  { name: 'from', value: 'SNAPSHOT', group: 'Procedure', help: 'for bring-back: the snapshot that has the keys' },
-  {
-    name: 'rev',
-    value: 'N',
-    group: 'Procedure',
-    help: 'for bring-back: the revision that has them, of the cluster or of --from',
-  },
-  {
-    name: 'restarted',
-    value: null,
-    group: 'Procedure',
-    help: "for bring-back: Kubernetes' controller manager has restarted since the deletion",
-  },
-  { name: 'json', value: null, group: 'Procedure', help: 'for bring-back: print every key in one object' },
-];
+const repair = 'Repair';
+const yes = { name: 'yes', value: null, help: 'Apply the plan without asking.' };
+const confirm = {
+  name: 'confirm',
+  value: 'WHAT,…',
+  help: 'Confirm preconditions that cannot be checked automatically: disk-space (there is enough free disk space), copy (the data has been copied), or data-loss (you accept losing the data). --yes does not imply these.',
+};
 
-const members = 'Members';
+/** The flags that apply to each subcommand of `bench fix`. */
+export const fixSubcommandFlags = {
+  space: [...group(repair, [yes, confirm]), ...connectionFlags],
+  defrag: [...group(repair, [yes, confirm]), ...connectionFlags],
+  replace: [
+    ...group(repair, [
+      yes,
+      confirm,
+      { name: 'peer-urls', value: 'URL,…', help: 'Peer URLs of a member that has already been removed.' },
+    ]),
+    ...connectionFlags,
+  ],
+  restore: group(repair, [
+    {
+      name: 'initial-cluster',
+      value: 'NAME=URL,…',
+      help: "Names and peer URLs of all members of the restored cluster. Required if the snapshot's member list is missing or unreliable.",
+    },
+    { ...yes, help: 'When restoring from a data directory, write the copy without asking.' },
+  ]),
+  'bring-back': [
+    ...group(repair, [
+      {
+        name: 'from',
+        value: 'SNAPSHOT',
+        help: "Snapshot that contains the deleted keys. Default: use the cluster's revision history.",
+      },
+      {
+        name: 'rev',
+        value: 'N',
+        help: 'Revision at which to read the keys, in the cluster or in the --from snapshot.',
+      },
+      {
+        name: 'restarted',
+        value: null,
+        help: 'Confirm that kube-controller-manager has been restarted since the deletion.',
+      },
+      { name: 'wait', value: 'TIME', help: 'How long to wait for kube-controller-manager to restart. Default: 10m.' },
+      yes,
+      { name: 'json', value: null, help: 'Print the status of every key as one JSON object. Never prompts.' },
+    ]),
+    ...connectionFlags,
+  ],
+  upgrade: [
+    ...group(repair, [
+      { name: 'to', value: 'VERSION', help: 'etcd version to upgrade to, such as 3.6.14. Use 3.6 for any 3.6.x.' },
+      {
+        name: 'wait',
+        value: 'TIME',
+        help: 'How long a member may be down before the rollback steps are printed. Default: 10m.',
+      },
+      yes,
+    ]),
+    ...connectionFlags,
+  ],
+} as const satisfies Readonly<Record<string, readonly Flag[]>>;
 
-export const clusterFlags: readonly Flag[] = [
-  { name: 'members', value: 'N', group: members, help: 'how many, up to 9; default 3' },
+/** Flags may come before the subcommand, so `bench fix` parses those of all subcommands. */
+export const fixFlags: readonly Flag[] = Object.values(fixSubcommandFlags)
+  .flat()
+  .filter((flag, i, all) => all.findIndex(({ name }) => name === flag.name) === i);
+
+export const clusterFlags = group('Cluster', [
+  { name: 'members', value: 'N', help: 'Number of members, up to 9. Default: 3.' },
   {
     name: 'etcd',
     value: 'PATH',
     valueOptional: true,
-    group: members,
-    help: "start a real etcd: the one in PATH, or this one; default: quorumbench's own node",
+    help: 'Run etcd instead of the built-in server. Without a value, uses the etcd in PATH.',
   },
-  {
-    name: 'from',
-    value: 'FILE',
-    group: members,
-    help: 'begin with the keys of this backup, which "etcdctl snapshot save" has written',
-  },
-  {
-    name: 'tls',
-    value: null,
-    group: members,
-    help: 'make a CA and certificates; without one of them nobody gets in',
-  },
+  { name: 'from', value: 'FILE', help: 'Start with the data in this snapshot, as saved by "etcdctl snapshot save".' },
+  { name: 'tls', value: null, help: 'Generate a CA and certificates, and require client certificates.' },
   {
     name: 'dir',
     value: 'DIR',
-    group: members,
-    help: 'keep data and logs there, and go on with them next time; default: a temporary folder, which is removed',
+    help: 'Keep data and logs in this directory, and reuse them at the next start. Default: a temporary directory that is deleted on exit.',
   },
   {
     name: 'port',
     value: 'N',
-    group: members,
-    help: 'of the first member, the others follow, and peers talk ten above; default 23791',
+    help: 'Client port of the first member. The other members use the next ports, and each peer port is the client port plus 10. Default: 23791.',
   },
-];
+]);

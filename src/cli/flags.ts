@@ -2,8 +2,8 @@
  * Parses flags: `--name VALUE`, `--name=VALUE` and `--name`. `--` ends the flags. command-flags.ts has the flags of
  * each command. The error for an unknown flag suggests a similar one.
  *
- * Values stay texts, and are checked where they are used. Only the help uses yargs. For parsing it would take too long
- * to load, and it guesses (`--no-x`, dotted names, numbers).
+ * Values stay texts, and are checked where they are used. A library such as yargs would take too long to load, and it
+ * guesses (`--no-x`, dotted names, numbers).
  */
 import { readFileSync } from 'node:fs';
 import { Failure } from '../base/failure.ts';
@@ -24,8 +24,8 @@ export interface Flag {
 
 /** Every command has these two. */
 export const commonFlags: readonly Flag[] = [
-  { name: 'help', value: null, group: 'Options', help: 'show this' },
-  { name: 'version', value: null, group: 'Options', help: 'show the version' },
+  { name: 'help', value: null, group: 'General', help: 'Show this help.' },
+  { name: 'version', value: null, group: 'General', help: 'Print the version.' },
 ];
 
 /** The typed flags, each with its texts in order. A flag without a value has one empty text. */
@@ -141,17 +141,31 @@ export interface Typed extends TypedWords {
   readonly words: readonly string[];
 }
 
-export interface Command {
+export type Example = readonly [command: string, comment: string];
+
+/** What `--help` and docs/cli.md say about a command or a subcommand. */
+export interface HelpTopic {
   readonly name: string;
-  /** The usage line for the help, with the positional arguments. */
+  /** The usage line, without the leading `bench`. */
   readonly usage: string;
-  readonly help: string;
+  /** One line for the list of commands, which has to fit 80 columns. */
+  readonly summary: string;
+  /** Paragraphs. */
+  readonly description: readonly string[];
+  /** With subcommands: the flags of all of them. */
   readonly flags: readonly Flag[];
+  /** Selected by the first positional argument. */
+  readonly subcommands?: readonly HelpTopic[];
+  readonly examples: readonly Example[];
+  /** File names in docs/. */
+  readonly pages: readonly string[];
+}
+
+export interface Command extends HelpTopic {
   /** The command parses its own arguments, and only gets `words`. */
   readonly parsesItself?: true;
   /** A word with a space in it is no flag, whatever it begins with. */
   readonly takesText?: true;
-  readonly examples: readonly (readonly [command: string, what: string])[];
   /** Returns the exit code. */
   run(typed: Typed, interrupts: Interrupts): Promise<number>;
 }

@@ -12,15 +12,21 @@ import { usableRecords } from '../proxy/usable-records.ts';
 import type { Interrupts } from './interrupts.ts';
 
 const flags: readonly CtlFlag[] = [
-  text('listen-addr', '127.0.0.1:23790', 'where clients connect'),
-  { ...text('endpoints', '127.0.0.1:2379', 'the members, with commas between them'), isList: true },
-  { name: 'retry-delay', kind: 'duration', default: '1m0s', help: 'how long an endpoint that fails is left out' },
-  text('discovery-srv', '', 'a domain whose SRV records name the members'),
-  text('discovery-srv-name', '', 'a suffix to the name of these records'),
-  bool('insecure-discovery', 'take their records without TLS too'),
-  text('trusted-ca-file', '', 'the certificate authority that the members of the records have'),
+  text('listen-addr', '127.0.0.1:23790', 'address to listen on for clients'),
+  { ...text('endpoints', '127.0.0.1:2379', 'comma-separated client endpoints of the members'), isList: true },
+  {
+    name: 'retry-delay',
+    kind: 'duration',
+    default: '1m0s',
+    help: 'how long to wait before retrying a failed endpoint',
+  },
+  text('discovery-srv', '', 'domain whose DNS SRV records list the members'),
+  text('discovery-srv-name', '', 'suffix of the SRV service name'),
+  bool('insecure-discovery', 'also accept SRV records of members without TLS'),
+  text('trusted-ca-file', '', 'CA certificate that verifies the members found by SRV discovery'),
 ];
 
+const summary = 'Run a TCP proxy that gives clients one address for all members.';
 const usage = `Usage:\n  bench gateway start [flags]\n\nFlags:\n${flagLines(flags).join('\n')}\n`;
 
 /** A mistake. etcd prints these on standard output. */
@@ -29,7 +35,7 @@ class Refused extends Error {}
 export async function gatewayCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
   const at = words.indexOf('start'); // flags may stand before it
   if (at === -1 || words.includes('--help') || words.includes('-h')) {
-    process.stdout.write(usage);
+    process.stdout.write(`${summary}\n\n${usage}`);
     return 0;
   }
   try {

@@ -22,26 +22,35 @@ const count = (name: string, value: number, help: string): CtlFlag => {
 };
 
 const flags: readonly CtlFlag[] = [
-  text('listen-addr', '127.0.0.1:23790', 'where clients connect'),
-  { ...text('endpoints', '127.0.0.1:2379', 'the members, with commas between them'), isList: true },
-  text('namespace', '', 'clients see only keys with this prefix, and without it'),
-  text('advertise-client-url', '127.0.0.1:23790', 'what member list shows; empty for the members themselves'),
-  text('resolver-prefix', '', 'the proxy puts its address below this key'),
-  { name: 'resolver-ttl', kind: 'int', default: '0', help: 'seconds until the key of a dead proxy is gone' },
-  text('metrics-addr', '', 'another URL for the pages /metrics, /health, /proxy/metrics and /proxy/health'),
-  text('discovery-srv', '', 'a domain whose SRV records name the members'),
-  text('discovery-srv-name', '', 'a suffix to the name of these records'),
-  bool('insecure-discovery', 'take their records without TLS too'),
+  text('listen-addr', '127.0.0.1:23790', 'address to listen on for clients'),
+  { ...text('endpoints', '127.0.0.1:2379', 'comma-separated client endpoints of the members'), isList: true },
+  text('namespace', '', 'prefix added to every key, so that clients see only the keys under it'),
+  text(
+    'advertise-client-url',
+    '127.0.0.1:23790',
+    'address that member list returns; if empty, the real members are returned',
+  ),
+  text('resolver-prefix', '', 'key prefix under which the proxy registers its address'),
+  {
+    name: 'resolver-ttl',
+    kind: 'int',
+    default: '0',
+    help: 'TTL of the registration under --resolver-prefix, in seconds',
+  },
+  text('metrics-addr', '', 'additional URL that serves /metrics, /health, /proxy/metrics and /proxy/health'),
+  text('discovery-srv', '', 'domain whose DNS SRV records list the members'),
+  text('discovery-srv-name', '', 'suffix of the SRV service name'),
+  bool('insecure-discovery', 'also accept SRV records of members without TLS'),
   ...tlsFlags,
-  count('max-send-bytes', 1_572_864, 'the longest request for a member'),
-  count('max-recv-bytes', 2_147_483_647, 'the longest answer of a member'),
-  count('max-concurrent-streams', 4_294_967_295, 'open calls on one connection of a client'),
-  duration('dial-keepalive-time', '10s', 'tries a silent connection to a member after this time; 0 for never'),
-  duration('dial-keepalive-timeout', '20s', 'how long the member may take to answer that'),
-  bool('permit-without-stream', 'has no effect: a connection without calls is not tried'),
-  duration('grpc-keepalive-min-time', '5s', 'clients may try their connection this often'),
-  duration('grpc-keepalive-interval', '2h0m0s', 'tries the silent connection of a client after this time'),
-  duration('grpc-keepalive-timeout', '20s', 'how long the client may take to answer that'),
+  count('max-send-bytes', 1_572_864, 'maximum size of a request sent to a member, in bytes'),
+  count('max-recv-bytes', 2_147_483_647, 'maximum size of a response from a member, in bytes'),
+  count('max-concurrent-streams', 4_294_967_295, 'maximum concurrent streams per client connection'),
+  duration('dial-keepalive-time', '10s', 'idle time before the proxy pings a member; 0 disables pings'),
+  duration('dial-keepalive-timeout', '20s', 'how long to wait for a member to respond to a ping'),
+  bool('permit-without-stream', 'ignored: connections without active streams are never pinged'),
+  duration('grpc-keepalive-min-time', '5s', 'minimum interval allowed between pings from a client'),
+  duration('grpc-keepalive-interval', '2h0m0s', 'idle time before the proxy pings a client'),
+  duration('grpc-keepalive-timeout', '20s', 'how long to wait for a client to respond to a ping'),
 ];
 
 /** Those of etcd that are missing here. */
@@ -54,19 +63,20 @@ const notBuilt: readonly string[] = [
   'experimental-enable-grpc-logging',
 ];
 
+const summary = 'Run a gRPC proxy that coalesces identical watches, and can confine its clients to a key prefix.';
 const usage = `Usage:\n  bench grpc-proxy start [flags]\n\nFlags:\n${flagLines(flags).join('\n')}\n`;
 
 export async function grpcProxyCommand(words: readonly string[], interrupts: Interrupts): Promise<number> {
   const at = words.indexOf('start'); // flags may stand before it
   if (at === -1 || words.includes('--help') || words.includes('-h')) {
-    process.stdout.write(usage);
+    process.stdout.write(`${summary}\n\n${usage}`);
     return 0;
   }
   try {
     const missing = notBuilt.find((name) =>
       words.some((word) => word === `--${name}` || word.startsWith(`--${name}=`)),
     );
-    if (missing !== undefined) throw new Error(`--${missing} is not built: start the proxy without it`);
+    if (missing !== undefined) throw new Error(`--${missing} is not supported: start the proxy without it`);
     return await start(parseWords(words.toSpliced(at, 1), flags).flags, interrupts);
   } catch (thrown) {
     const isUnknown = thrown instanceof FlagError;

@@ -15,20 +15,25 @@ import { makePair } from '../node/start/own-certificates.ts';
 import type { Log } from '../proxy/registration.ts';
 
 export const tlsFlags: readonly CtlFlag[] = [
-  text('cacert', '', 'the certificate authority of the members, as PEM'),
-  text('cert', '', 'the certificate of the proxy for the members; it has no common name'),
-  text('key', '', 'its key'),
-  bool('insecure-skip-tls-verify', 'take any certificate of a member: for tests'),
-  text('cert-file', '', 'the certificate of the proxy for its clients'),
-  text('key-file', '', 'its key'),
-  text('trusted-ca-file', '', 'clients need a certificate of this authority'),
-  text('client-crl-file', '', 'clients whose certificates are revoked'),
-  bool('auto-tls', 'make a certificate for clients, in --data-dir'),
-  { name: 'self-signed-cert-validity', kind: 'uint', default: '1', help: 'how many years it is valid' },
-  text('data-dir', 'default.proxy', 'where it is'),
-  { ...text('listen-cipher-suites', '', 'for clients with TLS 1.2; empty for all'), isList: true },
-  text('tls-min-version', 'TLS1.2', 'for clients: TLS1.2 or TLS1.3'),
-  text('tls-max-version', '', 'for clients; empty for the newest'),
+  text('cacert', '', 'CA certificate (PEM) that verifies the members'),
+  text('cert', '', 'client certificate that the proxy presents to members; must have no Common Name'),
+  text('key', '', 'private key for --cert'),
+  bool('insecure-skip-tls-verify', 'do not verify member certificates (for testing only)'),
+  text('cert-file', '', 'server certificate that the proxy presents to clients'),
+  text('key-file', '', 'private key for --cert-file'),
+  text('trusted-ca-file', '', 'require client certificates signed by this CA'),
+  text('client-crl-file', '', 'revocation list for client certificates'),
+  bool('auto-tls', 'generate a self-signed server certificate in --data-dir'),
+  {
+    name: 'self-signed-cert-validity',
+    kind: 'uint',
+    default: '1',
+    help: 'validity of the --auto-tls certificate, in years',
+  },
+  text('data-dir', 'default.proxy', 'directory for the --auto-tls certificate'),
+  { ...text('listen-cipher-suites', '', 'cipher suites allowed for TLS 1.2 clients; empty allows all'), isList: true },
+  text('tls-min-version', 'TLS1.2', 'minimum TLS version for clients: TLS1.2 or TLS1.3'),
+  text('tls-max-version', '', 'maximum TLS version for clients; empty means the newest'),
 ];
 
 const versions: Readonly<Record<string, TlsConfig['minVersion']>> = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' };
@@ -94,7 +99,7 @@ async function pairFrom(typed: CtlFlags, log: Log): Promise<Pair | null> {
   const [certFile, keyFile, caFile] = ['cert-file', 'key-file', 'trusted-ca-file'].map((name) => typed.text(name));
   if (certFile !== '' && keyFile !== '') return { certFile: certFile!, keyFile: keyFile! };
   if (certFile !== '' || keyFile !== '' || caFile !== '')
-    throw new Error('KeyFile and CertFile must both be present: give --cert-file and --key-file');
+    throw new Error('KeyFile and CertFile must both be present: pass --cert-file and --key-file');
   if (!typed.is('auto-tls')) return null;
   const folder = join(typed.text('data-dir'), 'fixtures', 'proxy');
   const own = { certFile: join(folder, 'cert.pem'), keyFile: join(folder, 'key.pem') };

@@ -1,36 +1,60 @@
-/** Formats the help texts with yargs. Loaded only for `--help`. */
-import yargs, { type Argv } from 'yargs';
+/** Formats the `--help` texts. Prose wraps at the terminal width; example commands never wrap, so they can be pasted. */
+import { maxOf } from '../base/extremes.ts';
+import { groupBy } from '../base/group-by.ts';
 import { readWorkload, shippedWorkloads, workloadGroups } from '../bench/workload/workload-file.ts';
-import { type Command, commonFlags, type Flag } from './flags.ts';
+import { wrapText } from '../report/text.ts';
+import { commonFlags, type Example, type Flag, type HelpTopic } from './flags.ts';
 import { columnsOf } from './output.ts';
 
+const widthMin = 60;
 const widthMax = 100;
 
-/** `bench --help`: the commands, an example of each, the exit codes. */
-export function commandsHelp(commands: readonly Command[]): Promise<string> {
-  const parser = declare(emptyParser(), commonFlags).usage(
-    'bench <command>\n\nLoads an etcd cluster or this machine, and says what limits it.',
-  );
-  for (const command of commands) {
-    parser.command(command.usage, command.help);
-    for (const [example, what] of command.examples.slice(0, 1)) parser.example(example, what);
-  }
-  return parser
-    .epilogue(
-      'Exit codes: 0 pass or measured, 1 fail, 2 usage, 3 invalid, 4 inconclusive, 5 clean-up failed, 6 unreachable, 130 interrupted.',
-    )
-    .getHelp();
+const firstExamples: readonly Example[] = [
+  ['bench run s --target etcd', 'Start etcd on this host and benchmark it'],
+  ['bench check --endpoints https://10.0.0.5:2379', 'Diagnose a running cluster'],
+];
+
+const exitCodes = [
+  '  0 success        1 failed           2 usage error   3 invalid run',
+  '  4 inconclusive   5 cleanup failed   6 unreachable   130 interrupted',
+];
+
+type Lines = readonly string[];
+
+/** `bench --help`. */
+export function commandsHelp(commands: readonly HelpTopic[], width = terminalWidth()): string {
+  return joinBlocks([
+    wrapText('', 'quorumbench benchmarks etcd, and diagnoses and repairs etcd clusters.', width),
+    section('Usage', ['  bench <command> [flags]']),
+    section('Commands', topicLines(commands, width)),
+    section('Examples', exampleLines(firstExamples, width)),
+    section('Exit codes', exitCodes),
+    [
+      ...wrapText('', 'Run "bench <command> --help" for the flags and examples of a command.', width),
+      'Run "bench --version" to print the version.',
+    ],
+  ]);
 }
 
-/** `bench run --help`: what it does, its flags by group, examples. */
-export function commandHelp(command: Command): Promise<string> {
-  const parser = declare(emptyParser(), [...command.flags, ...commonFlags]);
-  parser.usage(`bench ${command.usage}\n\n${command.help}`);
-  for (const [example, what] of command.examples) parser.example(example, what);
-  return parser.getHelp();
+/** `bench run --help`, `bench fix --help` or `bench fix space --help`. */
+export function commandHelp(topic: HelpTopic, width = terminalWidth()): string {
+  const { name, usage, description, subcommands, examples, pages } = topic;
+  return joinBlocks([
+    ...description.map((paragraph) => wrapText('', paragraph, width)),
+    section('Usage', [`  bench ${usage}`]),
+    name === 'run' ? section('Built-in workloads', wrapText('  ', shippedWorkloads.join(', '), width)) : [],
+    ...(subcommands === undefined
+      ? flagSections([...topic.flags, ...commonFlags], width)
+      : [
+          section('Subcommands', topicLines(subcommands, width)),
+          wrapText('', `Run "bench ${name} <subcommand> --help" for the flags and examples of a subcommand.`, width),
+        ]),
+    section('Examples', exampleLines(examples, width)),
+    pages.length === 0 ? [] : wrapText('Documentation: ', pages.map((page) => `docs/${page}`).join(', '), width),
+  ]);
 }
 
-/** The workloads that come with bench, for `bench run` without a workload. */
+/** The built-in workloads, for `bench run` without a workload. */
 export async function workloadsHelp(): Promise<string> {
   const widest = Math.max(...shippedWorkloads.map(({ length }) => length));
   const lineOf = async (name: string): Promise<string> =>
@@ -39,24 +63,48 @@ export async function workloadsHelp(): Promise<string> {
     async ([question, names]) => `\n${question}\n${(await Promise.all(names.map(lineOf))).join('')}`,
   );
   return (
-    `bench run needs a workload: a file of yours, or one of these\n${(await Promise.all(groups)).join('')}\n` +
-    'try: bench run s --target etcd\n'
+    `bench run needs a workload: a YAML file, or one of these built-in workloads.\n${(await Promise.all(groups)).join('')}\n` +
+    'Example: bench run s --target etcd\n'
   );
 }
 
-function declare<T>(parser: Argv<T>, flags: readonly Flag[]): Argv<T> {
-  for (const { name, help, group, value, valueOptional } of flags) {
-    const typed = value === null ? name : valueOptional === true ? `${name}[=${value}]` : `${name} ${value}`;
-    parser.option(typed, { describe: help, group: `${group}:` });
-  }
-  return parser;
+/** `--json`, `--out DIR` or `--contents[=TIME]`. */
+export function flagSyntax({ name, value, valueOptional }: Flag): string {
+  if (value === null) return `--${name}`;
+  return valueOptional === true ? `--${name}[=${value}]` : `--${name} ${value}`;
 }
 
-function emptyParser(): Argv {
-  return yargs([])
-    .scriptName('bench')
-    .exitProcess(false)
-    .help(false)
-    .version(false)
-    .wrap(Math.min(widthMax, columnsOf(process.stdout, widthMax)));
+function flagSections(flags: readonly Flag[], width: number): readonly Lines[] {
+  const column = maxOf(flags.map((flag) => flagSyntax(flag).length));
+  const linesOf = (flag: Flag): Lines => wrapText(`  ${flagSyntax(flag).padEnd(column)}  `, flag.help, width);
+  return [...groupBy(flags, ({ group }) => group)].map(([title, members]) => section(title, members.flatMap(linesOf)));
+}
+
+function topicLines(topics: readonly HelpTopic[], width: number): Lines {
+  const column = maxOf(topics.map(({ name }) => name.length));
+  return topics.flatMap(({ name, summary }) => wrapText(`  ${name.padEnd(column)}  `, summary, width));
+}
+
+function exampleLines(examples: readonly Example[], width: number): Lines {
+  const indent = '  # ';
+  return examples.flatMap(([command, comment], i) => [
+    ...(i === 0 ? [] : ['']),
+    ...wrapText('', comment, width - indent.length).map((line) => indent + line),
+    `  ${command}`,
+  ]);
+}
+
+function section(title: string, lines: Lines): Lines {
+  return lines.length === 0 ? [] : [`${title}:`, ...lines];
+}
+
+function joinBlocks(blocks: readonly Lines[]): string {
+  return blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function terminalWidth(): number {
+  return Math.max(widthMin, Math.min(widthMax, columnsOf(process.stdout, widthMax)));
 }

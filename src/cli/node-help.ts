@@ -7,26 +7,33 @@ import { toolName, toolVersion } from './flags.ts';
 export const nodeUsage = `Usage:
 
   bench node [flags]
-    Start a cluster of one member that speaks etcd's key-value API.
-    Every flag is also a variable: ETCD_DATA_DIR for --data-dir.
+    Start the built-in server, which implements the etcd v3 API.
+    Flags can also be set as environment variables, such as ETCD_DATA_DIR.
 
   bench node --config-file FILE
-    Read all of that from a YAML or JSON file; other flags and variables are ignored then.
+    Read the configuration from a YAML or JSON file.
+    Other flags and environment variables are ignored.
 
   bench node --restore FILE [flags]
-    Begin a new cluster with a backup of "etcdctl snapshot save". Each of its members needs the file.
-    With --bump-revision 1000000000 --mark-compacted, clients that knew newer revisions see none go back.
+    Start a new cluster from a snapshot. Every member needs the same file.
+    Add --bump-revision 1000000000 --mark-compacted so that clients never see
+    the revision decrease.
 
   bench node --help
-    Show the flags.
+    Show all flags.
 `;
 
 const examples = `Examples:
+  # Start a single member on localhost
   bench node --data-dir /var/lib/infra0
-  bench node --name infra0 --initial-advertise-peer-urls http://10.0.0.5:2380 \\
-    --listen-client-urls http://10.0.0.5:2379 --advertise-client-urls http://10.0.0.5:2379
 
-Exit codes: 1 it could not start or go on, 2 a flag cannot be read; SIGTERM and SIGINT end it by that signal.
+  # Accept clients from other hosts
+  bench node --name infra0 --initial-advertise-peer-urls http://10.0.0.5:2380 \\
+    --listen-client-urls http://10.0.0.5:2379 \\
+    --advertise-client-urls http://10.0.0.5:2379
+
+Exit codes: 1 startup failure or fatal error, 2 invalid flag.
+On SIGTERM or SIGINT, the server shuts down and exits with that signal.
 `;
 
 export function nodeHelp(): string {
@@ -37,12 +44,14 @@ export function nodeHelp(): string {
   return [
     nodeUsage,
     examples,
-    ...shown.filter((text) => text !== ''),
-    namesText('Taken without effect, for scripts that set them', withEffect(current, 'idle')),
-    namesText('Taken with a warning: they can do nothing in this program', withEffect(current, 'none')),
-    namesText('Not built yet; anything but the default stops the start', withEffect(current, 'later')),
-    namesText('Retired; taken with a warning', retired),
-  ].join('\n');
+    ...shown,
+    namesText('Accepted for compatibility with etcd, and ignored', withEffect(current, 'idle')),
+    namesText('Not supported (ignored with a warning)', withEffect(current, 'none')),
+    namesText('Not implemented (only the default value is accepted)', withEffect(current, 'later')),
+    namesText('Removed from etcd (accepted with a warning)', retired),
+  ]
+    .filter((text) => text !== '')
+    .join('\n');
 }
 
 function withEffect(flags: readonly EtcdFlag[], effect: FlagEffect): readonly EtcdFlag[] {
@@ -58,9 +67,10 @@ function flagText({ name, defaultText, help }: EtcdFlag): string {
   return `  --${name} '${defaultText}'\n    ${help}\n`;
 }
 
-const widthMax = 100;
+const widthMax = 80;
 
 function namesText(title: string, flags: readonly EtcdFlag[]): string {
+  if (flags.length === 0) return '';
   const lines: string[] = [];
   for (const { name } of flags) {
     const word = `--${name}`;

@@ -2,8 +2,10 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { Failure } from '../../src/base/failure.ts';
 import { runFlags } from '../../src/cli/command-flags.ts';
+import { commands } from '../../src/cli/commands.ts';
 import { dispatch } from '../../src/cli/dispatch.ts';
 import { parseWords, TypedFlags } from '../../src/cli/flags.ts';
+import { commandHelp, commandsHelp } from '../../src/cli/help.ts';
 import { Interrupts } from '../../src/cli/interrupts.ts';
 import { repeatingCommand } from '../../src/cli/run-finish.ts';
 import { byteSize, readRunOptions, wholeNumber } from '../../src/cli/run-options.ts';
@@ -34,7 +36,7 @@ describe('help', () => {
   it.each([
     {
       words: ['--help'],
-      text: /bench run <workload>[\s\S]*Exit codes/,
+      text: /^quorumbench benchmarks etcd[\s\S]*\n {2}run {2}[\s\S]*Exit codes/,
     },
     {
       words: ['run', '--help'],
@@ -43,9 +45,13 @@ describe('help', () => {
     { words: ['run', 'x', '-h'], text: /--endpoints/ },
     { words: ['report', '--help'], text: /bench report results\// },
     { words: ['help'], text: /bench <command>/ },
-    { words: ['help', 'run'], text: /^bench run <workload>[\s\S]*--endpoints/ },
+    { words: ['help', 'run'], text: /bench run <workload>[\s\S]*--endpoints/ },
     { words: ['help', 'node'], text: /bench node \[flags\]/ },
-    { words: ['node', '--help'], text: /Taken without effect.*\n.*--backend-bbolt-freelist-type/ },
+    { words: ['node', '--help'], text: /Accepted for compatibility.*\n.*--backend-bbolt-freelist-type/ },
+    { words: ['fix', '--help'], text: /Subcommands:\n {2}space .*\n {2}defrag / },
+    { words: ['fix', 'space', '--help'], text: /Usage:\n {2}bench fix space / },
+    { words: ['help', 'fix', 'bring-back'], text: /Usage:\n {2}bench fix bring-back [\s\S]*--rev N/ },
+    { words: ['fix', '--to', '3.6', 'upgrade', '-h'], text: /Usage:\n {2}bench fix upgrade / },
     { words: ['version'], text: /^quorumbench \d+\.\d+\.\d+/ },
     { words: ['--version'], text: /^quorumbench \d+\.\d+\.\d+/ },
   ])('$words', async ({ words, text }) => {
@@ -54,6 +60,23 @@ describe('help', () => {
     const [shown] = printed.mock.calls[0]!;
     printed.mockRestore();
     expect(shown).toMatch(text);
+  });
+
+  const topics = commands.flatMap((command) => [command, ...(command.subcommands ?? [])]);
+
+  it.each([80, 100])('fits %i columns, with every example on one line', (width) => {
+    const texts = [commandsHelp(commands, width), ...topics.map((topic) => commandHelp(topic, width))];
+    const lines = texts.flatMap((text) => text.split('\n'));
+    expect(lines.filter((line) => line.length > width)).toEqual([]);
+    const examples = topics.flatMap((topic) => topic.examples.map(([command]) => `  ${command}`));
+    expect(lines).toEqual(expect.arrayContaining(examples));
+  });
+
+  it('of a subcommand shows only the flags that apply', () => {
+    const helpOf = (name: string): string => commandHelp(topics.find((topic) => topic.name === name)!);
+    expect(helpOf('restore')).toContain('--initial-cluster');
+    expect(helpOf('restore')).not.toContain('--endpoints');
+    expect(helpOf('space')).not.toContain('--initial-cluster');
   });
 
   it('of run names every workload that is shipped', async () => {
