@@ -85,7 +85,7 @@ function chainCertificate(encoded: Buffer | string): ChainCertificate {
 export function chainFaultOf(options: ChainOptions): string | null {
   try {
     const [leaf, ...others] = options.shown.slice(0, shownMax).map(chainCertificate);
-    if (leaf === undefined) return 'there is no certificate';
+    if (leaf === undefined) return 'no certificate was presented';
     return new ChainSearch(others, options).faultOf(leaf);
   } catch (error) {
     return `x509: a certificate of the chain cannot be read: ${error instanceof Error ? error.message : String(error)}`;
@@ -177,7 +177,8 @@ interface Place {
 /** What an authority needs beside that (RFC 5280, 4.2.1.9 and 4.2.1.10). */
 function issuerFault({ x509, version, extensions }: ChainCertificate, { between, isTrusted }: Place): string | null {
   // Version 1 has no extension that says it. Such a root is one because the operator trusts it (RFC 5280, 6.1.4 k).
-  if (!x509.ca && !(isTrusted && version === 1)) return `x509: ${nameOf(x509)} is no CA, and may not sign certificates`;
+  if (!x509.ca && !(isTrusted && version === 1))
+    return `x509: ${nameOf(x509)} is not a CA, and cannot sign certificates`;
   const constraints = extensions.get(extension.basicConstraints);
   if (constraints !== undefined && between > pathLengthIn(constraints.value))
     return `x509: too many intermediates for the path length of ${nameOf(x509)}`;

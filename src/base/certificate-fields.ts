@@ -51,7 +51,7 @@ function extensionsIn(list: Item): ReadonlyMap<string, Extension> {
   for (const each of itemsOf(list, sequenceTag)) {
     const [id, ...rest] = itemsOf(each, sequenceTag);
     const name = objectIdOf(id);
-    if (extensions.has(name)) throw new Error(`the extension ${name} is there twice`); // RFC 5280, 4.2
+    if (extensions.has(name)) throw new Error(`the extension ${name} appears twice`); // RFC 5280, 4.2
     extensions.set(name, { isCritical: rest[0]?.tag === booleanTag, value: rest.at(-1)!.content });
   }
   return extensions;
@@ -70,7 +70,7 @@ export function pathLengthIn(basicConstraints: Buffer): number {
 
 function only(bytes: Buffer): Item {
   const [item, ...others] = itemsIn(bytes);
-  if (item === undefined || others.length > 0) throw new Error('not one item');
+  if (item === undefined || others.length > 0) throw new Error('expected exactly one DER element');
   return item;
 }
 
@@ -79,7 +79,7 @@ function itemsOf(item: Item | undefined, tag: number): readonly Item[] {
 }
 
 function contentOf(item: Item | undefined, tag: number): Buffer {
-  if (item?.tag !== tag) throw new Error(`no item with the tag ${tag}`);
+  if (item?.tag !== tag) throw new Error(`expected a DER element with tag ${tag}`);
   return item.content;
 }
 
@@ -90,7 +90,7 @@ function objectIdOf(item: Item | undefined): string {
 /** Small ones, which are not negative. */
 function numberOf(item: Item): number {
   const bytes = contentOf(item, integerTag);
-  if (bytes.length === 0 || bytes.length > 4 || bytes[0]! > 0x7f) throw new Error('no small number');
+  if (bytes.length === 0 || bytes.length > 4 || bytes[0]! > 0x7f) throw new Error('expected a small DER integer');
   return bytes.readUIntBE(0, bytes.length);
 }
 
@@ -104,7 +104,7 @@ function itemsIn(bytes: Buffer): readonly Item[] {
     if (first === 0x80 || lengthBytes > 3) throw new Error('no DER');
     const start = at + 2 + lengthBytes;
     const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes));
-    if (end > bytes.length) throw new Error('the DER is cut off');
+    if (end > bytes.length) throw new Error('the DER data is truncated');
     items.push({ tag, content: bytes.subarray(start, end) });
     at = end;
   }

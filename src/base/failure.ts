@@ -70,8 +70,8 @@ export function systemCodeOf(thrown: unknown): string | null {
 }
 
 const plainReasons: Readonly<Record<string, string>> = {
-  ENOENT: 'no such file or folder',
-  EISDIR: 'it is a folder',
+  ENOENT: 'no such file or directory',
+  EISDIR: 'it is a directory',
 };
 
 /**

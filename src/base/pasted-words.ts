@@ -25,14 +25,13 @@ export function refusePasted(words: readonly string[], flags?: readonly PastedFl
       throw pasted(`${dash}${shortened(name)} begins with a long dash`, `type ${short}${shortened(name)}`);
     }
     const [, joined] = noBreakSpace.exec(word) ?? [];
-    if (joined !== undefined)
-      throw pasted(`${shortened(joined)} is followed by a no-break space`, 'type the space again');
+    if (joined !== undefined) throw pasted(`${shortened(joined)} is followed by a no-break space`, 'retype the space');
     const [start = '', own] = flagBeforeValue.exec(word) ?? [];
     if (!opening.test(word.slice(start.length)) || !words.slice(i).some((each) => closing.test(each))) continue;
     const flag = own ?? /^--[a-z][\w-]*$/.exec(words[i - 1] ?? '')?.[0];
     if (flags !== undefined && flagOf(flag?.slice(2) ?? '')?.takesValue !== true) continue;
-    const what = flag === undefined ? 'an argument' : `what follows ${shortened(flag)}`;
-    throw pasted(`${what} is in curly quotes`, `type straight ones: ' or "`);
+    const what = flag === undefined ? 'an argument' : `the value of ${shortened(flag)}`;
+    throw pasted(`${what} is in curly quotes`, `use straight quotes: ' or "`);
   }
 }
 
@@ -42,5 +41,5 @@ export interface PastedFlag {
 }
 
 function pasted(what: string, remedy: string): Failure {
-  return new Failure('FLAG', `${what}, as in text that is pasted from a web page`, { remedy });
+  return new Failure('FLAG', `${what} (probably pasted from a web page)`, { remedy });
 }

@@ -36,7 +36,7 @@ function checksum(block: Uint8Array): number {
   return block.reduce((sum, byte, at) => sum + (at >= 148 && at < 156 ? 0x20 : byte), 0);
 }
 
-/** The texts of the files by name, without their folders. Throws an Error when the archive is cut off or damaged. */
+/** The texts of the files by name, without their folders. Throws an Error when the archive is truncated or damaged. */
 export function readTar(archive: Buffer): Map<string, string> {
   return new Map([...filesIn(archive)].map(({ name, content }) => [name.replace(/^.*\//, ''), content.toString()]));
 }
@@ -45,12 +45,12 @@ export function readTar(archive: Buffer): Map<string, string> {
 export function* filesIn(archive: Buffer): Generator<{ readonly name: string; readonly content: Buffer }> {
   for (let at = 0; ;) {
     const block = archive.subarray(at, at + blockBytes);
-    if (block.length < blockBytes) throw new Error('the archive is cut off');
+    if (block.length < blockBytes) throw new Error('the archive is truncated');
     if (block.every((byte) => byte === 0)) return;
     const [sum, bytes] = [numberIn(block, 148), numberIn(block, 124)];
-    if (sum !== checksum(block) || Number.isNaN(bytes)) throw new Error('the archive is damaged');
+    if (sum !== checksum(block) || Number.isNaN(bytes)) throw new Error('the archive is corrupt');
     const end = at + blockBytes + bytes;
-    if (end > archive.length) throw new Error('the archive is cut off');
+    if (end > archive.length) throw new Error('the archive is truncated');
     const isFile = block[156] === 0x30 || block[156] === 0;
     if (isFile) yield { name: textIn(block, 0, nameBytesMax), content: archive.subarray(at + blockBytes, end) };
     at = Math.ceil(end / blockBytes) * blockBytes;

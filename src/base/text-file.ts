@@ -44,7 +44,9 @@ function withoutOldPage(bytes: Uint8Array, name: string, allowed: OldLetters): s
   if (at === -1) return lines.join('\n');
   // A file without comments may be a password.
   const shown = allowed === 'nowhere' ? '' : `: ${lines[at]!.trim().slice(0, 60).replaceAll('\ufffd', '?')}`;
-  throw new Failure('TEXT', `${name}, line ${at + 1}, is not in UTF-8${shown}`, { remedy: 'save the file as UTF-8' });
+  throw new Failure('TEXT', `${name}, line ${at + 1}, is not valid UTF-8${shown}`, {
+    remedy: 'save the file as UTF-8',
+  });
 }
 
 export interface PastedSign {
@@ -75,7 +77,7 @@ export function readPasted(text: string): Pasted {
     [invisible, '', 'an invisible character'],
     [quoted, '$1"$2"', 'curly quotes'],
     [quotedOnce, "$1'$2'", 'curly quotes'],
-    [dashes, '$1--', 'a long dash instead of two short ones'],
+    [dashes, '$1--', 'a long dash instead of two hyphens'],
   ];
   const signs: PastedSign[] = [];
   const lines = withoutFence(text).split('\n');

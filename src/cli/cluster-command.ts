@@ -26,7 +26,7 @@ import { printLine } from './output.ts';
 export async function clusterCommand({ flags, positional }: Typed, interrupts: Interrupts): Promise<number> {
   const [first] = positional; // after `--` come etcd's flags
   if (first?.startsWith('-') === false) {
-    throw new Failure('USAGE', `"${first}" is too many`, { remedy: 'see bench cluster --help' });
+    throw new Failure('USAGE', `unexpected argument "${first}"`, { remedy: 'see bench cluster --help' });
   }
   const kept = flags.text('dir');
   const shape = await settleShape(typedShape(flags), kept);
@@ -39,8 +39,8 @@ export async function clusterCommand({ flags, positional }: Typed, interrupts: I
   if (from !== null) {
     await checkBackup(from);
     if (kept !== null && existsSync(join(kept, memberNames(shape.members)[0]!)))
-      throw new Failure('CLUSTER_DIR', `${kept} has data already`, {
-        remedy: 'leave out --from, or choose another --dir',
+      throw new Failure('CLUSTER_DIR', `${kept} already contains cluster data`, {
+        remedy: 'remove --from, or choose another --dir',
       });
   }
   await refuseTakenPorts(shape, kept);
@@ -61,8 +61,8 @@ export async function clusterCommand({ flags, positional }: Typed, interrupts: I
 async function refuseTakenPorts(shape: ClusterShape, kept: string | null): Promise<void> {
   for (const port of portsOf(shape).flatMap(({ clientPort, peerPort }) => [clientPort, peerPort])) {
     if (await isFree(port)) continue;
-    const otherwise = kept === null ? `, or take others: --port ${shape.port + 1_000}` : '';
-    throw new Failure('PORT_TAKEN', `port ${port} is in use`, { remedy: `stop what listens there${otherwise}` });
+    const otherwise = kept === null ? `, or choose other ports with --port ${shape.port + 1_000}` : '';
+    throw new Failure('PORT_TAKEN', `port ${port} is in use`, { remedy: `stop the process that uses it${otherwise}` });
   }
 }
 
@@ -89,8 +89,8 @@ async function serve({ shape, kind, flags, kept, backup }: Plan, interrupts: Int
     return { name: names[i]!, dataDirectory, logPath: `${dataDirectory}.log`, ...ports };
   });
   const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ name, logPath }, how, why) => {
-    print(`${name} ended with ${how}; kill -USR2 ${process.pid} starts it again`);
-    print(`  ${why === null ? '' : `${faultSentence(why, name)}; `}its log is ${logPath}`);
+    print(`${name} exited with ${how}; to restart it, run: kill -USR2 ${process.pid}`);
+    print(`  ${why === null ? '' : `${faultSentence(why, name)}; `}server log: ${logPath}`);
   };
   const tls = shape.tls ? await clusterTls(resolve(directory, 'tls')) : undefined;
   const plan = { kind, places, flags, tls, backup, disposable: kept === null, onMemberEnd };
@@ -101,7 +101,7 @@ async function serve({ shape, kind, flags, kept, backup }: Plan, interrupts: Int
   });
   try {
     if (kept !== null) await saveShape(shape, kept);
-    const where = kept === null ? `${directory}, removed at the end` : directory;
+    const where = kept === null ? `${directory} (deleted on exit)` : directory;
     print(
       introduction(
         cluster,
@@ -121,7 +121,7 @@ function madeDirectory(path: string): string {
     makeDirectories(resolve(path));
     return path;
   } catch (thrown) {
-    throw new Failure('CLUSTER_DIR', `cannot make ${path}: ${systemReason(thrown)}`, {
+    throw new Failure('CLUSTER_DIR', `cannot create ${path}: ${systemReason(thrown)}`, {
       remedy: 'choose another --dir',
     });
   }
@@ -136,7 +136,7 @@ ${members.map((member) => `  ${member.name}  process ${member.pid}  ${member.url
 
 Try:
 ${(tls === undefined ? plainCommands(urls) : secureCommands(urls, tls)).map((line) => `  ${line}`).join('\n')}
-  kill -9 ${pid}    # ${name} fails; with -STOP it stands still until -CONT
+  kill -9 ${pid}    # crash ${name} (or pause it with -STOP, and resume it with -CONT)
 
 In prometheus.yml:
 ${scrapeLines(urls, tls).join('\n')}
@@ -190,7 +190,7 @@ async function untilStopped(cluster: StartedCluster, stop: AbortSignal): Promise
 async function restartEnded(cluster: StartedCluster, stop: AbortSignal): Promise<void> {
   if (stop.aborted) return;
   try {
-    for (const { name, pid } of await cluster.restartEnded(stop)) print(`${name} runs again, as process ${pid}`);
+    for (const { name, pid } of await cluster.restartEnded(stop)) print(`${name} restarted as process ${pid}`);
   } catch (thrown) {
     if (!(thrown instanceof Failure)) throw thrown;
     if (!stop.aborted) printLine(thrown.line); // the other members continue

@@ -61,9 +61,9 @@ export async function settleShape(typed: Partial<ClusterShape>, directory: strin
   if (saved === null) return shape;
   for (const key of ['members', 'port', 'server', 'tls'] as const) {
     if (shape[key] === saved[key]) continue;
-    const held = `${formatCount(saved.members, 'member')} of ${serverNames[saved.server]}, from port ${saved.port} on${saved.tls ? ', with TLS' : ', without TLS'}`;
-    throw new Failure('CLUSTER_DIR', `${directory} holds ${held}`, {
-      remedy: `leave out --${key === 'server' ? 'etcd' : key}, or choose another --dir`,
+    const held = `${formatCount(saved.members, 'member')} of ${serverNames[saved.server]} (first port ${saved.port}, ${saved.tls ? 'with' : 'without'} TLS)`;
+    throw new Failure('CLUSTER_DIR', `${directory} was created for ${held}`, {
+      remedy: `remove --${key === 'server' ? 'etcd' : key}, or choose another --dir`,
     });
   }
   return shape;

@@ -39,7 +39,8 @@ export interface NamedCluster extends Typed {
 export async function withNamedCluster(typed: Typed, environment: NodeJS.ProcessEnv): Promise<NamedCluster> {
   const all = typed.flags.all('endpoints');
   const alone = all.length > 1 ? all.find((text) => text === 'local' || text === 'env') : undefined;
-  if (alone !== undefined) throw usage(`--endpoints ${alone} is for one cluster`, 'write the URLs of each');
+  if (alone !== undefined)
+    throw usage(`--endpoints ${alone} cannot be combined with another --endpoints`, 'pass the URLs of each cluster');
   return withEtcdctlVariables(await withLocalCluster(await withDiscovery(typed, environment)), environment);
 }
 
@@ -56,8 +57,8 @@ async function withLocalCluster(typed: Typed): Promise<NamedCluster> {
   );
   let { words } = typed;
   for (const [name, text] of texts) words = withFlag(words, `--${name}`, text);
-  const identity = texts.has('cert') ? `, with ${texts.get('cert')}` : '';
-  if (!typed.flags.has('json')) process.stderr.write(`${found.endpoints}${identity}, as told by ${from}\n`);
+  const identity = texts.has('cert') ? ` with client certificate ${texts.get('cert')}` : '';
+  if (!typed.flags.has('json')) process.stderr.write(`Using ${found.endpoints}${identity} (source: ${from})\n`);
   return { ...typed, local, words, flags: typed.flags.withVariables(texts, (name) => `--endpoints local: ${name}`) };
 }
 
@@ -73,7 +74,7 @@ export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEn
   if (flags.text('endpoints') === 'env') take('endpoints');
   for (const name of sharedFlags) if (!flags.has(name)) take(name);
   if (flags.text('endpoints') === 'env' && !texts.has('endpoints')) {
-    throw usage('--endpoints env: ETCDCTL_ENDPOINTS is not set', 'write --endpoints URL');
+    throw usage('--endpoints env: ETCDCTL_ENDPOINTS is not set', 'set it, or use --endpoints URL');
   }
   let { words } = typed;
   for (const [name, value] of texts) {
@@ -86,19 +87,24 @@ export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEn
 async function withDiscovery(typed: Typed, environment: NodeJS.ProcessEnv): Promise<Typed> {
   const domain = typed.flags.text('discovery-srv');
   const asked = typed.flags.text('insecure-discovery');
-  if (domain === null && asked !== null) throw usage('--insecure-discovery needs --discovery-srv', 'name the domain');
+  if (domain === null && asked !== null)
+    throw usage('--insecure-discovery needs --discovery-srv', 'add --discovery-srv DOMAIN');
   if (domain === null) return typed;
-  if (typed.flags.has('endpoints')) throw usage('--endpoints and --discovery-srv both name a cluster', 'give one');
+  if (typed.flags.has('endpoints'))
+    throw usage('--endpoints and --discovery-srv cannot be used together', 'remove one of them');
   const text = asked ?? (environment[variableOf('insecure-discovery')] || 'true');
   const isInsecure = parseGoBool(text);
-  if (isInsecure === null) throw usage(`--insecure-discovery ${text} is neither true nor false`, 'write one of them');
+  if (isInsecure === null) throw usage(`--insecure-discovery ${text} is not a boolean`, 'use true or false');
   const { recordsFor, urlOf } = await import('../ctl/discovery.ts');
   const records = await recordsFor(domain, '').catch((thrown: unknown) => {
-    throw usage(`--discovery-srv ${domain} finds nothing: ${messageOf(thrown)}`, 'give --endpoints URL');
+    throw usage(`--discovery-srv ${domain}: SRV lookup failed: ${messageOf(thrown)}`, 'use --endpoints URL');
   });
   const usable = records.filter(({ isSecure }) => isInsecure || isSecure);
   if (usable.length === 0)
-    throw usage(`--discovery-srv ${domain} finds only servers without TLS`, 'leave out --insecure-discovery=false');
+    throw usage(
+      `--discovery-srv ${domain}: the SRV records list only servers without TLS`,
+      'remove --insecure-discovery=false',
+    );
   const urls = usable.map(urlOf).join();
   const others = ['--discovery-srv', '--insecure-discovery'].reduce<readonly string[]>(withoutFlag, typed.words);
   const found = new Map([
@@ -127,8 +133,8 @@ export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAcces
   if (texts.length === 0) {
     const lost = clusterFlags.find((name) => flags.has(name));
     if (lost === undefined) return null;
-    if (lost === 'metrics-url') throw usage('--metrics-url needs --endpoints', 'name the cluster');
-    throw usage(`--${lost} needs --endpoints`, 'a server that bench starts has no TLS and no users');
+    if (lost === 'metrics-url') throw usage('--metrics-url needs --endpoints', 'add --endpoints URL');
+    throw usage(`--${lost} needs --endpoints`, 'TLS and authentication flags apply only to a running cluster');
   }
   const files = await readPemFiles(flags);
   const secure = files !== null || /(^|,)\s*(https|unixs):/.test(texts.join());
@@ -151,7 +157,8 @@ async function readPemFiles(flags: TypedFlags): Promise<PemFiles | null> {
     readPem('cert', flags),
     readPem('key', flags),
   ]);
-  if ((certPem === null) !== (keyPem === null)) throw usage('--cert and --key go together', 'give both');
+  if ((certPem === null) !== (keyPem === null))
+    throw usage('--cert and --key must be used together', 'pass both flags');
   if (caPem === null && certPem === null) return null;
   if (caPem !== null) certificateIn(caPem, flags.shown('cacert'));
   if (certPem !== null && keyPem !== null) checkPair(certPem, keyPem, flags);
@@ -162,10 +169,10 @@ function checkPair(certPem: string, keyPem: string, flags: TypedFlags): void {
   const [cert, key] = [flags.shown('cert'), flags.shown('key')];
   const certificate = certificateIn(certPem, cert);
   if (!certificate.checkPrivateKey(keyIn(keyPem, key))) {
-    throw usage(`${key} is not the key of ${cert}`, 'give the key that belongs to it');
+    throw usage(`${key} does not match ${cert}`, 'use the private key of that certificate');
   }
   if (Date.parse(certificate.validTo) < Date.now()) {
-    throw usage(`${cert} expired on ${certificate.validTo}`, 'renew it');
+    throw usage(`${cert} expired on ${certificate.validTo}`, 'renew the certificate');
   }
 }
 
@@ -173,7 +180,7 @@ function certificateIn(pem: string, what: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch {
-    throw usage(`${what} holds no certificate`, 'give a file with BEGIN CERTIFICATE in it');
+    throw usage(`${what} contains no valid certificate`, 'use a PEM file with a BEGIN CERTIFICATE block');
   }
 }
 
@@ -182,7 +189,7 @@ function keyIn(pem: string, what: string): KeyObject {
   try {
     return createPrivateKey(pem);
   } catch {
-    throw usage(`${what} holds no private key`, 'give a file with BEGIN PRIVATE KEY in it');
+    throw usage(`${what} contains no valid private key`, 'use a PEM file with a BEGIN PRIVATE KEY block');
   }
 }
 
@@ -191,7 +198,7 @@ async function readPem(name: string, flags: TypedFlags): Promise<string | null> 
   // openssl writes names before the certificate.
   const text = await readFlagFile(name, flags, 'anywhere');
   if (text.includes('-----BEGIN ')) return text;
-  throw usage(`${flags.shown(name)} is not a PEM file`, 'give a file with a BEGIN line');
+  throw usage(`${flags.shown(name)} is not a PEM file`, 'use a file with a -----BEGIN line');
 }
 
 async function readFlagFile(name: string, flags: TypedFlags, allowed: OldLetters): Promise<string> {
@@ -200,9 +207,10 @@ async function readFlagFile(name: string, flags: TypedFlags, allowed: OldLetters
     text = await readText(flags.text(name)!, fileBytesMax, allowed);
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
-    throw usage(`${flags.shown(name)} cannot be read: ${systemReason(thrown)}`, 'give another file');
+    throw usage(`${flags.shown(name)} cannot be read: ${systemReason(thrown)}`, 'check the path');
   }
-  if (text.length > fileBytesMax) throw usage(`${flags.shown(name)} is larger than 1 MiB`, 'give another file');
+  if (text.length > fileBytesMax)
+    throw usage(`${flags.shown(name)} is larger than 1 MiB`, 'check that this is the right file');
   return text;
 }
 
@@ -214,12 +222,13 @@ export async function readUser(flags: TypedFlags, environment: NodeJS.ProcessEnv
   const text = flags.text('user');
   const hasFile = flags.has('password-file');
   if (text === null) {
-    if (hasFile) throw usage('--password-file needs --user', 'give the name of the user');
+    if (hasFile) throw usage('--password-file needs --user', 'add --user NAME');
     return null;
   }
   const [, name = '', password] = /^([^:]*)(?::(.*))?$/s.exec(text)!;
-  if (name === '') throw usage(`${flags.shown('user')} has no name`, 'write --user NAME');
-  if (password !== undefined && hasFile) throw usage('--user and --password-file both give a password', 'give one');
+  if (name === '') throw usage(`${flags.shown('user')} has an empty user name`, 'use --user NAME');
+  if (password !== undefined && hasFile)
+    throw usage('--user and --password-file both set a password', 'remove one of them');
   if (password !== undefined) return { name, password };
   if (hasFile) return { name, password: (await readFlagFile('password-file', flags, 'nowhere')).replace(/\n$/, '') };
   const fromVariable = environment['ETCDCTL_PASSWORD'] ?? '';
@@ -228,7 +237,8 @@ export async function readUser(flags: TypedFlags, environment: NodeJS.ProcessEnv
 
 /** Asks for the password without showing it. */
 function askPassword(name: string): Promise<string> {
-  if (!process.stdin.isTTY) throw usage(`no password for the user ${name}`, 'give --password-file FILE');
+  if (!process.stdin.isTTY)
+    throw usage(`no password for the user ${name}`, 'use --password-file FILE or set ETCDCTL_PASSWORD');
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input: process.stdin, output: nowhere, terminal: true, historySize: 0 });
   process.stderr.write(`Password of ${name}: `); // written after the terminal has stopped showing input
@@ -236,7 +246,7 @@ function askPassword(name: string): Promise<string> {
     lines.once('line', resolve);
     lines.once('SIGINT', () => process.kill(process.pid, 'SIGINT')); // in this mode the terminal sends no signal for Ctrl-C
     lines.once('close', () =>
-      reject(usage(`no password for the user ${name}`, 'type one, or give --password-file FILE')),
+      reject(usage(`no password for the user ${name}`, 'enter a password, or use --password-file FILE')),
     );
   });
   return typed.finally(() => {

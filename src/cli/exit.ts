@@ -54,11 +54,11 @@ function reportThrown(thrown: unknown): number {
     return thrown.exitCode;
   }
   if (systemCodeOf(thrown) === 'EMFILE') {
-    printLine('too many open files here; raise the limit with ulimit -n');
+    printLine('too many open files; raise the limit with ulimit -n');
     return ExitCode.usage;
   }
   printLine(
-    `internal error: ${messageOf(thrown).replace(/\s*\n\s*/g, ' ')}; please report it (BENCH_DEBUG=1 shows where)`,
+    `internal error: ${messageOf(thrown).replace(/\s*\n\s*/g, ' ')}; please report it (BENCH_DEBUG=1 prints a stack trace)`,
   );
   if (process.env['BENCH_DEBUG'] === '1' && thrown instanceof Error) process.stderr.write(`${thrown.stack}\n`);
   return bugExitCode;

@@ -9,6 +9,6 @@ export function followUpOptions(flags: TypedFlags, progress: Progress): FollowUp
   return {
     plan: (evidence) => planFollowUps(evidence, { isSwitchedOff: flags.has('no-follow-up') }),
     traffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).sampleTraffic(...args),
-    onStart: (kinds) => progress.status(`following up: sampling ${formatList(kinds)}`),
+    onStart: (kinds) => progress.status(`investigating the cause: sampling ${formatList(kinds)}`),
   };
 }

@@ -18,7 +18,7 @@ const sameKeystrokeMs = 500;
 export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 /** The other reasons, as shown to the user. */
-export const parentEnd = 'the end of the parent process';
+export const parentEnd = 'the exit of the parent process';
 export const stdinEnd = 'the end of stdin';
 /** An uncaught error. The data in memory may be wrong. */
 export const internalError = 'an internal error';

@@ -104,7 +104,7 @@ export class MetricsListener {
 
 function addLiveMetrics(set: MetricSet, { workload, directory }: ShownRun, read: () => readonly TargetMeters[]): void {
   addRunMetrics(set, workload, basename(directory), read);
-  set.vector('bench_requests_in_flight', 'gauge', 'Requests sent and not answered.', () =>
+  set.vector('bench_requests_in_flight', 'gauge', 'Requests in flight: sent, with no response yet.', () =>
     byTarget(read(), ({ inFlight }) => inFlight),
   );
   addProcessBasics(set, performance.timeOrigin);
@@ -112,7 +112,7 @@ function addLiveMetrics(set: MetricSet, { workload, directory }: ShownRun, read:
 
 async function answer({ method, path }: HttpRequest, set: MetricSet): Promise<HttpResponse> {
   if (path.replace(/\?.*$/s, '') !== '/metrics') return plain(404, 'only /metrics is served here');
-  if (method !== 'GET') return plain(405, 'only GET is answered', [['allow', 'GET']]);
+  if (method !== 'GET') return plain(405, 'only GET is supported', [['allow', 'GET']]);
   return { status: 200, headers: [['content-type', set.contentType]], body: utf8(await set.render()) };
 }
 
@@ -139,10 +139,10 @@ function shownHost(host: string): string {
 
 function reasonOf(thrown: unknown): string {
   const reasons: Readonly<Record<string, string>> = {
-    EADDRINUSE: 'another program listens there',
-    EADDRNOTAVAIL: 'this machine does not have that address',
+    EADDRINUSE: 'the address is already in use',
+    EADDRNOTAVAIL: 'the address does not belong to this host',
     EACCES: 'permission denied',
-    ENOTFOUND: 'no address has that name',
+    ENOTFOUND: 'the hostname does not resolve',
   };
   return reasons[systemCodeOf(thrown) ?? ''] ?? messageOf(thrown);
 }

@@ -125,7 +125,7 @@ async function removeData(
   logger: ClosableLogger,
   starting: Promise<RunningNode>,
 ): Promise<void> {
-  logger.info('stdin has ended; removing the data directory that the parent made', { 'data-dir': dataDir });
+  logger.info('stdin was closed; removing the temporary data directory', { 'data-dir': dataDir });
   const stopped = starting.then((node) => node.stop()).catch(() => {}); // a start that failed has closed all itself
   const removed = Promise.race([stopped, sleep(startMsMax)]).then(() =>
     Promise.all([dataDir, walDir ?? dataDir].map((path) => rm(path, { recursive: true, force: true, maxRetries: 5 }))),
@@ -156,7 +156,7 @@ async function stopNode(node: RunningNode, logger: ClosableLogger, interrupts: I
   let inTime = false;
   const stopped = node.stop().then(() => void (inTime = true));
   await beginExit(Promise.race([stopped, sleep(stopMs), untilAborted(interrupts.abandon)]), endMsMax);
-  if (!inTime) logger.warn('left before everything was flushed: the WAL has it');
+  if (!inTime) logger.warn('exiting before the backend was flushed; the remaining writes are in the WAL');
   return endBySignal(interrupts, logger);
 }
 

@@ -69,7 +69,7 @@ export function unsavedFailure(): Failure | null {
   const [first, ...others] = unsaved;
   if (first === undefined) return null;
   const { message, remedy, exitCode } = first.failure;
-  const also = others.length === 0 ? '' : ` (nor ${others.map(({ name }) => name).join(', ')})`;
+  const also = others.length === 0 ? '' : ` (also not written: ${others.map(({ name }) => name).join(', ')})`;
   return new Failure('OUT', `${message}${also}`, { exitCode, ...(remedy === null ? {} : { remedy }) });
 }
 
