@@ -20,6 +20,6 @@ async function withLocalCluster(words: readonly string[]): Promise<readonly stri
   const { findLocalCluster } = await import('./local-cluster.ts');
   const { from, ...found } = await findLocalCluster();
   const flags = Object.entries(found).flatMap(([name, text]) => (text === null ? [] : [`--${name}=${text}`]));
-  process.stderr.write(`${found.endpoints}, as told by ${from}\n`);
+  process.stderr.write(`Using ${found.endpoints} (source: ${from})\n`);
   return [...flags, ...words.filter((_, i) => i !== at && !(words[at] === 'local' && i === at - 1))];
 }

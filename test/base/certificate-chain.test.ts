@@ -38,7 +38,7 @@ describe('a certificate of an intermediate', () => {
   it.each<{ what: string; below: AuthorityOptions; says: string | RegExp }>([
     { what: 'that is a good one', below: {}, says: 'good' },
     { what: 'that has expired', below: { validFromDays: -9, validToDays: -2 }, says: /expired.*intermediate/ },
-    { what: 'that is no CA', below: { isCa: false }, says: /no CA/ },
+    { what: 'that is no CA', below: { isCa: false }, says: /not a CA/ },
     { what: 'that is for servers alone', below: { usage: 'server' }, says: /intermediate.*not for clients/ },
     { what: 'that may have none below it', below: { pathLength: 0 }, says: 'good' },
     {
@@ -83,8 +83,8 @@ describe('a stranger is refused', () => {
 
   it('with a certificate of ours as the issuer', async () => {
     const leaf = await root.intermediate({ isCa: false, name: 'a client' });
-    expect(fault([await leaf.issue(), leaf])).toMatch(/"CN=a client" is no CA/);
-    expect(fault([await leaf.issue()], `${leaf.certPem}\n${root.certPem}`)).toMatch(/is no CA/);
+    expect(fault([await leaf.issue(), leaf])).toMatch(/"CN=a client" is not a CA/);
+    expect(fault([await leaf.issue()], `${leaf.certPem}\n${root.certPem}`)).toMatch(/is not a CA/);
   });
 
   it('with a chain that is not ours, and our root behind it', async () => {

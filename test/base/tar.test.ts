@@ -30,9 +30,9 @@ describe('a tar archive', () => {
   });
 
   it.each([
-    { what: 'cut off in a header', damaged: archive.subarray(0, 600), words: 'cut off' },
-    { what: 'cut off in a file', damaged: archive.subarray(0, 515), words: 'cut off' },
-    { what: 'changed', damaged: Buffer.from(archive).fill(0x37, 124, 130), words: 'damaged' },
-    { what: 'empty', damaged: Buffer.alloc(0), words: 'cut off' },
+    { what: 'cut off in a header', damaged: archive.subarray(0, 600), words: 'truncated' },
+    { what: 'cut off in a file', damaged: archive.subarray(0, 515), words: 'truncated' },
+    { what: 'changed', damaged: Buffer.from(archive).fill(0x37, 124, 130), words: 'corrupt' },
+    { what: 'empty', damaged: Buffer.alloc(0), words: 'truncated' },
   ])('that is $what is refused', ({ damaged, words }) => expect(() => readTar(damaged)).toThrow(words));
 });

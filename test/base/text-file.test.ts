@@ -22,14 +22,14 @@ describe('decodeText', () => {
 
   it('names the line in an old code page', () => {
     expect(() => decodeText(bytes('a: 1\r\nb: f\xfcr\r\n'), 'load.yaml')).toThrow(
-      expect.objectContaining({ code: 'TEXT', message: 'load.yaml, line 2, is not in UTF-8: b: f?r' }) as Error,
+      expect.objectContaining({ code: 'TEXT', message: 'load.yaml, line 2, is not valid UTF-8: b: f?r' }) as Error,
     );
   });
 });
 
 it('takes # for a letter where no comments are, and shows nothing of a password', () => {
   const read = () => decodeText(bytes('#p\xe4ss'), 'password', 'nowhere');
-  expect(read).toThrow(expect.objectContaining({ message: 'password, line 1, is not in UTF-8' }) as Error);
+  expect(read).toThrow(expect.objectContaining({ message: 'password, line 1, is not valid UTF-8' }) as Error);
 });
 
 describe('readPasted', () => {
@@ -37,7 +37,7 @@ describe('readPasted', () => {
     ['a:\n\u00a0\u00a0b: 1', 'a:\n  b: 1', [{ line: 2, what: 'a no-break space' }]],
     ['a: “b”', 'a: "b"', [{ line: 1, what: 'curly quotes' }]],
     ['a: ‘b’ # c', "a: 'b' # c", [{ line: 1, what: 'curly quotes' }]],
-    ['etcd —name a', 'etcd --name a', [{ line: 1, what: 'a long dash instead of two short ones' }]],
+    ['etcd —name a', 'etcd --name a', [{ line: 1, what: 'a long dash instead of two hyphens' }]],
     ['a\u200b: 1', 'a: 1', [{ line: 1, what: 'an invisible character' }]],
     ['```yaml\na: 1\n```\n', '\na: 1\n\n', []],
     ['a: don’t', 'a: don’t', []],

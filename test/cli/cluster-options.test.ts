@@ -37,7 +37,9 @@ it('takes from a directory what is not typed, and refuses what contradicts it', 
   await saveShape(shape, folder);
   expect(await settle([], folder)).toEqual(shape);
   expect(await settle(['--members', '5', '--etcd'], folder)).toEqual(shape);
-  await expect(settle(['--members', '3'], folder)).rejects.toThrow('holds 5 members of etcd, from port 4000 on');
+  await expect(settle(['--members', '3'], folder)).rejects.toThrow(
+    'was created for 5 members of etcd (first port 4000,',
+  );
   await expect(settle(['--tls'], folder)).rejects.toThrow('without TLS');
   await saveShape({ ...shape, tls: true }, folder);
   expect(await settle([], folder)).toEqual({ ...shape, tls: true });

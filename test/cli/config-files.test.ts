@@ -70,7 +70,7 @@ describe('a systemd unit below another root', () => {
 
   it('tells which of its files are missing, unless it does without them', async () => {
     const unit = '[Service]\nEnvironmentFile=-/etc/nothing\nEnvironmentFile=/etc\nExecStart=/usr/bin/etcd --name a';
-    expect((await launch('etc/systemd/system/bare.service', unit)).unread).toEqual(['/etc: it is a folder']);
+    expect((await launch('etc/systemd/system/bare.service', unit)).unread).toEqual(['/etc: it is a directory']);
   });
 });
 

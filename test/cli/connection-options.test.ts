@@ -78,9 +78,9 @@ describe('a certificate', () => {
     { cert: 'good.crt', key: 'good.key', line: 'accepted' },
     { cert: 'both.pem', key: 'both.pem', line: 'accepted' },
     { cert: 'good.crt', key: 'openssl.key', line: 'accepted' },
-    { cert: 'good.crt', key: 'old.key', line: '--key old.key is not the key of --cert good.crt' },
-    { cert: 'good.key', key: 'good.crt', line: '--cert good.key holds no certificate' },
-    { cert: 'good.crt', key: 'ca.crt', line: '--key ca.crt holds no private key' },
+    { cert: 'good.crt', key: 'old.key', line: '--key old.key does not match --cert good.crt' },
+    { cert: 'good.key', key: 'good.crt', line: '--cert good.key contains no valid certificate' },
+    { cert: 'good.crt', key: 'ca.crt', line: '--key ca.crt contains no valid private key' },
     { cert: 'good.crt', key: 'locked.key', line: '--key locked.key is encrypted' },
     { cert: 'old.crt', key: 'old.key', line: '--cert old.crt expired on ' },
   ])('$cert with $key: $line', async ({ cert, key, line }) => {
@@ -89,8 +89,8 @@ describe('a certificate', () => {
 
   it('of an authority needs no key, one of a client does', async () => {
     expect(await read(['--cacert', 'ca.crt'])).toBe('accepted');
-    expect(await read(['--cacert', 'good.key'])).toContain('holds no certificate');
-    expect(await read(['--cert', 'good.crt'])).toContain('--cert and --key go together');
+    expect(await read(['--cacert', 'good.key'])).toContain('contains no valid certificate');
+    expect(await read(['--cert', 'good.crt'])).toContain('--cert and --key must be used together');
   });
 
   it('is not asked for: https takes the authorities of the system', async () => {
@@ -145,8 +145,8 @@ describe('--insecure-discovery', () => {
   it('is true or false, for the records of a domain', async () => {
     expect(await named(['--insecure-discovery=false'])).toContain('needs --discovery-srv');
     const ofDomain = ['--discovery-srv', 'example.invalid'];
-    expect(await named([...ofDomain, '--insecure-discovery=no'])).toContain('no is neither true nor false');
-    expect(await named(ofDomain, { ETCDCTL_INSECURE_DISCOVERY: 'no' })).toContain('no is neither true nor false');
+    expect(await named([...ofDomain, '--insecure-discovery=no'])).toContain('no is not a boolean');
+    expect(await named(ofDomain, { ETCDCTL_INSECURE_DISCOVERY: 'no' })).toContain('no is not a boolean');
   });
 });
 
@@ -163,9 +163,9 @@ describe('a password', () => {
   });
 
   it.each([
-    { words: ['--user', 'root:x', '--password-file', 'p'], line: 'both give a password' },
+    { words: ['--user', 'root:x', '--password-file', 'p'], line: 'both set a password' },
     { words: ['--password-file', 'p'], line: 'needs --user' },
     { words: ['--user', 'root', '--password-file', 'no-such-file'], line: 'cannot be read' },
-    { words: ['--user', ':x'], line: 'has no name' },
+    { words: ['--user', ':x'], line: 'has an empty user name' },
   ])('$words: $line', async ({ words, line }) => expect(await lineOf(user(words))).toContain(line));
 });

@@ -70,7 +70,7 @@ describe('the listener', () => {
     const port = Number(new URL(listener.url).port);
     await expect(MetricsListener.bind({ ...loopback, port })).rejects.toMatchObject({
       exitCode: 2,
-      line: expect.stringMatching(/127\.0\.0\.1:\d+: another program listens there; .*--metrics-listen/) as unknown,
+      line: expect.stringMatching(/127\.0\.0\.1:\d+: the address is already in use; .*--metrics-listen/) as unknown,
     });
   });
 });

@@ -24,7 +24,7 @@ describe('from a web page', () => {
     ['check', '--user', '„root:secret“'],
     ['ctl', '--endpoints=”127.0.0.1:1”', 'get', 'a'],
   ])('curly quotes are named, and what is in them is not: %s %s %s', async (...words) => {
-    expect(await answerTo(words)).toMatch(/^2: (an argument|what follows --\w+) is in curly quotes, [^:]*: ' or "$/);
+    expect(await answerTo(words)).toMatch(/^2: (an argument|the value of --\w+) is in curly quotes [^:]*: ' or "$/);
   });
 
   it('a long dash before --prefix deletes no range of keys', async () => {

@@ -46,10 +46,19 @@ it.each(documents)('bench $command has all fields', async ({ command, exitCode, 
   expect(brokenPromises(document, JSON.parse(now))).toEqual([]);
 });
 
+/** `bench fix --help` lists only its subcommands, and each of those lists its own flags. */
+async function helpWithSubcommands(command: string): Promise<string> {
+  const { stdout } = await bench(`${command} --help`);
+  const list = /^Subcommands:\n((?: .*\n)+)/m.exec(stdout)?.[1] ?? '';
+  const helps = [stdout];
+  for (const name of list.match(/(?<=^ {2})\S+/gm) ?? []) helps.push((await bench(`${command} ${name} --help`)).stdout);
+  return helps.join('\n');
+}
+
 describe.each(Object.entries(flags))('bench %s', (command, names) => {
   it('has all its flags', async () => {
-    const { stdout } = await bench(`${command} --help`);
-    expect(names.filter((name) => !new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(stdout))).toEqual([]);
+    const help = await helpWithSubcommands(command);
+    expect(names.filter((name) => !new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(help))).toEqual([]);
   });
 });
 

@@ -145,7 +145,7 @@ describe('a bad file is one line: where, what, and what is allowed', () => {
   });
 
   it('when it is a folder', async () => {
-    await expect(readWorkload('/')).rejects.toThrow('it is a folder');
+    await expect(readWorkload('/')).rejects.toThrow('it is a directory');
   });
 });
 

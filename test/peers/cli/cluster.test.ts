@@ -32,12 +32,12 @@ it('serves while a member is killed and started again, and leaves nothing', asyn
   const [first, second, third] = cluster.urls;
   cluster.etcdctl(first!, 'put', 'greeting', 'hello');
   process.kill(cluster.pids[1]!, 'SIGKILL');
-  await cluster.says('infra2 ended with signal SIGKILL');
-  await cluster.says(/^ {2}infra2 was killed by an external signal; its log is \S+infra2\.log$/m);
+  await cluster.says('infra2 exited with signal SIGKILL');
+  await cluster.says(/^ {2}infra2 was killed by an external signal; server log: \S+infra2\.log$/m);
   expect(cluster.etcdctl(third!, 'get', 'greeting', '--print-value-only')).toBe('hello');
   expect(serversBelow(tmp.path)).toHaveLength(2);
   process.kill(cluster.bench, 'SIGUSR2');
-  await cluster.says('infra2 runs again');
+  await cluster.says('infra2 restarted as process');
   expect(cluster.etcdctl(second!, 'get', 'greeting', '--print-value-only')).toBe('hello');
   process.kill(cluster.pids[0]!, 'SIGSTOP'); // one that stands still is stopped all the same
   await cluster.stop();
@@ -98,7 +98,7 @@ it.skipIf(isRefused).each([
   expect(() => {
     for (;;) write();
   }).toThrow();
-  await cluster.says(/^ {2}the disk of default is full \(no space left on device\); its log is \S+default\.log$/im);
+  await cluster.says(/^ {2}the disk of default is full \(no space left on device\); server log: \S+default\.log$/im);
   await cluster.stop();
   unmount();
 });
@@ -110,7 +110,7 @@ it('lets a member that has lost its disk join again, once it is removed and adde
   const [first, , third] = cluster.urls;
   cluster.etcdctl(first!, 'put', 'greeting', 'hello');
   process.kill(cluster.pids[2]!, 'SIGKILL');
-  await cluster.says('infra3 ended');
+  await cluster.says('infra3 exited');
   await rm(join(directory, 'infra3'), { recursive: true });
   cluster.etcdctl(first!, 'get', 'greeting'); // waits for a leader, should it have been that one
   const lost = cluster.etcdctl(first!, 'member', 'list').split('\n');
@@ -119,7 +119,7 @@ it('lets a member that has lost its disk join again, once it is removed and adde
   const add = () => cluster.etcdctl(first!, 'member', 'add', 'infra3', `--peer-urls=${peerUrl}`);
   await vi.waitFor(add, { timeout: 15_000, interval: 1_000 }); // members count as healthy after 5 s
   process.kill(cluster.bench, 'SIGUSR2');
-  await cluster.says('infra3 runs again');
+  await cluster.says('infra3 restarted as process');
   expect(cluster.etcdctl(third!, 'get', 'greeting', '--print-value-only')).toBe('hello');
   await cluster.stop();
   await folder.remove();
@@ -142,7 +142,7 @@ it.each([
   for (const url of cluster.urls) expect(cluster.etcdctl(url, 'get', 'greeting', '--print-value-only')).toBe('hello');
   await cluster.stop();
   const again = await start(['cluster', ...flags, '--from', backup]).ended;
-  expect(again).toMatchObject({ code: 2, stderr: expect.stringContaining('has data already') as string });
+  expect(again).toMatchObject({ code: 2, stderr: expect.stringContaining('already contains cluster data') as string });
   await folder.remove();
 });
 
@@ -168,9 +168,9 @@ it('goes on with the data of --dir when the command is repeated, or all members 
   await cluster.stop();
   const again = await startCluster(folder.path, ...flags);
   for (const pid of again.pids) process.kill(pid, 'SIGKILL');
-  for (const name of ['infra1', 'infra2', 'infra3']) await again.says(`${name} ended`);
+  for (const name of ['infra1', 'infra2', 'infra3']) await again.says(`${name} exited`);
   process.kill(again.bench, 'SIGUSR2');
-  for (const name of ['infra1', 'infra2', 'infra3']) await again.says(`${name} runs again`);
+  for (const name of ['infra1', 'infra2', 'infra3']) await again.says(`${name} restarted as process`);
   expect(again.etcdctl(cluster.urls[2]!, 'get', 'greeting', '--print-value-only')).toBe('hello');
   await again.stop();
   expect(serversBelow(folder.path)).toEqual([]);

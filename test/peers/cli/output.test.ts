@@ -65,7 +65,7 @@ it('a run whose files find no room gives its verdict all the same, and says what
   expect(code).toBe(74);
   expect(stdout).toMatch(/^MEASURED /);
   expect(stdout).not.toContain('report:');
-  const words = `cannot write ${join(folder, 'result.json')}: no space left on device (nor verdict.json, report.html)`;
+  const words = `cannot write ${join(folder, 'result.json')}: no space left on device (also not written: verdict.json, report.html)`;
   expect(linesOf(stderr).at(-1)).toBe(`bench: ${words}; make room there`);
 });
 

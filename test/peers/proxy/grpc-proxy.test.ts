@@ -80,7 +80,7 @@ it('refuses what is not built, and says what etcd says of mistakes', async () =>
   const said = await bench('grpc-proxy', 'start', '--experimental-leasing-prefix=x');
   expect(said).toMatchObject({
     code: 1,
-    stderr: '--experimental-leasing-prefix is not built: start the proxy without it\n',
+    stderr: '--experimental-leasing-prefix is not supported: start the proxy without it\n',
   });
   for (const words of [['--resolver-prefix=p'], ['--resolver-ttl=5'], ['--tls-min-version=x']]) {
     const ours = await bench('grpc-proxy', 'start', ...words);
