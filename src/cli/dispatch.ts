@@ -46,7 +46,7 @@ async function dispatchTo(command: Command, words: readonly string[], interrupts
   const typed = parseWords(given, command.flags, `bench ${command.name}`);
   if (typed.flags.has('help')) {
     const topic = command.subcommands?.find(({ name }) => name === typed.positional[0]) ?? command;
-    return print((await import('./help.ts')).commandHelp(topic));
+    return print(await (await import('./help.ts')).commandHelp(topic));
   }
   if (typed.flags.has('version')) return print(`${toolName} ${toolVersion()}`);
   return command.run({ ...typed, words }, interrupts);

@@ -53,7 +53,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
     throw usage(`bench fix needs one of these subcommands: ${procedures.join(', ')}`, 'see bench fix --help');
   const takes = subjectsOf[procedure] ?? 'no arguments';
   if ((subjects.length === 0) !== (takes === 'no arguments') || (subjects.length > 1 && procedure === 'bring-back'))
-    throw usage(`bench fix ${procedure} expects ${takes}`, 'see bench fix --help');
+    throw usage(`bench fix ${procedure} expects ${takes}`, `see bench fix ${procedure} --help`);
   for (const [name, owners] of Object.entries(ownFlags)) {
     if (given.flags.has(name) && !owners.includes(procedure))
       throw usage(`--${name} applies only to bench fix ${formatList(owners)}`, `remove --${name}`);

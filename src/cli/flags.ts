@@ -2,8 +2,8 @@
  * Parses flags: `--name VALUE`, `--name=VALUE` and `--name`. `--` ends the flags. command-flags.ts has the flags of
  * each command. The error for an unknown flag suggests a similar one.
  *
- * Values stay texts, and are checked where they are used. A library such as yargs would take too long to load, and it
- * guesses (`--no-x`, dotted names, numbers).
+ * Values stay texts, and are checked where they are used. Only the help uses yargs. For parsing it would take too
+ * long to load, and it guesses (`--no-x`, dotted names, numbers).
  */
 import { readFileSync } from 'node:fs';
 import { Failure } from '../base/failure.ts';

@@ -1,6 +1,6 @@
 /** Formats the `--help` texts. Prose wraps at the terminal width; example commands never wrap, so they can be pasted. */
+import yargs from 'yargs';
 import { maxOf } from '../base/extremes.ts';
-import { groupBy } from '../base/group-by.ts';
 import { readWorkload, shippedWorkloads, workloadGroups } from '../bench/workload/workload-file.ts';
 import { wrapText } from '../report/text.ts';
 import { commonFlags, type Example, type Flag, type HelpTopic } from './flags.ts';
@@ -37,14 +37,14 @@ export function commandsHelp(commands: readonly HelpTopic[], width = terminalWid
 }
 
 /** `bench run --help`, `bench fix --help` or `bench fix space --help`. */
-export function commandHelp(topic: HelpTopic, width = terminalWidth()): string {
+export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Promise<string> {
   const { name, usage, description, subcommands, examples, pages } = topic;
   return joinBlocks([
     ...description.map((paragraph) => wrapText('', paragraph, width)),
     section('Usage', [`  bench ${usage}`]),
     name === 'run' ? section('Built-in workloads', wrapText('  ', shippedWorkloads.join(', '), width)) : [],
     ...(subcommands === undefined
-      ? flagSections([...topic.flags, ...commonFlags], width)
+      ? [await flagLines([...topic.flags, ...commonFlags], width)]
       : [
           section('Subcommands', topicLines(subcommands, width)),
           wrapText('', `Run "bench ${name} <subcommand> --help" for the flags and examples of a subcommand.`, width),
@@ -74,10 +74,11 @@ export function flagSyntax({ name, value, valueOptional }: Flag): string {
   return valueOptional === true ? `--${name}[=${value}]` : `--${name} ${value}`;
 }
 
-function flagSections(flags: readonly Flag[], width: number): readonly Lines[] {
-  const column = maxOf(flags.map((flag) => flagSyntax(flag).length));
-  const linesOf = (flag: Flag): Lines => wrapText(`  ${flagSyntax(flag).padEnd(column)}  `, flag.help, width);
-  return [...groupBy(flags, ({ group }) => group)].map(([title, members]) => section(title, members.flatMap(linesOf)));
+/** One section per group. yargs only lays the flags out: flags.ts parses them. */
+async function flagLines(flags: readonly Flag[], width: number): Promise<Lines> {
+  const layout = yargs([]).scriptName('').locale('en').help(false).version(false).wrap(width);
+  for (const flag of flags) layout.option(flagSyntax(flag).slice(2), { describe: flag.help, group: `${flag.group}:` });
+  return (await layout.getHelp()).split('\n');
 }
 
 function topicLines(topics: readonly HelpTopic[], width: number): Lines {

@@ -64,19 +64,22 @@ describe('help', () => {
 
   const topics = commands.flatMap((command) => [command, ...(command.subcommands ?? [])]);
 
-  it.each([80, 100])('fits %i columns, with every example on one line', (width) => {
-    const texts = [commandsHelp(commands, width), ...topics.map((topic) => commandHelp(topic, width))];
+  it.each([80, 100])('fits %i columns, with every example on one line', async (width) => {
+    const texts = [
+      commandsHelp(commands, width),
+      ...(await Promise.all(topics.map((topic) => commandHelp(topic, width)))),
+    ];
     const lines = texts.flatMap((text) => text.split('\n'));
     expect(lines.filter((line) => line.length > width)).toEqual([]);
     const examples = topics.flatMap((topic) => topic.examples.map(([command]) => `  ${command}`));
     expect(lines).toEqual(expect.arrayContaining(examples));
   });
 
-  it('of a subcommand shows only the flags that apply', () => {
-    const helpOf = (name: string): string => commandHelp(topics.find((topic) => topic.name === name)!);
-    expect(helpOf('restore')).toContain('--initial-cluster');
-    expect(helpOf('restore')).not.toContain('--endpoints');
-    expect(helpOf('space')).not.toContain('--initial-cluster');
+  it('of a subcommand shows only the flags that apply', async () => {
+    const helpOf = (name: string): Promise<string> => commandHelp(topics.find((topic) => topic.name === name)!);
+    expect(await helpOf('restore')).toContain('--initial-cluster');
+    expect(await helpOf('restore')).not.toContain('--endpoints');
+    expect(await helpOf('space')).not.toContain('--initial-cluster');
   });
 
   it('of run names every workload that is shipped', async () => {

@@ -43,7 +43,10 @@ async function checkRun({ positional: [workload], flags }: TypedWords, isInline:
   if (isUsersFile) return;
   if (!shippedWorkloads.includes(name)) throw new Error('no such workload');
   if (isInline && !flags.has('set')) return;
-  const disks = flags.all('disk').map((text) => ({ name: text.split('=')[0]!, directory: text.split('=')[1]! }));
+  const disks = flags.all('disk').map((text) => {
+    const [label = '', directory = ''] = text.split('=');
+    return { name: label, directory, device: label, fileSystem: 'ext4', options: 'rw' };
+  });
   await readExperiment(name, readOverrides(flags), disks);
 }
 

@@ -54,7 +54,7 @@ export const text = {
   "note": {
     "outside": "Resources outside etcd are not restored: load balancers, DNS records, and volumes with their data.",
     "claims": "A PersistentVolumeClaim whose volume was deleted with it becomes Lost. If the disk still exists, bring back pv/NAME afterwards.",
-    "pods": "Pods and Jobs that had not finished by then run again, and Pods return to their former nodes.",
+    "pods": "Pods and Jobs that had not finished at the restored revision will run again, and Pods return to their former nodes.",
     "restart": "Until the restart, controllers may recreate dependents, and those are kept. To avoid that, restart first and add --restarted, which restores all keys in one pass.",
     "encrypted": template<'encrypted', never>("{encrypted} encrypted {encrypted|value|values} cannot be inspected, and will be restored regardless of owners and deletionTimestamp. Only the name of the encryption key is checked: the API servers must still have the same key under that name."),
   },

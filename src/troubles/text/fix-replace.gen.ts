@@ -2,15 +2,15 @@
 import { template } from '../template.ts';
 
 export const text = {
-  "plan": template<'members', never>("{members} {members|receives|receive} the data of the other members. Keys that exist only on {members|its disk|their disks} will not be in the cluster."),
+  "plan": template<'members', never>("{members} will get a fresh copy of the data from the other members. Keys that exist only on {members|its disk|their disks} will be lost from the cluster."),
   "planAdded": template<'members', never>("{members} {members|has|have} already been added, but {members|has|have} not started."),
-  "faultTolerance": "Until all members have caught up, the cluster tolerates one failure fewer.",
+  "faultTolerance": "Until all members have caught up, the cluster has reduced fault tolerance.",
   "resume": template<'members', never>("To resume after an interrupt: bench fix replace {members} --endpoints ..."),
   "removed": "the member has been removed",
   "severalUrls": "--peer-urls applies to a single member",
   "severalUrlsRemedy": "give each member with its URL: infra1=http://10.0.0.5:2380",
   "twice": template<'member', never>("{member} is named twice"),
-  "twiceRemedy": "name it once",
+  "twiceRemedy": "name each member only once",
   "moved": template<'member' | 'actual' | 'peerUrls', never>("{member} is running at {actual}, not at {peerUrls}"),
   "movedRemedy": template<'id' | 'name', never>("to replace it, give its ID: {id}; if another member called {name} has already been removed, run \"etcdctl member add\" first"),
   "unknown": template<'wanted' | 'members', never>("no member is called \"{wanted}\": the cluster has {members}"),

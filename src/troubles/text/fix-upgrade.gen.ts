@@ -32,5 +32,5 @@ export const text = {
   "timedOut": template<'waitedMs' | 'problem', never>("after {waitedMs}, {problem}"),
   "failedRemedy": "run \"bench check --log\" on its server log to find the cause, and run this again when all members are running",
   "rollback": template<'where', never>("Do not upgrade any other member. To roll back, {where}:"),
-  "noRollback": template<'to' | 'canReplace', never>("Once all members have started with {to}, the cluster version is raised, and the old binary exits at startup. In that case, fix what keeps the new version from running, or {canReplace|replace the member (\"bench fix replace\")|restore the snapshot (\"bench fix restore\")}."),
+  "noRollback": template<'to' | 'canReplace', never>("Once all members have started with {to}, the cluster version is raised, and the old binary exits at startup. If that has happened, fix the error that stops the new version, or {canReplace|replace the member (\"bench fix replace\")|restore the snapshot (\"bench fix restore\")}."),
 };

@@ -61,7 +61,7 @@ export const text = {
     "failedRemedy": "run bench in a directory with enough free space",
     "unusable": template<'path' | 'reason', never>("{path} cannot be restored: {reason}"),
     "noHash": "it has no checksum",
-    "saved": template<'path' | 'bytes' | 'revision', 'member' | 'damage'>("saved as {path}: {bytes}, revision {revision}[; the database of {member} is corrupt, and the snapshot has what is left: {damage}]"),
+    "saved": template<'path' | 'bytes' | 'revision', 'member' | 'damage'>("saved as {path}: {bytes}, revision {revision}[; the database of {member} is corrupt, so the snapshot may be incomplete: {damage}]"),
   },
   "defrag": {
     "plan": template<'sizes', never>("Unused space in the database files: {sizes}."),
@@ -77,7 +77,7 @@ export const text = {
     "corruptRemedy": "follow the advice of \"bench check --endpoints ...\", and then run this again",
     "nothing": template<'share', never>("Nothing to do: {share} of the quota is in use."),
     "plan": template<'share' | 'isRejecting', never>("{share} of the quota is in use{isRejecting|, and all writes are rejected|}."),
-    "compaction": "Compaction removes old revisions, not keys. Clients that watch or read at a removed revision must start again.",
+    "compaction": "Compaction removes old revisions, not keys. Watches and reads at a compacted revision fail, and must be retried at a newer one.",
     "lastHour": "If that does not free enough space, the last hour of history is compacted too.",
     "stillFull": template<'share', never>("{share} of the quota is still in use: the last hour of history does not fit."),
     "liveData": template<'share', never>("live data fills {share} of the quota, and no compaction or defragmentation can free it"),

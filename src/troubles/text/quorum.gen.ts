@@ -46,7 +46,7 @@ export const text = {
     "newest": template<'name', never>("{name} has the newest data of the members that respond. Writes that only the others have will be lost"),
     "stop": "stop etcd",
     "stopControlPlane": "stop the control plane, if the host is reachable",
-    "separateWal": "if etcd has a --wal-dir, pass a copy of the data directory that has a copy of the WAL as member/wal",
+    "separateWal": "if etcd has a --wal-dir, copy the data directory, copy the WAL into it as member/wal, and pass that copy",
     "otherDirectories": "copy every other data directory that is still readable to this host, and add its path to the next command",
     "moveData": template<'itsData', never>("stop etcd, and move away {itsData}"),
     "unforce": "stop etcd, and remove --force-new-cluster from its configuration",

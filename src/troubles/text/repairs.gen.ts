@@ -5,7 +5,7 @@ export const text = {
   "onHosts": template<'members', never>("on {members}"),
   "whereToolWorks": template<'tool', never>("where {tool} works"),
   "step": {
-    "moveData": template<'itsData', never>("once removed, stop etcd, and move away {itsData}. Keep what you move"),
+    "moveData": template<'itsData', never>("once removed, stop etcd, and move away {itsData}. Keep the moved data"),
     "join": template<'initialCluster', never>("start etcd with --initial-cluster-state=existing and {initialCluster}"),
     "startFirst": "start etcd before anything else, or replace it first",
     "startForQuorum": "start etcd, because nothing can be changed without it",
@@ -26,7 +26,7 @@ export const text = {
   },
   "compaction": {
     "keepsHour": template<'revisions', never>("the last {revisions} {revisions|revision is|revisions are} kept, about an hour"),
-    "includesHour": "this includes the last hour",
+    "includesHour": "no history is kept, not even the last hour",
     "rateUnknown": "no history is kept, as the write rate is unknown",
   },
   "defragmentation": {

@@ -27,7 +27,7 @@ export const text = {
   "files": {
     "headline": template<'meaning' | 'areas', never>("{meaning}; not checked: {areas} (add --endpoints to include them)"),
     "PASS": template<'files' | 'to', never>("nothing in {files} blocks the upgrade to {to}"),
-    "INCONCLUSIVE": template<'to', never>("cannot tell from this input whether the upgrade to {to} is safe"),
+    "INCONCLUSIVE": template<'to', never>("these files are not enough to determine whether the upgrade to {to} is safe"),
     "tableTitle": "Current versions",
     "health": "cluster health",
     "areas": {
@@ -63,7 +63,7 @@ export const text = {
     "orLater": template<'minor' | 'patch', never>("{minor}.{patch} or a later {minor}"),
     "laterStop": template<'stop', never>(", then to {stop}"),
     "stopsFix": template<'first' | 'later', never>("Upgrade all members to {first}{later}. Run this check again before each step."),
-    "advisedFix": template<'fix' | 'version', never>("{fix} If your distribution does not offer that version, continue once replayed-log and v2-keys pass on every member: they check the same as the tools in {version}."),
+    "advisedFix": template<'fix' | 'version', never>("{fix} If your distribution does not offer that version, continue once replayed-log and v2-keys pass on every member: these checks cover the same problems as the tools in {version}."),
     "knownBugFix": template<'minor' | 'to', never>("Upgrade to the latest {minor} instead of {to}."),
     "knownBug": {
       "3.5": "before 3.5.4, members can become inconsistent, or crash at startup with authentication enabled",
