@@ -16,6 +16,8 @@ export interface Alert {
   readonly value: string;
   /** The alert is for values of which this is true. */
   readonly limit: string;
+  /** `value` and `limit` in words, for the table in README.md. */
+  readonly condition: string;
   /** For how long; at once without it. */
   readonly for?: string;
   /** One line, with the member or the cluster. */
@@ -44,31 +46,35 @@ const watched: readonly Alert[] = [
     severity: 'critical',
     value: 'bench_check_status{status="fail"}',
     limit: '== 1',
+    condition: 'A check of `bench check --every` fails.',
     for: '1m',
-    summary: `${atCluster}the check "{{ $labels.check }}" fails${atMember}`,
-    means: 'bench check --every has found that the cluster needs help now, and it is not over within a minute.',
-    confirm: 'Run "bench check --endpoints URL": it says what is wrong, and the command that helps.',
-    remedy: 'Do what it says.',
+    summary: `${atCluster}check "{{ $labels.check }}" is failing${atMember}`,
+    means: 'A check of "bench check --every" has been failing for more than a minute.',
+    confirm: 'Run "bench check --endpoints URL" for the full report.',
+    remedy: 'Apply the fix that the report gives for this check.',
   },
   {
     name: 'BenchCheckCause',
     severity: 'warning',
     value: 'bench_check_cause',
     limit: '== 1',
-    summary: `${atCluster}bench check finds "{{ $labels.cause }}"${atMember}`,
-    means: 'This is the cause of other alerts of the cluster, or the first sign of trouble.',
-    confirm: 'Run "bench check --endpoints URL", or read what bench check --every has printed.',
-    remedy: 'Begin with this one. The others end with it.',
+    condition: '`bench check --every` has diagnosed a root cause.',
+    summary: `${atCluster}bench check diagnosed "{{ $labels.cause }}"${atMember}`,
+    means: '"bench check --every" has identified a root cause. Other alerts for this cluster may be its symptoms.',
+    confirm: 'Run "bench check --endpoints URL", or read the output of "bench check --every".',
+    remedy: 'Fix this cause before you investigate other alerts for the cluster.',
   },
   {
     name: 'BenchCheckBlind',
     severity: 'critical',
     value: 'time() - bench_check_last_success_timestamp_seconds',
     limit: '> 300',
-    summary: `${atCluster}nobody answers bench check`,
-    means: 'No member has answered for five minutes.',
-    confirm: 'Run "etcdctl endpoint health" on a member. If that works, only the machine of bench check is cut off.',
-    remedy: 'Start the members, or repair the network between.',
+    condition: 'No member has responded to `bench check --every` for five minutes.',
+    summary: `${atCluster}bench check cannot reach any member`,
+    means: 'No member has responded to "bench check --every" for five minutes.',
+    confirm:
+      'Run "etcdctl endpoint health" on a member. If the member is healthy, the host that runs bench check has lost its connection to the cluster.',
+    remedy: 'If the members are down, start them. Otherwise, repair the network between bench check and the cluster.',
   },
 ];
 
@@ -78,11 +84,13 @@ const availability: readonly Alert[] = [
     severity: 'critical',
     value: 'cluster:etcd_members_to_spare:count',
     limit: '< 0',
+    condition: 'Prometheus cannot scrape half or more of the members.',
     for: '1m',
-    summary: '{{ $labels.job }} {{ $labels.cluster }} has lost its quorum',
-    means: 'Half of the members or more cannot be scraped. If they are down, the cluster takes no writes.',
+    summary: '{{ $labels.job }} {{ $labels.cluster }} has lost quorum',
+    means:
+      'Prometheus cannot scrape half or more of the members. If those members are down, the cluster cannot accept writes.',
     confirm:
-      'Run "etcdctl endpoint health --cluster". If all members answer, only Prometheus cannot reach them: look at its page Status, Targets.',
+      'Run "etcdctl endpoint health --cluster". If all members are healthy, only the scrapes are failing: see Status > Targets in Prometheus.',
     remedy:
       'Start the members that are down, with their existing data. Only if most members have lost their data, run "bench fix restore" with the remaining data directories or a snapshot.',
   },
@@ -91,25 +99,27 @@ const availability: readonly Alert[] = [
     severity: 'warning',
     value: 'cluster:etcd_members_to_spare:count',
     limit: `== 0 and ${members} > 2`,
+    condition: 'A cluster of three or more members would lose quorum if one more member failed.',
     for: '10m',
-    summary: '{{ $labels.job }} {{ $labels.cluster }} stops when one more member fails',
-    means: 'So many members are down that the rest is only just a quorum.',
-    confirm: 'Run "etcdctl endpoint health --cluster": it names the members that do not answer.',
+    summary: '{{ $labels.job }} {{ $labels.cluster }} will lose quorum if one more member fails',
+    means: 'At least one member is down, and the cluster cannot tolerate another failure.',
+    confirm: 'Run "etcdctl endpoint health --cluster" to see which members do not respond.',
     remedy:
-      'Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member empty before it has been removed.',
+      'Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member with an empty data directory before removing it from the cluster.',
   },
   {
     name: 'EtcdNoLeader',
     severity: 'critical',
     value: 'etcd_server_has_leader',
     limit: '== 0',
+    condition: 'A member has no leader.',
     for: '1m',
-    summary: '{{ $labels.instance }} knows no leader',
+    summary: '{{ $labels.instance }} has no leader',
     means: 'Writes and linearizable reads through this member fail.',
     confirm:
-      'Run "etcdctl endpoint status --cluster -w table". If other members have a leader, this one is cut off from them.',
+      'Run "etcdctl endpoint status --cluster -w table". If the other members have a leader, this member is partitioned from them.',
     remedy:
-      'Check that the members reach each other on the peer port (2380), then look for a full CPU or a slow disk: both delay heartbeats.',
+      'Check that the members can reach each other on the peer port (2380). Then check for CPU saturation or a slow disk, which both delay heartbeats.',
   },
   {
     name: 'EtcdPeerUnreachable',
@@ -117,22 +127,24 @@ const availability: readonly Alert[] = [
     // A member that was removed stays in active_peers; etcd says so in known_peers, from 3.6 on. The gauge can exceed 1.
     value: `sum by (${ofCluster}, Remote) ((etcd_network_active_peers unless on (${ofCluster}, instance, Remote) etcd_network_known_peers == 0) < bool 1)`,
     limit: '> 0',
+    condition: 'A member has no connection to one of its peers.',
     for: '5m',
-    summary: 'Member {{ $labels.Remote }} is unreachable for {{ $value }} others',
-    means: 'Other members have no connection to it. It is down, or the network between them is.',
+    summary: 'Member {{ $labels.Remote }} is unreachable from {{ $value }} of its peers',
+    means: 'Other members have no connection to this member. The member is down or partitioned.',
     confirm:
-      'Run "etcdctl member list" to find its name and address, then "etcdctl endpoint health" with that address.',
+      'Run "etcdctl member list" to find the address of the member. Then run "etcdctl endpoint health" against that address.',
     remedy:
-      'Start the member, or repair the network. If the member was removed on purpose, etcd before 3.6 reports it until the others restart.',
+      'Start the member, or repair the network. Before 3.6, etcd also reports a removed member as unreachable until the other members restart.',
   },
   {
     name: 'EtcdLeaderUnstable',
     severity: 'warning',
     value: `max by (${ofCluster}) (increase(etcd_server_leader_changes_seen_total[1h]))`,
     limit: `> ${clusterRules.elections.limits.perHour}`,
-    summary: '{{ $labels.job }} {{ $labels.cluster }} changed its leader {{ $value | printf "%.0f" }} times in an hour',
+    condition: `The leader changed more than ${clusterRules.elections.limits.perHour} times in the last hour.`,
+    summary: '{{ $labels.job }} {{ $labels.cluster }} had {{ $value | printf "%.0f" }} leader changes in the last hour',
     ...about('elections'),
-    confirm: 'Look at WAL fsync, CPU and round trip time of the leader before each change.',
+    confirm: 'Check the WAL fsync latency, CPU usage and peer round-trip time of the leader just before each change.',
   },
 ];
 
@@ -142,8 +154,9 @@ const space: readonly Alert[] = [
     severity: 'warning',
     value: 'instance:etcd_quota_used:ratio',
     limit: `> ${quota.quotaShareWarn}`,
+    condition: `A database uses more than ${quota.quotaShareWarn * 100}% of its quota.`,
     for: '10m',
-    summary: 'The database of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of its quota',
+    summary: 'The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota',
     ...about('quota-near'),
     confirm: 'Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.',
   },
@@ -152,10 +165,11 @@ const space: readonly Alert[] = [
     severity: 'critical',
     value: 'instance:etcd_quota_used:ratio',
     limit: `> ${quota.quotaShareFail}`,
+    condition: `A database uses more than ${quota.quotaShareFail * 100}% of its quota.`,
     for: '1m',
-    summary: 'The database of {{ $labels.instance }} fills {{ $value | humanizePercentage }} of its quota',
-    means: 'Writes are about to be refused with "database space exceeded", or are refused already.',
-    confirm: 'Run "etcdctl alarm list": NOSPACE means that writes are refused.',
+    summary: 'The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota',
+    means: 'etcd is about to reject writes with "database space exceeded", or already rejects them.',
+    confirm: 'Run "etcdctl alarm list". A NOSPACE alarm means that etcd is rejecting writes.',
     remedy: troubles.quota.remedy,
   },
   {
@@ -164,11 +178,13 @@ const space: readonly Alert[] = [
     // A disabled quota is -1 in etcd and 0 in bench node: `> 0` leaves out both.
     value: 'predict_linear(etcd_mvcc_db_total_size_in_bytes[6h], 3 * 86400) / (etcd_server_quota_backend_bytes > 0)',
     limit: '> 1 and instance:etcd_quota_used:ratio > 0.5',
+    condition: 'A database uses more than half of its quota and is projected to reach the quota within three days.',
     for: '1h',
-    summary: 'The database of {{ $labels.instance }} reaches its quota within three days',
-    means: 'It is more than half full and grows too fast. At the quota the cluster refuses every write.',
-    confirm: 'Look at the size of the database over the last days: steady growth, or one jump?',
-    remedy: `Find out which keys grow, and check that history is compacted (Kubernetes compacts every 5 minutes). ${troubles['quota-near'].remedy}`,
+    summary: 'The database of {{ $labels.instance }} is projected to reach its quota within three days',
+    means:
+      'The database uses more than half of its quota and has grown quickly over the last six hours. At the quota, etcd rejects writes.',
+    confirm: 'Graph the database size over the last few days to distinguish steady growth from a one-time jump.',
+    remedy: `Find out which keys are growing, and check that compaction runs (Kubernetes compacts every 5 minutes). ${troubles['quota-near'].remedy}`,
   },
 ];
 
@@ -178,67 +194,76 @@ const speed: readonly Alert[] = [
     severity: 'warning',
     value: 'instance:etcd_wal_fsync_seconds:p99',
     limit: `> ${fsyncLimits.alertMs / 1e3}`,
+    condition: `WAL fsync p99 exceeds ${fsyncLimits.alertMs} ms.`,
     for: '10m',
-    summary: 'One in a hundred WAL fsyncs of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more',
+    summary: 'WAL fsync p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}',
     ...about('slow-disk'),
-    confirm: `Run "iostat -x 1" on its machine: is the disk busy with something else? A good disk stays below ${fsyncLimits.ms} ms.`,
+    confirm: `Run "iostat -x 1" on the host to see whether the disk is saturated. WAL fsync p99 should be below ${fsyncLimits.ms} ms.`,
   },
   {
     name: 'EtcdCommitSlow',
     severity: 'warning',
     value: 'instance:etcd_backend_commit_seconds:p99',
     limit: `> ${commitLimits.alertMs / 1e3}`,
+    condition: `Backend commit p99 exceeds ${commitLimits.alertMs} ms.`,
     for: '10m',
-    summary: 'One in a hundred backend commits of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more',
+    summary: 'Backend commit p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}',
     ...about('slow-commits'),
-    confirm: `Run "iostat -x 1" on its machine. A good disk stays below ${commitLimits.ms} ms.`,
+    confirm: `Run "iostat -x 1" on the host to see whether the disk is saturated. Backend commit p99 should be below ${commitLimits.ms} ms.`,
   },
   {
     name: 'EtcdMemberBehind',
     severity: 'warning',
     value: 'instance:etcd_entries_behind:count',
     limit: '> 0',
+    condition: 'A member has not applied Raft entries that were committed a minute ago.',
     for: '5m',
-    summary: '{{ $labels.instance }} is {{ $value }} log entries behind',
+    summary: '{{ $labels.instance }} is {{ $value }} Raft entries behind',
     means:
-      'It has not applied what the cluster committed a minute ago. Serializable reads from it are old, and it does not help the quorum.',
+      'The member has not applied entries that the cluster committed a minute ago. Its serializable reads return stale data, and it may be too far behind to help commit writes.',
     confirm:
-      'Run "etcdctl endpoint status --cluster -w table" twice: does its RAFT APPLIED INDEX come closer to the others?',
+      'Run "etcdctl endpoint status --cluster -w table" twice, and check whether the RAFT APPLIED INDEX of the member is catching up.',
     remedy:
-      'A member that was just added or started catches up by itself. Otherwise look for a slow disk, a full CPU, or a slow network to the leader.',
+      'If the member was just added or restarted, wait for it to catch up. Otherwise, check for a slow disk, CPU saturation, or a slow network link to the leader.',
   },
   {
     name: 'EtcdWatchersSlow',
     severity: 'warning',
     value: 'etcd_debugging_mvcc_slow_watcher_total',
     limit: '> 0',
+    condition: 'At least one watcher has fallen behind.',
     for: '10m',
-    summary: '{{ $value }} watchers of {{ $labels.instance }} get their events late',
+    summary: '{{ $value }} watchers on {{ $labels.instance }} are receiving events late',
     ...about('slow-watcher'),
-    confirm: 'Compare pending events with slow watchers: do they grow?',
+    confirm:
+      'Check whether etcd_debugging_mvcc_pending_events_total and etcd_debugging_mvcc_slow_watcher_total keep growing.',
   },
   {
     name: 'EtcdRoundTripSlow',
     severity: 'warning',
     value: 'instance:etcd_peer_round_trip_seconds:mean',
     limit: `> ${clusterRules['round-trip'].limits.roundTripMsMax / 1e3}`,
+    condition: `The mean round-trip time to a peer exceeds ${clusterRules['round-trip'].limits.roundTripMsMax} ms.`,
     for: '15m',
     summary:
-      'A round trip from {{ $labels.instance }} to member {{ $labels.To }} takes {{ $value | humanizeDuration }}',
+      'The round-trip time from {{ $labels.instance }} to member {{ $labels.To }} is {{ $value | humanizeDuration }}',
     ...about('far-apart'),
-    confirm: 'Run "ping" between the two machines. If that is fast, one of the members is short of CPU.',
+    confirm: 'Run "ping" between the two hosts. If ping is fast, one of the members is starved of CPU.',
   },
   {
     name: 'EtcdRequestsFail',
     severity: 'critical',
     value: 'cluster:etcd_requests_failed:ratio',
     limit: '> 0.05',
+    condition: 'More than 5% of the requests for one gRPC method fail with a server-side error.',
     for: '5m',
     summary:
-      '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} fail',
-    means: 'The servers answer with errors that are not the fault of the client.',
-    confirm: 'Look at the codes: Unavailable is a missing leader or a time-out, ResourceExhausted a full quota.',
-    remedy: 'Other alerts of the same cluster name the cause. If there are none, read the log of the leader.',
+      '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} are failing',
+    means: 'Requests are failing with server-side errors.',
+    confirm:
+      'Check the gRPC status codes. Unavailable means no leader or a timeout. ResourceExhausted usually means a full quota.',
+    remedy:
+      'Check the other alerts for this cluster to find the cause. If there are none, read the server log of the leader.',
   },
 ];
 

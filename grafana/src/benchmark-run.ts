@@ -25,24 +25,24 @@ const soFar = (histogram: string): string => `histogram_quantile(0.99, sum by (l
 /** What Prometheus scrapes from the generator itself. */
 const generator = 'and on (job, instance) bench_run_info';
 
-const noRun = 'No run: see grafana/README.md';
-const notScraped = 'Prometheus does not scrape the server: see grafana/README.md';
+const noRun = 'No benchmark is running: see docs/run-metrics.md';
+const notScraped = 'Prometheus is not scraping the server: see docs/monitor.md';
 
 const summary: Row = {
   panels: [
     figure({
       title: 'Run',
-      help: 'The workload and what it is sent to.',
+      help: 'The workload and the target that it runs against.',
       unit: 'short',
       expr: 'bench_run_info',
       keepsLast: true,
-      name: '{{workload}} to {{target}}',
+      name: '{{workload}} against {{target}}',
       whenEmpty: noRun,
       width: 8,
     }),
     figure({
       title: 'Requests so far',
-      help: 'Those whose planned time has come. It stands still in warm-ups and between rounds.',
+      help: 'Requests scheduled since the run started. The count pauses during warm-up and between rounds.',
       unit: 'short',
       expr: 'sum(bench_requests_due_total)',
       keepsLast: true,
@@ -50,15 +50,15 @@ const summary: Row = {
     }),
     figure({
       title: 'Latency p99 so far',
-      help: 'From the planned time of a request to its answer. If it is bad, look at the right side for what was slow at that time.',
+      help: 'Latency is measured from the scheduled send time of a request to its response. If it is high, check the server panels on the right for the cause.',
       unit: 's',
       expr: soFar('bench_request_duration_seconds'),
       keepsLast: true,
-      whenEmpty: 'No answers',
+      whenEmpty: 'No responses',
     }),
     figure({
-      title: 'Failed so far',
-      help: 'Share of the requests that fail. More than 1 % make the verdict FAIL, unless the workload says otherwise.',
+      title: 'Error rate so far',
+      help: 'Percentage of requests that failed. By default, a run fails if more than 1% of its requests fail.',
       unit: 'percentunit',
       expr: 'sum(bench_request_errors_total) / (sum(bench_requests_due_total) > 0)',
       keepsLast: true,
@@ -66,8 +66,8 @@ const summary: Row = {
       whenEmpty: 'No requests',
     }),
     figure({
-      title: 'Left late p99 so far',
-      help: 'How late requests leave the generator. Above 5 ms bench or its machine is too slow, and the run may be INVALID: use an idle machine, or a lower rate.',
+      title: 'Send delay p99 so far',
+      help: 'How far behind schedule the load generator sends requests. Above 5 ms, the load generator is overloaded and the run may be INVALID. Use an idle host or a lower rate.',
       unit: 's',
       expr: soFar('bench_request_delay_seconds'),
       keepsLast: true,
@@ -78,23 +78,23 @@ const summary: Row = {
 };
 
 const load: Row = {
-  title: 'Load',
+  title: 'Throughput',
   panels: [
     lines({
-      title: 'Generator: requests',
-      help: 'Planned and answered should be one line. If answers fall behind, the server does not carry this rate.',
+      title: 'Load generator: request rate',
+      help: 'The scheduled and completed rates should match. If the completed rate is lower, the server cannot sustain the load.',
       unit: 'reqps',
       lines: {
-        planned: rate('bench_requests_due_total'),
-        answered: rate('bench_requests_total'),
+        scheduled: rate('bench_requests_due_total'),
+        completed: rate('bench_requests_total'),
         failed: rate('bench_request_errors_total'),
       },
       whenEmpty: noRun,
       width: 12,
     }),
     lines({
-      title: 'Server: requests by method',
-      help: 'More than the generator sends means that others use the server as well, and share the blame for what is slow.',
+      title: 'Server: request rate by method',
+      help: 'Requests that the server handles. A higher rate than the load generator sends means that other clients are also using the server, which affects the result.',
       unit: 'reqps',
       lines: { '{{grpc_method}}': byMethod },
       whenEmpty: notScraped,
@@ -104,37 +104,37 @@ const load: Row = {
 };
 
 const time: Row = {
-  title: 'Time',
+  title: 'Latency',
   panels: [
     lines({
-      title: 'Generator: latency',
-      help: 'From the planned time of a request to its answer. Peaks at the same moment on the right side show the cause.',
+      title: 'Load generator: latency',
+      help: 'Latency is measured from the scheduled send time of a request to its response. To explain a spike, look for a simultaneous spike in the server panels on the right.',
       unit: 's',
       lines: { p50: latency(0.5), p99: latency(0.99), 'p99.9': latency(0.999) },
       whenEmpty: noRun,
       width: 12,
     }),
     lines({
-      title: 'Server: disk p99',
-      help: `Every put waits for a WAL fsync, and some for a backend commit. Above ${fsyncLimits.ms} ms for an fsync, or ${commitLimits.ms} ms for a commit, the disk is too slow.`,
+      title: 'Server: disk latency p99',
+      help: `Every put waits for a WAL fsync, and some also wait for a backend commit. The disk is too slow if fsync p99 exceeds ${fsyncLimits.ms} ms or commit p99 exceeds ${commitLimits.ms} ms.`,
       unit: 's',
       lines: { 'WAL fsync {{instance}}': fsync, 'backend commit {{instance}}': commit },
       whenEmpty: notScraped,
       width: 12,
     }),
     lines({
-      title: 'Generator: latency p99 by operation',
-      help: 'If only writes are slow, it is the disk or the way to the other members. If all are slow, it is the CPU or the network.',
+      title: 'Load generator: latency p99 by operation',
+      help: 'If only writes are slow, suspect the disk or the network between members. If all operations are slow, suspect the CPU or the client network.',
       unit: 's',
       lines: { '{{operation}}': quantile(0.99, 'bench_request_duration_seconds', ['operation'], '') },
       whenEmpty: noRun,
       width: 12,
     }),
     lines({
-      title: 'Requests that wait',
-      help: 'Where the queue is. Many in flight and few proposals: reads, the network or the generator. Many proposals: the disk, or the other members.',
+      title: 'In-flight requests and pending proposals',
+      help: 'Shows where requests queue. Many pending proposals point to the disk or to slow followers. Many in-flight requests with few pending proposals point to slow reads, the network or the load generator.',
       unit: 'short',
-      lines: { 'in flight': 'sum(bench_requests_in_flight)', 'proposals {{instance}}': pending },
+      lines: { 'in flight': 'sum(bench_requests_in_flight)', 'pending proposals {{instance}}': pending },
       whenEmpty: noRun,
       width: 12,
     }),
@@ -145,34 +145,37 @@ const trouble: Row = {
   title: 'Errors and resources',
   panels: [
     lines({
-      title: 'Generator: failed requests by code',
-      help: 'Unavailable: no leader, or no connection. DeadlineExceeded: no answer in time. ResourceExhausted: the quota is full, or too many requests wait.',
+      title: 'Load generator: failed requests by code',
+      help: 'Unavailable means no leader or no connection. DeadlineExceeded means that the request timed out. ResourceExhausted means that the quota is full or too many requests are queued.',
       unit: 'reqps',
       lines: { '{{code}}': `sum by (code) (${perSecond('bench_request_errors_total', '')}) > 0` },
-      whenEmpty: 'No request failed',
+      whenEmpty: 'No failed requests',
       width: 12,
     }),
     lines({
       title: 'CPU',
-      help: '100 % is one core. Where generator and server share a machine, their sum must stay below its cores, or both get slow.',
+      help: '100% is one core. If the load generator and the server share a host, their combined usage must stay below its core count, or both slow down.',
       unit: 'percentunit',
-      lines: { generator: `sum(rate(process_cpu_seconds_total[$__rate_interval]) ${generator})`, '{{instance}}': cpu },
+      lines: {
+        'load generator': `sum(rate(process_cpu_seconds_total[$__rate_interval]) ${generator})`,
+        '{{instance}}': cpu,
+      },
       width: 12,
     }),
     lines({
-      title: 'Generator: requests that left late, p99',
-      help: 'Above 5 ms (yellow) the latency on this page is partly that of bench itself. Use an idle machine, or a lower rate.',
+      title: 'Load generator: send delay p99',
+      help: 'How far behind schedule the load generator sends requests. Above 5 ms (yellow), this delay inflates the measured latency. Use an idle host or a lower rate.',
       unit: 's',
-      lines: { late: quantile(0.99, 'bench_request_delay_seconds', [], '') },
+      lines: { 'send delay': quantile(0.99, 'bench_request_delay_seconds', [], '') },
       colors: above(0.005, 0.05),
       whenEmpty: noRun,
       width: 12,
     }),
     lines({
       title: 'Memory',
-      help: 'A server that grows through the whole run does not keep up, or holds data that needs to be compacted.',
+      help: 'Resident memory. If server memory grows throughout the run, the server is falling behind or its history needs compaction.',
       unit: 'bytes',
-      lines: { generator: `sum(process_resident_memory_bytes ${generator})`, '{{instance}}': memory },
+      lines: { 'load generator': `sum(process_resident_memory_bytes ${generator})`, '{{instance}}': memory },
       width: 12,
     }),
   ],
@@ -182,7 +185,7 @@ export const benchmarkRun = (): Dashboard =>
   dashboard({
     uid: 'quorumbench-run',
     title: 'Benchmark run',
-    help: 'A running "bench run --metrics-listen" beside the server that it loads.',
+    help: 'Live metrics of "bench run --metrics-listen" next to the metrics of the server under test.',
     from: 'now-15m',
     refresh: '5s',
     rows: [summary, load, time, trouble],

@@ -28,13 +28,13 @@ const commitColors = above(commitLimits.ms / 1e3, commitLimits.alertMs / 1e3);
 const spaceColors = above(0.8, 0.95);
 const roles: Words = { 0: { text: 'follower', color: 'text' }, 1: { text: 'leader', color: 'blue' } };
 const leads = `max by (instance) (etcd_server_is_leader{${server}})`;
-const singleMember = 'Only clusters of several members have this';
+const singleMember = 'No data for a single-member cluster';
 
 const health: Row = {
   panels: [
     figure({
-      title: 'Members to spare',
-      help: 'How many more members may fail before the cluster stops taking writes. At 0 in a cluster of several members, start the missing one now. Below 0 there is no quorum.',
+      title: 'Failure tolerance',
+      help: 'How many more members can fail before the cluster loses quorum. If a multi-member cluster shows 0, restart any member that is down now. A negative value means that quorum is lost.',
       unit: 'short',
       expr: `sum(up{${server}}) - floor(count(up{${server}}) / 2) - 1`,
       colors: [
@@ -45,7 +45,7 @@ const health: Row = {
     }),
     figure({
       title: 'Leader',
-      help: 'All writes go through this member. Without a leader none succeed: check that members reach each other on the peer port.',
+      help: 'The current leader. Without a leader, all writes fail: check that the members can reach each other on the peer port.',
       unit: 'short',
       expr: `${leads} == 1`,
       name: '{{instance}}',
@@ -53,7 +53,7 @@ const health: Row = {
     }),
     figure({
       title: 'Quota used',
-      help: 'Share of --quota-backend-bytes that the largest database fills. At 100 % every write is rejected. Run "bench fix space", which checks what can be reclaimed.',
+      help: 'Size of the largest database as a percentage of --quota-backend-bytes. At 100%, etcd rejects writes. Run "bench fix space" to see how much space can be reclaimed.',
       unit: 'percentunit',
       expr: `max(${quotaUsed})`,
       colors: spaceColors,
@@ -61,7 +61,7 @@ const health: Row = {
     }),
     figure({
       title: 'WAL fsync p99',
-      help: `Of the slowest member. Every write waits for an fsync. Above ${fsyncLimits.ms} ms the disk is too slow or shared: move the WAL to a dedicated SSD, as "bench explain slow-disk" describes.`,
+      help: `WAL fsync latency on the slowest member. Every write waits for an fsync. Above ${fsyncLimits.ms} ms, the disk is too slow or is shared: move the WAL to a dedicated SSD (see "bench explain slow-disk").`,
       unit: 's',
       expr: `max(${fsync})`,
       colors: diskColors,
@@ -69,13 +69,13 @@ const health: Row = {
     }),
     figure({
       title: 'Requests per second',
-      help: 'Of all members, without watches. A sudden drop to 0 means that clients do not reach the cluster.',
+      help: 'Total request rate of all members, excluding watches and other streams. A sudden drop to 0 means that clients cannot reach the cluster.',
       unit: 'reqps',
       expr: `sum(${perSecond('grpc_server_handled_total', unary)})`,
     }),
     figure({
-      title: 'Failed requests',
-      help: 'Share of requests that end with an error. "Failed requests by code" below says with which.',
+      title: 'Error rate',
+      help: 'Percentage of requests that return an error. The "Failed requests by code" panel shows which errors.',
       unit: 'percentunit',
       expr: `sum(${perSecond('grpc_server_handled_total', failed)}) / (sum(${perSecond('grpc_server_handled_total', unary)}) > 0)`,
       colors: above(0.01, 0.05),
@@ -83,7 +83,7 @@ const health: Row = {
     }),
     table({
       title: 'Members',
-      help: 'One line per member. Compare them: one that differs from the others is where to look first.',
+      help: 'One row per member. Investigate any member that differs from the others first.',
       height: 6,
       columns: {
         State: {
@@ -111,65 +111,65 @@ const health: Row = {
 const found = (status: string): string => `bench_check_status{cluster="$cluster",status="${status}"}`;
 
 const findings: Row = {
-  title: 'What bench check --every finds',
+  title: 'Findings of bench check --every',
   panels: [
     states({
-      title: 'Causes',
-      help: 'Why something is wrong, and at which member. Begin here: the rest ends with it. "bench check --endpoints URL" has the command that helps.',
+      title: 'Root causes',
+      help: 'Root causes that bench check diagnosed, by member. Fix these first, because other findings are often their symptoms. Run "bench check --endpoints URL" to see the fix.',
       expr: 'max by (cause, member) (bench_check_cause{cluster="$cluster"})',
       name: '{{cause}} {{member}}',
-      words: { 1: { text: 'wrong', color: 'red' } },
-      whenEmpty: 'Nothing is wrong, or bench check does not run',
+      words: { 1: { text: 'active', color: 'red' } },
+      whenEmpty: 'No problems found, or bench check is not running',
       width: 9,
     }),
     states({
-      title: 'Checks that do not pass',
-      help: 'Yellow will be a problem, red is one. docs/check.md says what each check looks for.',
+      title: 'Warnings and failed checks',
+      help: 'Yellow is a warning and red is a failure. docs/checks.md describes each check.',
       expr: `max by (check, member) (${found('warn')} or 2 * ${found('fail')}) > 0`,
       name: '{{check}} {{member}}',
-      words: { 1: { text: 'warns', color: 'yellow' }, 2: { text: 'fails', color: 'red' } },
-      whenEmpty: 'All checks pass, or bench check does not run',
+      words: { 1: { text: 'warning', color: 'yellow' }, 2: { text: 'failed', color: 'red' } },
+      whenEmpty: 'All checks pass, or bench check is not running',
       width: 9,
     }),
     lines({
-      title: 'Time since the last answer',
-      help: 'Of any member to bench check. It should stay below the time of --every. If it grows, the cluster or the network to it is down.',
+      title: 'Time since last response',
+      help: 'Time since any member last responded to bench check. The value should stay below the --every interval. If it keeps growing, the cluster is down or unreachable.',
       unit: 's',
-      lines: { 'last answer': 'time() - max(bench_check_last_success_timestamp_seconds{cluster="$cluster"})' },
+      lines: { 'last response': 'time() - max(bench_check_last_success_timestamp_seconds{cluster="$cluster"})' },
       colors: above(60, 300),
-      whenEmpty: 'bench check does not run: see grafana/README.md',
+      whenEmpty: 'bench check is not running: see docs/monitor.md',
     }),
   ],
 };
 
 const clients: Row = {
-  title: 'What clients see',
+  title: 'Client requests',
   panels: [
     lines({
       title: 'Requests by method',
-      help: 'What the cluster is asked to do. A jump explains most changes further down.',
+      help: 'Request rate by gRPC method. A jump in load often explains changes in the panels below.',
       unit: 'reqps',
       lines: { '{{grpc_method}}': byMethod },
     }),
     lines({
       title: 'Failed requests by code',
-      help: 'Unavailable: no leader, or a time-out. ResourceExhausted: the quota is full, or too many requests wait. InvalidArgument and NotFound are mistakes of a client.',
+      help: 'Unavailable means no leader or a timeout. ResourceExhausted means that the quota is full or too many requests are queued. InvalidArgument and NotFound are client errors.',
       unit: 'reqps',
       lines: {
         '{{grpc_method}} {{grpc_code}}': `sum by (grpc_method, grpc_code) (${perSecond('grpc_server_handled_total', failed)}) > 0`,
       },
-      whenEmpty: 'No request failed',
+      whenEmpty: 'No failed requests',
     }),
     lines({
-      title: 'Request time p99 by type',
-      help: 'From the arrival of a request to its answer. If writes are slow, look at the disk; if reads are slow too, look at the CPU.',
+      title: 'Request latency p99 by type',
+      help: 'Server-side time from receiving a request to responding. If only writes are slow, check the disk. If reads are also slow, check the CPU.',
       unit: 's',
       lines: { '{{type}}': quantile(0.99, 'etcd_server_request_duration_seconds', ['type']) },
-      whenEmpty: 'etcd reports this from 3.7 on',
+      whenEmpty: 'Requires etcd 3.7 or later',
     }),
     lines({
       title: 'Client traffic',
-      help: 'Bytes of requests and answers. Large answers to range requests are a common reason for a full CPU: use limits and pages.',
+      help: 'Bytes received from and sent to clients. Large range responses are a common cause of CPU saturation: paginate them with a limit.',
       unit: 'Bps',
       lines: {
         received: `sum(${perSecond('etcd_network_client_grpc_received_bytes_total')})`,
@@ -180,25 +180,25 @@ const clients: Row = {
 };
 
 const disk: Row = {
-  title: 'Disk and space',
+  title: 'Disk and quota',
   panels: [
     lines({
       title: 'WAL fsync p99',
-      help: `Every write waits for an fsync. Above ${fsyncLimits.ms} ms (yellow) heartbeats come late as well. Move the WAL to a dedicated SSD, as "bench explain slow-disk" describes.`,
+      help: `Every write waits for a WAL fsync. Above ${fsyncLimits.ms} ms (yellow), slow fsyncs can also delay heartbeats. Move the WAL to a dedicated SSD (see "bench explain slow-disk").`,
       unit: 's',
       lines: { '{{instance}}': fsync },
       colors: diskColors,
     }),
     lines({
       title: 'Backend commit p99',
-      help: `Reads and writes wait while the backend commits. Above ${commitLimits.ms} ms (yellow) something else uses the disk, or it is too slow.`,
+      help: `Reads and writes wait while the backend commits. Above ${commitLimits.ms} ms (yellow), the disk is too slow or another process is using it.`,
       unit: 's',
       lines: { '{{instance}}': commit },
       colors: commitColors,
     }),
     lines({
       title: 'Quota used',
-      help: 'At 100 % every write is rejected. Run "bench fix space", which checks what can be reclaimed. If live keys fill the quota, delete some or raise it.',
+      help: 'At 100%, etcd rejects writes. Run "bench fix space" to see how much space can be reclaimed. If live keys fill the quota, delete keys or raise --quota-backend-bytes.',
       unit: 'percentunit',
       lines: { '{{instance}}': quotaUsed },
       colors: spaceColors,
@@ -207,10 +207,10 @@ const disk: Row = {
     }),
     lines({
       title: 'Largest database',
-      help: 'The file never shrinks by itself. If much less is in use, run "bench fix defrag" to reclaim the space.',
+      help: 'The database file shrinks only when it is defragmented. If the size in use is far below the file size, run "bench fix defrag" to reclaim the space.',
       unit: 'bytes',
       lines: {
-        file: `max(etcd_mvcc_db_total_size_in_bytes{${server}})`,
+        'file size': `max(etcd_mvcc_db_total_size_in_bytes{${server}})`,
         'in use': `max(etcd_mvcc_db_total_size_in_use_in_bytes{${server}})`,
       },
     }),
@@ -218,58 +218,58 @@ const disk: Row = {
 };
 
 const consensus: Row = {
-  title: 'Agreement between members',
+  title: 'Raft and peer network',
   panels: [
     states({
-      title: 'Who leads',
-      help: 'All writes go through the leader. A leader that changes while nobody restarts a member is too slow for its heartbeats, or cut off.',
+      title: 'Leader history',
+      help: 'The role of each member over time. If the leader changes without a restart, the old leader was partitioned or sent its heartbeats late.',
       expr: leads,
       name: '{{instance}}',
       words: roles,
     }),
     lines({
       title: 'Leader changes in the last hour',
-      help: 'Each one stops writes for about a second. More than three mean late heartbeats: look at WAL fsync, CPU and round trip time.',
+      help: 'Each leader election blocks writes for about a second. More than three per hour suggest late heartbeats: check WAL fsync latency, CPU usage and peer round-trip time.',
       unit: 'short',
       lines: { changes: `round(max(increase(etcd_server_leader_changes_seen_total{${server}}[1h])))` },
     }),
     lines({
-      title: 'Proposals that wait',
-      help: 'Writes that are not committed yet. A number that keeps growing means that the disk or the other members do not keep up.',
+      title: 'Pending proposals',
+      help: 'Writes that are not yet committed. If the number keeps growing, the disk or the followers cannot keep up.',
       unit: 'short',
       lines: { '{{instance}}': pending },
     }),
     lines({
-      title: 'Log entries behind',
-      help: 'What was committed a minute ago and is not applied on this member. It should be 0, but for a member that was just started.',
+      title: 'Raft entries behind',
+      help: 'Entries that the cluster committed at least a minute ago and that this member has not applied. The value should be 0, except just after a member starts.',
       unit: 'short',
       lines: { '{{instance}}': behind },
     }),
     lines({
-      title: 'Round trip to the farthest member',
-      help: 'Mean of the last 5 minutes. Every write waits for a round trip to most members. Above half of --heartbeat-interval, raise that and --election-timeout.',
+      title: 'Round-trip time to the slowest peer',
+      help: 'Mean over the last 5 minutes. Every write waits for a round trip to a quorum of members. If the round-trip time exceeds half of --heartbeat-interval, raise both --heartbeat-interval and --election-timeout.',
       unit: 's',
       lines: { '{{instance}}': roundTrip },
       colors: above(0.05, 0.1),
       whenEmpty: singleMember,
     }),
     lines({
-      title: 'Connected members',
-      help: 'To how many others each member has a connection. One less than there are members is right; a drop is a member that is down or cut off.',
+      title: 'Connected peers',
+      help: 'Number of peers that each member is connected to. The value should be the cluster size minus one. A drop means that a member is down or partitioned.',
       unit: 'short',
       lines: { '{{instance}}': `sum by (instance) (etcd_network_active_peers{${server}} > bool 0)` },
       whenEmpty: singleMember,
     }),
     lines({
-      title: 'Traffic between members',
-      help: 'Bytes that each member sends. The leader sends every write to all others; a peak without writes is a snapshot for a member that was far behind.',
+      title: 'Peer traffic',
+      help: 'Bytes that each member sends to its peers. The leader replicates every write to all followers. A spike without writes is usually a snapshot sent to a lagging member.',
       unit: 'Bps',
       lines: { '{{instance}}': `sum by (instance) (${perSecond('etcd_network_peer_sent_bytes_total')})` },
       whenEmpty: singleMember,
     }),
     lines({
-      title: 'Signs of overload',
-      help: 'All of them should be 0. Late heartbeats: slow disk or full CPU of the leader. Slow applies: too large requests, or a slow disk. Failed proposals: no leader.',
+      title: 'Overload indicators',
+      help: 'All three rates should be 0. Late heartbeats point to a slow disk or CPU saturation on the leader. Slow applies point to large requests or a slow disk. Failed proposals usually mean that there is no leader.',
       unit: 'cps',
       lines: {
         'late heartbeats': `sum(${perSecond('etcd_server_heartbeat_send_failures_total')})`,
@@ -281,11 +281,11 @@ const consensus: Row = {
 };
 
 const processes: Row = {
-  title: 'Watches and processes',
+  title: 'Watchers and process resources',
   panels: [
     lines({
       title: 'Watchers',
-      help: 'Slow ones have not caught up: their clients read too slowly or watch too much, and act on old data.',
+      help: 'A slow watcher has fallen behind, so its client acts on stale data. The client reads too slowly or watches too many keys.',
       unit: 'short',
       lines: {
         all: `sum(etcd_debugging_mvcc_watcher_total{${server}})`,
@@ -295,19 +295,19 @@ const processes: Row = {
     }),
     lines({
       title: 'CPU',
-      help: '100 % is one core. When it reaches what the machine has, everything is slow: spread clients over all members, or get more cores.',
+      help: '100% is one core. When a member uses all cores of its host, all requests slow down. Spread clients across the members, or add cores.',
       unit: 'percentunit',
       lines: { '{{instance}}': cpu },
     }),
     lines({
       title: 'Memory',
-      help: 'It grows with the database and the number of watchers. Near the limit of the machine or container the member is killed.',
+      help: 'Resident memory grows with the database size and the number of watchers. A member that reaches the memory limit of its host or container is OOM-killed.',
       unit: 'bytes',
       lines: { '{{instance}}': memory },
     }),
     lines({
-      title: 'Open files',
-      help: 'Share of the limit; each connection takes one. At 100 % no client can connect: find who opens so many, or raise the limit (ulimit -n).',
+      title: 'File descriptors used',
+      help: 'Open file descriptors as a percentage of the limit. Each connection uses one. At 100%, new clients cannot connect: find the client that opens too many connections, or raise the limit (ulimit -n).',
       unit: 'percentunit',
       lines: {
         '{{instance}}': `max by (instance) (process_open_fds{${server}} / process_max_fds{${server}})`,
@@ -321,7 +321,7 @@ export const cluster = (): Dashboard =>
   dashboard({
     uid: 'quorumbench-cluster',
     title: 'etcd cluster',
-    help: 'Is it healthy, who leads, how much room is left, how slow is the disk, what do clients see; then each member. For etcd 3.4 and later, and bench node.',
+    help: 'Health, leadership, quota usage, disk latency and client requests, for the cluster and for each member. Works with etcd 3.4 and later, and with bench node.',
     from: 'now-1h',
     refresh: '30s',
     rows: [health, findings, clients, disk, consensus, processes],

@@ -19,7 +19,7 @@ function alertRule({ name, severity, value, limit, for: lasts, summary, means, c
   };
 }
 
-const origin = '# Written by "npm run grafana" from grafana/src: change it there.\n';
+const origin = '# Generated from grafana/src by "npm run grafana". Do not edit.\n';
 const yaml = (value: object): string =>
   origin + stringify(value, { lineWidth: 0, singleQuote: true, aliasDuplicateObjects: false });
 

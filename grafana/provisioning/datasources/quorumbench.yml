@@ -5,4 +5,4 @@ datasources:
     access: proxy
     url: http://127.0.0.1:9090
     jsonData:
-      timeInterval: 2s # scrape_interval of prometheus.yml: rates are taken over four of them
+      timeInterval: 2s # must match scrape_interval in prometheus.yml: Grafana computes rates over four intervals

@@ -17,14 +17,14 @@ import type { BenchNode } from '../../tools/node.ts';
 import { startPrometheusWith, type Prometheus } from '../../tools/prometheus.ts';
 import { RawGrpc } from '../../tools/raw-grpc.ts';
 
-const noFailures = 'Benchmark run, Generator: failed requests by code';
+const noFailures = 'Benchmark run, Load generator: failed requests by code';
 /** What has no data, by server. */
 const missing = {
   etcd: [
     noFailures,
-    'etcd cluster, Request time p99 by type', // from etcd 3.7 on; Debian has 3.4
+    'etcd cluster, Request latency p99 by type', // from etcd 3.7 on; Debian has 3.4
     // etcd measures it every 30 seconds, and a rate needs two of them.
-    'etcd cluster, Round trip to the farthest member',
+    'etcd cluster, Round-trip time to the slowest peer',
     'EtcdRoundTripSlow',
   ],
   node: [
