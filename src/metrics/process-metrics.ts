@@ -27,10 +27,15 @@ export function addProcessMetrics(set: MetricSet, startedUnixMs: number): { read
 
 /** Adds CPU time, memory and start time. */
 export function addProcessBasics(set: MetricSet, startedUnixMs: number): void {
-  set.counter('process_cpu_seconds_total', 'CPU time of all threads, user and system, in seconds.', cpuSeconds);
+  set.counter('process_cpu_seconds_total', 'User and system CPU time of all threads, in seconds.', cpuSeconds);
   set.gauge('process_start_time_seconds', 'Unix time at which the process started.', () => startedUnixMs / 1e3);
   const resident = (): number | undefined => parseProcessMemory(procText('status'))?.residentBytes;
-  optional(set, 'process_resident_memory_bytes', 'Resident memory.', resident);
+  optional(
+    set,
+    'process_resident_memory_bytes',
+    'Resident memory, including memory-mapped files such as the database.',
+    resident,
+  );
 }
 
 function cpuSeconds(): number {
@@ -40,13 +45,20 @@ function cpuSeconds(): number {
 
 function addMemory(set: MetricSet): void {
   const status = (): string => procText('status');
-  optional(set, 'process_virtual_memory_bytes', 'Virtual memory.', () => parseVirtualBytes(status()));
-  optional(set, 'process_virtual_memory_max_bytes', 'Limit of virtual memory; -1 is none.', () => {
+  optional(set, 'process_virtual_memory_bytes', 'Reserved virtual address space. A large value is normal.', () =>
+    parseVirtualBytes(status()),
+  );
+  optional(set, 'process_virtual_memory_max_bytes', 'Virtual memory limit, or -1 if unlimited.', () => {
     const limit = parseSoftLimit(procText('limits'), 'Max address space');
     return limit === Infinity ? -1 : limit;
   });
   const anonymous = 'quorumbench_resident_anonymous_bytes';
-  optional(set, anonymous, 'Resident memory without mapped files.', () => parseProcessMemory(status())?.anonymousBytes);
+  optional(
+    set,
+    anonymous,
+    'Resident memory, excluding memory-mapped files.',
+    () => parseProcessMemory(status())?.anonymousBytes,
+  );
 }
 
 /** How many files and connections this process may have open; null if the system does not tell it. */
@@ -55,10 +67,10 @@ export function openFilesMax(): number | null {
 }
 
 function addFileDescriptors(set: MetricSet): void {
-  optional(set, 'process_max_fds', 'Limit of open file descriptors.', openFilesMax);
-  optional(set, 'process_open_fds', 'Open file descriptors.', openFiles);
-  optional(set, 'os_fd_limit', 'Limit of open file descriptors.', openFilesMax);
-  optional(set, 'os_fd_used', 'Open file descriptors.', openFiles);
+  optional(set, 'process_max_fds', 'Maximum number of open file descriptors.', openFilesMax);
+  optional(set, 'process_open_fds', 'Open file descriptors, including connections.', openFiles);
+  optional(set, 'os_fd_limit', 'Maximum number of open file descriptors.', openFilesMax);
+  optional(set, 'os_fd_used', 'Open file descriptors, including connections.', openFiles);
 }
 
 /** Of all processes in this network namespace, as the clients of other languages have it. */
@@ -68,8 +80,8 @@ function addNetwork(set: MetricSet): void {
       const bytes = parseNetworkBytes(procText('net/netstat'), field);
       return bytes === null ? [] : [[{}, bytes]];
     });
-  add('process_network_receive_bytes_total', 'Bytes received by this machine or container.', 'InOctets');
-  add('process_network_transmit_bytes_total', 'Bytes sent by this machine or container.', 'OutOctets');
+  add('process_network_receive_bytes_total', 'Bytes received by the whole host or container.', 'InOctets');
+  add('process_network_transmit_bytes_total', 'Bytes sent by the whole host or container.', 'OutOctets');
 }
 
 function addLoop(set: MetricSet): { readonly stop: () => void } {
@@ -80,10 +92,13 @@ function addLoop(set: MetricSet): { readonly stop: () => void } {
     for (const { duration } of list.getEntries()) pauses.observe(duration / 1e3);
   });
   observer.observe({ entryTypes: ['gc'] });
-  set.vector('quorumbench_event_loop_lag_seconds', 'gauge', 'How late the event loop ran since its start.', () =>
-    [50, 99, 100].map((percentile) => [{ percentile: String(percentile) }, lagSeconds(delay, percentile)]),
+  set.vector(
+    'quorumbench_event_loop_lag_seconds',
+    'gauge',
+    'Event loop lag since the process started: median, p99 and maximum.',
+    () => [50, 99, 100].map((percentile) => [{ percentile: String(percentile) }, lagSeconds(delay, percentile)]),
   );
-  set.histogram('quorumbench_gc_pause_seconds', 'Stops of the main thread by garbage collection.', pauses);
+  set.histogram('quorumbench_gc_pause_seconds', 'Duration of garbage collection pauses on the main thread.', pauses);
   return {
     stop: () => {
       delay.disable();

@@ -21,23 +21,24 @@ export function addRunMetrics(set: MetricSet, workload: Workload, run: string, r
   const kinds = operationKinds.flatMap((op, kind) => (isMeasured(workload, op) ? [kind] : []));
   set.info(
     'bench_run_info',
-    'The workload, its targets and the folder of the result.',
+    'Always 1. The labels name the workload, the target and the result directory (run).',
     read().map(({ target }) => ({ workload: workload.name, run, target })),
   );
   addCounters(set, kinds, read);
   addDurations(set, kinds, read);
   if (workload.watchers === undefined) return;
-  const events = 'From the moment a put was due to its event at a watcher.';
+  const events =
+    'Time from the scheduled send time of a put until a watcher receives its event. Only for workloads with watchers.';
   set.histogramVector('bench_event_duration_seconds', events, () => byTarget(read(), (meters) => meters.events));
 }
 
 function addCounters(set: MetricSet, kinds: readonly number[], read: Read): void {
-  const due = 'Requests whose planned time has come; of a closed loop, requests begun.';
+  const due = 'Requests whose scheduled send time has passed. In a closed-loop workload, requests started.';
   set.vector('bench_requests_due_total', 'counter', due, () => byTarget(read(), ({ due }) => due));
-  set.vector('bench_requests_total', 'counter', 'Requests answered without an error.', () =>
+  set.vector('bench_requests_total', 'counter', 'Requests that completed successfully.', () =>
     byOperation(read(), kinds, ({ completed }, kind) => completed[kind]!),
   );
-  set.vector('bench_request_errors_total', 'counter', 'Requests that failed, by gRPC code.', function* () {
+  set.vector('bench_request_errors_total', 'counter', 'Failed requests, by gRPC status code.', function* () {
     for (const { target, meters } of read()) {
       for (const code of failures) yield [{ target, code: codeName(code) }, meters.errors[code]!];
     }
@@ -45,14 +46,18 @@ function addCounters(set: MetricSet, kinds: readonly number[], read: Read): void
 }
 
 function addDurations(set: MetricSet, kinds: readonly number[], read: Read): void {
-  const latency = 'From the moment a request was due to its answer or time-out.';
+  const latency =
+    'Time from the scheduled send time of a request to its response or timeout. Reports show this latency.';
   set.histogramVector('bench_request_duration_seconds', latency, () =>
     byOperation(read(), kinds, ({ operations }, kind) => operations[kind]!.latency),
   );
-  set.histogramVector('bench_service_duration_seconds', 'From the send of a request to its answer or time-out.', () =>
-    byOperation(read(), kinds, ({ operations }, kind) => operations[kind]!.service),
+  set.histogramVector(
+    'bench_service_duration_seconds',
+    'Time from actually sending a request to its response or timeout.',
+    () => byOperation(read(), kinds, ({ operations }, kind) => operations[kind]!.service),
   );
-  const delay = 'How late requests left the generator; a closed loop has no plan to be late for.';
+  const delay =
+    'How far behind schedule the load generator sent requests. Empty for closed-loop workloads, which have no schedule.';
   set.histogramVector('bench_request_delay_seconds', delay, () => byTarget(read(), (meters) => meters.delay));
 }
 

@@ -2,6 +2,8 @@
  * The metrics of the node. The names are etcd's (docs/etcd-facts.md, metric names), for all features that are built.
  * Metrics that etcd does not have are called quorumbench_*. Labels are in the order of the alphabet, as there: scripts search for whole
  * lines.
+ *
+ * One file because it is a flat list of declarations. Their help strings are also the text of docs/metrics.md (`npm run docs`).
  */
 import { utf8 } from '../../base/bytes.ts';
 import { messageOf } from '../../base/failure.ts';
@@ -83,7 +85,7 @@ export function serverMetrics(sources: MetricSources): { readonly metrics: Metri
   addOldStore(set);
   addPromotions(set, sources.meters);
   const { auth } = sources.requests.state;
-  set.gauge('etcd_debugging_auth_revision', 'Changes of users and roles.', () => auth.revision);
+  set.gauge('etcd_debugging_auth_revision', 'Current revision of the users and roles.', () => auth.revision);
   addMethods(set, sources);
   const { stop } = addProcessMetrics(set, sources.startedUnixMs);
   return { metrics: set, stop };
@@ -97,22 +99,36 @@ function addServer(set: MetricSet, sources: MetricSources): void {
       const known = labels();
       return known === null ? [] : [[known, 1]];
     });
-  label('etcd_server_version', 'The release whose answers this member gives.', () => ({ server_version: etcdVersion }));
-  label('etcd_server_go_version', 'The runtime.', () => ({ server_go_version: `node ${process.version}` }));
-  label('etcd_server_id', 'The member.', () => ({ server_id: status.memberId.toString(16) }));
-  label('etcd_cluster_version', 'The release that all members can do.', () => minorOf(state.clusterVersion));
-  label('quorumbench_version', 'Our own release.', () => ({ version: ownVersion }));
-  set.gauge('etcd_server_has_leader', '1 if a leader is known.', () => flag(status.leader !== 0n));
+  label('etcd_server_version', 'The etcd version that this member implements, as a label.', () => ({
+    server_version: etcdVersion,
+  }));
+  label('etcd_server_go_version', 'The runtime version, as a label: Go in etcd, Node.js in bench node.', () => ({
+    server_go_version: `node ${process.version}`,
+  }));
+  label('etcd_server_id', 'The member ID, as a label.', () => ({ server_id: status.memberId.toString(16) }));
+  label('etcd_cluster_version', 'The cluster version, which all members support, as a label.', () =>
+    minorOf(state.clusterVersion),
+  );
+  label('quorumbench_version', 'The quorumbench version, as a label.', () => ({ version: ownVersion }));
+  set.gauge('etcd_server_has_leader', '1 if this member has a leader. At 0, writes through this member fail.', () =>
+    flag(status.leader !== 0n),
+  );
   set.gauge('etcd_server_is_leader', '1 if this member is the leader.', () => flag(status.isLeader));
-  set.gauge('etcd_server_is_learner', '1 if this member is a learner.', () => flag(status.isLearner));
-  set.gauge('etcd_server_quota_backend_bytes', 'Size at which the backend takes no more.', () =>
+  set.gauge('etcd_server_is_learner', '1 if this member is a learner (a non-voting member).', () =>
+    flag(status.isLearner),
+  );
+  set.gauge('etcd_server_quota_backend_bytes', 'Database size above which writes are rejected.', () =>
     quotaBytes === Infinity ? 0 : quotaBytes,
   );
-  set.counter('etcd_server_leader_changes_seen_total', 'Changes of leader.', () => status.leaderChangesSeen);
-  set.vector('etcd_server_feature_enabled', 'gauge', '1 if a feature gate is on.', () =>
+  set.counter(
+    'etcd_server_leader_changes_seen_total',
+    'Leader changes seen since this member started.',
+    () => status.leaderChangesSeen,
+  );
+  set.vector('etcd_server_feature_enabled', 'gauge', '1 if the feature gate is enabled, 0 otherwise.', () =>
     featureGates.map(({ name, stage, isOn }) => [{ name, stage }, flag(isOn)]),
   );
-  set.vector('etcd_debugging_server_alarms', 'gauge', 'Raised alarms.', () =>
+  set.vector('etcd_debugging_server_alarms', 'gauge', '1 for each active alarm.', () =>
     state.alarms.map(({ memberID, alarm }) => [
       { server_id: memberID.toString(16), alarm_type: alarmNames[alarm] ?? String(alarm) },
       1,
@@ -123,30 +139,67 @@ function addServer(set: MetricSet, sources: MetricSources): void {
 const alarmNames: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
 
 function addProposals(set: MetricSet, { requests: { status }, meters }: MetricSources): void {
-  set.gauge('etcd_server_proposals_committed_total', 'The commit index.', () => status.commitIndex);
-  set.gauge('etcd_server_proposals_applied_total', 'The applied index.', () => status.appliedIndex);
-  set.gauge('etcd_server_proposals_pending', 'Proposals without an answer yet.', () => status.proposalsPending);
-  set.counter('etcd_server_proposals_failed_total', 'Proposals that failed.', () => status.proposalsFailed);
-  set.counter('etcd_server_slow_apply_total', 'Applies above the warning threshold.', () => status.slowApplies);
-  set.histogramVector('etcd_server_apply_duration_seconds', 'Time to apply a log entry.', function* () {
+  set.gauge(
+    'etcd_server_proposals_committed_total',
+    'Index of the last committed Raft entry.',
+    () => status.commitIndex,
+  );
+  set.gauge('etcd_server_proposals_applied_total', 'Index of the last applied Raft entry.', () => status.appliedIndex);
+  set.gauge(
+    'etcd_server_proposals_pending',
+    'Proposals (writes) that are waiting to be committed.',
+    () => status.proposalsPending,
+  );
+  set.counter(
+    'etcd_server_proposals_failed_total',
+    'Proposals that failed, usually because there was no leader.',
+    () => status.proposalsFailed,
+  );
+  set.counter(
+    'etcd_server_slow_apply_total',
+    'Applies slower than --warning-apply-duration (default 100ms).',
+    () => status.slowApplies,
+  );
+  set.histogramVector('etcd_server_apply_duration_seconds', 'Time to apply a Raft entry, by operation.', function* () {
     for (const [op, succeeded, meter] of meters.applySeconds.meters.entries())
       yield [{ op, success: String(succeeded), version: 'v3' }, meter];
   });
   const late = 'etcd_server_heartbeat_send_failures_total';
-  set.counter(late, 'Heartbeats that this member sent late as the leader.', () => status.lateHeartbeats);
+  set.counter(
+    late,
+    'Heartbeats that this member sent late as leader. Late heartbeats can trigger elections.',
+    () => status.lateHeartbeats,
+  );
   const failed = 'etcd_server_read_indexes_failed_total';
-  set.counter(failed, 'Read index rounds that no leader confirmed.', () => status.readIndexesFailed);
+  set.counter(
+    failed,
+    'ReadIndex requests (for linearizable reads) that no leader confirmed.',
+    () => status.readIndexesFailed,
+  );
   const slow = 'etcd_server_slow_read_indexes_total';
-  set.counter(slow, 'Reads that waited in vain for a read index.', () => status.slowReadIndexes);
+  set.counter(
+    slow,
+    'Linearizable reads that timed out waiting for a ReadIndex response.',
+    () => status.slowReadIndexes,
+  );
 }
 
 function addHealth(set: MetricSet, health: HealthCounters): void {
-  set.counter('etcd_server_health_success', 'Good answers of /health.', () => health.successes);
-  set.counter('etcd_server_health_failures', 'Bad answers of /health.', () => health.failures);
-  set.vector('etcd_server_healthcheck', 'gauge', 'Last result of a check.', function* () {
-    for (const { type, name, lastSucceeded } of health.checks) yield [{ name, type }, flag(lastSucceeded)];
-  });
-  set.vector('etcd_server_healthchecks_total', 'counter', 'Results of checks.', function* () {
+  set.counter('etcd_server_health_success', 'Successful /health checks.', () => health.successes);
+  set.counter(
+    'etcd_server_health_failures',
+    'Failed /health checks: no leader, an active alarm, or a read timeout.',
+    () => health.failures,
+  );
+  set.vector(
+    'etcd_server_healthcheck',
+    'gauge',
+    'Latest result of each /livez and /readyz check: 1 for success.',
+    function* () {
+      for (const { type, name, lastSucceeded } of health.checks) yield [{ name, type }, flag(lastSucceeded)];
+    },
+  );
+  set.vector('etcd_server_healthchecks_total', 'counter', '/livez and /readyz checks, by result.', function* () {
     for (const { type, name, successes, errors } of health.checks) {
       if (successes > 0) yield [{ name, status: 'success', type }, successes];
       if (errors > 0) yield [{ name, status: 'error', type }, errors];
@@ -155,94 +208,138 @@ function addHealth(set: MetricSet, health: HealthCounters): void {
 }
 
 function addDisk(set: MetricSet, { meters, storage }: MetricSources): void {
-  set.histogram('etcd_disk_wal_fsync_duration_seconds', 'Syncs of the WAL.', meters.fsyncSeconds);
-  set.histogram('etcd_disk_wal_write_duration_seconds', 'Writes to the WAL.', meters.writeSeconds);
+  set.histogram(
+    'etcd_disk_wal_fsync_duration_seconds',
+    'WAL fsync latency. Every write waits for an fsync.',
+    meters.fsyncSeconds,
+  );
+  set.histogram('etcd_disk_wal_write_duration_seconds', 'WAL write latency, excluding the fsync.', meters.writeSeconds);
   set.gauge('etcd_disk_wal_write_bytes_total', 'Bytes written to the WAL.', () => meters.writtenBytes);
-  set.histogram('etcd_disk_backend_commit_duration_seconds', 'Commits of the backend.', meters.backendCommitSeconds);
+  set.histogram(
+    'etcd_disk_backend_commit_duration_seconds',
+    'Backend (database) commit latency.',
+    meters.backendCommitSeconds,
+  );
   const part = (name: string): string => `etcd_debugging_disk_backend_commit_${name}_duration_seconds`;
-  set.histogram(part('write'), 'Commits of the backend, which write its pages.', meters.backendCommitSeconds);
-  set.histogram(part('spill'), 'Always empty: the backend has no such step.', noMeter);
-  set.histogram(part('rebalance'), 'Always empty: the backend has no such step.', noMeter);
-  set.histogram('etcd_disk_backend_snapshot_duration_seconds', 'Backups that clients fetch.', meters.backupSeconds);
-  set.histogram('etcd_disk_backend_defrag_duration_seconds', 'Defragmentations.', meters.defragmentSeconds);
+  set.histogram(part('write'), 'Time that a backend commit spends writing pages.', meters.backendCommitSeconds);
+  set.histogram(part('spill'), 'Always empty in bench node, whose backend has no such commit phase.', noMeter);
+  set.histogram(part('rebalance'), 'Always empty in bench node, whose backend has no such commit phase.', noMeter);
+  set.histogram(
+    'etcd_disk_backend_snapshot_duration_seconds',
+    'Time to stream a snapshot to a client. Old database pages are retained meanwhile.',
+    meters.backupSeconds,
+  );
+  set.histogram('etcd_disk_backend_defrag_duration_seconds', 'Duration of defragmentations.', meters.defragmentSeconds);
   set.gauge('etcd_disk_defrag_inflight', '1 during a defragmentation.', () => flag(meters.defragmentations > 0));
-  set.histogram('etcd_snap_fsync_duration_seconds', 'Syncs of snapshot files.', meters.snapshotFsyncSeconds);
+  set.histogram(
+    'etcd_snap_fsync_duration_seconds',
+    'Fsync latency of Raft snapshot files.',
+    meters.snapshotFsyncSeconds,
+  );
   const saves = 'etcd_debugging_snap_save_total_duration_seconds';
-  set.histogram(saves, 'Saves of snapshot files.', meters.snapshotSaveSeconds);
+  set.histogram(saves, 'Time to save a Raft snapshot file.', meters.snapshotSaveSeconds);
   const encodes = 'etcd_debugging_snap_save_marshalling_duration_seconds';
-  set.histogram(encodes, 'Time to encode snapshot files.', meters.snapshotEncodeSeconds);
+  set.histogram(encodes, 'Time to encode a Raft snapshot file, excluding disk I/O.', meters.snapshotEncodeSeconds);
   const applies = 'etcd_server_snapshot_apply_in_progress_total';
-  set.gauge(applies, 'Always 0: a received snapshot is applied before the member serves.', () => 0);
-  set.gauge('etcd_mvcc_db_total_size_in_bytes', 'Size of the backend file.', () => storage.sizeBytes);
+  set.gauge(applies, 'Always 0 in bench node, which applies a received snapshot before serving.', () => 0);
+  set.gauge('etcd_mvcc_db_total_size_in_bytes', 'Size of the database file.', () => storage.sizeBytes);
   const inUse = 'etcd_mvcc_db_total_size_in_use_in_bytes';
-  set.gauge(inUse, 'Size of the pages in use in the backend file.', () => storage.sizeInUseBytes);
+  set.gauge(inUse, 'Bytes of the database file that are in use.', () => storage.sizeInUseBytes);
 }
 
 function addStore(set: MetricSet, { requests, meters }: MetricSources): void {
   const { mvcc } = requests.state;
   const { counters } = mvcc;
-  set.counter('etcd_mvcc_put_total', 'Puts.', () => counters.puts);
-  set.counter('etcd_mvcc_delete_total', 'Deletes.', () => counters.deletes);
-  set.counter('etcd_mvcc_range_total', 'Ranges.', () => counters.ranges);
+  set.counter('etcd_mvcc_put_total', 'Put operations.', () => counters.puts);
+  set.counter('etcd_mvcc_delete_total', 'Delete operations.', () => counters.deletes);
+  set.counter('etcd_mvcc_range_total', 'Range (read) operations.', () => counters.ranges);
   const open = 'etcd_mvcc_db_open_read_transactions';
-  set.gauge(open, 'Ranges that are being read, each at one revision.', () => counters.openRanges);
-  set.counter('etcd_mvcc_txn_total', 'Transactions of more than one operation.', () => counters.txns);
-  set.gauge('etcd_debugging_mvcc_keys_total', 'Keys that exist.', () => counters.keys);
-  set.gauge('etcd_debugging_mvcc_total_put_size_in_bytes', 'Bytes that were put.', () => counters.putBytes);
-  set.gauge('etcd_debugging_mvcc_current_revision', 'The revision of the store.', () => mvcc.revision);
-  set.gauge('etcd_debugging_mvcc_compact_revision', 'The compacted revision.', () => mvcc.compactedRevision);
+  set.gauge(open, 'Read transactions in progress.', () => counters.openRanges);
+  set.counter('etcd_mvcc_txn_total', 'Transactions with more than one operation.', () => counters.txns);
+  set.gauge('etcd_debugging_mvcc_keys_total', 'Current number of keys.', () => counters.keys);
+  set.gauge(
+    'etcd_debugging_mvcc_total_put_size_in_bytes',
+    'Total size of the keys and values written by puts.',
+    () => counters.putBytes,
+  );
+  set.gauge('etcd_debugging_mvcc_current_revision', 'Current revision of the key-value store.', () => mvcc.revision);
+  set.gauge(
+    'etcd_debugging_mvcc_compact_revision',
+    'Revision up to which the history has been compacted.',
+    () => mvcc.compactedRevision,
+  );
   const removed = 'etcd_debugging_mvcc_db_compaction_keys_total';
   set.counter(removed, 'Revisions removed by compactions.', () => counters.compactedRevisions);
   const slice = 'etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds';
-  set.histogram(slice, 'How long each slice of a compaction holds up requests.', meters.compactionSliceMs);
+  set.histogram(slice, 'Time for which each compaction batch blocks requests.', meters.compactionSliceMs);
   const whole = 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds';
-  set.histogram(whole, 'Whole compactions, with the pauses between slices.', meters.compactionMs);
+  set.histogram(whole, 'Total duration of a compaction, including pauses between batches.', meters.compactionMs);
   const index = 'etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds';
-  set.histogram(index, 'How long each slice of a compaction holds up the index.', meters.indexCompactionMs);
-  set.histogram('etcd_mvcc_hash_duration_seconds', 'Hashes of the backend.', meters.hashSeconds);
-  set.histogram('etcd_mvcc_hash_rev_duration_seconds', 'Hashes of the keys up to a revision.', meters.hashKvSeconds);
+  set.histogram(index, 'Time for which each compaction batch blocks the key index.', meters.indexCompactionMs);
+  set.histogram('etcd_mvcc_hash_duration_seconds', 'Time to hash the database.', meters.hashSeconds);
+  set.histogram(
+    'etcd_mvcc_hash_rev_duration_seconds',
+    'Time to hash the keys up to a revision (etcdctl endpoint hashkv).',
+    meters.hashKvSeconds,
+  );
   const last = 'etcd_debugging_mvcc_db_compaction_last';
-  set.gauge(last, 'Unix time of the last finished compaction.', () => counters.lastCompactionUnixSeconds);
+  set.gauge(last, 'Unix time at which the last compaction finished.', () => counters.lastCompactionUnixSeconds);
 }
 
 function addWatches(set: MetricSet, { watches, meters }: MetricSources): void {
-  set.gauge('etcd_debugging_mvcc_watch_stream_total', 'Open streams of watches.', () => watches.streams);
-  set.gauge('etcd_debugging_mvcc_watcher_total', 'Watches.', () => watches.watchers);
+  set.gauge('etcd_debugging_mvcc_watch_stream_total', 'Open watch streams.', () => watches.streams);
+  set.gauge('etcd_debugging_mvcc_watcher_total', 'Active watchers.', () => watches.watchers);
   const slow = 'etcd_debugging_mvcc_slow_watcher_total';
-  set.gauge(slow, 'Watches that have not had all events yet.', () => watches.slowWatchers);
-  set.counter('etcd_debugging_mvcc_events_total', 'Events sent to watches.', () => watches.events);
+  set.gauge(slow, 'Watchers that have fallen behind the current revision.', () => watches.slowWatchers);
+  set.counter('etcd_debugging_mvcc_events_total', 'Events sent to watchers.', () => watches.events);
   const pending = 'etcd_debugging_mvcc_pending_events_total';
-  set.gauge(pending, 'Events that wait for clients to read.', () => watches.heldEvents);
+  set.gauge(pending, 'Watch events queued for slow clients.', () => watches.heldEvents);
   const loop = 'etcd_debugging_server_watch_send_loop';
   const { control, progress, events, perEvent } = meters.watches;
-  set.histogram(`${loop}_control_stream_duration_seconds`, 'Time to answer a request of a watch.', control);
-  set.histogram(`${loop}_progress_duration_seconds`, 'Time to tell the watches of a stream their progress.', progress);
-  set.histogram(`${loop}_watch_stream_duration_seconds`, 'Time to send events to a watch.', events);
-  set.histogram(`${loop}_watch_stream_duration_per_event_seconds`, 'The same for one event.', perEvent);
+  set.histogram(
+    `${loop}_control_stream_duration_seconds`,
+    'Time to respond to a watch control request, such as create or cancel.',
+    control,
+  );
+  set.histogram(
+    `${loop}_progress_duration_seconds`,
+    'Time to send progress notifications on a watch stream.',
+    progress,
+  );
+  set.histogram(`${loop}_watch_stream_duration_seconds`, 'Time to send a batch of events to a watcher.', events);
+  set.histogram(
+    `${loop}_watch_stream_duration_per_event_seconds`,
+    'Time to send a batch of events to a watcher, divided by the number of events.',
+    perEvent,
+  );
 }
 
 function addLeases(set: MetricSet, { requests, leases }: MetricSources): void {
   const { leases: table } = requests.state;
   set.counter('etcd_debugging_lease_granted_total', 'Leases granted.', () => table.granted);
-  set.counter('etcd_debugging_lease_revoked_total', 'Leases revoked, also expired ones.', () => table.revoked);
-  set.counter('etcd_debugging_lease_renewed_total', 'Renewals, at the leader.', () => leases.renewed);
+  set.counter('etcd_debugging_lease_revoked_total', 'Leases revoked, including expired leases.', () => table.revoked);
+  set.counter(
+    'etcd_debugging_lease_renewed_total',
+    'Lease renewals. Only the leader counts them.',
+    () => leases.renewed,
+  );
   const expired = 'etcd_debugging_server_lease_expired_total';
-  set.counter(expired, 'Leases that this member revoked because they had expired.', () => leases.expired);
-  set.histogram('etcd_debugging_lease_ttl_total', 'Seconds for which leases were granted.', leases.ttlSeconds);
+  set.counter(expired, 'Expired leases that this member revoked as leader.', () => leases.expired);
+  set.histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases, in seconds.', leases.ttlSeconds);
 }
 
 /** etcd keeps its members in a store of the old kind too, whose keys nobody watches and that never expire. */
 function addOldStore(set: MetricSet): void {
-  set.counter('etcd_debugging_store_expires_total', 'Always 0: members do not expire.', () => 0);
-  set.counter('etcd_debugging_store_watch_requests_total', 'Always 0: nobody watches them.', () => 0);
-  set.gauge('etcd_debugging_store_watchers', 'Always 0: nobody watches them.', () => 0);
+  set.counter('etcd_debugging_store_expires_total', 'Always 0: keys in the legacy v2 store do not expire.', () => 0);
+  set.counter('etcd_debugging_store_watch_requests_total', 'Always 0: the legacy v2 store has no watchers.', () => 0);
+  set.gauge('etcd_debugging_store_watchers', 'Always 0: the legacy v2 store has no watchers.', () => 0);
 }
 
 function addPromotions(set: MetricSet, { promotions }: ServerMeters): void {
   const successes = 'etcd_server_learner_promote_successes';
-  set.counter(successes, 'Learners that this member has made voters, as the leader.', () => promotions.successes);
+  set.counter(successes, 'Learners that this member promoted to voting members as leader.', () => promotions.successes);
   const failures = 'etcd_server_learner_promote_failures';
-  set.vector(failures, 'counter', 'Learners that it has not made voters.', () =>
+  set.vector(failures, 'counter', 'Failed learner promotions, by reason.', () =>
     [...promotions.failures].map(([reason, count]) => [{ Reason: reason }, count]),
   );
 }
@@ -252,37 +349,55 @@ function addMethods(set: MetricSet, { methods, callerVersions, wire, meters }: M
     set.vector(name, 'counter', help, function* () {
       for (let row = 0; row < counts.length; row++) yield [methodLabels(methods, row), counts[row]!];
     });
-  byMethod('grpc_server_started_total', 'Calls started.', methods.started);
-  byMethod('grpc_server_msg_received_total', 'Messages received.', methods.messagesReceived);
-  byMethod('grpc_server_msg_sent_total', 'Messages sent.', methods.messagesSent);
-  set.vector('grpc_server_handled_total', 'counter', 'Calls ended.', function* () {
+  byMethod('grpc_server_started_total', 'gRPC calls started, by method.', methods.started);
+  byMethod(
+    'grpc_server_msg_received_total',
+    'gRPC messages received, by method. A stream can carry many messages.',
+    methods.messagesReceived,
+  );
+  byMethod('grpc_server_msg_sent_total', 'gRPC messages sent, by method.', methods.messagesSent);
+  set.vector('grpc_server_handled_total', 'counter', 'gRPC calls completed, by method and status code.', function* () {
     for (let i = 0; i < methods.handled.length; i++) {
       const labels = methodLabels(methods, Math.floor(i / codeCount));
       yield [{ grpc_code: codeName(i % codeCount), ...labels }, methods.handled[i]!];
     }
   });
-  set.histogramVector('etcd_server_request_duration_seconds', 'Time from a request to its answer.', function* () {
-    for (const requests of [methods.requestSeconds, meters.ownRequests])
-      for (const [type, succeeded, meter] of requests.entries()) yield [{ success: String(succeeded), type }, meter];
-  });
-  set.histogramVector('etcd_server_range_duration_seconds', 'Time to look up what a range asks for.', function* () {
+  set.histogramVector(
+    'etcd_server_request_duration_seconds',
+    'Server-side request latency, by request type.',
+    function* () {
+      for (const requests of [methods.requestSeconds, meters.ownRequests])
+        for (const [type, succeeded, meter] of requests.entries()) yield [{ success: String(succeeded), type }, meter];
+    },
+  );
+  set.histogramVector('etcd_server_range_duration_seconds', 'Time to read the keys of a range request.', function* () {
     for (const [, succeeded, meter] of methods.rangeSeconds.entries()) yield [{ success: String(succeeded) }, meter];
   });
   const { handlingSeconds } = methods;
   if (handlingSeconds !== null)
-    set.histogramVector('grpc_server_handling_seconds', 'Time from start to end of a call.', function* () {
-      for (let row = 0; row < handlingSeconds.length; row++) yield [methodLabels(methods, row), handlingSeconds[row]!];
-    });
-  set.vector('etcd_server_client_requests_total', 'counter', 'Requests by API version of the client.', function* () {
-    for (const { version, unaryCalls, streams } of callerVersions()) {
-      if (unaryCalls > 0) yield [{ client_api_version: version, type: 'unary' }, unaryCalls];
-      if (streams > 0) yield [{ client_api_version: version, type: 'stream' }, streams];
-    }
-  });
+    set.histogramVector(
+      'grpc_server_handling_seconds',
+      'gRPC call duration, by method. Requires --metrics extensive.',
+      function* () {
+        for (let row = 0; row < handlingSeconds.length; row++)
+          yield [methodLabels(methods, row), handlingSeconds[row]!];
+      },
+    );
+  set.vector(
+    'etcd_server_client_requests_total',
+    'counter',
+    'Client requests, by the API version that the client reports.',
+    function* () {
+      for (const { version, unaryCalls, streams } of callerVersions()) {
+        if (unaryCalls > 0) yield [{ client_api_version: version, type: 'unary' }, unaryCalls];
+        if (streams > 0) yield [{ client_api_version: version, type: 'stream' }, streams];
+      }
+    },
+  );
   const received = 'etcd_network_client_grpc_received_bytes_total';
-  set.counter(received, 'Bytes from clients, framing included.', () => wire().bytesReceived);
+  set.counter(received, 'Bytes received from clients, including framing.', () => wire().bytesReceived);
   const sent = 'etcd_network_client_grpc_sent_bytes_total';
-  set.counter(sent, 'Bytes to clients, framing included.', () => wire().bytesSent);
+  set.counter(sent, 'Bytes sent to clients, including framing.', () => wire().bytesSent);
 }
 
 function methodLabels({ rows }: MethodCounters, row: number): Record<string, string> {
@@ -309,8 +424,8 @@ const statuses = [200, 500, 503] as const;
 export function metricsHandler(set: MetricSet, onProblem: (error: Error) => void): HttpHandler {
   const answered = new Map<number, number>(statuses.map((status) => [status, 0]));
   let inFlight = 0;
-  set.gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes in progress.', () => inFlight);
-  set.vector('promhttp_metric_handler_requests_total', 'counter', 'Scrapes by status.', () =>
+  set.gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes of /metrics in progress.', () => inFlight);
+  set.vector('promhttp_metric_handler_requests_total', 'counter', 'Scrapes of /metrics, by HTTP status code.', () =>
     statuses.map((status) => [{ code: String(status) }, answered.get(status)!]),
   );
   return async () => {

@@ -44,8 +44,8 @@ export class PeerMeters {
 
 type Direction = 'to' | 'from' | 'between';
 
-/** `localId` is this member. As in etcd, a metric shows up for a member once it has counted something. */
-export function addPeerMetrics(set: MetricSet, meters: PeerMeters, localId: bigint): void {
+/** Functions that declare a metric with one series per peer. As in etcd, a series appears once it has counted something. */
+function perPeer(set: MetricSet, meters: PeerMeters, localId: bigint) {
   const labelsOf = (direction: Direction, id: bigint): MetricLabels => {
     if (direction === 'between') return { Local: hexOf(localId), Remote: hexOf(id) };
     return direction === 'to' ? { To: hexOf(id) } : { From: hexOf(id) };
@@ -69,33 +69,93 @@ export function addPeerMetrics(set: MetricSet, meters: PeerMeters, localId: bigi
     set.histogramVector(name, help, function* () {
       for (const [id, of] of meters.members) if (read(of).observations > 0) yield [labelsOf(direction, id), read(of)];
     });
+  return { labelsOf, metric, count, histogram };
+}
 
-  set.vector('etcd_network_known_peers', 'gauge', '1 for each member, also this one.', function* () {
-    yield [labelsOf('between', localId), 1];
-    for (const [id, { isKnown }] of meters.members)
-      if (isKnown !== null && id !== localId) yield [labelsOf('between', id), isKnown ? 1 : 0];
-  });
-  metric('etcd_network_active_peers', 'gauge', '1 while connected.', 'between', (of) => flag(of.isActive));
-  count('etcd_network_disconnected_peers_total', 'Lost connections.', 'between', (of) => of.disconnects);
-  count('etcd_network_peer_sent_bytes_total', 'Bytes to a member.', 'to', (of) => of.sentBytes);
-  count('etcd_network_peer_sent_failures_total', 'Failures to send.', 'to', (of) => of.sentFailures);
-  count('etcd_network_peer_received_bytes_total', 'Bytes from a member.', 'from', (of) => of.receivedBytes);
-  count('etcd_network_peer_received_failures_total', 'Refused messages.', 'from', (of) => of.receivedFailures);
-  histogram('etcd_network_peer_round_trip_time_seconds', 'Round trips.', 'to', (of) => of.roundTripSeconds);
+/** `localId` is this member. */
+export function addPeerMetrics(set: MetricSet, meters: PeerMeters, localId: bigint): void {
+  const { labelsOf, metric, count, histogram } = perPeer(set, meters, localId);
+  set.vector(
+    'etcd_network_known_peers',
+    'gauge',
+    '1 for each member, including this one. 0 after a member is removed.',
+    function* () {
+      yield [labelsOf('between', localId), 1];
+      for (const [id, { isKnown }] of meters.members)
+        if (isKnown !== null && id !== localId) yield [labelsOf('between', id), isKnown ? 1 : 0];
+    },
+  );
+  metric(
+    'etcd_network_active_peers',
+    'gauge',
+    '1 for each connected peer, 0 for a disconnected peer.',
+    'between',
+    (of) => flag(of.isActive),
+  );
+  count('etcd_network_disconnected_peers_total', 'Lost connections, by peer.', 'between', (of) => of.disconnects);
+  count('etcd_network_peer_sent_bytes_total', 'Bytes sent to each peer.', 'to', (of) => of.sentBytes);
+  count('etcd_network_peer_sent_failures_total', 'Failed sends to each peer.', 'to', (of) => of.sentFailures);
+  count('etcd_network_peer_received_bytes_total', 'Bytes received from each peer.', 'from', (of) => of.receivedBytes);
+  count(
+    'etcd_network_peer_received_failures_total',
+    'Messages from each peer that were rejected or unreadable.',
+    'from',
+    (of) => of.receivedFailures,
+  );
+  histogram(
+    'etcd_network_peer_round_trip_time_seconds',
+    'Round-trip time to each peer.',
+    'to',
+    (of) => of.roundTripSeconds,
+  );
+  addSnapshotMetrics(set, meters, localId);
+}
 
-  count('etcd_network_snapshot_send_success', 'Snapshots sent.', 'to', (of) => of.snapshotsSent);
-  count('etcd_network_snapshot_send_failures', 'Snapshots not sent.', 'to', (of) => of.snapshotSendFailures);
-  metric('etcd_network_snapshot_send_inflights_total', 'gauge', 'Being sent.', 'to', (of) => of.snapshotsUnderWay);
-  histogram('etcd_network_snapshot_send_total_duration_seconds', 'Time to send.', 'to', (of) => of.snapshotSendSeconds);
-  count('etcd_network_snapshot_receive_success', 'Snapshots received.', 'from', (of) => of.snapshotsReceived);
-  count('etcd_network_snapshot_receive_failures', 'Not received.', 'from', (of) => of.snapshotReceiveFailures);
+function addSnapshotMetrics(set: MetricSet, meters: PeerMeters, localId: bigint): void {
+  const { metric, count, histogram } = perPeer(set, meters, localId);
+  count('etcd_network_snapshot_send_success', 'Snapshots sent to lagging peers.', 'to', (of) => of.snapshotsSent);
+  count(
+    'etcd_network_snapshot_send_failures',
+    'Snapshots that could not be sent to a peer.',
+    'to',
+    (of) => of.snapshotSendFailures,
+  );
+  metric(
+    'etcd_network_snapshot_send_inflights_total',
+    'gauge',
+    'Snapshots currently being sent to a peer.',
+    'to',
+    (of) => of.snapshotsUnderWay,
+  );
+  histogram(
+    'etcd_network_snapshot_send_total_duration_seconds',
+    'Time to copy the database and send it to a peer.',
+    'to',
+    (of) => of.snapshotSendSeconds,
+  );
+  count(
+    'etcd_network_snapshot_receive_success',
+    'Snapshots received from peers.',
+    'from',
+    (of) => of.snapshotsReceived,
+  );
+  count(
+    'etcd_network_snapshot_receive_failures',
+    'Incoming snapshots that were interrupted or could not be saved.',
+    'from',
+    (of) => of.snapshotReceiveFailures,
+  );
   const incoming = 'etcd_network_snapshot_receive_inflights_total';
-  metric(incoming, 'gauge', 'Being received.', 'from', (of) => of.snapshotsIncoming);
+  metric(incoming, 'gauge', 'Snapshots currently being received from a peer.', 'from', (of) => of.snapshotsIncoming);
   const receiving = 'etcd_network_snapshot_receive_total_duration_seconds';
-  histogram(receiving, 'Time to receive.', 'from', (of) => of.snapshotReceiveSeconds);
+  histogram(receiving, 'Time to receive a snapshot from a peer.', 'from', (of) => of.snapshotReceiveSeconds);
   const save = 'etcd_snap_db_save_total_duration_seconds';
-  set.histogram(save, 'Time to receive and save a snapshot.', meters.snapshotSaveSeconds);
-  set.histogram('etcd_snap_db_fsync_duration_seconds', 'Syncs of received snapshots.', meters.snapshotFsyncSeconds);
+  set.histogram(save, 'Time to receive, verify and save a snapshot from a peer.', meters.snapshotSaveSeconds);
+  set.histogram(
+    'etcd_snap_db_fsync_duration_seconds',
+    'Fsync latency of snapshots received from peers.',
+    meters.snapshotFsyncSeconds,
+  );
 }
 
 /** Null before it was ever true. */
