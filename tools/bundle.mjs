@@ -49,7 +49,7 @@ function copyLicense(name) {
   const texts = readdirSync(folder, { recursive: true }).filter((file) =>
     /^(licenses\/)?(LICENSE|NOTICE)[^/]*$/.test(file),
   );
-  if (texts.length === 0) throw new Error(`${folder} has no licence`);
+  if (texts.length === 0) throw new Error(`${folder} has no license file`);
   const path = `licenses/${name}.txt`;
   mkdirSync(join(out, 'licenses'), { recursive: true });
   writeFileSync(join(out, path), texts.map((file) => readFileSync(join(folder, file), 'utf8')).join('\n'));

@@ -19,5 +19,5 @@ export function imageFault(dockerfile, needed) {
   const release = /^FROM debian:(\w+)/m.exec(dockerfile)?.[1];
   const has = debian[release];
   if (has === undefined || Number(has.slice(2)) >= Number(needed.slice(2))) return null;
-  return `the archive needs glibc ${needed}, and debian:${release} in the Dockerfile has ${has}: name a newer base there, or pack on an older machine`;
+  return `the archive needs glibc ${needed}, but debian:${release} in the Dockerfile has ${has}: use a newer base image, or build the archive on a host with an older glibc`;
 }

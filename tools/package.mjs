@@ -29,12 +29,12 @@ const { values, positionals } = parseArgs({ options: { arch: { type: 'string' } 
 const arch = values.arch ?? process.arch;
 const isForeign = arch !== process.arch;
 if (isForeign && arch !== 'arm64') {
-  console.error(`--arch ${arch}: on this machine it can be ${process.arch} or arm64`);
+  console.error(`--arch ${arch}: this host can only build for ${process.arch} or arm64`);
   process.exit(2);
 }
 const foreignLibraries = ['libstdc++.so.6', 'libgcc_s.so.1'].map((file) => `/usr/aarch64-linux-gnu/lib/${file}`);
 if (isForeign && !foreignLibraries.every((path) => existsSync(path))) {
-  console.error(`${foreignLibraries[0]} is missing: apt-get install libstdc++6-arm64-cross`);
+  console.error(`${foreignLibraries[0]} is missing: run apt-get install libstdc++6-arm64-cross`);
   process.exit(2);
 }
 const archive = resolve(positionals[0] ?? '.', `${name}-${version}-${process.platform}-${arch}.tar.gz`);

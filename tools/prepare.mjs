@@ -9,9 +9,7 @@ import { existsSync } from 'node:fs';
 
 const { npm_command, npm_config_global, _PACOTE_NO_PREPARE_: clonedByNpm } = process.env;
 if (clonedByNpm && npm_config_global === 'true') {
-  console.error(
-    'npm cannot install a repository by its address for all users. Clone it, and type there: npm install -g .',
-  );
+  console.error('npm cannot install a Git URL globally. Clone the repository, then run in the clone: npm install -g .');
   process.exit(1);
 }
 const linkedByNpx = npm_command === 'exec' && existsSync('dist/cli/main.js');

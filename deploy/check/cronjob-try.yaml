@@ -1,4 +1,5 @@
-# Saves a snapshot, restores it, and compares all keys. The snapshot holds all secrets of the cluster, and is not kept.
+# Weekly test restore: saves a snapshot, restores it and compares all keys.
+# The snapshot contains every secret in the cluster and is deleted afterwards.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -8,7 +9,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0 # exit code 1 is a finding: trying again finds it again
+      backoffLimit: 0 # a retry would only report the same problem again
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -18,7 +19,7 @@ spec:
             runAsNonRoot: true
             runAsUser: 65532
             runAsGroup: 65532
-            fsGroup: 65532 # so that it can read the certificates
+            fsGroup: 65532 # lets the container read the certificates
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: try
@@ -32,7 +33,7 @@ spec:
                   fi
                   bench ctl snapshot save /tmp/etcd.db && bench check --backup /tmp/etcd.db --try
               env:
-                - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # one of yours: it finds the others
+                - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # the member to take the snapshot from
                 - { name: ETCDCTL_CACERT, value: /certificates/ca.crt }
                 - { name: ETCDCTL_CERT, value: /certificates/client.crt }
                 - { name: ETCDCTL_KEY, value: /certificates/client.key }
@@ -40,7 +41,7 @@ spec:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: { drop: [ALL] }
-              resources: # for a database of 2 GiB: the disk holds it three times
+              resources: # sized for a 2 GiB database, which needs three times its size on disk
                 requests: { cpu: 500m, memory: 512Mi, ephemeral-storage: 7Gi }
                 limits: { memory: 2Gi }
               volumeMounts:

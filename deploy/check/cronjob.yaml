@@ -7,7 +7,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0 # exit code 1 is a finding: trying again finds it again
+      backoffLimit: 0 # a retry would only report the same problem again
       activeDeadlineSeconds: 600
       template:
         spec:
@@ -17,14 +17,14 @@ spec:
             runAsNonRoot: true
             runAsUser: 65532
             runAsGroup: 65532
-            fsGroup: 65532 # so that it can read the certificates
+            fsGroup: 65532 # lets the container read the certificates
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: check
               image: quorumbench
               args: [check, --endpoints, env]
               env:
-                - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # one of yours: it finds the others
+                - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # any member; bench discovers the others
                 - { name: ETCDCTL_CACERT, value: /certificates/ca.crt }
                 - { name: ETCDCTL_CERT, value: /certificates/client.crt }
                 - { name: ETCDCTL_KEY, value: /certificates/client.key }

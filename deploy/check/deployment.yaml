@@ -3,14 +3,14 @@ kind: Deployment
 metadata:
   name: etcd-watch
 spec:
-  replicas: 1 # a second one would tell everything twice
+  replicas: 1 # a second replica would report every finding twice
   strategy: { type: Recreate }
   selector:
     matchLabels: { app: etcd-watch }
   template:
     metadata:
       labels: { app: etcd-watch }
-      annotations: # for a Prometheus that looks for them; its operator needs podmonitor.yaml
+      annotations: # for annotation-based discovery; the Prometheus Operator needs podmonitor.yaml instead
         prometheus.io/scrape: 'true'
         prometheus.io/port: '9180'
     spec:
@@ -19,14 +19,14 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
-        fsGroup: 65532 # so that it can read the certificates
+        fsGroup: 65532 # lets the container read the certificates
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: watch
           image: quorumbench
           args: [check, --endpoints, env, --every, 30s, --metrics-listen, '[::]:9180']
           env:
-            - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # one of yours: it finds the others
+            - { name: ETCDCTL_ENDPOINTS, value: 'https://10.0.0.5:2379' } # any member; bench discovers the others
             - { name: ETCDCTL_CACERT, value: /certificates/ca.crt }
             - { name: ETCDCTL_CERT, value: /certificates/client.crt }
             - { name: ETCDCTL_KEY, value: /certificates/client.key }
@@ -40,7 +40,7 @@ spec:
             requests: { cpu: 20m, memory: 128Mi }
             limits: { memory: 512Mi }
           volumeMounts:
-            - { name: certificates, mountPath: /certificates, readOnly: true } # a subPath would keep the old ones
+            - { name: certificates, mountPath: /certificates, readOnly: true } # no subPath: it would hide renewed certificates
             - { name: tmp, mountPath: /tmp }
       volumes:
         - name: certificates

@@ -1,10 +1,10 @@
-# Checks etcd every hour, watches it meanwhile, and tries a snapshot every week: kubectl apply -k deploy/check.
-# docs/install.md says what to set before.
+# Runs an hourly check, a continuous check and a weekly test restore against an etcd cluster.
+# Follow the setup steps in docs/monitor.md, then run: kubectl apply -k deploy/check
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: etcd-check
-resources: [namespace.yaml, cronjob.yaml, cronjob-try.yaml, deployment.yaml] # and podmonitor.yaml for Prometheus' operator
+resources: [namespace.yaml, cronjob.yaml, cronjob-try.yaml, deployment.yaml] # add podmonitor.yaml for the Prometheus Operator
 images:
   - name: quorumbench
-    newName: registry.example.com/quorumbench # yours
+    newName: registry.example.com/quorumbench # replace with your image
     newTag: 0.1.0

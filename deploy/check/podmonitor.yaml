@@ -7,5 +7,5 @@ spec:
     matchLabels: { app: etcd-watch }
   podMetricsEndpoints:
     - port: metrics
-      relabelings: # else the job is etcd-check/etcd-watch, which alerts for etcd take for a member
+      relabelings: # etcd alerts could mistake the default job name, etcd-check/etcd-watch, for an etcd member
         - { targetLabel: job, replacement: bench-check }

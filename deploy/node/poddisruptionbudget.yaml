@@ -3,6 +3,6 @@ kind: PodDisruptionBudget
 metadata:
   name: bench-node
 spec:
-  maxUnavailable: 1 # three members, and five, have a quorum without one
+  maxUnavailable: 1 # a cluster of three or five members keeps quorum with one member down
   selector:
     matchLabels: { app: bench-node }

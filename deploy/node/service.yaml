@@ -4,7 +4,7 @@ metadata:
   name: bench-node
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # members find each other before any is ready
+  publishNotReadyAddresses: true # members must resolve each other before they can become ready
   selector: { app: bench-node }
   ports:
     - { name: client, port: 2379 }

@@ -5,7 +5,7 @@ metadata:
 spec:
   serviceName: bench-node
   replicas: 3
-  podManagementPolicy: Parallel # the first is ready only with a second
+  podManagementPolicy: Parallel # the first pod cannot become ready until a second pod provides quorum
   selector:
     matchLabels: { app: bench-node }
   template:
@@ -20,7 +20,7 @@ spec:
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
       affinity:
-        podAntiAffinity: # two members on one machine are lost together
+        podAntiAffinity: # one member per node, so that a node failure cannot break quorum
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -32,7 +32,7 @@ spec:
             - node
             - --name=$(POD_NAME)
             - --data-dir=/data/node
-            - --listen-client-urls=http://[::]:2379 # IPv4 too
+            - --listen-client-urls=http://[::]:2379 # also listens on IPv4
             - --advertise-client-urls=http://$(POD_NAME).bench-node:2379
             - --listen-peer-urls=http://[::]:2380
             - --initial-advertise-peer-urls=http://$(POD_NAME).bench-node:2380

@@ -97,7 +97,7 @@ export function parseExposition(text: string, readMs?: number): Exposition {
     const end = newline === -1 ? text.length : newline;
     if (end - start > expositionLimits.lineCharsMax) malformed(line, 'is too long');
     const added = readLine(text.slice(start, end).trim(), line, samples, types);
-    if (added && ++count > expositionLimits.samplesMax) malformed(line, 'is one sample too many');
+    if (added && ++count > expositionLimits.samplesMax) malformed(line, 'exceeds the limit on the number of samples');
     start = end + 1;
   }
   return new Exposition(samples, types, readMs);
@@ -113,7 +113,7 @@ function readLine(line: string, number: number, samples: Map<string, Sample[]>, 
     if (type !== null) types.set(type[1]!, type[2]!);
     return false;
   }
-  const { name, sample } = readSample(line) ?? malformed(number, 'is no sample');
+  const { name, sample } = readSample(line) ?? malformed(number, 'is not a valid Prometheus sample');
   const list = samples.get(name);
   if (list === undefined) samples.set(name, [sample]);
   else list.push(sample);
