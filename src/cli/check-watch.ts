@@ -170,22 +170,29 @@ interface Shown extends Pick<Answer, 'findings' | 'causes'> {
   readonly answeredMs: number;
 }
 
-function addFindings(set: MetricSet, shown: () => Shown): void {
-  set.vector('bench_check_status', 'gauge', 'Whether a check has found that, by the last look.', () =>
-    shown().findings.flatMap(({ id: check, status: found, members }) =>
-      (['warn', 'fail'] as const).flatMap((status) =>
-        namesIn(members).map((member): [MetricLabels, number] => [{ check, member, status }, Number(found === status)]),
+export function addFindings(set: MetricSet, shown: () => Shown): void {
+  set.vector(
+    'bench_check_status',
+    'gauge',
+    '1 if the check currently has this status (warn or fail), 0 otherwise.',
+    () =>
+      shown().findings.flatMap(({ id: check, status: found, members }) =>
+        (['warn', 'fail'] as const).flatMap((status) =>
+          namesIn(members).map((member): [MetricLabels, number] => [
+            { check, member, status },
+            Number(found === status),
+          ]),
+        ),
       ),
-    ),
   );
-  set.vector('bench_check_cause', 'gauge', 'What is wrong, by the last look.', () => {
+  set.vector('bench_check_cause', 'gauge', '1 for each root cause that is currently diagnosed.', () => {
     const all = shown().causes.flatMap(({ id: cause, members }) =>
       namesIn(members).map((member) => [`${cause} ${member}`, { cause, member }] as const),
     );
     return [...new Map(all).values()].map((labels): [MetricLabels, number] => [labels, 1]);
   });
   const name = 'bench_check_last_success_timestamp_seconds';
-  set.gauge(name, 'When the cluster answered last.', () => shown().answeredMs / 1e3);
+  set.gauge(name, 'Unix time at which a member last responded.', () => shown().answeredMs / 1e3);
 }
 
 /** An empty name for what is not about single members. */

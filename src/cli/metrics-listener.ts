@@ -102,9 +102,13 @@ export class MetricsListener {
   }
 }
 
-function addLiveMetrics(set: MetricSet, { workload, directory }: ShownRun, read: () => readonly TargetMeters[]): void {
+export function addLiveMetrics(
+  set: MetricSet,
+  { workload, directory }: ShownRun,
+  read: () => readonly TargetMeters[],
+): void {
   addRunMetrics(set, workload, basename(directory), read);
-  set.vector('bench_requests_in_flight', 'gauge', 'Requests in flight: sent, with no response yet.', () =>
+  set.vector('bench_requests_in_flight', 'gauge', 'Requests that were sent and are awaiting a response.', () =>
     byTarget(read(), ({ inFlight }) => inFlight),
   );
   addProcessBasics(set, performance.timeOrigin);

@@ -77,7 +77,11 @@ describe('a scrape', () => {
 
   it.each<{ what: string; listener: RequestListener; reason: RegExp; timeoutMs?: number }>([
     { what: 'another status', listener: (_, response) => response.writeHead(404).end('no'), reason: /HTTP 404$/ },
-    { what: 'no metrics', listener: (_, response) => response.end('<html>'), reason: /line 1 .* is no sample$/ },
+    {
+      what: 'no metrics',
+      listener: (_, response) => response.end('<html>'),
+      reason: /line 1 .* is not a valid Prometheus sample$/,
+    },
     { what: 'no answer', listener: () => {}, reason: /no answer within 100 ms$/, timeoutMs: 100 },
     {
       what: 'half an answer',

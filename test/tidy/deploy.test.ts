@@ -105,7 +105,7 @@ it('makes no image whose base has an older glibc than the archive needs', async 
   };
   expect(imageFault(deployed('Dockerfile'), '2.41')).toBeNull();
   expect(imageFault(deployed('Dockerfile'), '2.42')).toMatch(
-    /^the archive needs glibc 2\.42, and debian:trixie .* 2\.41/,
+    /^the archive needs glibc 2\.42, but debian:trixie .* 2\.41/,
   );
   expect(imageFault('FROM registry.example.com/base\n', '2.42')).toBeNull();
 });

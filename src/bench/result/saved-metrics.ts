@@ -38,18 +38,23 @@ const quantiles = [
 
 /** Adds rates and percentiles with the precision of the report, because buckets are too wide to compare runs. */
 function addSummaries(set: MetricSet, summaries: readonly TargetSummary[]): void {
-  const rate = 'Requests answered per second; of several rounds their geometric mean.';
+  const rate = 'Throughput in completed requests per second. With several rounds, their geometric mean.';
   set.vector('bench_result_requests_per_second', 'gauge', rate, () =>
     summaries.flatMap(({ target, achievedPerSec }) => (achievedPerSec === null ? [] : [[{ target }, achievedPerSec]])),
   );
-  set.vector('bench_result_duration_seconds', 'gauge', 'Quantiles of the time from due to answered.', function* () {
-    for (const { target, latency } of summaries) {
-      for (const [quantile, name] of quantiles) {
-        const ms = latency.summary[name];
-        if (ms !== null) yield [{ target, quantile }, Math.round(ms * 1e3) / 1e6];
+  set.vector(
+    'bench_result_duration_seconds',
+    'gauge',
+    'Request latency at the quantiles 0.5, 0.9, 0.99, 0.999 and 1 (the maximum), as in the report.',
+    function* () {
+      for (const { target, latency } of summaries) {
+        for (const [quantile, name] of quantiles) {
+          const ms = latency.summary[name];
+          if (ms !== null) yield [{ target, quantile }, Math.round(ms * 1e3) / 1e6];
+        }
       }
-    }
-  });
+    },
+  );
 }
 
 function addPhase(meters: LoadMeters, phase: PhaseResult): void {
