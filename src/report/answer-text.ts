@@ -202,7 +202,7 @@ function timelineLines({ rows, otherLines }: Timeline, { isShown, all, width }: 
   const lines = shown.flatMap(({ at, member, words }) =>
     wrapText(`${clock(at)}  ${member.padEnd(names)}  `, words, width),
   );
-  const others = `${formatCount(otherLines, 'line')} of other programs passed over.`;
+  const others = `Ignored ${formatCount(otherLines, 'log line')} from other programs.`;
   return [
     ...(isShown ? ['', ...lines, ...moreWords(rows.length - shown.length, 'event')] : []),
     ...(otherLines === 0 ? [] : ['', others]),

@@ -89,7 +89,7 @@ export function outageTable(outages: readonly ToldOutage[]): Table {
   const clock = clocksFor(outages.flatMap(({ from, to }) => [from, to]));
   return {
     kind: 'table',
-    title: 'When nobody could write',
+    title: 'Write outages',
     of: 'results',
     columns: ['from', 'to', 'writes stopped for', 'cause'],
     rows: outages.map(({ from, to, seconds, isAtLeast, cause, member }) => [

@@ -42,7 +42,7 @@ function tableOf({ clients }: CheckClients): Table {
       ...[client.connections, client.opened, client.ended].map(formatNumber),
       ...[client.bytesInPerSec, client.bytesOutPerSec].map((bytes) => (bytes === null ? '–' : formatBytes(bytes))),
     ]);
-  const columns = ['client', 'program', 'connections', 'new', 'closed', 'sent/s', 'received/s'];
+  const columns = ['client', 'process', 'connections', 'new', 'closed', 'sent/s', 'received/s'];
   return { kind: 'table', title: '', of: 'results', columns, rows };
 }
 

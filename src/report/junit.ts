@@ -37,11 +37,18 @@ export function runJunit(result: RunResult, verdict: RunVerdict, deciding: numbe
 
 function thresholdCases(name: string, target: TargetVerdict, thresholdsDecide: boolean): readonly TestCase[] {
   return target.thresholds.map(({ id, status, evidence, threshold }) => {
-    const judged = { name: `${name}: ${id}`, status, message: `${evidence}; needs ${threshold}`, details: target.why };
+    const judged = {
+      name: `${name}: ${id}`,
+      status,
+      message: `${evidence}; threshold: ${threshold}`,
+      details: target.why,
+    };
     if (status !== 'fail') return judged;
     if (target.verdict !== 'FAIL' || target.excused?.includes(id) === true)
-      return { ...judged, status: 'skip', message: `${judged.message}; the server may not be to blame` };
-    return thresholdsDecide ? judged : { ...judged, status: 'skip', message: `${judged.message}; it does not decide` };
+      return { ...judged, status: 'skip', message: `${judged.message}; the server may not be the cause` };
+    return thresholdsDecide
+      ? judged
+      : { ...judged, status: 'skip', message: `${judged.message}; this threshold does not affect the verdict` };
   });
 }
 

@@ -31,7 +31,7 @@ export function wholeAnswerOf(input: ReportInput): Answer {
       : [
           ...stageTables(input),
           ...(hadLoad(input) ? [figureTable(summaries)] : []),
-          ...targets.flatMap((target) => judgements(target, isNamed ? ` of ${target.label}` : '')),
+          ...targets.flatMap((target) => judgements(target, isNamed ? ` for ${target.label}` : '')),
           ...(isNamed ? [sharedWarnings(targets)] : []),
           ratioTable(input),
         ];
@@ -72,14 +72,14 @@ function figureTable(summaries: ReportInput['summaries']): Table {
     const rates = [summary.offeredPerSec, summary.achievedPerSec].map(perSecond);
     return [
       [label, ...rates, ...percentiles(latency), formatNumber(summary.errors), microseconds(server.cpuUsPerOp)],
-      ...(model === 'closed' || latency.count === 0 ? [] : [['  from the send', '', '', ...percentiles(service)]]),
+      ...(model === 'closed' || latency.count === 0 ? [] : [['  service time', '', '', ...percentiles(service)]]),
       ...(watch ? [['  events', '', perSecond(watch.eventsPerSec), ...percentiles(watch.latency)]] : []),
       ...[...phases, ...operations].map((part) => [`  ${part.name}`, ...phaseCells(part)]),
     ];
   });
   return {
     kind: 'table',
-    title: 'Key figures',
+    title: 'Key metrics',
     of: 'results',
     columns: ['target', ...phaseTitles, 'server CPU/op'],
     rows,
@@ -96,7 +96,7 @@ function judgements(target: TargetVerdict, of: string): readonly Block[] {
   const { thresholds, oldTool } = target;
   const rows = thresholds.flatMap(({ status, id, evidence, threshold, withoutDelay }) => [
     [status, id, evidence, threshold],
-    ...(withoutDelay === null ? [] : [['', '', `${withoutDelay} without the generator's delay`]]),
+    ...(withoutDelay === null ? [] : [['', '', `${withoutDelay} excluding load generator delay`]]),
   ]);
   return [
     { kind: 'table', title: `thresholds${of}`, of: 'results', columns: [], rows },
@@ -125,7 +125,7 @@ function sharedWarnings(targets: readonly TargetVerdict[]): Block {
     const who = found.length === 1 ? target : `${target}, and ${found.length - 1} more`;
     return { ...finding, evidence: `${finding.evidence} (${who})`, remedy: null };
   });
-  return { kind: 'warnings', title: 'warnings (in full in the report)', findings };
+  return { kind: 'warnings', title: 'warnings (details in the HTML report)', findings };
 }
 
 function ratioTable({ result, summaries }: ReportInput): Table {
@@ -133,6 +133,6 @@ function ratioTable({ result, summaries }: ReportInput): Table {
     ...[`${labelOf(summaries, a)} / ${labelOf(summaries, b)}`, metricName(metric), value.toFixed(2)],
     low === null || high === null ? unknown : `${low.toFixed(2)} to ${high.toFixed(2)}`,
   ]);
-  const columns = [result.roundsAsked > 1 ? 'ratio, round by round' : 'ratio', 'metric', 'value', '95 % interval'];
+  const columns = [result.roundsAsked > 1 ? 'ratio per round' : 'ratio', 'metric', 'value', '95 % interval'];
   return { kind: 'table', title: 'Ratios', of: 'results', columns, rows, minor };
 }

@@ -38,11 +38,11 @@ export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput):
   const reasons = verdict.verdict === 'PASS' ? [] : (verdict.targets[0]?.facts ?? []);
   const facts: readonly (readonly [title: string, ...lines: (string | null | undefined)[]])[] = [
     ['Bottleneck', sizing.limit],
-    ['What would help', sizing.help],
+    ['Recommendation', sizing.help],
     ['Confidence', sizing.range],
     ['Workload', description, sizing.unit],
     ['What was tested', [verdict.targets[0]?.tested, ...(verdict.targets[0]?.where ?? [])].join(', ')],
-    ['Keep in mind', ...verdict.notes],
+    ['Notes', ...verdict.notes],
   ];
   return html`<section class="verdict ${tones[like]}">
       <p class="badge">${verdictIcon(like)}${word}</p>

@@ -91,7 +91,7 @@ function offeredNote(summary: TargetSummary): string {
     offeredPerSec !== null
       ? `of ${formatPerSecond(offeredPerSec)} offered`
       : model === 'mixed'
-        ? 'over phases of different kinds'
+        ? 'over open-loop and closed-loop phases'
         : 'closed loop';
   return rounds > 1 ? `${offered}, mean of ${roundsRan(summary)}` : offered;
 }
@@ -108,10 +108,12 @@ function errorNote({ completed, errors, errorFraction }: TargetSummary): string 
 }
 
 function cpuNote({ server: { cpuUsPerOp, cpuUsPerOpFromMetrics } }: TargetSummary): string {
-  if (cpuUsPerOp === null) return 'not known';
+  if (cpuUsPerOp === null) return 'unknown';
   const ratio = (cpuUsPerOpFromMetrics ?? 0) / cpuUsPerOp;
   const same = cpuUsPerOpFromMetrics === null || (ratio > 0.9 && ratio < 1.1);
-  return same ? 'per operation' : `per operation; its metrics say ${microseconds(cpuUsPerOpFromMetrics)}`;
+  return same
+    ? 'per operation'
+    : `per operation; the server's own metrics report ${microseconds(cpuUsPerOpFromMetrics)}`;
 }
 
 const metricNames: Readonly<Record<string, string>> = {

@@ -44,7 +44,7 @@ it('has figures of each phase, if there are several', () => {
   const input = reportOf({ ...result, rounds });
   expect(renderHtml(input)).toContain('>more &lt;i&gt;</td>');
   expect(renderText(input)).toMatch(/^ {2}more <i> .*\/s/m);
-  expect(renderText(sampleReport('pass'))).not.toContain('Each phase');
+  expect(renderText(sampleReport('pass'))).not.toContain('By phase');
 });
 
 it('advises to change nothing but the other programs when they took much of the machine', () => {

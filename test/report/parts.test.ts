@@ -122,7 +122,7 @@ describe('a workload in words', () => {
     { said: phase({}), words: 'open loop, 150/s, evenly spaced, for 1m 0s, put' },
     {
       said: phase({ arrival: { model: 'closed' }, durationMs: null, count: 500 }),
-      words: 'closed loop, 500 requests at most, put',
+      words: 'closed loop, at most 500 requests, put',
     },
     {
       said: phase({ arrival: { model: 'open', spacing: 'poisson', fromPerSec: 1, toPerSec: 9 } }),
@@ -144,7 +144,7 @@ describe('a workload in words', () => {
     { said: facts({})['keys'], words: '256 B after the prefix, a new random key for every put' },
     {
       said: facts({ preload: 9, keys: { ...workload.keys, count: 1000, order: 'zipfian' } })['keys'],
-      words: '256 B after the prefix, 1,000 keys, zipfian (theta 0.99), 9 put beforehand',
+      words: '256 B after the prefix, 1,000 keys, zipfian (theta 0.99), 9 preloaded',
     },
     { said: facts({ values: { kind: 'uniform', minBytes: 10, maxBytes: 2048 } })['values'], words: '10 B to 2 KiB' },
   ])('$words', ({ said, words }) => expect(said).toBe(words));

@@ -80,16 +80,16 @@ describe('the page', () => {
     const headings = [...page.matchAll(/<h2>([^<]+)<\/h2>/g)].map((match) => match[1]);
     expect(headings).toEqual([
       'What to do next',
-      'Key figures',
+      'Key metrics',
       'Thresholds',
       'Timeline',
       'Latency by percentile',
-      'Generator health',
-      'When the clock starts',
+      'Load generator health',
+      'Latency and service time',
       'Warnings and checks',
       'Environment',
       'Workload',
-      'Run it again',
+      'Repeat this run',
     ]);
     expect(page.indexOf('<h1>')).toBeLessThan(page.indexOf('<h2>'));
   });
@@ -127,7 +127,7 @@ describe('a round that ended early', () => {
     reportOf({ ...result, rounds: result.rounds.map((round, at) => ({ ...round, earlyEnd: ends[at] ?? null })) });
   /** What stands above the key figures, without markup. */
   const verdictOf = (result: RunResult, ends: readonly (EarlyEnd | null)[]): string => {
-    const [verdict] = renderHtml(endedBy(result, ends)).split('<h2>Key figures');
+    const [verdict] = renderHtml(endedBy(result, ends)).split('<h2>Key metrics');
     return verdict!.replace(/<style>.*?<\/style>|<[^>]+>/gs, '').replaceAll('&quot;', '"');
   };
   /** The lines about it on a terminal that is wide enough. */
@@ -189,7 +189,7 @@ describe('a round that measured nothing', () => {
     const [round] = result.rounds;
     const cut = { ...round!, round: 1, phases: round!.phases.filter((phase) => phase.warmUp) };
     const page = renderHtml(reportOf({ ...result, rounds: [round!, cut] }));
-    expect(page).toMatch(/Rate of each round\. etcd: 150\/s, –"/);
+    expect(page).toMatch(/Throughput of each round\. etcd: 150\/s, –"/);
   });
 });
 

@@ -36,7 +36,7 @@ it.each([
 it('has the figures in the text of a failure too, which is all that some servers show', () => {
   const xml = xmlOf(run({ thresholds, phase: slow }));
   expect(xml).toContain('tests="3" failures="2" errors="0" skipped="0"');
-  expect(xml).toContain('">900 ms; needs up to 500 ms (maxLatency)');
+  expect(xml).toContain('">900 ms; threshold: up to 500 ms (maxLatency)');
 });
 
 it('has the same cases if the load was sent once more', () => {

@@ -17,12 +17,12 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
   const ofTargets = curves.map((each, i) => {
     if (result.targets[i]?.confirms !== undefined) return null; // a confirmation has no events
     const drill = result.rounds[each.shownRound]?.drill ?? null;
-    const events = drill === null ? html`<p>The drill did not end.</p>` : drillTable(drill, each);
+    const events = drill === null ? html`<p>The drill did not finish.</p>` : drillTable(drill, each);
     const { rounds } = summaries[i]!;
     const which =
       rounds > 1 &&
       html`<p class="lead">
-        Shown is round ${result.rounds[each.shownRound]!.round + 1} of ${rounds}. The answer above is of all.
+        This table shows round ${result.rounds[each.shownRound]!.round + 1} of ${rounds}. The verdict covers all rounds.
       </p>`;
     return [targetHeading(summaries, summaries[i]!), events, which, dataFindings(verdict.targets[i]!)];
   });
@@ -30,8 +30,8 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
 }
 
 const columns = [
-  ...['', num('at'), 'what happened', num('writes stopped for'), num('requests hung for'), num('failed requests')],
-  ...[num('median latency', true), num('over after', true)],
+  ...['', num('time'), 'event', num('writes stopped for'), num('requests hung for'), num('failed requests')],
+  ...[num('median latency', true), num('duration', true)],
 ];
 
 function drillTable({ events, quietP50Ms }: DrillResult, { failedByEvent, hungByEvent }: TargetCurves): Markup {
@@ -45,7 +45,7 @@ function drillTable({ events, quietP50Ms }: DrillResult, { failedByEvent, hungBy
     duration(p50Ms),
     toMs === null ? unknown : formatDurationMs(toMs - fromMs),
   ]);
-  const quiet = ['', '', 'without an event', '', '', '', duration(quietP50Ms), ''];
+  const quiet = ['', '', 'normal operation', '', '', '', duration(quietP50Ms), ''];
   return table(columns, [quiet, ...rows], 'tight wraps');
 }
 

@@ -19,10 +19,10 @@ import {
 export function figuresSection({ summaries }: ReportInput): Markup {
   const closed = summaries.every((summary) => summary.model === 'closed');
   const lead = closed
-    ? 'A closed loop: each client sends its next request when the last one was answered.'
-    : 'Latency counts from the moment each request was due, service time from its send.';
+    ? 'This load is a closed loop: each client sends its next request as soon as it receives a response.'
+    : 'Latency is measured from the time a request was scheduled. Service time is measured from the time it was actually sent.';
   return part(
-    'Key figures',
+    'Key metrics',
     html`<p class="lead">${lead}</p>`,
     figuresOf(summaries, keyFigures),
     partsTable(summaries, 'phase', ({ phases }) => phases),
@@ -49,13 +49,13 @@ function partsTable(
     html`${part.name}${conflictNote(part)}`,
     ...phaseCells(part).slice(hidden),
   ]);
-  return html`<h3>Each ${what}</h3>
+  return html`<h3>By ${what}</h3>
     ${table(columns, cells)}`;
 }
 
 function conflictNote(part: PhaseSummary | OperationSummary): Markup | null {
   if (!('conflicts' in part) || part.conflicts === 0) return null;
-  return html`<span class="below">${formatCount(part.conflicts, 'conflict')}, sent again</span>`;
+  return html`<span class="below">${formatCount(part.conflicts, 'conflict')}, retried</span>`;
 }
 
 /** A list for one target, and a table with a row for each of several. */
@@ -99,8 +99,8 @@ function figureList(figures: readonly KeyFigure[], kind: '' | 'small' = ''): Mar
 /** How late requests left, pauses and CPU of the generator. */
 export function generatorSection({ summaries }: ReportInput): Markup {
   const lead =
-    'How well the load generator kept up. Its own delays count in latency: they make a target look slower, never faster.';
-  return part('Generator health', html`<p class="lead">${lead}</p>`, figuresOf(summaries, healthFigures, 'small'));
+    'These metrics show whether the load generator kept up with the workload. Its delays are included in the latency, so they can make a target look slower, but never faster.';
+  return part('Load generator health', html`<p class="lead">${lead}</p>`, figuresOf(summaries, healthFigures, 'small'));
 }
 
 function healthFigures(summary: TargetSummary): readonly KeyFigure[] {
@@ -108,14 +108,14 @@ function healthFigures(summary: TargetSummary): readonly KeyFigure[] {
   return [
     ...(summary.model === 'closed' ? [] : scheduleFigures(summary)),
     {
-      label: 'blocked, p99',
+      label: 'event loop lag, p99',
       value: duration(generator.eventLoopLagMsP99),
       note: atMost(generator.eventLoopLagMsMax),
     },
     {
       label: 'longest GC pause',
       value: duration(generator.gcPauseMsMax),
-      note: generator.gcPauseMsTotal === null ? '' : `${duration(generator.gcPauseMsTotal)} in all`,
+      note: generator.gcPauseMsTotal === null ? '' : `${duration(generator.gcPauseMsTotal)} in total`,
     },
     {
       label: 'CPU per operation',
@@ -132,10 +132,10 @@ function scheduleFigures({ generator }: TargetSummary): readonly KeyFigure[] {
   const slip = generator.scheduleSlip;
   const behind = generator.behindFraction;
   return [
-    { label: 'requests left late, p99', value: duration(slip?.p99 ?? null), note: atMost(slip?.max ?? null) },
-    { label: 'never sent', value: share(behind), note: 'above 1 % the run is INVALID' },
+    { label: 'send delay, p99', value: duration(slip?.p99 ?? null), note: atMost(slip?.max ?? null) },
+    { label: 'never sent', value: share(behind), note: 'more than 1 % makes the run INVALID' },
     {
-      label: 'late on average',
+      label: 'mean send delay',
       value: duration(slip?.mean ?? null),
       note: `${share(generator.lateFraction)} of the load's duration`,
     },

@@ -18,7 +18,7 @@ export function thresholdsSection({ verdict, summaries }: ReportInput): Markup |
   if (judged.length === 0) return null;
   return part(
     'Thresholds',
-    html`<p class="lead">The bar is what was measured, the tick is the threshold.</p>`,
+    html`<p class="lead">Each bar shows the measured value. The tick marks the threshold.</p>`,
     judged.map((target) => [targetHeading(summaries, target), thresholdTable(target)]),
   );
 }
@@ -26,7 +26,7 @@ export function thresholdsSection({ verdict, summaries }: ReportInput): Markup |
 function thresholdTable({ thresholds }: TargetVerdict): Markup {
   const rows = thresholds.map(({ status, title, evidence, withoutDelay, figure }) => {
     const delay =
-      withoutDelay !== null && html`<span class="below">${withoutDelay} without the generator's delay</span>`;
+      withoutDelay !== null && html`<span class="below">${withoutDelay} excluding load generator delay</span>`;
     const cells = [statusIcon(status), prose(title), html`${prose(evidence)}${delay}`, bullet(figure)];
     return { kind: `is-${status}`, cells };
   });
@@ -78,7 +78,7 @@ export function failuresSection({ result, summaries }: ReportInput): Markup | nu
       'stack',
     ),
     rows.length > rowsMax &&
-      html`<p class="lead">${formatCount(rows.length - rowsMax, 'more kind')} in result.json.</p>`,
+      html`<p class="lead">${formatCount(rows.length - rowsMax, 'more error type')}: see result.json.</p>`,
   );
 }
 
@@ -100,7 +100,7 @@ function failureCells({ failure, round, fromMs, toMs }: Row, label: string | nul
   return [
     html`<strong>${formatNumber(count)}</strong>`,
     html`<strong>${code}</strong> ${message}`,
-    endpoint ?? 'none: never sent',
+    endpoint ?? 'none (never sent)',
     html`<span class="nowrap">${when}</span>${label !== null && `, round ${round.round + 1} of ${targetName(label)}`}`,
   ];
 }
@@ -109,7 +109,7 @@ function failureCells({ failure, round, fromMs, toMs }: Row, label: string | nul
 const order: readonly FindingStatus[] = ['fail', 'warn', 'error', 'skip', 'pass'];
 
 export function findingsSection({ verdict, summaries }: ReportInput): Markup {
-  const lead = 'A warning does not change the verdict. It says what may have made the figures worse.';
+  const lead = 'Warnings do not change the verdict. They point to conditions that may have made the results worse.';
   const ofTargets = verdict.targets.map((target) => {
     const sorted = target.findings.toSorted((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
     return [targetHeading(summaries, target), findingTable(sorted, 'measured')];

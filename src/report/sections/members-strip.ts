@@ -33,7 +33,7 @@ export function membersStrip({ round, outages }: StripInput): Strip | null {
   return {
     id: 'members',
     title: 'Members',
-    unit: `requests per second answered by each, up to ${formatNumber(max)}${cut}; thick line: the leader${anyFailed ? '; red: failed' : ''}`,
+    unit: `requests per second served by each member, on a scale up to ${formatNumber(max)}${cut}; thick line: the leader${anyFailed ? '; red: failed requests' : ''}`,
     format: 'rate',
     lines: lanes.map(({ answered }) => answered),
     draw: (place) => laneChart(place, { lanes, max: max * 1.05 }),
@@ -60,14 +60,14 @@ function restartsOf({ drill }: RoundResult): readonly Pick<Outage, 'endpoint' | 
 function delayNotes({ network }: RoundResult): readonly string[] {
   const { medianMs = null, p99Ms = null } = network ?? {};
   if (medianMs === null || p99Ms === null) return [];
-  const later = `${formatDurationMs(medianMs)} later (median), p99 ${formatDurationMs(p99Ms)}`;
-  return [`Messages between members that were to be delayed came ${later}.`];
+  const later = `median ${formatDurationMs(medianMs)}, p99 ${formatDurationMs(p99Ms)}`;
+  return [`Measured delay added to messages between members: ${later}.`];
 }
 
 /** While its links are cut or slowed, a member still answers clients: its lines stay visible. */
 function disturbance({ action, fromMs, toMs }: EventResult): readonly Away[] {
   if ((action !== 'cut' && action !== 'slow') || toMs === null) return [];
-  const what = action === 'cut' ? 'cut off' : 'slowed';
+  const what = action === 'cut' ? 'partitioned' : 'slowed';
   return [{ fromSec: fromMs / 1e3, toSec: toMs / 1e3, what, length: lengthWords(fromMs, toMs) }];
 }
 
@@ -78,6 +78,6 @@ function lengthWords(fromMs: number, toMs: number): string {
 const awayWords: Readonly<Record<Outage['kind'], string>> = {
   down: 'down',
   restarted: 'down',
-  silent: 'silent',
-  cut: 'cut off',
+  silent: 'unresponsive',
+  cut: 'disconnected',
 };

@@ -36,7 +36,7 @@ function facts({ result, summaries }: ReportInput): readonly (readonly [string, 
       'measured',
       `${measured.map(formatDurationMs).join(' to ')} in ${rounds(compared)}${compared.length > 1 ? ' each' : ''}`,
     ],
-    ['generator', generatorPlace(result)],
+    ['load generator', generatorPlace(result)],
   ];
 }
 
@@ -57,7 +57,7 @@ function storageOf({ storage }: TargetInfo): string | null {
 
 function generatorPlace({ targets }: RunResult): string {
   const shared = targets.filter((target) => target.sharesHost).length;
-  if (shared === 0) return 'on a host of its own';
+  if (shared === 0) return 'on a separate host';
   return shared === targets.length ? 'on the same host as the server' : 'on the same host as some of the targets';
 }
 

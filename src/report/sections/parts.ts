@@ -9,9 +9,9 @@ export function partsSection({ result: { rounds, targets } }: ReportInput): Mark
   const parts = rounds.length === 1 ? rounds[0]!.parts : undefined;
   if (parts === undefined) return null;
   const endpoints = targets[0]!.endpoints;
-  const members = memberNames(endpoints).map((name) => (endpoints.length === 1 ? 'round trip' : `to ${name}`));
+  const members = memberNames(endpoints).map((name) => (endpoints.length === 1 ? 'round trip' : `RTT to ${name}`));
   const isAnyLeftOut = parts.some(({ leftOut }) => leftOut !== null);
-  const columns = [num('part'), 'host', ...['rate', 'left late, p99', ...members].map((title) => num(title))];
+  const columns = [num('part'), 'host', ...['rate', 'send delay, p99', ...members].map((title) => num(title))];
   const rows = parts.map(({ hostname, leftOut, roundTripsMs, ...each }) => [
     each.part,
     hostname ?? '',
@@ -22,8 +22,9 @@ export function partsSection({ result: { rounds, targets } }: ReportInput): Mark
   return part(
     'Parts of the load',
     html`<p class="lead">
-      Each sends the same share. Its own delay and its way to the members are part of the latency.
+      Each part is a load generator that sends an equal share of the load. The latency includes each part's send delay
+      and its network round trip to the members.
     </p>`,
-    table([...columns, ...(isAnyLeftOut ? ['not counted, because'] : [])], rows),
+    table([...columns, ...(isAnyLeftOut ? ['reason for exclusion'] : [])], rows),
   );
 }

@@ -22,7 +22,7 @@ export function percentileSection(input: ReportInput): Markup | null {
   const figure = percentileFigure(input, 'percentiles');
   if (figure === null) return null;
   const isOpen = input.summaries.length === 1 && input.summaries[0]!.model !== 'closed';
-  const wait = isOpen && 'Where the lines part, requests waited before they were sent.';
+  const wait = isOpen && 'A gap between latency and service time means that requests waited before they were sent.';
   return part(
     'Latency by percentile',
     html`<p class="lead">Both axes are logarithmic. ${wait}</p>
@@ -70,12 +70,12 @@ export function comparisonSection({ summaries, verdict }: ReportInput): Markup |
   const closed = summaries.every((summary) => summary.model === 'closed');
   if (closed && verdict.targets.every((target) => target.oldTool.length === 0)) return null;
   const lead =
-    'Latency counts from the moment a request was due. A tool that starts its clock at the send leaves out the time in its own queue.';
+    'Latency is measured from the time a request was scheduled. A tool that measures from the actual send misses the time that requests wait in its own queue (coordinated omission).';
   const ofTargets = summaries.map((summary, i) => [
     targetHeading(summaries, summary),
     html`<div class="columns">${waysTable(summary)}${oldTool(verdict.targets[i]?.oldTool ?? [])}</div>`,
   ]);
-  return part('When the clock starts', html`<p class="lead">${lead}</p>`, ofTargets);
+  return part('Latency and service time', html`<p class="lead">${lead}</p>`, ofTargets);
 }
 
 const rows: readonly (readonly [name: string, field: keyof LatencySummary])[] = [
@@ -92,9 +92,9 @@ function waysTable(summary: TargetSummary): Markup {
   const ways = [summary.latency.summary, summary.fromRelease.summary, summary.service.summary] as const;
   const columns = [
     { title: '', kind: 'quiet' },
-    num(html`latency<small>from when it was due</small>`),
-    num(html`without late sending<small>from the release</small>`),
-    num(html`service time<small>from the send</small>`),
+    num(html`latency<small>from scheduled time</small>`),
+    num(html`latency<small>without send delay</small>`),
+    num(html`service time<small>from actual send</small>`),
   ];
   const cells = rows.map(([name, field]) => {
     const [first, ...others] = ways.map((way) => duration(way[field]));
@@ -107,7 +107,7 @@ function oldTool(lines: readonly string[]): Markup {
   if (lines.length === 0) {
     return html`<div>
       <h3>etcdctl check perf</h3>
-      <p class="quiet">It sends nothing but puts at a steady rate, which this load is not.</p>
+      <p class="quiet">Not comparable with this workload: etcdctl check perf sends only puts, at a constant rate.</p>
     </div>`;
   }
   return html`<div>

@@ -24,7 +24,7 @@ export function picture(input: ReportInput): Markup | null {
   }
   if (summaries.length < 2) return timelinePicture(input, stripsFor(input));
   return verdict.dots === null
-    ? titled('Latency', 'by percentile, both axes logarithmic', percentileFigure(input, 'answer'))
+    ? titled('Latency', 'by percentile, log scale on both axes', percentileFigure(input, 'answer'))
     : dotPicture(verdict.dots);
 }
 

@@ -10,17 +10,19 @@ import { targetColor } from './percentiles.ts';
 export function roundsSection(input: ReportInput): Markup | null {
   const { result, summaries, verdict } = input;
   if (result.rounds.length < 2 || result.searches !== undefined) return null;
-  const turns = summaries.length > 1 && (result.tookTurns === false ? apart : 'Rounds of several targets took turns.');
+  const turns = summaries.length > 1 && (result.tookTurns === false ? apart : 'The targets ran in alternating rounds.');
   return part(
     'Rounds',
-    html`<p class="lead">Each dot is the rate of one round, the bar their mean. ${turns}</p>
+    html`<p class="lead">
+        Each dot is the throughput of one round. The bar is the geometric mean of the rounds. ${turns}
+      </p>
       <figure class="strip">${roundDots(input)}</figure>`,
     // An answer of better or worse has an interval of its own.
     result.ratios.length > 0 && verdict.recommendation?.outcome === undefined && ratios(input),
   );
 }
 
-const apart = 'These runs did not take turns: what changed on the machine between them counts too.';
+const apart = 'These runs did not alternate, so any change on the host between them also affects the result.';
 
 function roundDots({ summaries, curves }: ReportInput): Markup {
   const rows = summaries.map((summary, i) => ({
@@ -31,7 +33,7 @@ function roundDots({ summaries, curves }: ReportInput): Markup {
     color: targetColor(i),
   }));
   const said = curves.map(({ achievedPerSec }, i) => `${rows[i]!.name}: ${achievedPerSec.map(perSecond).join(', ')}`);
-  return dotChart({ id: 'rounds', label: `Rate of each round. ${said.join('; ')}`, rows }, 'count');
+  return dotChart({ id: 'rounds', label: `Throughput of each round. ${said.join('; ')}`, rows }, 'count');
 }
 
 function ratios({ result, summaries }: ReportInput): Markup {
@@ -46,11 +48,14 @@ function ratios({ result, summaries }: ReportInput): Markup {
     name: `${metricName(ratio.metric)}${others.size > 1 ? ` / ${ratio.b}` : ''}`,
   }));
   const firsts = new Set(all.map((ratio) => ratio.a));
-  return html`<h3 class="target">${[...firsts].join(', ')} over ${[...others].join(', ')}</h3>
+  return html`<h3 class="target">${[...firsts].join(', ')} relative to ${[...others].join(', ')}</h3>
     <p class="lead">
-      Ratios round by round, with their 95 % interval (Student's t). One that crosses 1 decides nothing.
+      Ratios are computed per round and shown with their 95 % confidence interval (Student's t). If an interval includes
+      1, the difference is not significant.
     </p>
-    <figure class="strip">${intervalChart({ id: 'ratios', label: 'Ratios with their 95 % intervals', rows })}</figure>
+    <figure class="strip">
+      ${intervalChart({ id: 'ratios', label: 'Ratios with their 95 % confidence intervals', rows })}
+    </figure>
     ${table(
       ['metric', num('ratio'), num('95 % interval')],
       rows.map(({ name, value, low, high }) => {

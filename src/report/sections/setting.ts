@@ -14,7 +14,7 @@ import type { ReportInput } from '../report-input.ts';
 export function environmentSection({ result, summaries }: ReportInput): Markup {
   const several = result.targets.length > 1;
   const parts = [
-    ['Machine of the generator', machineFacts(result)] as const,
+    ['Load generator host', machineFacts(result)] as const,
     ...result.targets.map((target, i) => {
       return [
         `Target${several ? ` ${i + 1}` : ''}: ${targetName(target.name)}`,
@@ -39,15 +39,15 @@ export function workloadSection({ result }: ReportInput): Markup {
     html`<p class="lead">${workload.description === '' ? workload.name : workload.description}</p>`,
     factTable([['file', result.workloadFile], ...overrideFacts(result), ...workloadFacts(workload)]),
     html`<details class="raw">
-      <summary>As it ran, in full</summary>
+      <summary>Full workload definition, as run</summary>
       <pre>${JSON.stringify(workload, null, 2)}</pre>
     </details>`,
   );
 }
 
 export function commandSection({ result }: ReportInput): Markup {
-  const lead = html`<p class="lead">The same seed gives the same plan: keys, values and intended times.</p>`;
-  return part('Run it again', lead, commandLine(shellLine(result.command)));
+  const lead = html`<p class="lead">With the same seed, a run uses the same keys, values and request schedule.</p>`;
+  return part('Repeat this run', lead, commandLine(shellLine(result.command)));
 }
 
 function factTable(facts: readonly (readonly [name: string, value: string | Markup])[]): Markup {
@@ -66,9 +66,9 @@ function machineFacts({ environment, tool }: RunResult): readonly Fact[] {
     ['host', environment.hostname],
     ['system', `${environment.os}, ${environment.kernel}`],
     ['CPU', `${formatNumber(environment.cpuCount)} x ${environment.cpuModel}${mhz}`],
-    ['virtualization', environment.virtualization ?? 'none that was found'],
+    ['virtualization', environment.virtualization ?? 'none detected'],
     ['memory', formatBytes(environment.memoryBytes)],
-    ['generator', `${tool.name} ${tool.version}, Node.js ${environment.nodeVersion}`],
+    ['load generator', `${tool.name} ${tool.version}, Node.js ${environment.nodeVersion}`],
   ];
 }
 
@@ -77,16 +77,16 @@ function targetFacts(
   summary: TargetSummary | undefined,
 ): readonly (readonly [string, string | Markup])[] {
   const facts: (readonly [string, string | Markup])[] = [
-    ['version', summary?.server.version ?? 'not known'],
-    ['endpoints', target.endpoints.length === 0 ? 'never served' : target.endpoints.join(', ')],
+    ['version', summary?.server.version ?? 'unknown'],
+    ['endpoints', target.endpoints.length === 0 ? 'none (the server never became ready)' : target.endpoints.join(', ')],
     ['transport', target.transport],
   ];
-  if (target.serverCommand !== null) facts.push(['started as', commandWords(shellLine(target.serverCommand))]);
+  if (target.serverCommand !== null) facts.push(['command', commandWords(shellLine(target.serverCommand))]);
   if (target.storage !== null) {
     facts.push(['data', `${target.storage.directory}: ${target.storage.fileSystem} on ${target.storage.device}`]);
   }
   const memory = summary?.server.rssBytes ?? null;
-  if (memory !== null) facts.push(['memory at most', formatBytes(memory)]);
+  if (memory !== null) facts.push(['peak memory', formatBytes(memory)]);
   return facts;
 }
 
@@ -101,7 +101,7 @@ export function workloadFacts(workload: Workload): readonly Fact[] {
   return [
     ...Object.entries(workload.parameters ?? {}).map(([name, value]): Fact => [name, formatNumber(value)]),
     ...workload.phases.map((phase): Fact => [
-      phase.warmUp ? `${phase.name} (not counted)` : phase.name,
+      phase.warmUp ? `${phase.name} (not measured)` : phase.name,
       phaseWords(phase),
     ]),
     [
@@ -115,8 +115,8 @@ export function workloadFacts(workload: Workload): readonly Fact[] {
       name,
       `${keyWords(keys)}; values of ${sizeWords(keys.values)}`,
     ]),
-    ['request time-out', formatDurationMs(workload.requestTimeoutMs)],
-    ...(workload.network === undefined ? [] : [['between members', networkWords(workload.network)] as const]),
+    ['request timeout', formatDurationMs(workload.requestTimeoutMs)],
+    ...(workload.network === undefined ? [] : [['peer network', networkWords(workload.network)] as const]),
     ['seed', String(workload.seed)],
   ];
 }
@@ -129,7 +129,7 @@ function usesOwnKeys({ phases, preload }: Workload): boolean {
 function phaseWords({ arrival, durationMs, count, mix }: Phase): string {
   const ends = [
     durationMs === null ? '' : `for ${formatDurationMs(durationMs)}`,
-    count === null ? '' : `${formatCount(count, 'request')} at most`,
+    count === null ? '' : `at most ${formatCount(count, 'request')}`,
   ];
   return [arrivalWords(arrival), ...ends, mixWords(mix)].filter((part) => part !== '').join(', ');
 }
@@ -167,24 +167,24 @@ function operationWords(entry: MixEntry): string {
   }
 }
 
-/** `40 ms more per round trip, up to 5 ms of jitter, 10 MiB/s, nothing for 300 ms every 10 s` */
+/** `40 ms added per round trip, up to 5 ms of jitter, 10 MiB/s, all traffic blocked for 300 ms every 10 s` */
 function networkWords({ rttMs, jitterMs, bytesPerSec, stall }: NetworkPlan): string {
   return (
     [
-      ...(rttMs === 0 ? [] : [`${formatDurationMs(rttMs)} more per round trip`]),
+      ...(rttMs === 0 ? [] : [`${formatDurationMs(rttMs)} added per round trip`]),
       ...(jitterMs === 0 ? [] : [`up to ${formatDurationMs(jitterMs)} of jitter`]),
       ...(bytesPerSec === undefined ? [] : [`${formatBytes(bytesPerSec)}/s`]),
       ...(stall === undefined
         ? []
-        : [`nothing for ${formatDurationMs(stall.forMs)} every ${formatDurationMs(stall.everyMs)}`]),
-    ].join(', ') || 'as on this machine'
+        : [`all traffic blocked for ${formatDurationMs(stall.forMs)} every ${formatDurationMs(stall.everyMs)}`]),
+    ].join(', ') || 'no added delay'
   );
 }
 
 function keyWords({ keys, preload }: Pick<Workload, 'keys' | 'preload'>): string {
   const which =
     keys.count === null ? 'a new random key for every put' : `${formatCount(keys.count, 'key')}, ${orderWords(keys)}`;
-  return `${sizeWords(keys.sizeBytes)} after the prefix, ${which}${preload === 0 ? '' : `, ${formatNumber(preload)} put beforehand`}`;
+  return `${sizeWords(keys.sizeBytes)} after the prefix, ${which}${preload === 0 ? '' : `, ${formatNumber(preload)} preloaded`}`;
 }
 
 function orderWords({ order, zipfTheta }: Workload['keys']): string {
@@ -198,5 +198,7 @@ function sizeWords(size: SizeSpec): string {
 }
 
 function spreadWords({ spread }: Workload): string {
-  return { leader: 'to the leader', followers: 'over the followers', all: 'over all endpoints' }[spread];
+  return { leader: 'all to the leader', followers: 'spread over the followers', all: 'spread over all endpoints' }[
+    spread
+  ];
 }

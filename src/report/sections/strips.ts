@@ -67,9 +67,9 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
       { title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
       { lines: rates, yAxis: linearAxis({ max: max * 1.02, format: countLabel }), height: 190 },
     ),
-    ...logStrip('Latency', 'p99, logarithmic', latencies),
-    ...logStrip('Event latency', 'p99 at all watchers, logarithmic', events),
-    ...logStrip('WAL fsync', 'p99 of the slowest member, logarithmic', syncs),
+    ...logStrip('Latency', 'p99, log scale', latencies),
+    ...logStrip('Event latency', 'p99 over all watchers, log scale', events),
+    ...logStrip('WAL fsync', 'p99 of the slowest member, log scale', syncs),
   ];
 }
 
@@ -119,7 +119,7 @@ function latencyStrip({ round, limits }: StripInput): Strip {
     {
       id: 'latency',
       title: 'Latency',
-      unit: `${open ? 'from the moment each request was due' : 'from the moment a client was free'}, logarithmic`,
+      unit: `${open ? 'measured from the scheduled time of each request' : 'measured from the time a client was ready to send'}, log scale`,
       format: 'ms',
     },
     {
@@ -148,7 +148,7 @@ function eventStrip(round: RoundResult): Strip | null {
   return lineStrip(
     {
       title: 'Event latency',
-      unit: 'from the moment a put was due to its event at a watcher, logarithmic',
+      unit: 'from the scheduled time of a put until a watcher receives its event, log scale',
       format: 'ms',
     },
     { lines, yAxis: logAxis(values, latencyLabel), height: 190 },
@@ -167,7 +167,7 @@ function diskLatencyStrips(round: RoundResult): readonly (Strip | null)[] {
   const fsync = perMember(round, 'fsync', '--c1', ({ walFsyncP99Ms: ms }) => (ms === 0 ? null : ms));
   const commit = perMember(round, 'commit', '--c2', ({ backendCommitP99Ms: ms }) => (ms === 0 ? null : ms));
   if (round.server.series.length < 2)
-    return [diskLatencyStrip('Disk, as the server sees it', 10, [...commit, ...fsync])];
+    return [diskLatencyStrip('Disk latency reported by the server', 10, [...commit, ...fsync])];
   return [diskLatencyStrip('WAL fsync', 10, fsync), diskLatencyStrip('Backend commit', 25, commit)];
 }
 
@@ -175,9 +175,9 @@ function diskLatencyStrip(title: string, limitMs: number, lines: readonly Line[]
   const values = valuesOf(...lines.map((line) => line.points));
   if (values.length === 0) return null;
   const limits = maxOf(values) >= limitMs / 3 ? [{ value: limitMs, name: '' }] : [];
-  const dotted = limits.length > 0 ? `; dotted: the ${limitMs} ms that etcd recommends` : '';
+  const dotted = limits.length > 0 ? `; dotted line: etcd's recommended limit of ${limitMs} ms` : '';
   return lineStrip(
-    { id: 'disk', title, unit: `p99 between two scrapes, logarithmic${dotted}`, format: 'ms' },
+    { id: 'disk', title, unit: `p99 per scrape interval, log scale${dotted}`, format: 'ms' },
     {
       lines,
       yAxis: logAxis([...values, ...limits.map((limit) => limit.value / 1.5)], latencyLabel),
@@ -204,7 +204,7 @@ function memberCpuStrip(round: RoundResult): Strip | null {
   if (lines.length === 0) return null;
   const max = maxOf(valuesOf(...lines.map((line) => line.points)), 0.1);
   return lineStrip(
-    { title: 'CPU of the members', unit: 'cores in use', format: 'number' },
+    { title: 'CPU usage by member', unit: 'cores in use', format: 'number' },
     { lines, yAxis: linearAxis({ max, format: formatNumber }) },
   );
 }
@@ -231,8 +231,8 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   );
   return lineStrip(
     {
-      title: single ? 'CPU' : 'CPU of the machine',
-      unit: `cores in use, of ${formatNumber(cpuCount)}`,
+      title: single ? 'CPU' : 'Host CPU',
+      unit: `cores in use, out of ${formatNumber(cpuCount)}`,
       format: 'number',
     },
     { lines: known, yAxis: linearAxis({ max, format: formatNumber }), height: 150 },
@@ -243,7 +243,7 @@ function diskStrip(round: RoundResult): Strip | null {
   const writes = hostPoints(round, (sample) => sample.diskWriteBytesPerSec);
   if (!hasValues(writes)) return null;
   const busy = valuesOf(hostPoints(round, (sample) => sample.diskBusyFraction));
-  const note = busy.length === 0 ? '' : `, device busy ${Math.round(maxOf(busy) * 100)} % of the time at most`;
+  const note = busy.length === 0 ? '' : `; peak device utilization ${Math.round(maxOf(busy) * 100)} %`;
   return lineStrip(
     { title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
     {
@@ -261,8 +261,8 @@ function databaseStrip(round: RoundResult): Strip | null {
   const members = round.server.series.length;
   return lineStrip(
     {
-      title: 'Memory and database',
-      unit: members < 2 ? 'bytes' : `bytes, of the largest of ${formatCount(members, 'member')}`,
+      title: 'Memory and database size',
+      unit: members < 2 ? 'bytes' : `bytes, for the largest of ${formatCount(members, 'member')}`,
       format: 'bytes',
     },
     {

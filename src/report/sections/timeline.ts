@@ -81,9 +81,9 @@ function leadWords({ result, curves }: ReportInput): string {
   const hasStalls = curves.some(({ shownRound }) => (result.rounds[shownRound]?.network?.stalls.length ?? 0) > 0);
   return [
     'All charts have the same time axis.',
-    ...(hasWarmUp ? ['The shaded warm-up does not count.'] : []),
-    ...(curves.some(({ leaderChangesMs }) => leaderChangesMs.length > 0) ? ['A red line is a new leader.'] : []),
-    ...(hasStalls ? ['Where it is yellow, nothing passed between the members.'] : []),
+    ...(hasWarmUp ? ['The shaded warm-up is excluded from the results.'] : []),
+    ...(curves.some(({ leaderChangesMs }) => leaderChangesMs.length > 0) ? ['A red line marks a leader change.'] : []),
+    ...(hasStalls ? ['Yellow areas mark periods when all traffic between the members was blocked.'] : []),
   ].join(' ');
 }
 
@@ -99,7 +99,7 @@ function targetTimeline(input: ReportInput, curves: TargetCurves, index: number)
     ${cursorData(strips, layouts, frame.endSec)}
     ${strips.map((strip, i) => drawStrip(strip, { frame, layouts, id: `t${index}s${i}`, namesMarks: i === 0 }))}
     ${memberTable(curves.members, rounds > 1 ? ` in round ${round.round + 1}` : '')}
-    ${rounds > 1 && html`<p class="lead">Shown is round ${round.round + 1} of ${rounds}: its rate is nearest to that of all.</p>`}
+    ${rounds > 1 && html`<p class="lead">These charts show round ${round.round + 1} of ${rounds}, whose throughput is closest to the mean of all rounds.</p>`}
     ${unavailableNote(round)}
   </div>`;
 }
@@ -142,7 +142,7 @@ function unavailableNote(round: RoundResult): Markup | null {
   const missing = round.server.series.filter((series) => series.unavailable !== null);
   if (missing.length === 0) return null;
   return html`<p class="lead">
-    ${formatCount(missing.length, 'endpoint')} gave no metrics:
+    ${formatCount(missing.length, 'endpoint')} returned no metrics:
     ${missing.map((series) => `${series.endpoint} (${series.unavailable})`).join(', ')}.
   </p>`;
 }
@@ -155,21 +155,21 @@ function memberTable(members: readonly MemberSummary[], when: string): Markup | 
   const entries = (count: number): string => formatNumber(Math.round(count));
   const columns = [
     'member',
-    num(html`WAL fsync<small>p99, below: at worst</small>`),
-    ...(lagKnown ? [num(html`behind<small>log entries, below: at most</small>`)] : []),
-    num(html`to peers<small>mean round trip</small>`),
+    num(html`WAL fsync<small>p99; worst below</small>`),
+    ...(lagKnown ? [num(html`Raft lag<small>entries; worst below</small>`)] : []),
+    num(html`peer RTT<small>mean</small>`),
     num(html`CPU<small>cores</small>`),
-    num(html`memory<small>at most</small>`),
+    num(html`memory<small>peak</small>`),
   ];
   const rows = members.map(({ led, walFsyncP99Ms, behind, peerRoundTripMs, cpuCores, rssBytes }, i) => [
-    html`${names[i]!}${led && html`<span class="below">led</span>`}`,
+    html`${names[i]!}${led && html`<span class="below">leader</span>`}`,
     seriesCell(walFsyncP99Ms, duration),
     ...(lagKnown ? [seriesCell(behind, entries)] : []),
     duration(peerRoundTripMs),
     cpuCores === null ? unknown : formatNumber(cpuCores),
     rssBytes === null ? unknown : formatBytes(rssBytes),
   ]);
-  return html`<h3 class="target">Each member, while requests were measured${when}</h3>
+  return html`<h3 class="target">Members during the measurement${when}</h3>
     ${table(columns, rows)}`;
 }
 
