@@ -7,13 +7,13 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import type { LocalEtcd } from '../collect/local-etcds.ts';
 
-/** "an etcd runs here (pid 812)". Null if there is none. */
+/** "an etcd server is running on this host (pid 812)". Null if there is none. */
 export function neighbourWords(etcds: readonly LocalEtcd[]): string | null {
   const [first, ...more] = etcds;
   if (first === undefined) return null;
   const pids = etcds.map(({ pid }) => pid).join(', ');
-  if (more.length > 0) return `${formatCount(etcds.length, 'etcd')} run here (pids ${pids})`;
-  return `an etcd runs here (${first.name === 'etcd' ? '' : `${first.name}, `}pid ${pids})`;
+  if (more.length > 0) return `${formatCount(etcds.length, 'etcd server')} are running on this host (pids ${pids})`;
+  return `an etcd server is running on this host (${first.name === 'etcd' ? '' : `${first.name}, `}pid ${pids})`;
 }
 
 /** Asks whether the disk may be tested. Null: it may. Else why not, for the verdict. */
@@ -23,8 +23,8 @@ export async function whyNoTest(etcds: readonly LocalEtcd[]): Promise<string | n
   const isAgreed =
     process.stdin.isTTY &&
     process.stderr.isTTY &&
-    (await isYes(`${neighbours}, and is slower while the disk is tested.`));
-  return isAgreed ? null : `${neighbours}, and the test would slow it down`;
+    (await isYes(`${neighbours} and may slow down during the disk test.`));
+  return isAgreed ? null : `${neighbours} and could be slowed down by the test`;
 }
 
 async function isYes(words: string): Promise<boolean> {
@@ -37,7 +37,9 @@ async function isYes(words: string): Promise<boolean> {
       isInterrupted = true;
       lines.close();
     });
-  const answer = await lines.question(`${words}\nTest it now? [y/N] `, { signal: left.signal }).catch(() => '');
+  const answer = await lines
+    .question(`${words}\nRun the disk test now? [y/N] `, { signal: left.signal })
+    .catch(() => '');
   lines.close();
   if (isInterrupted) throw new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted });
   return /^y(es)?$/i.test(answer.trim());

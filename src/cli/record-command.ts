@@ -21,13 +21,13 @@ export async function recordCommand(typed: Typed, interrupts: Interrupts): Promi
   const { flags, positional } = await withNamedCluster(typed, process.env);
   const [file, ...more] = positional;
   if (file === undefined || more.length > 0)
-    throw usage('bench record takes one file, or - for stdout', 'bench record monday.yaml --endpoints URL');
+    throw usage('bench record needs one output file, or - for stdout', 'try bench record monday.yaml --endpoints URL');
   const access = await readClusterAccess(flags);
-  if (access === null) throw usage('bench record needs --endpoints', 'name the cluster');
+  if (access === null) throw usage('bench record needs --endpoints', 'pass the client URLs of the cluster to record');
   const [duration, maxRate] = [flags.text('duration'), flags.text('max-rate')];
   const durationMs = duration === null ? durationMsDefault : parseDurationMs(duration);
   if (durationMs === null || durationMs < durationMsMin)
-    throw usage(`--duration ${duration} is no time of at least a second`, 'write --duration 10m');
+    throw usage(`--duration ${duration} is not a duration of at least 1s`, 'use a value such as --duration 10m');
   if (file !== '-') await checkFolderOf(file);
   const user = await readUser(flags, process.env);
   const sink = stderrSink();
@@ -47,10 +47,12 @@ export async function recordCommand(typed: Typed, interrupts: Interrupts): Promi
     const name = file === '-' ? 'recorded' : basename(file).replace(/\.ya?ml$/, '');
     const text = recordedWorkload(recording, { name, showKeys: flags.has('show-keys') });
     if (text === null)
-      throw new Failure('RECORD', 'nothing was written or read meanwhile', { remedy: 'record for longer' });
+      throw new Failure('RECORD', 'the cluster served no reads or writes during the recording', {
+        remedy: 'use a longer --duration',
+      });
     if (file === '-') process.stdout.write(text);
     else if ((await saveFile(file, text)) && sink.redraws)
-      progress.line(`${file} is written: read it, and replay it with bench run ${file} --target etcd:3`);
+      progress.line(`wrote ${file}: review it, then replay it with bench run ${file} --target etcd:3`);
     return ExitCode.pass;
   } finally {
     progress.clear();

@@ -23,15 +23,17 @@ import { worseMaxOf } from './run-options.ts';
 export async function reportCommand({ positional, flags }: Typed): Promise<number> {
   const [path, ...others] = positional;
   if (path === undefined)
-    throw new Failure('USAGE', 'bench report needs a run folder', { remedy: 'try bench report results/NAME' });
+    throw new Failure('USAGE', 'bench report needs a run directory', { remedy: 'try bench report results/NAME' });
   if (flags.has('openmetrics') && flags.has('json'))
-    throw new Failure('USAGE', 'give --openmetrics or --json, not both');
+    throw new Failure('USAGE', '--openmetrics cannot be used with --json');
   if (flags.has('openmetrics') && flags.has('junit'))
-    throw new Failure('USAGE', 'give --openmetrics or --junit, not both');
+    throw new Failure('USAGE', '--openmetrics cannot be used with --junit');
   const outputs = await readOutputs(flags);
   const worseMax = worseMaxOf(flags);
   if (worseMax !== null && others.length !== 1)
-    throw new Failure('USAGE', '--fail-if-worse takes two runs', { remedy: 'name the old one, then the new one' });
+    throw new Failure('USAGE', '--fail-if-worse needs exactly two runs', {
+      remedy: 'pass the baseline, then the candidate',
+    });
   if (others.length > 0) return compareRuns(positional, worseMax, flags);
   const log = await logOfParts(path);
   if (log !== null) {
@@ -43,11 +45,15 @@ export async function reportCommand({ positional, flags }: Typed): Promise<numbe
   if (await holdsRuns(path)) {
     refuseOpenmetrics(flags);
     if (outputs.junit !== null)
-      throw new Failure('USAGE', 'a folder of runs has no verdict for --junit', { remedy: 'name one run, or two' });
+      throw new Failure('USAGE', '--junit cannot be used with a directory of runs, which has no verdict', {
+        remedy: 'pass one or two run directories',
+      });
     return reportHistory(path, flags);
   }
   if (flags.has('out'))
-    throw new Failure('USAGE', 'the report of a saved run stays in its folder', { remedy: 'run it without --out' });
+    throw new Failure('USAGE', 'the report of a saved run is always written to its run directory', {
+      remedy: 'remove --out',
+    });
   const result = await readResult(path);
   const directory = await folderOf(path);
   if (flags.has('openmetrics')) {
@@ -70,7 +76,7 @@ async function logOfParts(path: string): Promise<string | null> {
   if (path !== '-' && !hasParts(text)) return null;
   if (text.length <= logBytesMax) return text;
   throw new Failure('PARTS', `the log is larger than ${formatBytes(logBytesMax)}`, {
-    remedy: 'give only the lines of the parts: grep bench-part',
+    remedy: 'keep only the result lines, with grep bench-part',
   });
 }
 
@@ -101,14 +107,14 @@ async function compareRuns(paths: readonly string[], worseMax: number | null, fl
 
 function refuseSeveralTargets(result: RunResult, path: string): void {
   if (result.targets.length === 1) return;
-  const remedy = 'compare runs of one target, or leave --fail-if-worse out';
-  throw new Failure('USAGE', `${path} has ${result.targets.length} targets, and --fail-if-worse judges one`, {
+  const remedy = 'compare runs that have one target each, or remove --fail-if-worse';
+  throw new Failure('USAGE', `${path} has ${result.targets.length} targets, but --fail-if-worse needs one per run`, {
     remedy,
   });
 }
 
 function refuseOpenmetrics(flags: Typed['flags']): void {
-  if (flags.has('openmetrics')) throw new Failure('USAGE', '--openmetrics takes one run folder');
+  if (flags.has('openmetrics')) throw new Failure('USAGE', '--openmetrics needs a single run directory');
 }
 
 /** From `--name` if that tells the runs apart. Else from the ends of their paths, as long as they must be. */

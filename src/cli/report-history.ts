@@ -25,15 +25,15 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
     try {
       const result = await readResult(folder); // one at a time: a result may have 100 MB
       if (result.pairs === undefined) runs.push(...keyedRuns(name, decidingPart(result)));
-      else printLine(`left out: ${name} is a gate, whose servers rested half of the time`);
+      else printLine(`skipped: ${name} is a --fail-if-worse run, in which each target was idle half of the time`);
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
-      printLine(`left out: ${thrown.message}`);
+      printLine(`skipped: ${thrown.message}`);
     }
   }
   if (runs.length === 0) {
-    throw new Failure('RESULT_FILE', `${path} holds no saved run`, {
-      remedy: 'give the folder of a run, or of several',
+    throw new Failure('RESULT_FILE', `${path} contains no saved runs`, {
+      remedy: 'pass a run directory, or a directory that contains run directories',
     });
   }
   const series = seriesOf(runs);

@@ -23,8 +23,8 @@ export function plannedGate(
   const targets = targetsOf(asked);
   const [first, second, third] = targets;
   if (first === undefined || second === undefined || third !== undefined)
-    throw new Failure('USAGE', `--fail-if-worse takes two targets, not ${targets.length}`, {
-      remedy: 'name the old one, then the new one: --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd',
+    throw new Failure('USAGE', `--fail-if-worse needs exactly two targets, but got ${targets.length}`, {
+      remedy: 'pass the baseline, then the candidate: --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd',
     });
   // Clusters come first among targets, wherever they were typed.
   const isStartedFirst = words.find((word) => /^--(target|endpoints)(=|$)/.test(word))?.startsWith('--target');
@@ -38,7 +38,9 @@ export async function sendInTurns(
   { meters, events, interrupts }: Watchers,
 ): Promise<ExperimentOutcome> {
   const { workload } = run;
-  events.log.info(`the load changes sides every half second, for ${formatDurationMs(withinMs)} at most`);
+  events.log.info(
+    `alternating between the baseline and the candidate every half second, for up to ${formatDurationMs(withinMs)}`,
+  );
   const isEnough = (pairs: readonly Pair[]): boolean => {
     events.log.info(pairWords({ pairs, workload, worseMax }));
     return isSettled({ pairs, workload, worseMax });
@@ -47,6 +49,6 @@ export async function sendInTurns(
     return await runInTurns({ ...specOf(run, meters), deadlineMs: nowMs() + withinMs, isEnough }, events, interrupts);
   } catch (thrown) {
     if (!(thrown instanceof Failure) || thrown.code !== 'HEADROOM') throw thrown;
-    throw new Failure(thrown.code, thrown.message, { remedy: 'give a shorter --within, or raise the quota' });
+    throw new Failure(thrown.code, thrown.message, { remedy: 'use a shorter --within, or raise the backend quota' });
   }
 }

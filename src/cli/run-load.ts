@@ -104,6 +104,6 @@ export function experimentEvents(progress: Progress, quiet: boolean): Experiment
   return {
     log,
     onProgress: (title, load) => progress.update(title, load),
-    onCleanup: (title, keys) => progress.status(`${title}  removing keys: ${keys} gone`),
+    onCleanup: (title, keys) => progress.status(`${title}  cleaning up: ${keys} keys deleted`),
   };
 }

@@ -23,14 +23,14 @@ const defaultSecret = 'etcd-client';
 
 /** Flags that mean nothing in a pod, and what to do instead. */
 const refused: Readonly<Record<string, string>> = {
-  target: 'the pods load the cluster of --endpoints',
-  disk: 'the pods load the cluster of --endpoints',
-  rounds: 'run it again for another round',
-  part: 'each pod knows its own',
-  out: 'give it to "bench report -", which writes the result',
-  json: 'give it to "bench report -", which prints the result',
-  junit: 'give it to "bench report -", which writes the result',
-  'metrics-listen': 'leave it out',
+  target: 'remove it: the pods send their load to --endpoints',
+  disk: 'remove it: the pods send their load to --endpoints',
+  rounds: 'run the Job again for each additional round',
+  part: 'remove it: each pod gets its part number from the Job',
+  out: 'pass it to "bench report -", which writes the result',
+  json: 'pass it to "bench report -", which prints the result',
+  junit: 'pass it to "bench report -", which writes the result',
+  'metrics-listen': 'remove it',
 };
 
 /** Flags that the manifest has in another form. All others go to the pods as they are. */
@@ -44,7 +44,8 @@ export async function manifestCommand(typed: Typed): Promise<number> {
   const job = await partsJob(await withNamedCluster(typed, process.env));
   process.stdout.write(manifestOf(job));
   if (!process.stderr.isTTY) return 0;
-  if (!typed.flags.has('image')) printLine(`the pods start the image "${defaultImage}"; --image names another`);
+  if (!typed.flags.has('image'))
+    printLine(`the pods use the image "${defaultImage}"; pass --image to use a different one`);
   const name = jobName(job);
   process.stderr.write(`After kubectl apply:
 kubectl wait --for=condition=complete --timeout=${job.minutesMax}m job/${name}
@@ -56,13 +57,15 @@ kubectl logs -l job-name=${name} --tail=-1 --ignore-errors | bench report -
 /** Reads the flags and the workload, and checks them as the pods will. */
 export async function partsJob({ positional, flags }: Typed): Promise<PartsJob> {
   const lost = Object.keys(refused).find((name) => flags.has(name));
-  if (lost !== undefined) throw usage(`--${lost} does not go with --manifest`, refused[lost]!);
+  if (lost !== undefined) throw usage(`--${lost} cannot be used with --manifest`, refused[lost]!);
   const parts = flags.text('parts');
   if (parts === null) throw usage('--manifest needs the number of pods', 'add --parts 8');
   const options = await readRunOptions(positional, flags);
-  if (options.cluster === null) throw usage('--manifest needs --endpoints', 'name the cluster that the pods load');
+  if (options.cluster === null)
+    throw usage('--manifest needs --endpoints', 'pass the client URLs of the cluster to test');
   const { endpoints, others } = options.cluster;
-  if (others.length > 0) throw usage('a load in parts takes one cluster', 'make a manifest for each');
+  if (others.length > 0)
+    throw usage('--manifest supports only one cluster', 'generate a separate manifest for each cluster');
   refuseLoopback(endpoints);
   if (options.workloadFile === '-') tellWaiting('the workload');
   const { text, path } = await readWorkloadText(options.workloadFile);
@@ -94,7 +97,7 @@ export async function partsJob({ positional, flags }: Typed): Promise<PartsJob> 
 function refuseLoopback(endpoints: readonly Endpoint[]): void {
   const own = endpoints.find(({ host }) => host === null || /^(localhost|127\..*|::1|0\.0\.0\.0|::)$/.test(host));
   if (own === undefined) return;
-  throw usage(`in a pod ${own.url} is the pod itself`, 'write an address that other machines use');
+  throw usage(`inside a pod, ${own.url} refers to the pod itself`, 'use an address that is reachable from other hosts');
 }
 
 /** Those that were typed, which are enough here; else all three. */
@@ -106,9 +109,9 @@ function certificateFlags(flags: TypedFlags): SecretFlag[] {
 
 function userName(flags: TypedFlags): string | null {
   const text = flags.text('user');
-  if (text === null && flags.has('password-file')) throw usage('--password-file needs --user', 'give the name');
+  if (text === null && flags.has('password-file')) throw usage('--password-file needs --user', 'add --user NAME');
   const name = text?.split(':', 1)[0] ?? null;
-  if (name === '') throw usage('--user has no name', 'write --user NAME');
+  if (name === '') throw usage('--user has an empty user name', 'use --user NAME');
   return name;
 }
 

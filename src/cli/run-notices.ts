@@ -14,15 +14,15 @@ import type { Run } from './run-load.ts';
 export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts): Promise<void> {
   const { variables, options, experiment, metrics } = run;
   interrupts.stop.addEventListener('abort', () => {
-    log.info(`${interrupts.reason}: stopping the load and removing its keys; interrupt again to leave them`);
+    log.info(`${interrupts.reason}: stopping the load and deleting its keys; interrupt again to skip the cleanup`);
   });
-  if (variables.length > 0) log.info(`from the environment: ${variables.join(', ')}`);
+  if (variables.length > 0) log.info(`using environment variables: ${variables.join(', ')}`);
   if (options.cluster === null && options.targets.length === 0 && process.env['ETCDCTL_ENDPOINTS'] !== undefined)
-    log.info('ETCDCTL_ENDPOINTS is not used: to load that cluster, add --endpoints env');
-  for (const line of experiment?.leftOut ?? []) log.info(`left out: ${line}`);
+    log.info('ETCDCTL_ENDPOINTS is ignored: to benchmark that cluster, add --endpoints env');
+  for (const line of experiment?.leftOut ?? []) log.info(`skipped: ${line}`);
   const neighbours = options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds()) : null;
-  if (neighbours !== null) log.info(`${neighbours}, and is slower meanwhile`);
-  if (metrics !== null) log.info(`metrics at ${metrics.url}`);
+  if (neighbours !== null) log.info(`${neighbours} and may slow down during this run`);
+  if (metrics !== null) log.info(`serving metrics at ${metrics.url}`);
 }
 
 /** Reports each round that may have left keys. */
@@ -40,7 +40,7 @@ function leftoverLine(round: RoundResult, target: TargetInfo, command: readonly 
   if (error === null) {
     if (leasesLeft === 0) return null;
     const leases = leasesLeft === null ? 'leases may be' : `${formatCount(leasesLeft, 'lease')}`;
-    return `${leases} left: without keys, and they end by themselves, ten minutes after the load at most`;
+    return `${leases} left behind, with no keys attached; the leases of a run expire within ten minutes after the load`;
   }
   const what = keysLeft === null ? 'keys may be left' : `${formatCount(keysLeft, 'key')} left`;
   const removal = shellLine(removalCommand(round.prefix, target.endpoints, command));

@@ -75,7 +75,9 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
   const [workloadFile, ...more] = positional;
   assert(workloadFile !== undefined, 'without a workload the command lists them');
   if (more.length > 0) {
-    throw new Failure('USAGE', `one workload at a time: "${more[0]}" is too many`, { remedy: 'see bench run --help' });
+    throw new Failure('USAGE', `unexpected argument "${more[0]}": bench run takes one workload`, {
+      remedy: 'see bench run --help',
+    });
   }
   const maxBytes = flags.text('max-bytes');
   const rounds = flags.text('rounds');
@@ -111,7 +113,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
 export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): PartOption | null {
   const [one, all, index] = [flags.text('part'), partsOf(flags), environment['JOB_COMPLETION_INDEX']];
   if (flags.has('search') && (one ?? all) !== null)
-    throw new Failure('USAGE', '--search and --parts do not go together', { remedy: 'search from one machine' });
+    throw new Failure('USAGE', '--search cannot be used with --parts', { remedy: 'run the search from a single host' });
   const runId = flags.text('run-id');
   if (runId !== null && !/^[\w.-]{1,64}$/.test(runId))
     throw badValue('--run-id', runId, 'a name of up to 64 letters and digits');
@@ -119,10 +121,10 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
     if (all === null || index === undefined) return null;
     return { part: wholeNumber('JOB_COMPLETION_INDEX', index, { min: 0, max: all - 1 }) + 1, parts: all, runId };
   }
-  if (all !== null) throw new Failure('USAGE', '--part and --parts do not go together');
+  if (all !== null) throw new Failure('USAGE', '--part cannot be used with --parts');
   const [part, parts] = (/^(\d+)\/(\d+)$/.exec(one) ?? []).slice(1).map(Number);
   if (part === undefined || parts === undefined || part < 1 || part > parts || parts > partsMax)
-    throw badValue('--part', one, `a part of up to ${partsMax}, such as 3/8`);
+    throw badValue('--part', one, `a part number and a total of up to ${partsMax}, such as 3/8`);
   return { part, parts, runId };
 }
 
@@ -134,19 +136,19 @@ export function readGate(flags: TypedFlags): GateOptions | null {
   const [worseMax, within] = [worseMaxOf(flags), flags.text('within')];
   if (worseMax === null) {
     if (within === null) return null;
-    throw new Failure('USAGE', '--within is the time for --fail-if-worse', { remedy: 'add --fail-if-worse 10%' });
+    throw new Failure('USAGE', '--within needs --fail-if-worse', { remedy: 'add --fail-if-worse 10%' });
   }
   const other = ['rounds', 'duration', 'search', 'to', 'part', 'parts', 'manifest'].find((name) => flags.has(name));
   if (other !== undefined) {
     const isLength = other === 'rounds' || other === 'duration';
-    throw new Failure('USAGE', `--fail-if-worse and --${other} do not go together`, {
+    throw new Failure('USAGE', `--fail-if-worse cannot be used with --${other}`, {
       remedy: isLength
-        ? 'it goes on until it is sure, or for --within 10m'
-        : 'compare saved runs: see bench report --help',
+        ? 'the comparison runs until the result is significant; set its time limit with --within 10m'
+        : 'compare saved runs instead: see bench report --help',
     });
   }
   const ms = parseDurationMs(within ?? '10m') ?? NaN;
-  if (!(ms >= withinMs.min && ms <= withinMs.max)) throw badValue('--within', within!, 'a time from 15s to 2h');
+  if (!(ms >= withinMs.min && ms <= withinMs.max)) throw badValue('--within', within!, 'a duration from 15s to 2h');
   return { worseMax, withinMs: ms };
 }
 
@@ -156,7 +158,9 @@ export function worseMaxOf(flags: TypedFlags): number | null {
   if (text === null) return null;
   const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1] ?? NaN);
   if (percent >= 0 && percent < 100) return percent / 100;
-  throw new Failure('USAGE', `--fail-if-worse "${text}" is not a share below 100%`, { remedy: 'write 10%' });
+  throw new Failure('USAGE', `--fail-if-worse "${text}" is not a percentage below 100%`, {
+    remedy: 'use a value such as 10%',
+  });
 }
 
 /** The value of `--parts`; null without it. */
@@ -223,7 +227,7 @@ function runName(text: string | null): string | null {
   if (text === null) return null;
   const name = text.trim();
   if (name === '' || name.length > nameLengthMax || /\p{Cc}/u.test(name))
-    throw badValue('--name', text, `a name of up to ${nameLengthMax} characters in one line`);
+    throw badValue('--name', text, `a name of up to ${nameLengthMax} characters on one line`);
   return name;
 }
 

@@ -45,12 +45,12 @@ export async function joinParts(
   { asked, user, signal }: Joining,
 ): Promise<PartOfRun> {
   if (cluster === null) {
-    throw new Failure('PARTS', 'the parts of a load meet in the cluster of --endpoints, which is missing', {
-      remedy: 'bench cluster starts one to try it',
+    throw new Failure('PARTS', 'a load in parts needs --endpoints, because the parts coordinate through that cluster', {
+      remedy: 'to try it locally, start a cluster with bench cluster',
     });
   }
   if (cluster.others.length + targets.length > 0) {
-    throw new Failure('PARTS', 'a load in parts takes one cluster', { remedy: 'run it once for each' });
+    throw new Failure('PARTS', 'a load in parts supports only one cluster', { remedy: 'run it once for each cluster' });
   }
   const { part, parts, runId = null } = option!;
   refuseUnfit({ ...asked, rounds: rounds ?? asked.rounds }, parts);

@@ -21,9 +21,13 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
   const { positional, flags } = typed;
   const parts = partsOf(flags)!;
   if (flags.has('metrics-listen')) {
-    throw new Failure('USAGE', 'each part has metrics of its own', {
-      remedy: 'leave --metrics-listen out, or start the parts with --part',
-    });
+    throw new Failure(
+      'USAGE',
+      '--metrics-listen cannot be used with --parts, because each part serves its own metrics',
+      {
+        remedy: 'remove --metrics-listen, or start each part separately with --part',
+      },
+    );
   }
   const outputs = await readOutputs(flags);
   const input = positional[0] === '-' ? (await readWorkloadText('-')).text : '';
@@ -45,7 +49,7 @@ export async function runAllParts(typed: Typed, interrupts: Interrupts): Promise
       process.stderr.write(`${line}\n`);
     const texts = ended.map(({ text }) => text).join('');
     if (texts === '') return ended.find(({ code }) => code !== 0)?.code ?? ExitCode.inconclusive;
-    const result = mergeParts(readParts(texts, 'what the parts have printed'));
+    const result = mergeParts(readParts(texts, 'the output of the parts'));
     const out = flags.text('out') ?? 'results';
     return await showNew(result, { out, name: result.workload.name, ...outputs });
   } finally {
@@ -78,7 +82,9 @@ function runPart(
   child.stdout.setEncoding('utf8').on('data', (more: string) => (text += more));
   child.stderr.setEncoding('utf8').on('data', (more: string) => (errors += more));
   return new Promise((resolve, reject) => {
-    child.on('error', (thrown) => reject(new Failure('PARTS', `a part does not start: ${thrown.message}`)));
+    child.on('error', (thrown) =>
+      reject(new Failure('PARTS', `cannot start the process for a part: ${thrown.message}`)),
+    );
     child.on('close', (code) => {
       for (const signal of [stop, abandon]) signal.removeEventListener('abort', onStop);
       resolve({ code, text, errors });

@@ -33,9 +33,13 @@ export async function planRun(typed: Typed): Promise<RunPlan> {
   const { asked, targets } = await withTargets(readWith([]), options, words);
   const parameter = options.search === null ? undefined : await parameterOf(options.search, asked, readWith);
   if ((asked.goal !== null || parameter !== undefined) && targets.length > 1)
-    throw new Failure('TARGET', `${asked.goal === null ? '--search' : 'a workload with a goal'} takes one --target`, {
-      remedy: 'run it once for each',
-    });
+    throw new Failure(
+      'TARGET',
+      `${asked.goal === null ? '--search' : 'a workload with a goal'} supports only one --target`,
+      {
+        remedy: 'run it once for each target',
+      },
+    );
   const usual = options.cluster !== null && targets.length > 1 ? comparedRounds : 1;
   return {
     ...{ options, experiment: asked, workload: asked.workload, parameter, targets, words },
@@ -84,8 +88,8 @@ function targetsOf({ workload, variants }: Experiment, options: RunOptions): rea
     random: Math.random,
   });
   if (clusters.length === 0 || workload.tls !== true) return targets;
-  throw new Failure('TARGET', 'tls: true is for servers that bench starts', {
-    remedy: 'leave it out: https in --endpoints decides',
+  throw new Failure('TARGET', '"tls: true" in a workload applies only to servers that bench starts', {
+    remedy: 'remove it, and use https:// URLs in --endpoints for TLS',
   });
 }
 

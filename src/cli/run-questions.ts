@@ -61,7 +61,7 @@ async function confirmation(
   const { confirmed } = await import('./run-confirm.ts');
   const measure = (variant: Variant, slice: string): Promise<ExperimentOutcome> => {
     const title = `${variant.name} ${slice}`;
-    events.log.info(`${title}: no events`);
+    events.log.info(`${title}: running without injected failures`);
     const choice = { targets: run.options.targets, clusters: [], isDrill: false, random: Math.random };
     const targets = chooseTargets({ ...choice, variants: [variant] });
     const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };

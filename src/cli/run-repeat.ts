@@ -19,7 +19,7 @@ export async function repeated(
   if (first.failure !== null || target === undefined || summary === undefined) return first;
   const why = whyAgain({ rounds: first.rounds, summary, workload, target, environment: { cpuCount: cpus().length } });
   if (why === null) return first;
-  log.info(`${why}: the same load once more`);
+  log.info(`${why}: repeating the load`);
   const name = `${target.name}, once more`;
   try {
     const second = await send();

@@ -49,14 +49,15 @@ export function searchedParameter(
   if (value === undefined) {
     const [near] = nearestWords(name, names, 1);
     const meant = near === undefined ? '' : `did you mean ${near}? `;
-    throw refused('is no parameter of this workload', `${meant}there are ${names.join(', ')}`);
+    throw refused('this workload has no such parameter', `${meant}the parameters are ${names.join(', ')}`);
   }
-  if (value <= 0) throw refused(`cannot begin at ${value}`, `add --set ${name}=1`);
-  if (goal !== null) throw refused('this workload searches for a rate', 'leave --search out, or its goal');
-  if (variants.length > 0) throw refused('this workload compares variants', 'leave them out');
-  if (events.length > 0) throw refused('this workload is a drill', 'leave its events out');
+  if (value <= 0) throw refused(`the search cannot start at ${value}`, `add --set ${name}=1`);
+  if (goal !== null)
+    throw refused('this workload already searches for a rate', "remove --search, or remove the workload's goal");
+  if (variants.length > 0) throw refused('this workload compares variants', 'remove the variants to use --search');
+  if (events.length > 0) throw refused('this workload is a drill', 'remove its events to use --search');
   if (Object.keys(thresholds).length === 0)
-    throw refused('this workload has no thresholds to keep', 'add --set thresholds.maxP99=100ms');
+    throw refused('this workload has no thresholds, which the search needs', 'add --set thresholds.maxP99=100ms');
   return { name, value, at };
 }
 
@@ -69,7 +70,7 @@ export async function searchParameter(
   const { name, value } = parameter;
   const { thresholds, requestTimeoutMs } = run.workload;
   log.info(
-    `${valueWords(parameter, value)}, then twice as much until it is too much; ${formatDurationMs(tryMs)} each, then whole loads, which decide`,
+    `starting at ${valueWords(parameter, value)} and doubling until a ${formatDurationMs(tryMs)} trial fails; full runs then decide the result`,
   );
   const sendLoad = withinBytes(run, send);
   const { search, ...found } = await searchHighest({
@@ -156,7 +157,7 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged |
 
 /** `2,000 nodes: p99 43 ms, holds`, `4,000 nodes once more: p99 812 ms, limit 100 ms` */
 function probeWords(parameter: SearchedParameter, { value = 0, p99Ms, broken, again, confirms }: Probe): string {
-  const which = confirms === true ? ' for the whole load' : again === true ? ' once more' : '';
-  const p99 = p99Ms === null ? 'no answer' : `p99 ${formatDurationMs(p99Ms)}, holds`;
+  const which = confirms === true ? ', full run' : again === true ? ', repeated' : '';
+  const p99 = p99Ms === null ? 'no response' : `p99 ${formatDurationMs(p99Ms)}, passed`;
   return `${valueWords(parameter, value)}${which}: ${broken ?? p99}`;
 }

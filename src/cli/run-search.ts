@@ -20,10 +20,12 @@ export type Send = (run: Run, isFirst: boolean) => Promise<ExperimentOutcome>;
 export type RateFound = Searched<ExperimentOutcome>;
 
 export async function search(run: Run, goal: Goal, log: Log, send: Send): Promise<RateFound> {
-  log.info(`up to ${probesMax} rates, ${formatDurationMs(goal.probeMs)} each, then whole loads, which decide`);
+  log.info(
+    `testing up to ${probesMax} rates in trials of ${formatDurationMs(goal.probeMs)}; full runs then decide the result`,
+  );
   const sendLoad = withinBytes(run, send);
   return searchRate({
-    ...searchOn(run, log, (rate) => (rate === null ? 'as fast as replies come' : formatPerSecond(rate))),
+    ...searchOn(run, log, (rate) => (rate === null ? 'an unthrottled load' : formatPerSecond(rate))),
     workload: run.workload,
     goal,
     measure: (workload) => sendLoad(workload, run.targets),
@@ -52,9 +54,9 @@ export function searchOn(
     onNext: ({ value, isWhole, leftMs, wholeMs }) => {
       if (isFirst)
         log.info(
-          `this takes about ${roughly(leftMs)}, and ${roughly(wholeMs)} more for each further whole load, of ${wholeLoadsMax} at most`,
+          `the search takes about ${roughly(leftMs)}, plus ${roughly(wholeMs)} for each additional full run (at most ${wholeLoadsMax} full runs)`,
         );
-      else log.info(`about ${roughly(leftMs)} left; now ${nameOf(value)}${isWhole ? ' for the whole load' : ''}`);
+      else log.info(`about ${roughly(leftMs)} left; now testing ${nameOf(value)}${isWhole ? ' in a full run' : ''}`);
       isFirst = false;
     },
   };
@@ -94,9 +96,9 @@ function writtenBytes(workload: Workload, { rounds }: ExperimentOutcome): number
 /** `6,200/s: p99 43 ms, within the goal` */
 function probeWords(probe: Probe, goal: Goal): string {
   const { ratePerSec, achievedPerSec, p99Ms, errorFraction, holds, confirms, again } = probe;
-  const rate = ratePerSec === null ? `at most ${formatPerSecond(achievedPerSec)}` : formatPerSecond(ratePerSec);
-  const what = confirms === true ? `${rate} for the whole load` : again === true ? `${rate} once more` : rate;
-  const p99 = p99Ms === null ? 'no answer' : `p99 ${apartFrom(goal.p99Ms, formatDurationMs, ' ms')(p99Ms)}`;
+  const rate = ratePerSec === null ? `unthrottled, ${formatPerSecond(achievedPerSec)}` : formatPerSecond(ratePerSec);
+  const what = confirms === true ? `${rate}, full run` : again === true ? `${rate}, repeated` : rate;
+  const p99 = p99Ms === null ? 'no response' : `p99 ${apartFrom(goal.p99Ms, formatDurationMs, ' ms')(p99Ms)}`;
   const failed = errorFraction === 0 ? '' : `, ${formatShare(errorFraction)} failed`;
   return `${what}: ${p99}${failed}, ${holds ? '' : 'not '}within the goal`;
 }

@@ -25,7 +25,9 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
   if (flags.has('manifest')) return (await import('./run-manifest.ts')).manifestCommand(typed);
   const part = readPart(flags, process.env);
   if (part !== null && flags.has('junit'))
-    throw new Failure('USAGE', 'a part has no verdict for --junit', { remedy: 'give it to "bench report -"' });
+    throw new Failure('USAGE', '--junit cannot be used with a single part, which has no verdict', {
+      remedy: 'pass it to "bench report -"',
+    });
   if (part === null && flags.has('parts')) return (await import('./run-parts.ts')).runAllParts(typed, interrupts);
   const pool = part === null ? new ThreadPool() : new ThreadPool(lanesOfPart);
   pool.start();

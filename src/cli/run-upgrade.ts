@@ -22,20 +22,18 @@ const takesMemberAway: readonly EventAction[] = ['kill', 'stop', 'pause', 'wipe'
 /** Throws a Failure USAGE, before anything is asked or started. */
 export function checkUpgradeFlags(flags: TypedFlags): void {
   const steps = flags.all('to').length;
-  if (steps === 0) throw usage(`--${flags.has('data') ? 'data' : 'raft-snapshot'} is for an upgrade`, addTo);
-  if (steps > stepsMax) throw usage(`${steps} times --to`, `give at most ${stepsMax} steps`);
+  if (steps === 0)
+    throw usage(`--${flags.has('data') ? 'data' : 'raft-snapshot'} applies only to an upgrade rehearsal`, addTo);
+  if (steps > stepsMax) throw usage(`--to is given ${steps} times`, `use at most ${stepsMax} upgrade steps`);
   if (flags.has('endpoints'))
     throw usage(
-      '--to is for servers that bench starts',
-      'give --target etcd@OLD; bench fix upgrade guides through a real one',
+      '--to applies only to servers that bench starts',
+      'use --target etcd@OLD to rehearse, or bench fix upgrade for the steps to upgrade a live cluster',
     );
   const others = ['search', 'part', 'parts', 'manifest', 'disk', ...(flags.has('data') ? ['metrics-listen'] : [])];
   const other = others.find((name) => flags.has(name));
   if (other !== undefined)
-    throw usage(
-      `--${other === 'metrics-listen' ? 'data' : 'to'} and --${other} do not go together`,
-      `leave --${other} out`,
-    );
+    throw usage(`--${other === 'metrics-listen' ? 'data' : 'to'} cannot be used with --${other}`, `remove --${other}`);
 }
 
 const addTo = 'add --to /path/to/the/new/etcd';
@@ -45,24 +43,28 @@ export async function plannedUpgrade(
   asked: Experiment,
   { targets, upgrade, out, overrides }: RunOptions,
 ): Promise<{ readonly asked: Experiment; readonly targets: readonly Target[] }> {
-  if (upgrade === null) throw usage(`the workload ${asked.workload.name} replaces the program of the members`, addTo);
+  if (upgrade === null)
+    throw usage(`the workload ${asked.workload.name} upgrades the members and needs the new binary`, addTo);
   if (asked.variants.length > 0 || asked.goal !== null)
-    throw usage('--to takes a workload without variants and without a goal', 'take upgrade, or s');
+    throw usage('--to needs a workload without variants or a goal', 'use the workload upgrade or s');
   const other = asked.workload.events.find((event) => !isUpgrade(event) && takesMemberAway.includes(event.action));
   if (other !== undefined)
     throw usage(
-      `an upgrade takes one member away at a time, and cannot go with "do: ${other.action}"`,
-      'take the workload upgrade',
+      `the event "do: ${other.action}" cannot be used in an upgrade, which already stops one member at a time`,
+      'use the workload upgrade',
     );
   const { to, data, forcesSnapshots } = upgrade;
   const workload = withUpgrade(asked.workload, overrides.duration === null ? (to.length + 1) * stepMs : 0);
   if (data.length > 0 && networkOf(workload) !== null)
-    throw usage('with --data nothing can slow the links between members', 'take a workload without that');
+    throw usage(
+      '--data cannot be used with simulated network faults or delays between members',
+      'use a workload without them',
+    );
   const copies = data.length === 0 ? null : await readCopies(data, out);
   if (copies?.isAlone === true && (to.length > 1 || forcesSnapshots))
     throw usage(
-      'one copy of several members shows only whether the next release starts',
-      'give all members, or one --to alone',
+      'the data of a single member of a larger cluster can only show whether the next version starts',
+      'pass --data for every member, or use a single --to without --raft-snapshot',
     );
   const network = copies === null ? null : await OwnNetwork.open(copies.copies.flatMap(({ peerUrls }) => peerUrls));
   return { asked: { ...asked, workload }, targets: upgradeTargets(targets, { to, forcesSnapshots, copies }, network) };

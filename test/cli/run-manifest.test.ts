@@ -37,10 +37,13 @@ describe('bench run --manifest', () => {
 
   it.each([
     { flags: {}, words: '--manifest needs --endpoints' },
-    { flags: { endpoints: '10.0.0.5:2379,localhost:2379' }, words: 'in a pod http://localhost:2379 is the pod itself' },
-    { flags: { endpoints: 'https://[::1]:2379' }, words: 'is the pod itself' },
-    { flags: { endpoints: [endpoints, '10.0.1.5:2379'] }, words: 'a load in parts takes one cluster' },
-    { flags: { endpoints, rounds: '3' }, words: '--rounds does not go with --manifest' },
+    {
+      flags: { endpoints: '10.0.0.5:2379,localhost:2379' },
+      words: 'inside a pod, http://localhost:2379 refers to the pod itself',
+    },
+    { flags: { endpoints: 'https://[::1]:2379' }, words: 'refers to the pod itself' },
+    { flags: { endpoints: [endpoints, '10.0.1.5:2379'] }, words: '--manifest supports only one cluster' },
+    { flags: { endpoints, rounds: '3' }, words: '--rounds cannot be used with --manifest' },
     { flags: { endpoints, parts: '0' }, words: '--parts "0" is not a whole number' },
     { flags: { endpoints, parts: '51' }, words: '51 parts need 102 connections' },
     { flags: { endpoints, prefix: '/registry' }, words: 'belongs to Kubernetes' },
