@@ -40,7 +40,7 @@ revision-fall:
   effect: wrong-data
 
 prometheus:
-  title: Prometheus has this cluster's last week
+  title: Prometheus has this cluster's metrics for the last week
   threshold: it responds, and scrapes the members
   warns: it does not respond, or does not scrape the members
   why: The last week cannot be checked. Alerts from that Prometheus do not cover this cluster either.

@@ -82,7 +82,7 @@ gate:
   endedEarly: '{target} ended early: {reason}'
   noPair: no pair was measured
   significant: 'the result is significant: this test is wrong in at most {percent} of 100 comparisons'
-  generatorSaturated: 'bench was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate'
+  generatorSaturated: 'the load generator was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate'
   onePair: 'one pair is not enough: use --within 10m'
   tooClose: 'the pairs vary by {noiseShare}, and the ratio is so close to the limit that a whole day would not decide it'
   needsLonger: 'the pairs vary by {noiseShare}: at this ratio, a decision needs about {minutes} more {minutes|minute|minutes}; {advice}'

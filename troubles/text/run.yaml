@@ -124,7 +124,7 @@ watch:
   noProgress: the workload requests no progress notifications
   noneEarly: none was early
   afterProgress: '{count} {count|event|events} arrived after a progress notification that already covered {count|it|them}'
-  readLate: bench lacked the CPU time to read events promptly during {delayedShare} of the load
+  readLate: the load generator lacked the CPU time to read events promptly during {delayedShare} of the load
   undelivered: '{count} acknowledged {count|put|puts} reached no watcher, the first at revision {revision}'
   faults: 'watchers {faults}: the worst is watcher {watcher} at {endpoint}, starting at revision {revision}'
   lost: lost {count} {count|event|events}

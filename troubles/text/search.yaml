@@ -53,7 +53,7 @@ usage:
   commit: 'backend commit p99 {commitMs}'
   roundTrip: 'round trip {roundTripMs}'
 bottleneck:
-  generator: 'bench itself, which sent requests late: the server may sustain more'
+  generator: 'the load generator, which sent requests late: the server may sustain more'
   cpu: 'the CPU: {cpuShare} busy'
   disk: 'the disk[: {metrics}]'
   network: 'the peer network: round trip {roundTripMs}'
