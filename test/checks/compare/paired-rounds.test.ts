@@ -50,7 +50,7 @@ it('people read versions, scripts select by what was typed, and no warning about
   expect(text.match(/\/opt\/new/g)).toHaveLength(1); // which says what the label stands for
   const advice = 'etcd 3.7.1 uses more CPU per request';
   expect(text.trimEnd().split('\n').at(-1)).toContain(advice);
-  const [firstScreen = ''] = renderHtml(input).split('<h2>Key figures');
+  const [firstScreen = ''] = renderHtml(input).split('<h2>Key metrics');
   expect(firstScreen.match(/\/opt\/new/g)).toHaveLength(1);
   expect(firstScreen.split('What to do next')[1]).toMatch(new RegExp(`^</h2>\\s*<p>${advice}[^<]*</p>\\s*</div>`));
   const typed = result.targets.map(({ name }) => name);

@@ -170,9 +170,9 @@ describe('copies of members that 3.5.1 has promoted', () => {
 
 it.each([
   { words: ['upgrade'], says: 'add --to /path' },
-  { words: ['leader-loss', '--to=etcd'], says: 'cannot go with "do: kill"' },
-  { words: ['s', '--data=a=b'], says: '--data is for an upgrade' },
-  { words: ['s', '--to=etcd', '--endpoints=127.0.0.1:1'], says: '--to is for servers that bench starts' },
+  { words: ['leader-loss', '--to=etcd'], says: '"do: kill" cannot be used in an upgrade' },
+  { words: ['s', '--data=a=b'], says: '--data applies only to an upgrade rehearsal' },
+  { words: ['s', '--to=etcd', '--endpoints=127.0.0.1:1'], says: '--to applies only to servers that bench starts' },
   { words: ['upgrade', `--to=${process.execPath}`], says: 'names no release of etcd 3' },
   { words: ['upgrade', `--target=etcd@${etcd35.etcd}`, '--to=etcd'], says: 'is 3.4.23, which is older than 3.5.1' },
 ])('bench run $words is refused', async ({ words, says }) => {

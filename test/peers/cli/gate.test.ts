@@ -60,9 +60,9 @@ it('calls a new one that refuses requests worse after one pair, and takes the ol
 });
 
 it.each([
-  [['s'], /takes two targets, not 1/],
-  [['s', '--target', 'etcd', '--target', 'etcd', '--rounds', '3'], /--rounds do not go together.*--within 10m/],
-  [['s', '--target', 'etcd', '--target', 'etcd', '--within', '3'], /not a time from 15s to 2h/],
+  [['s'], /needs exactly two targets, but got 1/],
+  [['s', '--target', 'etcd', '--target', 'etcd', '--rounds', '3'], /cannot be used with --rounds.*--within 10m/],
+  [['s', '--target', 'etcd', '--target', 'etcd', '--within', '3'], /not a duration from 15s to 2h/],
   [['leader-loss', '--target', 'etcd:3', '--target', 'etcd:3'], /is a drill/],
   [['xl', '--target', 'etcd', '--target', 'etcd', '--within', '20m'], /quota.*shorter --within/],
 ])('refuses %j with one line', async (words, line) => {

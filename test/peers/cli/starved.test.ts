@@ -73,7 +73,7 @@ it('a server that bench has started gets all rounds once more after a stop of th
   const phases = 'phases: [{name: load, arrival: {model: open, rate: 50}, duration: 3s}]';
   const path = await workload(['clients: 10', ...small, phases, 'thresholds: {maxLatency: 900ms}']);
   const ended = await runFrozen(path, ['--target', 'etcd', '--rounds', '2']);
-  expect(ended.stderr).toMatch(/generator stalled .*: the same load once more/);
+  expect(ended.stderr).toMatch(/generator stalled .*: repeating the load/);
   const { rounds } = await readResult(await onlyRun(join(out.path, 'results')));
   expect(rounds.map(({ target }) => target)).toEqual(['etcd', 'etcd', 'etcd, once more', 'etcd, once more']);
   expect(ended.code, ended.stdout).not.toBe(1);
