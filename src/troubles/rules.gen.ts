@@ -1185,7 +1185,7 @@ export const historyRules = {
   "prometheus": {
     "id": "prometheus",
     "why": "The last week cannot be checked. Alerts from that Prometheus do not cover this cluster either.",
-    "title": "Prometheus has this cluster's last week",
+    "title": "Prometheus has this cluster's metrics for the last week",
     "threshold": "it responds, and scrapes the members",
     "warns": "it does not respond, or does not scrape the members"
   }

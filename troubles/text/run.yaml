@@ -32,7 +32,7 @@ server:
 
 generator:
   closedLoop: a closed loop has no schedule
-  slip: 'requests were sent late: p99 {p99Ms}, at most {maxMs}[; most of all by {lateParts}]'
+  slip: 'send delay: p99 {p99Ms}, maximum {maxMs}[; longest in {lateParts}]'
   meanSlip: "{meanMs} late on average, {lateShare} of the load's duration"
   unsent: '{unsentShare} of the requests were never sent[: {sentPerSec} instead of {offeredPerSec}]'
   lag: 'blocked for {p99Ms} at p99[, {maxMs} at most][; stalled for {stalledMs} in one round]'

@@ -97,7 +97,7 @@ export const text = {
     "endedEarly": template<'target' | 'reason', never>("{target} ended early: {reason}"),
     "noPair": "no pair was measured",
     "significant": template<'percent', never>("the result is significant: this test is wrong in at most {percent} of 100 comparisons"),
-    "generatorSaturated": "bench was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate",
+    "generatorSaturated": "the load generator was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate",
     "onePair": "one pair is not enough: use --within 10m",
     "tooClose": template<'noiseShare', never>("the pairs vary by {noiseShare}, and the ratio is so close to the limit that a whole day would not decide it"),
     "needsLonger": template<'noiseShare' | 'minutes' | 'advice', never>("the pairs vary by {noiseShare}: at this ratio, a decision needs about {minutes} more {minutes|minute|minutes}; {advice}"),

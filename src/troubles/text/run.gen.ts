@@ -34,7 +34,7 @@ export const text = {
   },
   "generator": {
     "closedLoop": "a closed loop has no schedule",
-    "slip": template<'p99Ms' | 'maxMs', 'lateParts'>("requests were sent late: p99 {p99Ms}, at most {maxMs}[; most of all by {lateParts}]"),
+    "slip": template<'p99Ms' | 'maxMs', 'lateParts'>("send delay: p99 {p99Ms}, maximum {maxMs}[; longest in {lateParts}]"),
     "meanSlip": template<'meanMs' | 'lateShare', never>("{meanMs} late on average, {lateShare} of the load's duration"),
     "unsent": template<'unsentShare', 'sentPerSec' | 'offeredPerSec'>("{unsentShare} of the requests were never sent[: {sentPerSec} instead of {offeredPerSec}]"),
     "lag": template<'p99Ms', 'maxMs' | 'stalledMs'>("blocked for {p99Ms} at p99[, {maxMs} at most][; stalled for {stalledMs} in one round]"),
@@ -130,7 +130,7 @@ export const text = {
     "noProgress": "the workload requests no progress notifications",
     "noneEarly": "none was early",
     "afterProgress": template<'count', never>("{count} {count|event|events} arrived after a progress notification that already covered {count|it|them}"),
-    "readLate": template<'delayedShare', never>("bench lacked the CPU time to read events promptly during {delayedShare} of the load"),
+    "readLate": template<'delayedShare', never>("the load generator lacked the CPU time to read events promptly during {delayedShare} of the load"),
     "undelivered": template<'count' | 'revision', never>("{count} acknowledged {count|put|puts} reached no watcher, the first at revision {revision}"),
     "faults": template<'faults' | 'watcher' | 'endpoint' | 'revision', never>("watchers {faults}: the worst is watcher {watcher} at {endpoint}, starting at revision {revision}"),
     "lost": template<'count', never>("lost {count} {count|event|events}"),

@@ -63,7 +63,7 @@ export const text = {
     "roundTrip": template<'roundTripMs', never>("round trip {roundTripMs}"),
   },
   "bottleneck": {
-    "generator": "bench itself, which sent requests late: the server may sustain more",
+    "generator": "the load generator, which sent requests late: the server may sustain more",
     "cpu": template<'cpuShare', never>("the CPU: {cpuShare} busy"),
     "disk": template<never, 'metrics'>("the disk[: {metrics}]"),
     "network": template<'roundTripMs', never>("the peer network: round trip {roundTripMs}"),
