@@ -5,7 +5,7 @@ import { globalFlags } from './global-flags.ts';
 /** `program` is `bench ctl`, or `etcdctl` when it is called so. */
 export function programHelp(program: string, commands: readonly CtlCommand[]): string {
   return [
-    ...section('NAME', [`${program} - asks and changes an etcd, as etcdctl does`]),
+    ...section('NAME', [`${program} - a command-line client for etcd, compatible with etcdctl`]),
     ...section('USAGE', [`${program} [flags] <command>`]),
     ...section('COMMANDS', commandLines(commands)),
     ...section('OPTIONS', flagLines(globalFlags)),

@@ -193,7 +193,7 @@ const monitoringAndLogging: readonly EtcdFlag[] = [
   flag('distributed-tracing-address', 'string', 'localhost:4317', 'idle', 'OTLP collector', { since: ['3.6.0'] }),
   flag('distributed-tracing-service-name', 'string', 'etcd', 'idle', 'service name in traces', { since: ['3.6.0'] }),
   flag('distributed-tracing-instance-id', 'string', '', 'idle', 'service instance ID in traces', { since: ['3.6.0'] }),
-  flag('distributed-tracing-sampling-rate', 'int', '0', 'idle', 'sampled spans', { since: ['3.6.0'] }),
+  flag('distributed-tracing-sampling-rate', 'int', '0', 'idle', 'number of spans sampled per million', { since: ['3.6.0'] }),
 ];
 
 // prettier-ignore
@@ -209,7 +209,7 @@ const storageChecksAndTuning: readonly EtcdFlag[] = [
 
 // prettier-ignore
 const retired: readonly EtcdFlag[] = [
-  flag('enable-v2', 'bool', 'false', 'built', 'serve the v2 API, with which etcd 3.4 and 3.5 find each other', { lastIn: '3.5' }),
+  flag('enable-v2', 'bool', 'false', 'built', 'serve the v2 API, which etcd 3.4 and 3.5 use for discovery', { lastIn: '3.5' }),
   flag('experimental-enable-v2v3', 'string', '', 'later', 'serve v2 on top of the v3 store', { lastIn: '3.5' }),
   flag('discovery', 'string', '', 'built', 'v2 discovery URL', { lastIn: '3.6' }),
   flag('discovery-proxy', 'string', '', 'later', 'HTTP proxy for v2 discovery', { lastIn: '3.6' }),
@@ -227,7 +227,7 @@ const retired: readonly EtcdFlag[] = [
   flag('experimental-corrupt-check-time', 'duration', '0s', 'built', 'old name of --corrupt-check-time', { lastIn: '3.6', successor: '--corrupt-check-time' }),
   flag('experimental-backend-bbolt-freelist-type', 'string', 'array', 'idle', '3.4 name of backend-bbolt-freelist-type', { lastIn: '3.4', successor: '--backend-bbolt-freelist-type' }),
   flag('experimental-enable-lease-checkpoint', 'bool', 'false', 'built', 'checkpoint remaining lease TTL (3.6+: gate LeaseCheckpoint)', { lastIn: '3.6', successor: '--feature-gates=LeaseCheckpoint=true' }),
-  flag('experimental-enable-lease-checkpoint-persist', 'bool', 'false', 'idle', 'persist checkpoints; needs the former (3.6+: gate LeaseCheckpointPersist)', { since: ['3.4.20', '3.5.2'], lastIn: '3.6', successor: '--feature-gates=LeaseCheckpointPersist=true' }),
+  flag('experimental-enable-lease-checkpoint-persist', 'bool', 'false', 'idle', 'persist checkpoints; requires lease checkpoints (3.6+: gate LeaseCheckpointPersist)', { since: ['3.4.20', '3.5.2'], lastIn: '3.6', successor: '--feature-gates=LeaseCheckpointPersist=true' }),
   flag('experimental-compaction-batch-limit', 'int', '1000', 'built', 'old name of --compaction-batch-limit', { lastIn: '3.6', successor: '--compaction-batch-limit' }),
   flag('experimental-watch-progress-notify-interval', 'duration', '10m', 'built', 'old name of --watch-progress-notify-interval', { since: ['3.4.11'], lastIn: '3.6', successor: '--watch-progress-notify-interval' }),
   flag('experimental-warning-apply-duration', 'duration', '100ms', 'built', 'old name of --warning-apply-duration', { since: ['3.4.16'], lastIn: '3.6', successor: '--warning-apply-duration' }),
@@ -262,8 +262,8 @@ const retired: readonly EtcdFlag[] = [
   flag('force', 'ignored', '', 'idle', 'ignored since 3.4', { key: null, lastIn: '3.5' }),
   flag('max-result-buffer', 'ignored', '', 'idle', 'ignored since 3.4', { key: null, lastIn: '3.5' }),
   flag('vv', 'ignored', '', 'idle', 'ignored since 3.4', { key: null }),
-  flag('test.coverprofile', 'ignored', '', 'idle', 'ignored: of coverage builds', { key: null }),
-  flag('test.outputdir', 'ignored', '', 'idle', 'ignored: of coverage builds', { key: null }),
+  flag('test.coverprofile', 'ignored', '', 'idle', 'ignored; used only by etcd’s coverage builds', { key: null }),
+  flag('test.outputdir', 'ignored', '', 'idle', 'ignored; used only by etcd’s coverage builds', { key: null }),
 ];
 
 /** In the order of the help text. */

@@ -44,7 +44,7 @@ async function status(call: Call): Promise<void> {
 }
 
 export const commands: readonly CtlCommand[] = [
-  { name: 'auth enable', usage: '', help: 'ask for users and passwords from now on', run: enable },
-  { name: 'auth disable', usage: '', help: 'let everybody in again', run: disable },
-  { name: 'auth status', usage: '', help: 'whether users are asked for', run: status },
+  { name: 'auth enable', usage: '', help: 'enable authentication', run: enable },
+  { name: 'auth disable', usage: '', help: 'disable authentication', run: disable },
+  { name: 'auth status', usage: '', help: 'show whether authentication is enabled', run: status },
 ];

@@ -36,7 +36,7 @@ async function perf(call: Call): Promise<number> {
   if (run === null) return ctlCodes.error;
   const { verdict } = run;
   const judged = verdict.targets.find((target) => target.verdict === verdict.verdict) ?? verdict.targets[0];
-  if (judged === undefined || judged.oldTool.length === 0) throw new CtlError('the load did not run to its end');
+  if (judged === undefined || judged.oldTool.length === 0) throw new CtlError('the workload did not complete');
   if (verdict.verdict !== 'PASS') process.stderr.write(`${verdict.verdict}: ${judged.cause}\n`);
   for (const line of judged.oldTool) out.line(line);
   return judged.oldTool.at(-1) === 'PASS' && verdict.verdict !== 'CLEANUP FAILED' ? 0 : ctlCodes.error;
@@ -79,7 +79,7 @@ async function datascale(call: Call): Promise<number> {
 }
 
 function scaleLines({ rounds }: Result): readonly string[] {
-  if (rounds.some(({ earlyEnd }) => earlyEnd !== null)) throw new CtlError('the load did not run to its end');
+  if (rounds.some(({ earlyEnd }) => earlyEnd !== null)) throw new CtlError('the workload did not complete');
   const errors = rounds.flatMap(({ phases }) => phases.flatMap((phase) => Object.entries(phase.errors)));
   if (errors.length > 0)
     return ['FAIL: too many errors', ...errors.map(([error, times]) => `FAIL: ERROR(${error}) -> ${times}`)];
@@ -108,24 +108,24 @@ async function defragment({ endpoints, clientOf, out }: Call): Promise<void> {
 }
 
 const loadFlags = (prefix: string): readonly CtlFlag[] => [
-  text('load', 's', 's, m, l or xl'),
-  text('prefix', prefix, 'where its keys are'),
-  bool('auto-compact', 'compact afterwards'),
-  bool('auto-defrag', 'defragment every endpoint afterwards, which stops each for a while'),
+  text('load', 's', 'workload size: s, m, l or xl'),
+  text('prefix', prefix, 'prefix for the keys that the check writes'),
+  bool('auto-compact', 'compact the key history after the check'),
+  bool('auto-defrag', 'defragment every endpoint after the check; this blocks each member temporarily'),
 ];
 
 export const commands: readonly CtlCommand[] = [
   {
     name: 'check perf',
     usage: '',
-    help: 'whether the cluster carries a load, for a minute; bench run says more',
+    help: 'check that the cluster sustains a workload for 60 seconds (see also bench run)',
     flags: loadFlags('/etcdctl-check-perf/'),
     run: perf,
   },
   {
     name: 'check datascale',
     usage: '',
-    help: 'how much memory a member needs for so much data; bench run says more',
+    help: 'measure a member’s memory usage for a given amount of data (see also bench run)',
     flags: loadFlags('/etcdctl-check-datascale/'),
     run: datascale,
   },

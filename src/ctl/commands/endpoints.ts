@@ -11,7 +11,7 @@ import { errorWords } from '../error-words.ts';
 import { integerFault, integerOf } from '../flags.ts';
 import { goJson, headerFields, humanBytes, wholeOf } from '../output.ts';
 
-const cluster = bool('cluster', 'ask all members of the cluster');
+const cluster = bool('cluster', 'use all endpoints from the cluster’s member list');
 
 /** As they were typed, or those of all members. */
 async function endpointsOf({ flags, endpoints, client }: Call): Promise<readonly string[]> {
@@ -224,30 +224,30 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'endpoint health',
     usage: '',
-    help: 'whether each endpoint reaches a quorum, and has no alarm',
+    help: 'check that each endpoint can reach a quorum and has no alarms',
     flags: [cluster],
     run: health,
   },
   {
     name: 'endpoint status',
     usage: '',
-    help: 'what each endpoint says of itself: version, size, leader, revision',
+    help: 'show each endpoint’s version, database size, leader and revision',
     flags: [cluster],
     run: status,
   },
   {
     name: 'endpoint hashkv',
     usage: '',
-    help: 'a hash of the keys of each endpoint, to compare them',
-    flags: [cluster, int('rev', 'up to this revision')],
+    help: 'print each endpoint’s key-value hash, to check consistency',
+    flags: [cluster, int('rev', 'hash the history up to this revision')],
     run: hashKv,
   },
   {
     name: 'defrag',
     usage: '',
-    help: 'give unused space back; a member answers nobody meanwhile',
+    help: 'defragment the database to free disk space; etcd blocks requests while this runs',
     flags: [cluster],
     run: defrag,
   },
-  { name: 'move-leader', usage: '<member id>', help: 'let another member lead', run: moveLeader },
+  { name: 'move-leader', usage: '<member id>', help: 'transfer leadership to another member', run: moveLeader },
 ];

@@ -20,7 +20,7 @@ export async function rangeOfSnapshot(path: string, request: DeepPartial<RangeRe
   const file = opened(path);
   try {
     const stats = fstatSync(file);
-    const damage = stats.isFile() ? (await readSnapshot(file, stats.size)).damage : 'it is no file';
+    const damage = stats.isFile() ? (await readSnapshot(file, stats.size)).damage : 'not a regular file';
     if (damage !== null) throw new CtlError(`${path} cannot be read: ${damage}`, ctlCodes.input);
     return rangeOf(BoltFile.open(file)!, RangeRequest.fromPartial(request));
   } finally {

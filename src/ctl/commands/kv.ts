@@ -31,40 +31,43 @@ import { readInput } from '../input.ts';
 /** The words and flags of an operation, typed or in a transaction. */
 export type Operation = Pick<Call, 'args' | 'flags'>;
 
-const prefixFlags = [bool('prefix', 'all keys that begin so'), bool('from-key', 'this key and all that follow')];
-
-export const putFlags: readonly CtlFlag[] = [
-  text('lease', '0', 'the lease that the key belongs to, in hexadecimal'),
-  bool('prev-kv', 'print what was there before'),
-  bool('ignore-value', 'keep the value that is there'),
-  bool('ignore-lease', 'keep the lease that is there'),
+const prefixFlags = [
+  bool('prefix', 'match all keys with this prefix'),
+  bool('from-key', 'match all keys greater than or equal to this key'),
 ];
 
-export const consistency = text('consistency', 'l', 'l: linearizable; s: what this member has');
+export const putFlags: readonly CtlFlag[] = [
+  text('lease', '0', 'ID of the lease to attach to the key, in hexadecimal'),
+  bool('prev-kv', 'print the previous key-value pair'),
+  bool('ignore-value', 'keep the key’s current value'),
+  bool('ignore-lease', 'keep the key’s current lease'),
+];
+
+export const consistency = text('consistency', 'l', 'read consistency: l (linearizable) or s (serializable)');
 
 export const getFlags: readonly CtlFlag[] = [
   consistency,
-  text('order', '', 'ASCEND or DESCEND'),
-  text('sort-by', '', 'CREATE, KEY, MODIFY, VALUE or VERSION'),
-  int('limit', 'at most so many keys'),
+  text('order', '', 'sort order: ASCEND or DESCEND'),
+  text('sort-by', '', 'field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION'),
+  int('limit', 'maximum number of keys to return'),
   ...prefixFlags,
-  int('rev', 'as it was at this revision'),
-  bool('keys-only', 'without values'),
-  bool('count-only', 'only how many there are, with --write-out=fields'),
-  bool('print-value-only', 'only values, in the format simple'),
+  int('rev', 'read the keys at this revision'),
+  bool('keys-only', 'print only the keys'),
+  bool('count-only', 'print only the number of keys; requires --write-out=fields'),
+  bool('print-value-only', 'print only the values; requires --write-out=simple'),
   // Since etcdctl 3.6.
-  int('min-create-rev', 'only keys that were made at this revision or later'),
-  int('max-create-rev', 'only keys that were made at this revision or earlier'),
-  int('min-mod-rev', 'only keys that were last written at this revision or later'),
-  int('max-mod-rev', 'only keys that were last written at this revision or earlier'),
+  int('min-create-rev', 'return only keys created at this revision or later'),
+  int('max-create-rev', 'return only keys created at this revision or earlier'),
+  int('min-mod-rev', 'return only keys last modified at this revision or later'),
+  int('max-mod-rev', 'return only keys last modified at this revision or earlier'),
   // Since etcdctl 3.7.
-  bool('stream', 'taken for scripts that have it: the answer is the same without'),
+  bool('stream', 'accepted for compatibility; does not change the result'),
 ];
 
 export const delFlags: readonly CtlFlag[] = [
   ...prefixFlags,
-  bool('prev-kv', 'print what is deleted'),
-  bool('range', 'the second argument is the end of a range'),
+  bool('prev-kv', 'print the deleted key-value pairs'),
+  bool('range', 'treat the second argument as the end of a key range'),
 ];
 
 /** etcd has no empty key: what begins with nothing is everything. */
@@ -257,7 +260,7 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'put',
     usage: '<key> [value]',
-    help: 'write a key; without a value it is read from standard input',
+    help: 'write a key; if the value is omitted, read it from standard input',
     flags: putFlags,
     run: put,
   },
@@ -265,7 +268,7 @@ export const commands: readonly CtlCommand[] = [
     name: 'get',
     usage: '<key> [range_end]',
     help: 'read a key, or a range of keys',
-    flags: [...getFlags, text('from', '', 'read this snapshot, and no cluster')],
+    flags: [...getFlags, text('from', '', 'read from this snapshot file instead of a cluster')],
     run: get,
   },
   { name: 'del', usage: '<key> [range_end]', help: 'delete a key, or a range of keys', flags: delFlags, run: del },
@@ -273,8 +276,8 @@ export const commands: readonly CtlCommand[] = [
     name: 'compaction',
     aliases: ['compact'],
     usage: '<revision>',
-    help: 'forget what keys were before this revision',
-    flags: [bool('physical', 'wait until it is off the disk')],
+    help: 'discard the key history before a revision',
+    flags: [bool('physical', 'wait until the old revisions are removed from the database')],
     run: compact,
   },
 ];

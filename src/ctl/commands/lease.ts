@@ -128,13 +128,13 @@ async function keep({ args, flags, client, out }: Call): Promise<void> {
 }
 
 export const commands: readonly CtlCommand[] = [
-  { name: 'lease grant', usage: '<ttl>', help: 'make a lease that ends after so many seconds', run: grant },
-  { name: 'lease revoke', usage: '<leaseID>', help: 'end a lease, and delete its keys', run: revoke },
+  { name: 'lease grant', usage: '<ttl>', help: 'create a lease with a TTL in seconds', run: grant },
+  { name: 'lease revoke', usage: '<leaseID>', help: 'revoke a lease and delete its keys', run: revoke },
   {
     name: 'lease timetolive',
     usage: '<leaseID>',
-    help: 'how long a lease still has',
-    flags: [bool('keys', 'with the keys that belong to it')],
+    help: 'show the remaining TTL of a lease',
+    flags: [bool('keys', 'also list the keys attached to the lease')],
     run: timeToLive,
   },
   { name: 'lease list', usage: '', help: 'list all leases', run: list },
@@ -142,7 +142,7 @@ export const commands: readonly CtlCommand[] = [
     name: 'lease keep-alive',
     usage: '<leaseID>',
     help: 'renew a lease until it is revoked',
-    flags: [bool('once', 'renew it once')],
+    flags: [bool('once', 'renew the lease once and exit')],
     run: keep,
   },
 ];

@@ -115,15 +115,15 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'lock',
     usage: '<name> [command arg1 arg2 ...]',
-    help: 'take a lock, and hold it until a signal comes or the command ends',
-    flags: [{ ...int('ttl', 'seconds until the lock is free when this program dies'), default: '10' }],
+    help: 'acquire a lock and hold it until interrupted, or until the given command exits',
+    flags: [{ ...int('ttl', 'session TTL: seconds until the lock is released if this process dies'), default: '10' }],
     run: lock,
   },
   {
     name: 'elect',
     usage: '<election> [proposal]',
-    help: 'take part in an election, or watch it',
-    flags: [{ ...bool('listen', 'show the leaders'), letter: 'l' }],
+    help: 'campaign in a leader election, or observe one',
+    flags: [{ ...bool('listen', 'observe the election and print each new leader'), letter: 'l' }],
     run: elect,
   },
 ];

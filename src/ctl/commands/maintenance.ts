@@ -58,24 +58,24 @@ function targetOf({ args: [version, ...more] }: Call): string {
 }
 
 export const commands: readonly CtlCommand[] = [
-  { name: 'alarm list', usage: '', help: 'the alarms that are raised', run: listAlarms },
-  { name: 'alarm disarm', usage: '', help: 'take all alarms back, once their reason is gone', run: disarm },
+  { name: 'alarm list', usage: '', help: 'list active alarms', run: listAlarms },
+  { name: 'alarm disarm', usage: '', help: 'clear all alarms; fix their cause first', run: disarm },
   {
     name: 'downgrade validate',
     usage: '<version>',
-    help: 'whether the cluster can go back to this release',
+    help: 'check whether the cluster can be downgraded to a version',
     run: (call) => downgrade(call, 'VALIDATE', targetOf(call)),
   },
   {
     name: 'downgrade enable',
     usage: '<version>',
-    help: 'let members of this release join, to replace the others one by one',
+    help: 'start a downgrade, so that members can be restarted with the older version',
     run: (call) => downgrade(call, 'ENABLE', targetOf(call)),
   },
   {
     name: 'downgrade cancel',
     usage: '',
-    help: 'stay with the release that the cluster has',
+    help: 'cancel a downgrade in progress',
     run: (call) => downgrade(call, 'CANCEL', ''),
   },
 ];

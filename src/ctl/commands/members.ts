@@ -7,8 +7,8 @@ import { integerFault, integerOf } from '../flags.ts';
 import { goJsonOf, headerFields, type Looks, wholeOf } from '../output.ts';
 import { consistency, isLinearizable } from './kv.ts';
 
-const peerUrls = text('peer-urls', '', 'its peer URLs, with commas between');
-const learner = bool('learner', 'it has no vote yet');
+const peerUrls = text('peer-urls', '', 'comma-separated peer URLs of the member');
+const learner = bool('learner', 'add the member as a non-voting learner');
 
 export function memberIdOf(typed: string): bigint {
   const fault = integerFault('uint', typed, 16);
@@ -143,18 +143,18 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'member list',
     usage: '',
-    help: 'the members, and whether they ever started',
+    help: 'list the members of the cluster',
     flags: [consistency],
     run: list,
   },
   {
     name: 'member add',
     usage: '<name>',
-    help: 'add a member, and print what it has to be started with',
+    help: 'add a member and print its startup configuration',
     flags: [peerUrls, learner],
     run: add,
   },
   { name: 'member remove', usage: idUsage, help: 'remove a member', run: remove },
-  { name: 'member update', usage: idUsage, help: 'give a member other peer URLs', flags: [peerUrls], run: update },
-  { name: 'member promote', usage: idUsage, help: 'give a learner its vote', run: promote },
+  { name: 'member update', usage: idUsage, help: 'update a member’s peer URLs', flags: [peerUrls], run: update },
+  { name: 'member promote', usage: idUsage, help: 'promote a learner to a voting member', run: promote },
 ];

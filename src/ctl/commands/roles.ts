@@ -119,24 +119,27 @@ async function revokePermission(call: Call): Promise<void> {
   call.out.answer(changed(whole, answer.header, `Permission of ${what} is revoked from role ${role}`));
 }
 
-const rangeFlags = [bool('prefix', 'all keys that begin so'), bool('from-key', 'this key and all that follow')];
+const rangeFlags = [
+  bool('prefix', 'match all keys with this prefix'),
+  bool('from-key', 'match all keys greater than or equal to this key'),
+];
 
 export const commands: readonly CtlCommand[] = [
-  { name: 'role add', usage: '<role>', help: 'make a role', run: add },
+  { name: 'role add', usage: '<role>', help: 'create a role', run: add },
   { name: 'role delete', usage: '<role>', help: 'delete a role', run: remove },
-  { name: 'role get', usage: '<role>', help: 'what a role may do', run: get },
+  { name: 'role get', usage: '<role>', help: 'show a role’s permissions', run: get },
   { name: 'role list', usage: '', help: 'list all roles', run: list },
   {
     name: 'role grant-permission',
     usage: '<role> <read, write or readwrite> <key> [range_end]',
-    help: 'allow a role a key, or a range of keys',
+    help: 'grant a role access to a key or a key range',
     flags: rangeFlags,
     run: grantPermission,
   },
   {
     name: 'role revoke-permission',
     usage: '<role> <key> [range_end]',
-    help: 'take such a permission back',
+    help: 'revoke a role’s access to a key or a key range',
     flags: rangeFlags,
     run: revokePermission,
   },

@@ -53,7 +53,7 @@ interface Status {
 /** Reads all of it, for a hash over the names of its buckets, their keys and values. */
 function statusOf(file: FileHandle, path: string): Status {
   const database = BoltFile.open(file.fd);
-  if (database === null) throw new CtlError(`${path} is no snapshot: invalid database`);
+  if (database === null) throw new CtlError(`${path} is not a snapshot: invalid database`);
   let [hash, totalKey] = [0, 0];
   for (const name of database.bucketNames()) {
     hash = crc32c(Buffer.from(name), hash);
@@ -88,7 +88,12 @@ async function status({ args, out }: Call): Promise<void> {
 }
 
 export const commands: readonly CtlCommand[] = [
-  { name: 'snapshot save', usage: '<file>', help: 'save all of one member', run: save },
-  { name: 'snapshot status', usage: '<file>', help: 'what a snapshot has in it', run: status },
+  { name: 'snapshot save', usage: '<file>', help: 'save a snapshot of one member’s database to a file', run: save },
+  {
+    name: 'snapshot status',
+    usage: '<file>',
+    help: 'show a snapshot’s hash, revision, key count and size',
+    run: status,
+  },
   restore,
 ];

@@ -8,7 +8,7 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'version',
     usage: '',
-    help: 'print the version of etcdctl that this follows',
+    help: 'print the etcdctl version that this client is compatible with',
     run: ({ out }: Call): Promise<void> => {
       out.line(`etcdctl version: ${release}`);
       out.line(`API version: ${release.slice(0, 3)}`);
@@ -18,11 +18,11 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'migrate',
     usage: '',
-    help: 'gone since etcd 3.5: says what to use instead',
+    help: 'removed in etcd 3.5; prints what to use instead',
     run: () =>
       Promise.reject(
         new CtlError(
-          'migrate is gone since etcd 3.5: "etcdctl migrate" of 3.4 makes v3 keys of v2 keys, before an upgrade',
+          'migrate was removed in etcd 3.5: run "etcdctl migrate" from 3.4 to convert v2 keys to v3 before you upgrade',
         ),
       ),
   },

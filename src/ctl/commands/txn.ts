@@ -159,8 +159,8 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'txn',
     usage: '',
-    help: 'compare keys, and do one of two lists of operations, all at once',
-    flags: [{ ...bool('interactive', 'say what comes next'), letter: 'i' }],
+    help: 'run a transaction read from standard input',
+    flags: [{ ...bool('interactive', 'prompt for each part of the transaction'), letter: 'i' }],
     run: txn,
   },
 ];

@@ -7,7 +7,7 @@ import { askPassword, pipedLine } from '../password.ts';
 import { roleLooks } from './roles.ts';
 
 const interactive: CtlFlag = {
-  ...bool('interactive', 'ask for the password twice; false: read a line'),
+  ...bool('interactive', 'prompt for the password; if false, read it from standard input'),
   default: 'true',
 };
 
@@ -105,11 +105,11 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'user add',
     usage: '<name or name:password>',
-    help: 'make a user',
+    help: 'create a user',
     flags: [
       interactive,
-      bool('no-password', 'known by the common name of a certificate alone'),
-      text('new-user-password', '', 'the password, if the name contains a colon'),
+      bool('no-password', 'create a user without a password, for certificate (CN) authentication only'),
+      text('new-user-password', '', 'password for the new user; use this if the user name contains a colon'),
     ],
     run: add,
   },
@@ -117,12 +117,12 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'user get',
     usage: '<name>',
-    help: 'the roles of a user',
-    flags: [bool('detail', 'with the permissions of each role')],
+    help: 'show a user’s roles',
+    flags: [bool('detail', 'also show the permissions of each role')],
     run: get,
   },
   { name: 'user list', usage: '', help: 'list all users', run: list },
-  { name: 'user passwd', usage: '<name>', help: 'change a password', flags: [interactive], run: passwd },
-  { name: 'user grant-role', usage: '<name> <role>', help: 'give a user a role', run: grantRole },
-  { name: 'user revoke-role', usage: '<name> <role>', help: 'take a role from a user', run: revokeRole },
+  { name: 'user passwd', usage: '<name>', help: 'change a user’s password', flags: [interactive], run: passwd },
+  { name: 'user grant-role', usage: '<name> <role>', help: 'grant a role to a user', run: grantRole },
+  { name: 'user revoke-role', usage: '<name> <role>', help: 'revoke a role from a user', run: revokeRole },
 ];

@@ -17,11 +17,11 @@ import { wordsIn } from '../words-in.ts';
 import { pairFields, pairLines } from './kv.ts';
 
 const flags: readonly CtlFlag[] = [
-  { ...bool('interactive', 'read "watch" and "progress" from standard input'), letter: 'i' },
-  bool('prefix', 'all keys that begin so'),
-  int('rev', 'from this revision on'),
-  bool('prev-kv', 'print what was there before'),
-  bool('progress-notify', 'say from time to time how far it has come'),
+  { ...bool('interactive', 'read "watch" and "progress" commands from standard input'), letter: 'i' },
+  bool('prefix', 'watch all keys with this prefix'),
+  int('rev', 'start watching at this revision'),
+  bool('prev-kv', 'print the previous key-value pair of each event'),
+  bool('progress-notify', 'request periodic progress notifications'),
 ];
 
 interface Asked {
@@ -163,7 +163,7 @@ export const commands: readonly CtlCommand[] = [
   {
     name: 'watch',
     usage: '[key [range_end]] [-- command …]',
-    help: 'print changes as they come, or run a command for each',
+    help: 'watch keys and print each event, or run a command for each event',
     flags,
     run: watch,
   },
