@@ -54,23 +54,23 @@ export function failureOfConnect(thrown: ConnectFailure): Failure {
 
 type Explanation = readonly [kind: ConnectFailureKind, why: string, remedy?: string];
 
-const trustRemedy = 'give the CA of the server’s certificate with --cacert';
-const ownCertificateRemedy = 'give a client certificate that the server accepts with --cert and --key';
+const trustRemedy = 'pass the CA that signed the server’s certificate with --cacert';
+const ownCertificateRemedy = 'pass a trusted client certificate with --cert and --key';
 const tlsRemedy = 'try https://, as the port may expect TLS';
 const schemeRemedy = 'use http:// instead of https://, or the TLS port';
 
 /** Where Go's x509 package has a sentence, this is the same, because operators search for it. */
 const explanations: Readonly<Record<string, Explanation>> = {
-  ECONNREFUSED: ['refused', 'connection refused', 'check that a server listens there'],
+  ECONNREFUSED: ['refused', 'connection refused', 'check that a server is listening on that address'],
   ECONNRESET: ['closed', 'connection reset by the server'],
   EPIPE: ['closed', 'connection closed by the server'],
   ETIMEDOUT: ['timeout', 'connection timed out', 'check the address and the firewall'],
   EHOSTUNREACH: ['unreachable', 'no route to host'],
   ENETUNREACH: ['unreachable', 'network is unreachable'],
   EADDRNOTAVAIL: ['unreachable', 'no free local port for the connection'],
-  EMFILE: ['ownLimit', 'too many open files here', 'raise the limit with ulimit -n, or lower --connections'],
-  ENOTFOUND: ['unknownHost', 'no such host', 'check the name'],
-  EAI_AGAIN: ['unknownHost', 'the name server does not answer', 'try again, or use an IP address'],
+  EMFILE: ['ownLimit', 'too many open files in this process', 'raise the limit with ulimit -n, or lower --connections'],
+  ENOTFOUND: ['unknownHost', 'no such host', 'check the hostname'],
+  EAI_AGAIN: ['unknownHost', 'the DNS server did not respond', 'try again, or use an IP address'],
   ENOENT: ['refused', 'no such socket file'],
   EACCES: ['refused', 'permission denied'],
   DEPTH_ZERO_SELF_SIGNED_CERT: [
@@ -85,12 +85,16 @@ const explanations: Readonly<Record<string, Explanation>> = {
   CERT_UNTRUSTED: ['certificate', 'x509: certificate signed by unknown authority', trustRemedy],
   CERT_SIGNATURE_FAILURE: ['certificate', 'x509: the certificate’s signature does not match its CA’s key', trustRemedy],
   CERT_HAS_EXPIRED: ['certificate', 'x509: certificate has expired', 'renew the server’s certificate'],
-  CERT_NOT_YET_VALID: ['certificate', 'x509: certificate is not yet valid', 'compare the clocks of both machines'],
+  CERT_NOT_YET_VALID: ['certificate', 'x509: certificate is not yet valid', 'check the clocks on both hosts'],
   CERT_REVOKED: ['certificate', 'x509: certificate was revoked'],
-  INVALID_PURPOSE: ['certificate', 'x509: certificate is not meant for servers (extended key usage)'],
+  INVALID_PURPOSE: ['certificate', 'x509: certificate is not valid for server authentication (extended key usage)'],
   INVALID_CA: ['certificate', 'x509: the certificate’s issuer is not a CA'],
   WIRE_PEER_TLS: ['protocol', 'the server speaks TLS on this port', 'use https:// instead of http://'],
-  WIRE_PEER_HTTP1: ['protocol', 'the server answers HTTP/1.1, not HTTP/2', 'use the client port of etcd, usually 2379'],
+  WIRE_PEER_HTTP1: [
+    'protocol',
+    'the server responded with HTTP/1.1 instead of HTTP/2',
+    'use the client port of etcd, usually 2379',
+  ],
   WIRE_PEER_OTHER: [
     'protocol',
     'the server does not speak HTTP/2 on this port',
@@ -105,7 +109,7 @@ const explanations: Readonly<Record<string, Explanation>> = {
   ],
   WIRE_CLOSED_AFTER_TLS: [
     'clientCertificate',
-    'the server closed the connection after the TLS handshake; it may require another client certificate',
+    'the server closed the connection after the TLS handshake; it may require a different client certificate',
     ownCertificateRemedy,
   ],
   ERR_SSL_WRONG_VERSION_NUMBER: ['protocol', 'the server does not speak TLS on this port', schemeRemedy],
@@ -126,37 +130,37 @@ const explanations: Readonly<Record<string, Explanation>> = {
   ],
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: [
     'clientCertificate',
-    'tls: the server refuses our client certificate, or requires one',
+    'tls: the server rejected the client certificate, or requires one',
     ownCertificateRemedy,
   ],
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: [
     'clientCertificate',
-    'tls: the server says that our client certificate has expired',
+    'tls: the server reports that the client certificate has expired',
     ownCertificateRemedy,
   ],
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_REVOKED: [
     'clientCertificate',
-    'tls: the server says that our client certificate was revoked',
+    'tls: the server reports that the client certificate was revoked',
     ownCertificateRemedy,
   ],
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN: [
     'clientCertificate',
-    'tls: the server refuses our client certificate',
+    'tls: the server rejected the client certificate',
     ownCertificateRemedy,
   ],
   ERR_SSL_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE: [
     'clientCertificate',
-    'tls: the server cannot use our client certificate',
+    'tls: the server does not support this type of client certificate',
     ownCertificateRemedy,
   ],
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: [
     'clientCertificate',
-    'tls: the server does not know the CA of our client certificate',
+    'tls: the server does not trust the CA that signed the client certificate',
     ownCertificateRemedy,
   ],
   ERR_SSL_TLSV1_ALERT_ACCESS_DENIED: [
     'clientCertificate',
-    'tls: the server denies access to our client certificate',
+    'tls: the server denied access for this client certificate',
     ownCertificateRemedy,
   ],
 };
@@ -176,7 +180,7 @@ export function connectFailureOf(endpoint: Endpoint, thrown: unknown): ConnectFa
 export function connectTimeout(endpoint: Endpoint, ms: number, reached: string): ConnectFailure {
   const remedy =
     reached === 'waiting for HTTP/2 settings'
-      ? 'after its start etcd answers nobody until a majority runs: start the other members; if they run, see whether this process hangs'
+      ? 'etcd does not respond after startup until it has a quorum: start the other members, or check whether this member is hung'
       : null;
   return new ConnectFailure(endpoint, 'timeout', `no connection within ${ms} ms (${reached})`, remedy);
 }
@@ -208,7 +212,12 @@ function nameMismatch(endpoint: Endpoint, thrown: unknown): ConnectFailure {
   const { host, cert } = thrown as { host?: string; cert?: { subjectaltname?: string; subject?: { CN?: string } } };
   const names = (cert?.subjectaltname ?? cert?.subject?.CN ?? 'no name').replace(/(DNS|IP Address):/g, '');
   const why = `x509: certificate is valid for ${names}, not ${host ?? endpoint.host}`;
-  return new ConnectFailure(endpoint, 'certificate', why, 'use one of these names, or add this one to the certificate');
+  return new ConnectFailure(
+    endpoint,
+    'certificate',
+    why,
+    'connect with one of the valid names, or add the endpoint’s name to the certificate',
+  );
 }
 
 function oneLine(text: string): string {

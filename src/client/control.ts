@@ -89,10 +89,10 @@ export async function anyKey(caller: Caller, prefix: Uint8Array, except?: Uint8A
 /** Calls that etcd answers for root alone, whatever the user may do with keys. */
 const rootCalls: Readonly<Record<string, { readonly why: string; readonly remedy: string }>> = {
   [Maintenance.Status.path]: {
-    why: 'etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 tell their status to root alone',
-    remedy: 'use --user root, or update etcd',
+    why: 'etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 allow only root to read the member status',
+    remedy: 'use --user root, or upgrade etcd',
   },
-  [Maintenance.HashKV.path]: { why: 'etcd tells the hash of its data to root alone', remedy: 'use --user root' },
+  [Maintenance.HashKV.path]: { why: 'etcd allows only root to read the data hash', remedy: 'use --user root' },
 };
 
 /** The error of a call. If only root may make this call, it is a Failure that says so. */
@@ -120,19 +120,19 @@ export function unanswered(thrown: unknown): null {
 /** The server has refused the call, mostly because of wrong credentials. */
 function refusalOf(error: StatusError): Failure {
   if (error.message === 'etcdserver: user name is empty' || error.code === Code.Unauthenticated) {
-    return new Failure('AUTH', `the target requires a user: ${error.message}`, { remedy: 'add --user NAME' });
+    return new Failure('AUTH', `the target requires authentication: ${error.message}`, { remedy: 'add --user NAME' });
   }
   if (error.message.startsWith('etcdserver: authentication failed')) {
-    return new Failure('AUTH', `the target refuses the user: ${error.message}`, { remedy: 'check --user' });
+    return new Failure('AUTH', `the target rejected the credentials: ${error.message}`, { remedy: 'check --user' });
   }
   if (error.code === Code.PermissionDenied) {
-    return new Failure('AUTH', `the target refuses: ${error.message}`, {
+    return new Failure('AUTH', `the target denied the request: ${error.message}`, {
       remedy: 'use a user with readwrite permission on the prefix',
     });
   }
-  return new Failure('UNREACHABLE', `the target does not answer: ${error.goText}`, {
+  return new Failure('UNREACHABLE', `the target is not responding: ${error.goText}`, {
     exitCode: ExitCode.unreachable,
-    remedy: 'check that it has a leader: etcdctl endpoint status',
+    remedy: 'check that the cluster has a leader: etcdctl endpoint status',
   });
 }
 

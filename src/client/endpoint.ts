@@ -25,9 +25,10 @@ export function parseEndpoint(text: string, tlsGiven = false): Endpoint {
   const withScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(trimmed) ? trimmed : `${tlsGiven ? 'https' : 'http'}://${trimmed}`;
   const url = URL.canParse(withScheme) ? new URL(withScheme) : null;
   if (url === null || url.hostname === '') throw badEndpoint(text, 'is not host:port or a URL');
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') throw badEndpoint(text, 'needs http, https or unix');
-  if (url.username !== '' || url.password !== '') throw badEndpoint(text, 'has a user');
-  if (url.pathname !== '/' || url.search !== '') throw badEndpoint(text, 'has more than a port');
+  if (url.protocol !== 'http:' && url.protocol !== 'https:')
+    throw badEndpoint(text, 'must use the scheme http, https or unix');
+  if (url.username !== '' || url.password !== '') throw badEndpoint(text, 'must not contain credentials');
+  if (url.pathname !== '/' || url.search !== '') throw badEndpoint(text, 'must not contain a path or query');
   return tcpEndpoint(url, portOf(url, trimmed));
 }
 
@@ -62,8 +63,8 @@ function unixEndpoint(path: string, secure: boolean): Endpoint {
 
 function badEndpoint(text: string, why: string): Failure {
   const shown = withoutLogin(text);
-  const more = shown === text ? '' : ', and the user as --user NAME';
+  const more = shown === text ? '' : ', and pass the user with --user NAME';
   return new Failure('ENDPOINT', `endpoint "${shown}" ${why}`, {
-    remedy: `write http://127.0.0.1:2379 or 127.0.0.1:2379${more}`,
+    remedy: `use the form http://127.0.0.1:2379 or 127.0.0.1:2379${more}`,
   });
 }

@@ -48,7 +48,7 @@ export async function renew(
     const stream = await client.duplex(Lease.LeaseKeepAlive, { signal: deadline.signal, metadata });
     await stream.send({ ID: id });
     for await (const answer of stream) return answer;
-    throw new StatusError(Code.Unavailable, 'the server ended the stream without an answer');
+    throw new StatusError(Code.Unavailable, 'the server closed the stream without a response');
   } catch (thrown) {
     throw deadline.signal.aborted ? abortedStatus(deadline.signal) : thrown;
   } finally {

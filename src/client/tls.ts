@@ -60,7 +60,7 @@ function trustOf(endpoint: Endpoint, settings: TlsSettings): Trust {
 /** Checks that there is a certificate. OpenSSL silently ignores other text, and then trusts no server. */
 function checkCertificates(pem: string): void {
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g);
-  if (blocks === null) throw new Error('no certificate in the CA');
+  if (blocks === null) throw new Error('the CA file contains no certificate');
   for (const block of blocks) new X509Certificate(block);
 }
 

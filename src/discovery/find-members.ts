@@ -32,7 +32,7 @@ async function joined(registry: Registry, config: NodeConfig, logger: Logger): P
   } catch (thrown) {
     if (!(thrown instanceof DiscoveryError)) throw thrown;
     const command = shellLine(registry.sizeCommand('3'));
-    const remedy = `say how many members the cluster has, here three: ${command}`;
+    const remedy = `set the cluster size, for example to 3: ${command}`;
     throw new StartFailure('discovery', `failed to join discovery cluster (${thrown.message})`, {
       ...registry.fields,
       ...(thrown.isAboutSize ? { remedy } : {}),

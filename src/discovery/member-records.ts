@@ -28,7 +28,7 @@ export async function membersInRecords(
   if (own.length === 0) {
     const text = `cannot find local etcd member ${goQuote(name)} in SRV records`;
     const places = (await Promise.all(records.map(placeOf))).join(', ');
-    const why = `they lead to ${places}, and it advertises ${initialAdvertisePeerUrls.join(', ')}`;
+    const why = `the records resolve to ${places}, but this member advertises ${initialAdvertisePeerUrls.join(', ')}`;
     throw new StartFailure('start', `error setting up initial cluster: ${text}: ${why}`);
   }
   // The others say their names later. Until then a member is called as the others call it too.

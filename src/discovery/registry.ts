@@ -81,23 +81,28 @@ function founders(members: readonly Registered[], size: number, own: Registered)
   const self = first.find(({ id }) => id === own.id);
   if (self !== undefined && self.urls !== own.urls) {
     // Mostly several members that advertise the default, http://localhost:2380. They would wait for each other for ever.
-    const text = `discovery: a member ${goQuote(nameOf(self))} has the same peer URLs`;
-    const remedy = 'give each its own --initial-advertise-peer-urls, or use a new token if it was this one';
+    const text = `discovery: member ${goQuote(nameOf(self))} is already registered with the same peer URLs`;
+    const remedy =
+      'give each member its own --initial-advertise-peer-urls, or use a new token if this member registered earlier';
     throw new DiscoveryError(`${text}: ${remedy}`);
   }
   const namesake = first.find((member) => member.id !== own.id && nameOf(member) === nameOf(own));
   if (namesake === undefined) return first;
   // etcd takes both for one member with two addresses, and the cluster never begins.
-  const text = `discovery: member ${namesake.id} has the name ${goQuote(nameOf(own))} too`;
-  throw new DiscoveryError(`${text}: give each its own --name, or use a new token if it was this one`);
+  const text = `discovery: member ${namesake.id} is already registered with the name ${goQuote(nameOf(own))}`;
+  throw new DiscoveryError(
+    `${text}: give each member its own --name, or use a new token if this member registered earlier`,
+  );
 }
 
 /** etcd registers in the same place. The two would find each other, and never elect a leader. */
 async function refuseStrangers(registry: Registry, members: readonly Registered[], own: Registered): Promise<void> {
   for (const member of members) {
     if (member.id === own.id || (await registry.hasMark(member.id))) continue;
-    const text = `discovery: member ${member.id}, ${goQuote(nameOf(member))}, is of etcd`;
-    throw new DiscoveryError(`${text}, which forms no cluster with bench node: give each a token of its own`);
+    const text = `discovery: member ${member.id}, ${goQuote(nameOf(member))}, runs etcd`;
+    throw new DiscoveryError(
+      `${text}, which cannot form a cluster with bench node: use a separate token for each cluster`,
+    );
   }
 }
 

@@ -86,7 +86,7 @@ export class UrlRegistry implements Registry {
     try {
       return JSON.parse(text) as V2Answer;
     } catch {
-      throw new DiscoveryError(`discovery: bad discovery endpoint: it answers ${goQuote(text.slice(0, 100))}`);
+      throw new DiscoveryError(`discovery: bad discovery endpoint: unexpected response ${goQuote(text.slice(0, 100))}`);
     }
   }
 }
@@ -106,7 +106,8 @@ async function textOf(response: Response): Promise<string> {
   let length = 0;
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
     length += chunk.length;
-    if (length > answerBytesMax) throw new DiscoveryError('discovery: bad discovery endpoint: its answer has no end');
+    if (length > answerBytesMax)
+      throw new DiscoveryError('discovery: bad discovery endpoint: the response is too large');
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');

@@ -117,7 +117,7 @@ export function firstStartFaults(values: FlagValues, isBoxed = false): readonly 
   const startFault = (message: string, wants: string, ...names: readonly string[]): readonly ValueFault[] => [
     { names: ['initial-cluster', ...names], shape: 'start', message, wants },
   ];
-  if (typeof members === 'string') return startFault(members, 'name=URL for each member, with commas between them');
+  if (typeof members === 'string') return startFault(members, 'a comma-separated list of name=URL pairs');
   const initialAdvertisePeerUrls = values.list('initial-advertise-peer-urls');
   const own = { name, initialAdvertisePeerUrls, initialClusterState: state === 'existing' ? state : 'new' } as const;
   const fault = clusterFault(members, own);
@@ -130,7 +130,7 @@ export function firstStartFaults(values: FlagValues, isBoxed = false): readonly 
 }
 
 function wantsOfName(name: string, members: readonly string[]): string {
-  if (name.startsWith('--')) return 'a value of its own for --name';
+  if (name.startsWith('--')) return 'a unique --name';
   return `a member ${goQuote(name)} in --initial-cluster, which has ${formatList(members)},`;
 }
 

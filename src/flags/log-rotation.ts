@@ -21,13 +21,13 @@ export function rotationSettings(text: string): RotationSettings | string {
   } catch (thrown) {
     return `improperly formatted log rotation config: ${messageOf(thrown)}`;
   }
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) return invalid('it is no object');
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) return invalid('not a JSON object');
   const entries = Object.entries(given).map(([name, value]) => [name.toLowerCase(), value as unknown] as const);
   for (const [name, value] of entries) {
     const like = Object.entries(none).find(([known]) => known === name)?.[1] as unknown;
     if (like === undefined || value === null) continue;
-    if (typeof value !== typeof like) return invalid(`${name} is no ${typeof like}`);
-    if (typeof value === 'number' && !Number.isSafeInteger(value)) return invalid(`${name} is no whole number`);
+    if (typeof value !== typeof like) return invalid(`${name} is not a ${typeof like}`);
+    if (typeof value === 'number' && !Number.isSafeInteger(value)) return invalid(`${name} is not an integer`);
   }
   return { ...none, ...Object.fromEntries(entries.filter(([, value]) => value !== null)) };
 }

@@ -72,7 +72,7 @@ function loggingFaults(values: FlagValues, release: Release): readonly ValueFaul
       !isOld && outputs.length > 1 && outputs.includes('default'),
       ['log-outputs'],
       'multi logoutput for "default" is not supported yet',
-      '"stderr" instead of "default" beside other outputs',
+      '"stderr" instead of "default" when there are several outputs',
     ),
     ...faultIf(
       isOld ? !logLevels.has(level) && !values.bool('debug') : !logLevels.has(level.toLowerCase()),
@@ -138,7 +138,7 @@ function urlFaults(values: FlagValues): readonly ValueFault[] {
       const fault = hostFaultOf(values.urls(name));
       const urls = goQuote(values.list(name).join(','));
       const message = `--${name} ${urls} must be "host:port" (${fault})`;
-      return faultIf(fault !== null, [name], message, 'a host in it, which others can reach');
+      return faultIf(fault !== null, [name], message, 'a URL with a host that others can reach');
     }),
   ];
 }
@@ -249,7 +249,7 @@ function compactionFaults(values: FlagValues, source: ValueSource): readonly Val
       mode === '' && isOld && isTimed,
       names,
       'unsupported compaction mode ',
-      '--auto-compaction-mode beside --auto-compaction-retention',
+      '--auto-compaction-mode together with --auto-compaction-retention',
       'start',
     ),
   ];
@@ -318,5 +318,5 @@ function sharedUrlFaults(values: FlagValues, release: Release): readonly ValueFa
     ? '--client-listen-urls and --client-listen-http-urls'
     : `--${names[1]} and --${names[0]}`;
   const message = `cannot bind both ${told} on the same url ${shared?.text}`;
-  return faultIf(shared !== undefined, names, message, 'a port of its own for HTTP', 'start');
+  return faultIf(shared !== undefined, names, message, 'a separate port for HTTP', 'start');
 }

@@ -3,11 +3,12 @@
  * removed that no other member has. docs/node-cluster.md says the same at length, and test/e2e/damaged-member.test.ts does it.
  */
 
-const copyFirst = 'copy the data directory (and --wal-dir) before all else';
-const amongOthers = 'if other members work, remove this one from the cluster, and add it again with an empty directory';
+const copyFirst = 'first copy the data directory (and --wal-dir)';
+const amongOthers =
+  'if the other members have a quorum, remove this member and add it again with an empty data directory';
 
 /** The log is damaged, or does not fit the backend, which has all but the last writes. */
-export const damagedLogRemedy = `${copyFirst}; ${amongOthers}; if it is the only one, start with an empty --data-dir and --restore=COPY/member/snap/db, or with a newer backup`;
+export const damagedLogRemedy = `${copyFirst}; ${amongOthers}; if this is the only member, start with an empty --data-dir and --restore=COPY/member/snap/db, or with a newer backup`;
 
 /** The backend itself is damaged. */
-export const damagedBackendRemedy = `${copyFirst}; ${amongOthers}; if it is the only one, start with an empty --data-dir and --restore=BACKUP`;
+export const damagedBackendRemedy = `${copyFirst}; ${amongOthers}; if this is the only member, start with an empty --data-dir and --restore=BACKUP`;

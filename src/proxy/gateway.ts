@@ -66,7 +66,7 @@ export class Gateway {
     if (remote === null || client.destroyed) return void client.destroy();
     const server = connect({ host: remote.host, port: remote.port, allowHalfOpen: true });
     this.#keep(server);
-    server.setTimeout(connectMs, () => server.destroy(new Error('no connection in time')));
+    server.setTimeout(connectMs, () => server.destroy(new Error('connection timed out')));
     const refused = (error: Error): void => {
       this.#leaveOut(remote, error.message);
       this.#serve(client, new Set([...tried, remote]));

@@ -51,7 +51,7 @@ export class WatchClient implements ServerStreamHandler {
   onMessage(payload: Uint8Array): void {
     try {
       this.#requests.push(Watch.Watch.request.decode(payload).request_union);
-      if (this.#requests.length > requestsMax) this.end(Code.ResourceExhausted, 'too many requests wait for an answer');
+      if (this.#requests.length > requestsMax) this.end(Code.ResourceExhausted, 'too many pending watch requests');
       this.#next();
     } catch (thrown) {
       this.end(Code.Internal, messageOf(thrown));

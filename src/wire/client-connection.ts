@@ -202,7 +202,9 @@ export class Http2ClientConnection extends Http2Connection<ClientCall> implement
       const message = `header list of ${template.headers.listBytes} bytes exceeds the server's limit of ${this.peerSettings.headerListBytesMax}`;
       this.#failures.push({ token, target, code: Code.Internal, message });
     } else {
-      const message = this.account.exhausted ? 'too many bytes are held' : 'too many calls wait for a stream';
+      const message = this.account.exhausted
+        ? 'too many bytes are buffered'
+        : 'too many calls are waiting for a stream';
       this.#failures.push({ token, target, code: Code.ResourceExhausted, message });
     }
     return -1;
@@ -487,7 +489,7 @@ export class Http2ClientConnection extends Http2Connection<ClientCall> implement
   }
 
   protected override onStreamFailed(call: ClientCall, _errorCode: ErrorCode, reason: string): void {
-    this.#end(call, Code.Internal, `the server broke a rule of HTTP/2: ${reason}`, noTrailers);
+    this.#end(call, Code.Internal, `HTTP/2 protocol error from the server: ${reason}`, noTrailers);
   }
 
   /** After a GOAWAY the server may have processed the remaining calls, so the error must not say that it has not. */
@@ -509,7 +511,10 @@ export class Http2ClientConnection extends Http2Connection<ClientCall> implement
   /** RFC 9113 6.8: streams above the last id were not processed, so their calls may be sent again elsewhere. */
   protected override onPeerGoaway(lastStreamId: number, errorCode: number, debug: Uint8Array): void {
     if (lastStreamId > this.#goawayLastId) {
-      return this.onConnectionFault(ErrorCode.ProtocolError, 'a GOAWAY names more streams than the one before');
+      return this.onConnectionFault(
+        ErrorCode.ProtocolError,
+        'GOAWAY has a higher last stream ID than the previous GOAWAY',
+      );
     }
     this.#goawayLastId = lastStreamId;
     this.draining = true;

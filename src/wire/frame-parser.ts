@@ -177,7 +177,7 @@ export class FrameParser {
 
   /** RFC 9113 4.2: the frame is too short for the fields that its flags announce. */
   #tooShort(): void {
-    this.#sink.onConnectionFault(ErrorCode.FrameSizeError, 'a frame is shorter than its flags say');
+    this.#sink.onConnectionFault(ErrorCode.FrameSizeError, 'a frame is too short for its flags');
   }
 
   #fault(errorCode: ErrorCode, reason: string): void {
@@ -206,7 +206,7 @@ export class FrameParser {
     if (owner >= 0 && (owner === 1) !== streamId > 0) {
       this.#fault(
         ErrorCode.ProtocolError,
-        streamId === 0 ? 'a frame lacks its stream' : 'SETTINGS, PING or GOAWAY on a stream',
+        streamId === 0 ? 'a frame has no stream ID' : 'SETTINGS, PING or GOAWAY on a stream',
       );
       return false;
     }
@@ -215,7 +215,7 @@ export class FrameParser {
     // RFC 9113 6.3: a bad PRIORITY costs its stream only.
     if (type === FrameType.Priority) {
       this.#sink.onStreamFault(streamId, ErrorCode.FrameSizeError, 'PRIORITY is not five bytes long');
-    } else this.#fault(ErrorCode.FrameSizeError, 'a frame of fixed length has another');
+    } else this.#fault(ErrorCode.FrameSizeError, 'a fixed-length frame has the wrong length');
     return false;
   }
 
@@ -236,7 +236,7 @@ export class FrameParser {
       case FrameType.Settings:
         return this.#settings(bytes, start, length, flags);
       case FrameType.PushPromise:
-        return this.#fault(ErrorCode.ProtocolError, 'PUSH_PROMISE, which nobody allowed'); // RFC 9113 6.6 and 8.4
+        return this.#fault(ErrorCode.ProtocolError, 'PUSH_PROMISE received, but server push is disabled'); // RFC 9113 6.6 and 8.4
       case FrameType.Ping:
         return this.#sink.onPing(bytes, start, (flags & Flag.Ack) !== 0);
       case FrameType.Goaway:
@@ -260,7 +260,7 @@ export class FrameParser {
       if (length === 0) return this.#tooShort();
       end -= bytes[from++]!;
       // RFC 9113 6.1: padding as long as the payload, or longer, is an error of the connection.
-      if (end < from) return this.#fault(ErrorCode.ProtocolError, 'DATA is all padding and more');
+      if (end < from) return this.#fault(ErrorCode.ProtocolError, 'DATA padding exceeds the frame length');
     }
     this.#sink.onData(streamId, bytes, from, end, length, (flags & Flag.EndStream) !== 0);
   }
@@ -276,7 +276,7 @@ export class FrameParser {
       if (readUint31(bytes, from) === streamId) return this.#fault(ErrorCode.ProtocolError, selfDependent);
       from += 5; // RFC 9113 6.2: there, and without meaning
     }
-    if (end < from) return this.#fault(ErrorCode.ProtocolError, 'HEADERS is all padding and more');
+    if (end < from) return this.#fault(ErrorCode.ProtocolError, 'HEADERS padding exceeds the frame length');
     const endStream = (flags & Flag.EndStream) !== 0;
     if ((flags & Flag.EndHeaders) !== 0) return this.#sink.onHeaders(streamId, bytes, from, end, endStream);
     this.#blockStream = streamId;

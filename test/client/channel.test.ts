@@ -218,7 +218,7 @@ describe.each(transports)('channel over %s', (transport) => {
     const channel = createChannel(parseEndpoint(`127.0.0.1:${silent.port}`), { ...settings, connectTimeoutMs: 100 });
     const { kind, remedy } = await failureOf(channel);
     expect(kind).toBe('timeout');
-    if (transport === 'wire') expect(remedy).toMatch(/^after its start etcd answers nobody until a majority runs/);
+    if (transport === 'wire') expect(remedy).toMatch(/^etcd does not respond after startup until it has a quorum/);
     silent.server.close();
   });
 });

@@ -34,10 +34,10 @@ describe('endpoint', () => {
   );
 
   it.each([
-    ['http://root:hush@a:1', 'endpoint "http://…@a:1" has a user'],
-    ['http://:hush@a:1', 'endpoint "http://…@a:1" has a user'],
-    ['root:hush@a', 'endpoint "…@a" has a user'],
-    ['https://root:hu@hush/hush@a:1', 'endpoint "https://…@a:1" has a user'],
+    ['http://root:hush@a:1', 'endpoint "http://…@a:1" must not contain credentials'],
+    ['http://:hush@a:1', 'endpoint "http://…@a:1" must not contain credentials'],
+    ['root:hush@a', 'endpoint "…@a" must not contain credentials'],
+    ['https://root:hu@hush/hush@a:1', 'endpoint "https://…@a:1" must not contain credentials'],
     ['http://root:hush@a b', 'endpoint "http://…@a b" is not host:port or a URL'],
   ])('shows no password of %s', (text, message) => {
     const remedy = expect.stringContaining('--user') as unknown;
@@ -47,6 +47,8 @@ describe('endpoint', () => {
   it('reads lists, and no empty items', () => {
     expect(parseEndpoints('a:1,b:2').map((each) => each.port)).toEqual([1, 2]);
     expect(() => parseEndpoints('a:1,')).toThrow(/endpoint ""/);
-    expect(() => parseEndpoints('a:1,http://root:hu,sh@b:1')).toThrow('endpoint "http://…@b:1" has a user');
+    expect(() => parseEndpoints('a:1,http://root:hu,sh@b:1')).toThrow(
+      'endpoint "http://…@b:1" must not contain credentials',
+    );
   });
 });

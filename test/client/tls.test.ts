@@ -83,7 +83,7 @@ describe.each(['grpc-js', 'wire'] as TransportName[])('TLS over %s', (transport)
     [
       'for clients only',
       { usage: 'client' as const },
-      'x509: certificate is not meant for servers (extended key usage)',
+      'x509: certificate is not valid for server authentication (extended key usage)',
     ],
   ])('names a certificate that is %s', async (_name, leaf, why) => {
     const { certPem, keyPem } = await ca.issue(leaf);
@@ -125,7 +125,7 @@ describe.each(['grpc-js', 'wire'] as TransportName[])('TLS over %s', (transport)
     const http1 = createHttpServer((_request, response) => response.end('x'));
     const failure = (await attempt(`http://127.0.0.1:${await portOf(http1)}`, null)) as ConnectFailure;
     if (transport === 'wire')
-      expect(failure).toMatchObject({ kind: 'protocol', why: 'the server answers HTTP/1.1, not HTTP/2' });
+      expect(failure).toMatchObject({ kind: 'protocol', why: 'the server responded with HTTP/1.1 instead of HTTP/2' });
     const https1 = createTlsServer({ cert: server.certPem, key: server.keyPem, ALPNProtocols: ['http/1.1'] });
     https1.on('tlsClientError', () => {});
     const failed = await attempt(`https://127.0.0.1:${await portOf(https1)}`, { caPem: ca.certPem });

@@ -63,7 +63,7 @@ it('one of several is removed, and added again with an empty directory', async (
   await eventually('all keys', async () => ((await keysOf(third)).endsWith('third') ? true : null));
   await third.stop(true);
   damageLog(third.dataDir);
-  await expect(third.restart()).rejects.toThrow('if other members work, remove this one from the cluster');
+  await expect(third.restart()).rejects.toThrow('if the other members have a quorum, remove this member');
 
   const client = clientOf(first.url);
   const { members } = await client.unary(Cluster.MemberList, {});

@@ -12,7 +12,7 @@ export function checkValues(values: FlagValues, fromFile: boolean): void {
   const [fault] = valueFaults(values, { fromFile, release: '3.7' });
   if (fault !== undefined) throw new StartFailure(fault.shape, fault.message);
   const toJournal = logOutputsOf(values).includes('systemd/journal');
-  verify(!toJournal, '--log-outputs=systemd/journal is not built yet: use stderr or a file');
+  verify(!toJournal, '--log-outputs=systemd/journal is not supported: use stderr or a file');
   checkBuilt(values, fromFile);
 }
 
@@ -28,7 +28,7 @@ function checkBuilt(values: FlagValues, fromFile: boolean): void {
   for (const name of values.setNames) {
     const flag = etcdFlags.get(name)!;
     if (fromFile && flag.lastIn !== null) continue;
-    verify(flag.effect !== 'later' || !values.differs(flag), `--${name} is not built yet: start without it`);
+    verify(flag.effect !== 'later' || !values.differs(flag), `--${name} is not supported: remove the flag`);
   }
 }
 

@@ -54,8 +54,8 @@ function checkedUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : null;
   const isFit = url !== null && /^https?:$/.test(url.protocol) && url.username + url.password + url.search === '';
   if (isFit && url.pathname !== '/') return text;
-  const remedy = 'write http://HOST:PORT/v2/keys/TOKEN';
-  throw verifyFailure(`--discovery ${goQuote(withoutLogin(text))} is no place of a discovery service: ${remedy}`);
+  const remedy = 'use the form http://HOST:PORT/v2/keys/TOKEN';
+  throw verifyFailure(`--discovery ${goQuote(withoutLogin(text))} is not a valid discovery URL: ${remedy}`);
 }
 
 function serviceOf(values: FlagValues, endpoints: readonly string[]): DiscoveryService {

@@ -31,7 +31,8 @@ export async function readNodeConfig(
   environment: NodeJS.ProcessEnv,
   notices: Notice[],
 ): Promise<ConfigRequest> {
-  if (programs.has(words[0] ?? '')) throw verifyFailure(`${goQuote(words[0]!)} is no member: use bench ${words[0]!}`);
+  if (programs.has(words[0] ?? ''))
+    throw verifyFailure(`${goQuote(words[0]!)} is a separate command: use bench ${words[0]!}`);
   const typed = new FlagValues();
   const rest = readCommandLine(words, typed);
   if (rest === 'help') return { kind: 'help' };
@@ -59,9 +60,9 @@ function noteRetired(values: FlagValues, notices: Notice[]): void {
     const { lastIn, successor, deprecation, effect } = etcdFlags.get(name)!;
     if (deprecation !== null) notices.push({ level: 'warn', message: deprecation, fields: {} });
     if (lastIn === null) continue;
-    const alone = effect === 'built' ? 'it still works here' : 'it has no effect';
+    const alone = effect === 'built' ? 'bench node still supports it' : 'it has no effect';
     const instead = successor === null ? alone : `use ${successor} instead`;
-    const message = `--${name} is retired: etcd ${lastIn} was the last to take it; ${instead}`;
+    const message = `--${name} was removed after etcd ${lastIn}; ${instead}`;
     notices.push({ level: 'warn', message, fields: {} });
   }
 }
@@ -284,13 +285,13 @@ function noteIdle(values: FlagValues, notices: Notice[]): void {
   for (const name of values.setNames) {
     const flag = etcdFlags.get(name)!;
     if (flag.effect !== 'none' || !values.differs(flag)) continue;
-    notices.push({ level: 'warn', message: `--${name} has no effect in this program`, fields: {} });
+    notices.push({ level: 'warn', message: `--${name} has no effect in bench node`, fields: {} });
   }
   // Entries are applied as soon as they are committed, so none can overtake another.
   if (isGateOn(values.text('feature-gates'), 'PriorityRequest'))
     notices.push({
       level: 'warn',
-      message: '--feature-gates=PriorityRequest has no effect in this program',
+      message: '--feature-gates=PriorityRequest has no effect in bench node',
       fields: {},
     });
 }
@@ -298,7 +299,7 @@ function noteIdle(values: FlagValues, notices: Notice[]): void {
 function noteHabits(values: FlagValues, notices: Notice[]): void {
   noteIdle(values, notices);
   if (values.bool('unsafe-no-fsync')) {
-    const message = '--unsafe-no-fsync: nothing waits for the disk; a power loss can cost all data of this member';
+    const message = '--unsafe-no-fsync: fsync is disabled, so a power loss can destroy all of this member’s data';
     notices.push({ level: 'warn', message, fields: {} });
   }
   const name = values.text('name');
@@ -319,7 +320,7 @@ function noteHabits(values: FlagValues, notices: Notice[]): void {
   }
   const idle = idlePeerRules(values);
   if (idle.length > 0) {
-    const message = 'with --peer-auto-tls any member can connect; use --peer-cert-file for these flags to count';
+    const message = 'with --peer-auto-tls any member can connect; these flags take effect only with --peer-cert-file';
     notices.push({ level: 'warn', message, fields: { flags: idle.map((flag) => `--${flag}`) } });
   }
 }

@@ -75,18 +75,18 @@ type TakeOver = (paths: MemberDirectories) => Promise<boolean>;
 async function checkStamp(member: string, paths: MemberDirectories, takeOver: TakeOver): Promise<void> {
   const found = readStamp(member);
   if (found === stamp) return;
-  const foreign = (message: string, remedy = 'choose another --data-dir, or start the program that wrote it') =>
+  const foreign = (message: string, remedy = 'choose another --data-dir, or run the version that created this one') =>
     new Failure('DATA_DIR_FOREIGN', message, { remedy, exitCode: ExitCode.fail });
   if (found !== null) {
-    const formats = `format "${found.trim().slice(0, 40)}"; this one knows "${stamp.trim()}"`;
+    const formats = `format "${found.trim().slice(0, 40)}"; this version supports "${stamp.trim()}"`;
     throw foreign(`${member} was written by another version (${formats})`);
   }
   if (readdirSync(paths.snapDir).includes('db')) {
     if (!(await takeOver(paths)))
-      throw foreign(`${member} was written by etcd, whose backend is another format`, ofEtcd);
+      throw foreign(`${member} was written by etcd, which uses a different backend format`, ofEtcd);
   } else if (readdirSync(paths.walDir).some((name) => name.endsWith('.wal'))) {
-    const remedy = 'give the --data-dir that it was written with, or another --wal-dir';
-    throw foreign(`${paths.walDir} holds a log, but nothing in ${member} belongs to it`, remedy);
+    const remedy = 'use the --data-dir that belongs to this WAL, or a different --wal-dir';
+    throw foreign(`${paths.walDir} contains a WAL, but ${member} has no matching data`, remedy);
   }
   const path = join(member, stampName);
   writeFileSync(`${path}.tmp`, stamp, { mode: 0o600, flush: true });
@@ -94,7 +94,7 @@ async function checkStamp(member: string, paths: MemberDirectories, takeOver: Ta
 }
 
 const ofEtcd =
-  'start etcd with it, or take its data along: etcdctl snapshot save, and --restore=FILE with an empty --data-dir';
+  'to migrate the data, start etcd on this directory, run etcdctl snapshot save, then use --restore=FILE with an empty --data-dir';
 
 function readStamp(member: string): string | null {
   try {
@@ -115,9 +115,9 @@ function syncDirectory(path: string): void {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  ENOTDIR: 'it lies below a file',
+  ENOTDIR: 'a parent path is not a directory',
   EEXIST: 'it is not a directory',
-  ENOENT: 'it is a link to a directory that is not there',
+  ENOENT: 'it is a broken symbolic link',
   EACCES: 'it is not writable by this user',
   EPERM: 'it is not writable by this user',
   EROFS: 'its file system is read-only',

@@ -38,7 +38,7 @@ class ImageThread implements DatabaseImage {
       thread.on('error', reject);
       thread.on('exit', () => {
         onClosed();
-        reject(new Error('the thread of the snapshot has ended'));
+        reject(new Error('the snapshot thread exited'));
       });
     });
     this.#ended.catch(() => {}); // nobody may be waiting

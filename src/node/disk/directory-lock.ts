@@ -182,6 +182,6 @@ function holderIn(pidFile: string): string {
 function locked(directory: string, holder: string): Failure {
   return new Failure('DIRECTORY_LOCKED', `${directory} is in use by ${holder}`, {
     exitCode: ExitCode.fail,
-    remedy: 'stop it, or choose another directory',
+    remedy: 'stop that process, or choose another directory',
   });
 }

@@ -35,11 +35,11 @@ export async function takeOverRestored({ walDir, snapDir }: MemberDirectories, l
   const founders = foundersIn(walDir, snapDir, logger);
   if (founders === null || (await appliedIndexIn(path)) !== founders.length) return false;
   if (isBackend(path)) return true; // an earlier start has got so far
-  logger.info('taking over the data of a restored etcd', { path, members: founders.map(({ name }) => name) });
+  logger.info('importing a restored etcd data directory', { path, members: founders.map(({ name }) => name) });
   const { written, revision } = await writeBackend(path, snapDir, { founders });
   await rename(written, path);
   await syncPath(snapDir);
-  logger.info('took over the data', { path, revision });
+  logger.info('imported the etcd data directory', { path, revision });
   return true;
 }
 
@@ -53,7 +53,7 @@ function isDatabase(path: string): boolean {
 }
 
 function interrupted(path: string): Failure {
-  return new Failure('DATA_DIR_FOREIGN', `${path} is no whole database, as after a restore that was interrupted`, {
+  return new Failure('DATA_DIR_FOREIGN', `${path} is an incomplete database, possibly from an interrupted restore`, {
     remedy: 'remove the data directory (and --wal-dir), and restore again',
     exitCode: ExitCode.fail,
   });

@@ -64,7 +64,7 @@ export function openEnvironment({ path, mapSizeBytes, syncs = true }: Environmen
   } catch (error) {
     throw new Failure('BACKEND_UNUSABLE', `${path}: the backend cannot be opened: ${messageOf(error)}`, {
       exitCode: ExitCode.fail,
-      remedy: 'check that it is the file of this program, and that its directory can be written and has room',
+      remedy: 'check that bench node created the file, and that the directory is writable and has free space',
       cause: error,
     });
   }
@@ -99,7 +99,7 @@ function checkMetaPages(path: string): void {
   if (bytes === 0) return; // no file, or a start that was killed before it wrote anything
   for (const page of [0, pageSizeBytes]) {
     const isMeta = bytes === head.byteLength && head.getUint32(page + magicOffset, true) === magic;
-    if (!isMeta) throw new Error(`not a backend, or damaged: no meta page at byte ${page}`);
+    if (!isMeta) throw new Error(`not a backend file, or corrupt: no meta page at byte ${page}`);
     const size = head.getUint32(page + pageSizeOffset, true);
     if (size !== pageSizeBytes) throw new Error(`a backend with pages of ${size} bytes, not ${pageSizeBytes}`);
   }

@@ -129,7 +129,7 @@ class LmdbStorage implements BackendStorage {
       }
       // A damaged page can hide records without a sign in the others, so a scan of the whole table counts them.
       const expected = from.length === 0 && to === null ? entryCount(this.#environment, table) : seen;
-      if (seen !== expected) throw this.#damaged(table, `${seen} records were found, ${expected} are counted`);
+      if (seen !== expected) throw this.#damaged(table, `${seen} records were found, but ${expected} were expected`);
     } catch (error) {
       throw this.#asFailure(table, error);
     }
@@ -209,7 +209,9 @@ class LmdbStorage implements BackendStorage {
     const neededBytes = this.sizeInUseBytes + spareBytes;
     if (bavail * bsize < neededBytes) {
       const free = formatBytes(bavail * bsize);
-      throw new Error(`no room for a copy of the backend: ${free} are free, ${formatBytes(neededBytes)} needed`);
+      throw new Error(
+        `not enough disk space to copy the backend: ${free} are free, ${formatBytes(neededBytes)} needed`,
+      );
     }
     const copyPath = `${path}.tmp`;
     const before = this.#environment;
@@ -249,7 +251,7 @@ class LmdbStorage implements BackendStorage {
   }
 
   #damaged(table: Table, reason: string, cause?: unknown): Failure {
-    return new Failure('BACKEND_DAMAGED', `${this.#file.path}: the backend is damaged: table "${table}": ${reason}`, {
+    return new Failure('BACKEND_DAMAGED', `${this.#file.path}: the backend is corrupt: table "${table}": ${reason}`, {
       exitCode: ExitCode.fail,
       remedy: damagedBackendRemedy,
       cause,

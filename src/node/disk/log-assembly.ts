@@ -74,9 +74,9 @@ export class LogAssembly {
         return this.#takeSnapshot(record, bytes);
       case RecordType.crc:
       case RecordType.metadata:
-        return 'the head of a segment stands in its middle';
+        return 'segment header in the middle of a WAL segment';
       default:
-        return 'there is no such type of record';
+        return 'unknown WAL record type';
     }
   }
 
@@ -87,23 +87,25 @@ export class LogAssembly {
       return `entries ${index + 1} to ${this.#base} are missing, and there is no usable snapshot of them`;
     }
     const { term, vote, commit } = this.hardState;
-    if (commit > this.lastIndex) return `entries up to ${commit} were committed, and the log ends at ${this.lastIndex}`;
+    if (commit > this.lastIndex) return `entries up to ${commit} were committed, but the WAL ends at ${this.lastIndex}`;
     this.hardState = { term, vote, commit: Math.max(commit, index) }; // everything in a snapshot is committed
     return null;
   }
 
   #takeCrc(record: RecordFields, startsAnywhere: boolean): string | null {
-    if (record.type !== RecordType.crc || record.dataTo > record.dataFrom) return 'a segment begins with its checksum';
-    if (!startsAnywhere && record.crc !== this.crc) return 'it does not continue the segment before it';
+    if (record.type !== RecordType.crc || record.dataTo > record.dataFrom)
+      return 'the WAL segment does not begin with a checksum record';
+    if (!startsAnywhere && record.crc !== this.crc) return 'the WAL segment does not continue the previous segment';
     this.crc = record.crc;
     return null;
   }
 
   #takeMetadata(record: RecordFields, bytes: Uint8Array): string | null {
     const found = readMetadata(bytes, record.dataFrom, record.dataTo);
-    if (record.type !== RecordType.metadata || found === null) return 'a segment says first whose it is';
+    if (record.type !== RecordType.metadata || found === null) return 'the WAL segment has no member metadata record';
     const known = this.metadata ?? found;
-    if (found.memberId !== known.memberId || found.clusterId !== known.clusterId) return 'it belongs to another member';
+    if (found.memberId !== known.memberId || found.clusterId !== known.clusterId)
+      return 'the WAL segment belongs to another member';
     this.metadata = found;
     this.crc = record.crc;
     return null;
@@ -143,8 +145,10 @@ export class LogAssembly {
 
   #takeState(record: RecordFields, bytes: Uint8Array): string | null {
     const state = readHardState(bytes, record.dataFrom, record.dataTo);
-    if (state === null || hardStateBytes(state) !== record.dataTo - record.dataFrom) return 'a state is malformed';
-    if (state.term < this.hardState.term || state.commit < this.hardState.commit) return 'a state goes back';
+    if (state === null || hardStateBytes(state) !== record.dataTo - record.dataFrom)
+      return 'a Raft hard state record is malformed';
+    if (state.term < this.hardState.term || state.commit < this.hardState.commit)
+      return 'the Raft hard state is older than the previous one';
     this.hardState = state;
     return null;
   }

@@ -52,7 +52,7 @@ export class Syncer {
     });
     this.#thread.unref();
     this.#thread.on('error', (error: Error) => this.#fail(error));
-    this.#thread.on('exit', (code) => this.#fail(new Error(`the thread that syncs ended (${code})`)));
+    this.#thread.on('exit', (code) => this.#fail(new Error(`the fsync thread exited (${code})`)));
   }
 
   /** Calls fdatasync, one file at a time, and calls back in a later turn. */

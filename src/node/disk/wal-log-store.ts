@@ -58,9 +58,9 @@ export async function openLogStore(options: LogStoreOptions): Promise<OpenedLogS
     return await (found === null ? begin(options) : resume(options, found));
   } catch (error) {
     if (systemCodeOf(error) === null || error instanceof Failure) throw error;
-    const remedy = 'check that the directory is there, writable by this user, and has space left';
+    const remedy = 'check that the directory exists, is writable by this user, and has free space';
     const details = { remedy, cause: error, exitCode: ExitCode.fail };
-    throw new Failure('WAL_UNUSABLE', `cannot open the log in ${options.walDir}: ${messageOf(error)}`, details);
+    throw new Failure('WAL_UNUSABLE', `cannot open the WAL in ${options.walDir}: ${messageOf(error)}`, details);
   }
 }
 

@@ -69,7 +69,8 @@ export function recoverLog(
   const { files, walDir, snapDir } = options;
   const segments = newestWithoutGap(segmentsAmong(files.list(walDir)));
   if (segments.length === 0) {
-    if (snapsAmong(files.list(snapDir)).length > 0) throw damaged(walDir, 0, 'there are snapshots and no log');
+    if (snapsAmong(files.list(snapDir)).length > 0)
+      throw damaged(walDir, 0, 'snapshot files exist, but the WAL is missing');
     return null;
   }
   const assembly = new LogAssembly(readSnap);
@@ -115,7 +116,7 @@ function readSegments(options: RecoveryOptions, segments: SegmentName[], assembl
     if (outcome !== 'end' && (i < last || !isTorn(options.files, reader, outcome, assembly))) {
       throw damaged(reader.path, reader.offset, reader.problem);
     }
-    if (!assembly.hasHead) throw damaged(reader.path, reader.offset, 'a segment has no head');
+    if (!assembly.hasHead) throw damaged(reader.path, reader.offset, 'the WAL segment has no header');
     if (i === last) return { reader, outcome, gap };
   }
 }
@@ -168,7 +169,11 @@ export async function openTail(options: RecoveryOptions, found: FoundLog, segmen
   const { position } = found.end;
   if (torn) {
     await copyAside(files, tailPath, tailBytes);
-    logger.warn('cut a torn record off the log', { file: basename(tailPath), byte: position, was: tailBytes });
+    logger.warn('cut a torn record off the log', {
+      file: basename(tailPath),
+      byte: position,
+      was: tailBytes,
+    });
   }
   const file = await opened(files, tailPath, 'update');
   if (torn) await settled((done) => file.truncate(position, done));

@@ -37,4 +37,4 @@ export function connectionRoom(logger: Logger, filesMax = openFilesMax() ?? Infi
   return { clients, peers: new ConnectionLimit(peersMax), metrics: new ConnectionLimit(scrapersMax) };
 }
 
-const raise = 'close idle clients, or raise the limit of open files: LimitNOFILE= in systemd, or ulimit -n';
+const raise = 'close idle clients, or raise the open file limit: LimitNOFILE= in systemd, or ulimit -n';

@@ -218,8 +218,10 @@ function checkedPair(pair: KeyPair, certFile: string, keyFile: string): KeyPair 
     if (fits()) return pair;
   } catch (error) {
     if (/ENCRYPTED/.test(pair.key.toString('latin1')))
-      throw new Error(`${keyFile} needs a password: store the key without one`, { cause: error });
-    throw new Error(`${certFile} and ${keyFile} are no certificate and key: ${messageOf(error)}`, { cause: error });
+      throw new Error(`${keyFile} is encrypted: use a key without a passphrase`, { cause: error });
+    throw new Error(`${certFile} and ${keyFile} are not a valid certificate and key: ${messageOf(error)}`, {
+      cause: error,
+    });
   }
   throw new Error(`tls: private key does not match public key: ${keyFile} is not the key of ${certFile}`);
 }
@@ -241,7 +243,7 @@ function cipherList(names: readonly string[]): string {
   const suites = names.map((name) => {
     const suite = opensslName(name);
     if (here.has(suite.toLowerCase())) return suite;
-    throw new StartFailure('start', `unexpected TLS cipher suite "${name}": this program does not have it`);
+    throw new StartFailure('start', `unexpected TLS cipher suite "${name}": bench node does not support it`);
   });
   return suites.join(':');
 }

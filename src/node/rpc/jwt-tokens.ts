@@ -155,7 +155,7 @@ function algorithmOf({ method, privateKey, publicKey }: JwtKeys): Algorithm {
   if (shown === null) throw new Error(`${method} needs a priv-key or a pub-key`);
   const { type, use } = families[method.slice(0, 2)]!;
   for (const key of own === null ? [shown] : [own, shown]) checkKind(key, type, method);
-  if (own !== null && !createPublicKey(own).equals(shown)) throw new Error('pub-key does not belong to priv-key');
+  if (own !== null && !createPublicKey(own).equals(shown)) throw new Error('pub-key does not match priv-key');
   return {
     sign: (text) => sign(hash, Buffer.from(text), { key: own!, ...use }),
     verify: (text, signature) => verify(hash, Buffer.from(text), { key: shown, ...use }, signature),

@@ -71,20 +71,20 @@ function checkTogether(
   { snapshot, entries }: RestoredLog,
   { appliedIndex, appliedTerm }: Pick<State, 'appliedIndex' | 'appliedTerm'>,
 ): void {
-  const remedy = `both belong to one member: is this its --data-dir, and its --wal-dir? If so, ${damagedLogRemedy}`;
+  const remedy = `check that --data-dir and --wal-dir belong to the same member. If they do, ${damagedLogRemedy}`;
   const details = { exitCode: ExitCode.fail, remedy };
   if (appliedIndex < snapshot.index) {
-    const text = `the backend has entries up to ${appliedIndex}, but the log begins after ${snapshot.index}`;
+    const text = `the backend has entries up to ${appliedIndex}, but the WAL begins after ${snapshot.index}`;
     throw new Failure('BACKEND_BEHIND_LOG', text, details);
   }
   const lastIndex = snapshot.index + entries.length;
   if (appliedIndex > lastIndex) {
-    const text = `the backend has entries up to ${appliedIndex}, but the log ends at ${lastIndex}`;
+    const text = `the backend has entries up to ${appliedIndex}, but the WAL ends at ${lastIndex}`;
     throw new Failure('LOG_BEHIND_BACKEND', text, details);
   }
   const { term } = appliedIndex === snapshot.index ? snapshot : entries[appliedIndex - snapshot.index - 1]!;
   if (term !== appliedTerm) {
-    const text = `entry ${appliedIndex} is of term ${appliedTerm} in the backend, but of term ${term} in the log`;
+    const text = `entry ${appliedIndex} has term ${appliedTerm} in the backend, but term ${term} in the WAL`;
     throw new Failure('LOG_OF_ANOTHER_BACKEND', text, details);
   }
 }

@@ -29,15 +29,16 @@ export async function restoreCluster({ path, raise }: Backup, config: NodeConfig
   const refuse = (error: string): StartFailure =>
     new StartFailure('fatal', 'cannot restore the backup', { path, error });
   if (config.initialClusterState === 'existing')
-    throw refuse('a member that joins a cluster gets its data from there: start it without --restore');
+    throw refuse('a member that joins an existing cluster gets its data from the leader: start without --restore');
   const founders = foundersOf(initialClusterOf(config), config.initialClusterToken);
   const directory = await openDataDir(config.dataDir, config.walDir);
   try {
     const names = [directory.snapDir, directory.walDir].flatMap((path) => readdirSync(path));
     const hasData = names.some((name) => name === 'db' || name.endsWith('.wal'));
-    if (hasData) throw refuse(`${config.dataDir} has data: start without --restore, or choose an empty --data-dir`);
+    if (hasData)
+      throw refuse(`${config.dataDir} already contains data: start without --restore, or choose an empty --data-dir`);
     const missing = await writesMissingIn(path, logger);
-    if (missing > 0) throw refuse(`${missing} newer writes are only in the log beside it: ${wholeBackup}`);
+    if (missing > 0) throw refuse(`${missing} newer writes exist only in the WAL next to this file: ${wholeBackup}`);
     logger.info('restoring a backup', { path, 'data-dir': config.dataDir });
     const { revision, hasHash } = await restoreBackup(path, directory.snapDir, { founders, raise });
     if (!hasHash) logger.warn('the backup has no sha256, so nothing shows whether its values have changed', { path });
@@ -50,7 +51,7 @@ export async function restoreCluster({ path, raise }: Backup, config: NodeConfig
 }
 
 const wholeBackup =
-  'start that member (with --force-new-cluster if the others are lost), and restore what etcdctl snapshot save gets from it';
+  'start that member (with --force-new-cluster if the others are lost), run etcdctl snapshot save against it, and restore that snapshot';
 
 /**
  * How many writes a member's own database lacks, if `path` is one with its log beside it. 0 if that log is of no use: then its member
@@ -65,7 +66,10 @@ async function writesMissingIn(path: string, logger: Logger): Promise<number> {
   if (log === null) return 0;
   if (log.snapshot.index <= applied)
     return log.entries.filter((entry) => entry.index > applied && writes(entry)).length;
-  logger.warn('the log beside the backup begins later, so the writes between are missing', { path, 'wal-dir': walDir });
+  logger.warn('the log beside the backup begins later, so the writes between are missing', {
+    path,
+    'wal-dir': walDir,
+  });
   return 0;
 }
 

@@ -181,7 +181,7 @@ class StartingNode {
     logger.warn('server error', { error: 'the member has been permanently removed from the cluster' });
     // etcd's words, which tools look for. The cluster that has removed it may be lost itself.
     const first =
-      'make sure that another member serves the data; --restore=member/snap/db begins a new cluster with them';
+      'make sure that another member serves the data; if none does, use --restore=member/snap/db to start a new cluster from this data';
     logger.warn('data-dir used by this member must be removed', { 'data-dir': config.dataDir, first });
     realClock.after(removalPauseMs, () => this.#end({ kind: 'removed' }));
   }

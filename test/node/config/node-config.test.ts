@@ -290,7 +290,7 @@ describe('what contradicts itself ends with 1', () => {
   it.each([
     ['verify', ['foo', '--nosuch'], '"foo" is not a valid flag'],
     ['verify', ['--', '--name'], '"--name" is not a valid flag'],
-    ['verify', ['gateway', 'start'], '"gateway" is no member: use bench gateway'],
+    ['verify', ['gateway', 'start'], '"gateway" is a separate command: use bench gateway'],
     ['verify', ['--tls-min-version=TLS1.1'], 'unexpected TLS version "TLS1.1" (must be one of: TLS1.2, TLS1.3)'],
     [
       'verify',
@@ -334,7 +334,7 @@ describe('what contradicts itself ends with 1', () => {
     [
       'verify',
       ['--discovery=http://me:secret@10.0.0.9:2379/v2/keys/x'],
-      '--discovery "http://…@10.0.0.9:2379/v2/keys/x" is no place of a discovery service: write http://HOST:PORT/v2/keys/TOKEN',
+      '--discovery "http://…@10.0.0.9:2379/v2/keys/x" is not a valid discovery URL: use the form http://HOST:PORT/v2/keys/TOKEN',
     ],
     ['verify', ['--discovery-token=x'], 'both --discovery-token and --discovery-endpoints must be set'],
     ['verify', ['--auto-compaction-mode=foo'], 'unknown auto-compaction-mode "foo"'],
@@ -390,7 +390,7 @@ describe('a flag of which this program can do nothing', () => {
   ])('%s is taken, and the start says so', async (word) => {
     const { kind, notices } = await read([word]);
     expect(kind).toBe('start');
-    expect(notices.map(({ message }) => message)).toContain(`${word} has no effect in this program`);
+    expect(notices.map(({ message }) => message)).toContain(`${word} has no effect in bench node`);
   });
 });
 
@@ -400,9 +400,7 @@ it('a file with keys of older releases starts, as the sample of etcd has them', 
   );
   const { kind, notices } = await read(['--config-file', path]);
   expect(kind).toBe('start');
-  expect(notices.map(({ message }) => message)).toContain(
-    '--proxy is retired: etcd 3.5 was the last to take it; it has no effect',
-  );
+  expect(notices.map(({ message }) => message)).toContain('--proxy was removed after etcd 3.5; it has no effect');
 });
 
 describe('a flag that is known and not built yet', () => {
@@ -410,13 +408,13 @@ describe('a flag that is known and not built yet', () => {
     const name = word.replace(/=.*/, '');
     expect((await read([word])).failure).toEqual({
       shape: 'verify',
-      message: `${name} is not built yet: start without it`,
+      message: `${name} is not supported: remove the flag`,
       exitCode: 1,
     });
   });
 
   it('stops it in a variable too', async () => {
-    expect((await read([], { ETCD_PROXY: 'on' })).failure?.message).toMatch(/^--proxy is not built yet/);
+    expect((await read([], { ETCD_PROXY: 'on' })).failure?.message).toMatch(/^--proxy is not supported/);
   });
 
   it.each([
@@ -430,7 +428,7 @@ describe('a flag that is known and not built yet', () => {
   it.each([
     ['--v2-deprecation=gone', 'The default value is enforced, ignoring user input.'],
     ['--max-snapshots=10', 'is deprecated in 3.6 and will be decommissioned in 3.8.'],
-    ['--enable-v2=false', 'etcd 3.5 was the last to take it; it still works here'],
+    ['--enable-v2=false', 'was removed after etcd 3.5; bench node still supports it'],
     ['--experimental-corrupt-check-time=0s', 'use --corrupt-check-time instead'],
     ['--debug=false', 'use --log-level=debug instead'],
   ])('%s is taken with a warning', async (word, text) => {

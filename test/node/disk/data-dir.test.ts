@@ -75,7 +75,12 @@ describe('what nobody can start on', () => {
   const file = () => join(directory, 'file');
   const wal = () => join(file(), 'member/wal');
   it.each([
-    { what: 'a file', prepare: () => writeFileSync(file(), ''), code: 'DATA_DIR_UNUSABLE', text: /lies below a file/ },
+    {
+      what: 'a file',
+      prepare: () => writeFileSync(file(), ''),
+      code: 'DATA_DIR_UNUSABLE',
+      text: /a parent path is not a directory/,
+    },
     {
       what: 'a file in place of a part',
       prepare: () => (mkdirSync(file()), writeFileSync(join(file(), 'member'), '')),
@@ -89,7 +94,7 @@ describe('what nobody can start on', () => {
         writeFileSync(join(file(), 'member/format'), 'quorumbench 2\n')
       ),
       code: 'DATA_DIR_FOREIGN',
-      text: /format "quorumbench 2"; this one knows "quorumbench 1"/,
+      text: /format "quorumbench 2"; this version supports "quorumbench 1"/,
     },
     {
       what: 'a directory of etcd',
@@ -104,13 +109,13 @@ describe('what nobody can start on', () => {
       what: 'a link to nowhere',
       prepare: () => (mkdirSync(join(file(), 'member'), { recursive: true }), symlinkSync('nowhere', wal())),
       code: 'DATA_DIR_UNUSABLE',
-      text: /^cannot use \/.*\/file\/member\/wal: it is a link to a directory that is not there$/,
+      text: /^cannot use \/.*\/file\/member\/wal: it is a broken symbolic link$/,
     },
     {
       what: 'a log of another data directory',
       prepare: () => (mkdirSync(wal(), { recursive: true }), writeFileSync(join(wal(), '0-0.wal'), '')),
       code: 'DATA_DIR_FOREIGN',
-      text: /^\/.*\/file\/member\/wal holds a log, but nothing in \/.*\/file\/member belongs to it$/,
+      text: /^\/.*\/file\/member\/wal contains a WAL, but \/.*\/file\/member has no matching data$/,
     },
   ])('$what', async ({ prepare, code, text }) => {
     prepare();

@@ -71,7 +71,7 @@ it('after a crash before the directory has its stamp', async () => {
 
 it('but not after an interrupted restore', async () => {
   writeFileSync(backend(), readFileSync(backend()).fill(0, 0, 8_192));
-  await expect(open()).rejects.toThrow('as after a restore that was interrupted');
+  await expect(open()).rejects.toThrow('possibly from an interrupted restore');
   expect(isBackend(backend())).toBe(false);
 });
 

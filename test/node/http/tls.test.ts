@@ -399,7 +399,11 @@ describe('does not start', () => {
       changes: () => ({ crlFile: '/nowhere.crl' }),
       words: 'listener failed: open /nowhere.crl: no such file or directory',
     },
-    { title: 'a key that is none', changes: () => ({ keyFile: file('no key') }), words: /are no certificate and key/ },
+    {
+      title: 'a key that is none',
+      changes: () => ({ keyFile: file('no key') }),
+      words: /are not a valid certificate and key/,
+    },
     {
       title: 'a suite that is not there',
       changes: () => ({ cipherSuites: ['TLS_ECDHE_RSA_WITH_RC4_128_SHA'] }),
@@ -410,7 +414,7 @@ describe('does not start', () => {
   it('with a key that needs a password', async () => {
     const key = createPrivateKey((await ca.issue()).keyPem);
     const locked = key.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'x' });
-    expect(await failure({ keyFile: file(locked) })).toContain('needs a password');
+    expect(await failure({ keyFile: file(locked) })).toContain('is encrypted');
   });
 
   it('with the key of another certificate', async () => {

@@ -116,7 +116,7 @@ it.each([
   { says: 'RS256 needs a priv-key or a pub-key', keys: { method: 'RS256', privateKey: null, publicKey: null } },
   { says: 'RS256 needs an rsa key', keys: { ...keysFor('ES256'), method: 'RS256' } },
   { says: 'ES384 needs a secp384r1 key', keys: { ...keysFor('ES256'), method: 'ES384' } },
-  { says: 'pub-key does not belong to priv-key', keys: { ...keysFor('ES256'), publicKey: otherKey() } },
+  { says: 'pub-key does not match priv-key', keys: { ...keysFor('ES256'), publicKey: otherKey() } },
 ])('refuses keys: $says', ({ says, keys }) => {
   expect(() => tokensWith(keys)).toThrow(says);
 });

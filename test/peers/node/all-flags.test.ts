@@ -66,7 +66,7 @@ it('etcd 3.7 starts with them', async () => {
 it('bench node starts with them, and keeps what it acknowledged when it is killed', async () => {
   node = await startNode({ args: [...commandLine('node'), `--log-outputs=${folder}/node.log,stderr`] });
   for (const word of ['socket-reuse-port', 'enable-pprof']) expect(node.log()).toContain(`--${word} has no effect`);
-  expect(node.log()).toContain('--unsafe-no-fsync: nothing waits for the disk');
+  expect(node.log()).toContain('--unsafe-no-fsync: fsync is disabled');
   for (let i = 0; i < 20; i++) etcdctl('put', `key${i}`, 'x');
   await vi.waitFor(() => expect(node.log()).toContain('/etcdserverpb.KV/Put'));
   expect(node.log()).toMatch(/"msg":"request stats".*"response type":"\/etcdserverpb.KV\/Put"/);

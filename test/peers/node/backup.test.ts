@@ -244,7 +244,9 @@ describe.each(['etcd', 'bench node'])("a copy of %s's own database", (program) =
     put(killed.url, 'second');
     await killed.kill();
     const database = join(dataDir, 'member/snap/db');
-    expect(refusal(`--restore=${database}`)).toMatch(/^cannot restore the backup: \d newer writes are only in the log/);
+    expect(refusal(`--restore=${database}`)).toMatch(
+      /^cannot restore the backup: \d newer writes exist only in the WAL/,
+    );
 
     await (await start(dataDir)).stop();
     const node = running(await startNode({ args: [`--restore=${database}`] }));

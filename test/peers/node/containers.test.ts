@@ -61,7 +61,8 @@ describe.skipIf(isRefused)(`in a container${isRefused ? ': unshare is refused he
     { who: 'a node outside', first: [], second: ownNetwork },
     { who: 'a node inside', first: ownNetwork, second: [] },
   ])('a data directory belongs to $who until that has ended, even while it is stopped', async ({ first, second }) => {
-    const refusal = /member is in use by a process in another container \(another network namespace\); stop it/;
+    const refusal =
+      /member is in use by a process in another container \(another network namespace\); stop that process/;
     const holder = await start(first);
     await expect(start(second)).rejects.toThrow(refusal);
     process.kill(holder.pid, 'SIGSTOP');

@@ -120,7 +120,7 @@ describe.skipIf(isRefused)(`--discovery-srv${isRefused ? ': unshare is refused h
       { name: 'a', peerUrl: 'http://127.0.0.1:2381' },
     ]);
     expect(strange).toContain(
-      String.raw`error setting up initial cluster: cannot find local etcd member \"a\" in SRV records: they lead to http://a.example.com:9 (127.0.0.1), and it advertises http://127.0.0.1:2381`,
+      String.raw`error setting up initial cluster: cannot find local etcd member \"a\" in SRV records: the records resolve to http://a.example.com:9 (127.0.0.1), but this member advertises http://127.0.0.1:2381`,
     );
     const none = await cluster(node, {}, [{ name: 'a', peerUrl: 'http://127.0.0.1:2381' }]);
     expect(none).toMatch(/error setting up initial cluster: dns lookup errors: .*_etcd-server-ssl\._tcp\.example\.com/);

@@ -107,12 +107,14 @@ describe('--discovery-endpoints', () => {
       )
       .toBe(2);
     const namesake = await refused([...flags, '--name=d1']);
-    expect(namesake.stderr).toMatch(/has the name \\"d1\\" too: give each its own --name/);
+    expect(namesake.stderr).toMatch(/is already registered with the name \\"d1\\": give each member its own --name/);
     const [, key] = (await client.unary(KV.Range, { key: folder, range_end: utf8('/_etcd/registry/a b/members0') }))
       .kvs;
     const taken = /=(.*)/.exec(utf8Text(key!.value))![1]!;
     const twin = await refused([...flags, `--initial-advertise-peer-urls=${taken}`]);
-    expect(twin.stderr).toMatch(/has the same peer URLs: give each its own --initial-advertise-peer-urls/);
+    expect(twin.stderr).toMatch(
+      /is already registered with the same peer URLs: give each member its own --initial-advertise-peer-urls/,
+    );
     await client.close();
     const [last] = await startMembers(['d2'], flags);
     await others;
@@ -188,7 +190,9 @@ describe('--discovery URL', () => {
     await set('_config/size', '2');
     await set('1ea830e2331bd25b', 'd7=http://127.0.0.1:1'); // as etcd registers
     const mixed = await refused([`--discovery=${service.url}/v2/keys/mixed`]);
-    expect(mixed.stderr).toContain('is of etcd, which forms no cluster with bench node: give each a token of its own');
+    expect(mixed.stderr).toContain(
+      'runs etcd, which cannot form a cluster with bench node: use a separate token for each cluster',
+    );
   });
 });
 

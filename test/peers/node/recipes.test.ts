@@ -92,7 +92,7 @@ async function objections({ caPem, certPem, keyPem }: Made): Promise<Objections>
 
 const refusedByBoth = {
   etcdctl: expect.stringContaining('x509: certificate specifies an incompatible key usage') as unknown,
-  ours: expect.stringContaining('x509: certificate is not meant for servers') as unknown,
+  ours: expect.stringContaining('x509: certificate is not valid for server authentication') as unknown,
 };
 
 describe.each(recipes.map(({ name }, i) => ({ name, i })))('$name', ({ i }) => {

@@ -27,7 +27,7 @@ import { answer, type ClientRow, responseHeaders, trailers } from './row.ts';
 
 const whole = Flag.END_HEADERS | Flag.END_STREAM;
 const ok = ["call 1 OK 'xyz'"];
-const broke = (reason: string) => `call 1 Internal (the server broke a rule of HTTP/2: ${reason})`;
+const broke = (reason: string) => `call 1 Internal (HTTP/2 protocol error from the server: ${reason})`;
 const lost = (code: string, reason: string) => [`call 1 Unavailable (${code}: ${reason})`, `GOAWAY ${code}`];
 
 /** Octets of DATA that the engine has sent on a stream. */
@@ -145,7 +145,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
     section: '9113 6.1',
     says: 'DATA on the connection',
     send: data(0, ascii('x')),
-    expect: lost('PROTOCOL_ERROR', 'a frame lacks its stream'),
+    expect: lost('PROTOCOL_ERROR', 'a frame has no stream ID'),
   },
   {
     section: '9113 6.2',
@@ -215,7 +215,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
     section: '9113 8.4',
     says: 'a push that nobody allowed',
     send: frame(FrameType.PUSH_PROMISE, Flag.END_HEADERS, 1, concat(uint32(2), block(responseHeaders()))),
-    expect: lost('PROTOCOL_ERROR', 'PUSH_PROMISE, which nobody allowed'),
+    expect: lost('PROTOCOL_ERROR', 'PUSH_PROMISE received, but server push is disabled'),
   },
   {
     section: '9113 6.7',
@@ -227,7 +227,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
     section: '9113 6.7',
     says: 'PING of nine octets',
     send: ping('123456789'),
-    expect: lost('FRAME_SIZE_ERROR', 'a frame of fixed length has another'),
+    expect: lost('FRAME_SIZE_ERROR', 'a fixed-length frame has the wrong length'),
   },
   {
     section: '9113 6.9',
@@ -324,7 +324,7 @@ export const clientConnectionRows: readonly ClientRow[] = [
     send: concat(goaway(1, ErrorCode.NO_ERROR), goaway(3, ErrorCode.NO_ERROR)),
     expect: [
       'call 2 Unavailable (the server sent GOAWAY NO_ERROR)',
-      'call 1 Unavailable (PROTOCOL_ERROR: a GOAWAY names more streams than the one before)',
+      'call 1 Unavailable (PROTOCOL_ERROR: GOAWAY has a higher last stream ID than the previous GOAWAY)',
       'GOAWAY PROTOCOL_ERROR',
     ],
   },

@@ -456,7 +456,7 @@ describe('bytes that a peer pins', () => {
     for (let i = 0; i < 4; i++) rig.call();
     rig.reset();
     rig.wait(100);
-    expect(rig.lines).toEqual(['call 4 ResourceExhausted (too many calls wait for a stream)']);
+    expect(rig.lines).toEqual(['call 4 ResourceExhausted (too many calls are waiting for a stream)']);
   });
 });
 
