@@ -11,7 +11,7 @@ const denied = 'etcdserver: permission denied';
 /** For a user who may read and write all keys. */
 const refusal = {
   code: 'AUTH',
-  line: `etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 tell their status to root alone: ${denied}; use --user root, or update etcd`,
+  line: `etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 allow only root to read the member status: ${denied}; use --user root, or upgrade etcd`,
 };
 
 it('says that only root may see the status', async () => {

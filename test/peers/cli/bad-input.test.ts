@@ -93,7 +93,7 @@ describe('a target', () => {
       /cannot reach http:\/\/127\.0\.0\.1:1: connection refused/,
     ));
   it('whose name is unknown', () =>
-    expectLine([s, '--endpoints', 'http://no-such-host.invalid:2379'], 6, /no such host|name server/));
+    expectLine([s, '--endpoints', 'http://no-such-host.invalid:2379'], 6, /no such host|DNS server/));
   it('that speaks no TLS', () =>
     expectLine([s, '--endpoints', etcd.url.replace('http:', 'https:')], 6, /cannot reach https:/));
   it('that is not installed', () =>
@@ -177,7 +177,7 @@ it('more connections than this machine lets one process open', async () => {
   const args = ['run', s, '--endpoints', etcd.url, '--clients', '600', '--connections', '600', '--duration', '1s'];
   const ended = await start([...args, '--out', join(folder, 'limited')], { program: limited }).ended;
   const line =
-    /^bench: cannot reach .*: too many open files here; raise the limit with ulimit -n, or lower --connections$/m;
+    /^bench: cannot reach .*: too many open files in this process; raise the limit with ulimit -n, or lower --connections$/m;
   expect(ended.stderr).toMatch(line);
   expect(ended.code).toBe(2);
   expect(etcdctl(etcd, 'get', '/quorumbench/', '--prefix', '--keys-only')).toBe('');

@@ -65,7 +65,7 @@ describe('three members of etcd', () => {
     expect(sentences(verdict)).toEqual([
       expect.stringMatching(/^clients authenticate for every request: 4\d logins for /),
     ]);
-    expect(verdict.findings.find(({ id }) => id === 'corruption')!.evidence).toContain('to root alone');
+    expect(verdict.findings.find(({ id }) => id === 'corruption')!.evidence).toContain('allows only root');
   });
 
   it('keep what clients leave behind, and a value that hardly fits into a request', async () => {

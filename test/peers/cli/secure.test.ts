@@ -196,12 +196,12 @@ describe('users', () => {
     {
       what: 'with a wrong password',
       user: ['--user', 'root:wrong'],
-      line: /refuses the user: etcdserver: authentication failed/,
+      line: /rejected the credentials: etcdserver: authentication failed/,
     },
     {
       what: 'with one that may do nothing',
       user: ['--user', 'poor:secret'],
-      line: /refuses: etcdserver: permission denied/,
+      line: /denied the request: etcdserver: permission denied/,
     },
   ])('$what', async ({ user, line }) => {
     const ended = await bench('run', s, '--endpoints', etcd.url, ...user, '--out', place('none'));
