@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# What each further pair of members costs, and what it buys: how many may fail while the cluster still takes writes.
-# All members run on this machine and share its processors and its disk, so the cost is an upper bound.
+# Compares the throughput and fault tolerance of clusters of different sizes. All members share the CPUs and the disk of
+# this host, so the measured cost of additional members is an upper bound.
 #
 #   bench run cluster-size --target etcd
-#   bench run cluster-size --set variants[0].members='[3, 5, 7]'
+#   bench run cluster-size --set 'variants[0].members=[3, 5, 7]'
 #
 name: cluster-size
-description: Clusters of 1, 3 and 5 members compared, as fast as each takes puts.
+description: Compares the maximum put throughput of clusters with 1, 3 and 5 members.
 
 clients: 200
 connections: 50
@@ -24,7 +24,8 @@ phases:
     mix: [{ op: put }]
 
   - name: load
-    # Closed: each client sends its next put when its last was answered. What the cluster takes at most is what is compared.
+    # Closed loop: each client sends its next put as soon as the previous one completes. This measures maximum
+    # throughput.
     arrival: { model: closed }
     duration: 15s
     mix: [{ op: put }]
@@ -32,7 +33,7 @@ phases:
 variants:
   - members: [1, 3, 5]
 
-rounds: 5 # each variant as often, in turns, so that a drift of the machine costs all of them the same
+rounds: 5 # the variants alternate, so changes in host performance affect all of them equally
 quick:
   rounds: 3
   set:

@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# Whether a second disk is worth it. With two disks: all on the first, the WAL alone on the second, all on the second. With
-# one: etcd alone on it, and beside a neighbour that writes there too, as on a machine that does more than run etcd.
+# Shows whether a second disk improves throughput. With two disks, the variants are: everything on the first disk, only
+# the WAL on the second disk, and everything on the second disk. With one disk, the variants are etcd alone and etcd
+# with a noisy neighbour that writes to the same disk.
 #
 #   bench run disk-placement --disk a=/var/lib/etcd --disk b=/mnt/nvme --target etcd
 #   bench run disk-placement --disk a=/var/lib/etcd --target etcd
 #
 name: disk-placement
-description: Data and WAL on one disk or on two, or beside a neighbour that writes; needs --disk NAME=DIR.
+description: Compares disk layouts for the data directory and the WAL. Requires --disk NAME=DIR.
 
 clients: 64
 connections: 16
@@ -24,12 +25,12 @@ phases:
     mix: [{ op: put }]
 
   - name: load
-    # Closed: a disk that answers sooner gets more to do, and the difference shows in the rate.
+    # Closed loop: a faster disk shows up as higher throughput.
     arrival: { model: closed }
     duration: 12s
     mix: [{ op: put }]
 
-# One member: those of a real cluster have a machine and a disk each, and here they would share one.
+# Each variant has one member. In production every member has its own disk, but here several members would share one.
 variants:
   - { disks: 2, members: 1, data: 1 }
   - { disks: 2, members: 1, data: 1, wal: 2 }

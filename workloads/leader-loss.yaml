@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: the leader is killed, later it stands still, and at last it is stopped politely, as in an upgrade. The report says
-# for how long writes stopped, how many requests were hit, and whether any acknowledged write was lost.
+# Failure drill: the leader is killed, then paused, and finally stopped gracefully, as in an upgrade. The report shows
+# how long writes were unavailable, how many requests were affected, and whether any acknowledged write was lost.
 #
 #   bench run leader-loss
 #   bench run leader-loss --target etcd:3
 #
 name: leader-loss
-description: 300 puts per second while the leader of three members is killed, paused and stopped.
+description: Kills, pauses and stops the leader of a three-member cluster during 300 puts per second.
 
-# Without a leader, a request waits for its time-out. Fewer clients would soon all wait, and writes would stop for longer than
-# the cluster makes them.
+# During an election, requests wait until they time out. With fewer clients, all clients would soon be blocked, and the
+# measured write outage would be longer than the real one.
 clients: 1000
 connections: 30
 keys:
@@ -32,7 +32,7 @@ events:
   - { at: 20s, do: pause, member: leader, for: 5s }
   - { at: 35s, do: stop, member: leader, for: 5s }
 
-# An election takes one to two election timeouts (1 s each by default), and writes wait for it. Those that were under way to
-# the leader fail, since nobody knows whether it has taken them. A lost write is a FAIL whatever is written here.
+# An election takes one to two election timeouts (1 s each by default), and writes wait for it. Writes in flight to the
+# old leader fail, because their outcome is unknown. A lost write fails the run regardless of these thresholds.
 thresholds:
   maxErrors: 10%

@@ -1,18 +1,19 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# Do many leases that end together hurt writes? Service registries, locks and sessions keep a key on a lease of their own. When
-# their clients or the network stop for longer than it lives, all of them end within seconds, and each end is a write.
+# Shows whether mass lease expiry slows down writes. Service registries, locks and sessions attach each key to its own
+# lease. If their clients or the network are down for longer than the TTL, all leases expire within seconds. Each expiry
+# is a write.
 #
 #   bench run lease-storm --target etcd:3
 #   bench run lease-storm --set sessions=30000 --target etcd:3
 #   bench run lease-storm --set keysPerLease=10000 --target etcd:3
 #
 name: lease-storm
-description: Thousands of leases, each with a key, end within a few seconds while puts go on.
+description: Measures put latency while thousands of leases expire within a few seconds.
 
 parameters:
   sessions: 10000
-  keysPerLease: 1 # all keys of a lease end in one write, which every other one waits for
+  keysPerLease: 1 # all keys of a lease are deleted in one write, which blocks other writes
   putsPerSec: 300
 
 clients: 200
@@ -37,7 +38,7 @@ phases:
     arrival: { model: open, rate: =putsPerSec }
     duration: 8s
 
-  # etcd ends at most 1,000 leases per second, so this takes a second for each 1,000.
+  # etcd revokes at most 1,000 expired leases per second, so this phase needs one second per 1,000 leases.
   - name: sessions end
     arrival: { model: open, rate: =putsPerSec }
     duration: 30s

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: several clients read all keys again and again while puts go on, as controllers do that have lost their watch. The
-# report says what that costs the puts.
+# Failure drill: several clients read all keys in a loop, like controllers that relist after losing their watch. The
+# report shows the effect on concurrent puts.
 #
 #   bench run list-storm
-#   bench run list-storm --set preload=50000 --set keys.count=50000 --set events[0].readers=20
+#   bench run list-storm --set preload=50000 --set keys.count=50000 --set 'events[0].readers=20'
 #
 name: list-storm
-description: 300 puts per second while 6 clients read 10,000 keys of 1 KiB in a loop.
+description: Runs 6 clients that list 10,000 keys of 1 KiB in a loop during 300 puts per second.
 
 clients: 100
 connections: 30

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# What it costs a cluster of five that one member has a slower disk: while it follows, and when it leads. Give the disk of
-# the others first, then the slow one.
+# Measures how one slow disk affects a five-member cluster, first on a follower and then on the leader. Pass the fast
+# disk first and the slow disk second.
 #
 #   bench run one-slow-disk --disk fast=/var/lib/etcd --disk slow=/mnt/hdd --target etcd
 #
 name: one-slow-disk
-description: Five members, of which one has a slower disk; needs two --disk NAME=DIR.
+description: Measures the effect of one slow disk on a five-member cluster. Requires two --disk NAME=DIR.
 
 clients: 100
 connections: 25
@@ -23,13 +23,14 @@ phases:
     mix: [{ op: put }]
 
   - name: load
-    # Closed: what a slow member holds up is missing in the rate.
+    # Closed loop: delays caused by the slow member show up as lower throughput.
     arrival: { model: closed }
     duration: 12s
     mix: [{ op: put }]
 
-# A member that is more than 5,000 entries behind when the others drop the old part of their logs needs a snapshot. etcd 3.4
-# and 3.5 drop it after 100,000 entries, too many for a short run; newer releases after 10,000.
+# A member needs a snapshot if it lags by more than 5,000 entries when its peers compact their Raft logs. By default,
+# etcd 3.4 and 3.5 compact the Raft log every 100,000 entries, which a short run does not reach. These variants use
+# 10,000, the default of newer versions.
 variants:
   - { name: equal disks, disks: 2, members: 5, data: 1, leader: 1, flags: &flags { snapshot-count: 10000 } }
   - { name: a follower on the slow disk, disks: 2, members: 5, memberDisks: [1, 1, 1, 1, 2], leader: 1, flags: *flags }

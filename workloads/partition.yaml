@@ -1,17 +1,18 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: the leader is cut off from all other members, while clients still reach it. The others elect a new leader, and the
-# old one must take no more writes. The report says for how long writes stopped, and whether any acknowledged write was lost.
+# Failure drill: the leader is partitioned from its peers while clients can still reach it. The peers elect a new
+# leader, and the old leader must stop accepting writes. The report shows how long writes were unavailable, and whether
+# any acknowledged write was lost.
 #
 #   bench run partition
 #   bench run partition --target etcd:5
-#   bench run partition --set events[0].direction=outgoing
+#   bench run partition --set 'events[0].direction=outgoing'
 #
 name: partition
-description: 300 puts per second while the leader of three members is cut off from the others, in silence and with a reset.
+description: Partitions the leader of a three-member cluster from its peers during 300 puts per second.
 
-# Without a leader, a request waits for its time-out. Fewer clients would soon all wait, and writes would stop for longer than
-# the cluster makes them.
+# During an election, requests wait until they time out. With fewer clients, all clients would soon be blocked, and the
+# measured write outage would be longer than the real one.
 clients: 1000
 connections: 30
 keys:
@@ -29,13 +30,13 @@ phases:
     duration: 60s
 
 events:
-  # Packets vanish, as when a switch fails: both sides notice it only by their clocks.
+  # The links go silent, as when a switch fails. Both sides detect the partition only through timeouts.
   - { at: 5s, do: cut, member: leader, for: 10s }
-  # Connections are refused, as by a firewall. Not before all members have caught up, which can take
-  # many seconds: until then the loss of another one stops all writes.
+  # Connections are refused, as by a firewall. This event waits until all members have caught up, which can take many
+  # seconds. Partitioning another member before then would stop all writes.
   - { after: stable, do: cut, member: leader, for: 10s, reset: true }
 
-# A third of the clients talk to the member that is cut off, and their requests fail until it knows a leader again: 11 % of all.
-# The elections cost some more. A lost write is a FAIL whatever is written here.
+# A third of the clients use the partitioned member, and their requests fail until it has a leader again. That is 11% of
+# all requests, and the elections add a few more. A lost write fails the run regardless of these thresholds.
 thresholds:
   maxErrors: 18%

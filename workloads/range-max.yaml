@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# How many linearizable reads of one key per second the server answers at most, to compare machines and builds. Nothing is
-# judged: the figure is the result.
+# Measures the maximum throughput of linearizable single-key reads, for comparing hosts or builds. This workload has no
+# thresholds.
 #
 #   bench run range-max --target etcd --duration 10s
 #   bench run range-max --set 'phases[1].mix[0].serializable=true'
 #
 name: range-max
-description: Linearizable single-key ranges as fast as the server answers them, over 10,000 keys put beforehand.
+description: Measures the maximum throughput of linearizable single-key reads over 10,000 keys.
 
 clients: 1000
 connections: 100
@@ -19,7 +19,7 @@ keys:
 values:
   size: 1KiB
 
-preload: 10000 # each key once, so that every range finds its key
+preload: 10000 # writes every key once, so that every read finds its key
 
 phases:
   - name: warm-up
@@ -31,6 +31,6 @@ phases:
   - name: load
     arrival: { model: closed }
     duration: 60s
-    # Linearizable is the default: before an answer the leader confirms with a majority that it still leads, so that a
-    # client reads what was just written through another member. Serializable: from the member that was asked, at once.
+    # Reads are linearizable by default: the leader confirms its leadership with a quorum, so each read sees all
+    # completed writes. With "serializable: true", the member responds immediately from its local data.
     mix: [{ op: range, span: key, serializable: false }]

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: every member is stopped politely and started again, one after another, the leader last, as in an upgrade. Clients
-# that go to another member and ask again should see no error.
+# Failure drill: each member is stopped gracefully and restarted in turn, the leader last, as in an upgrade. Clients
+# that fail over to another member and retry should see no errors.
 #
 #   bench run rolling-restart
 #   bench run rolling-restart --target etcd:5
 #
 name: rolling-restart
-description: 300 puts and reads per second while each member is restarted, the leader last.
+description: Restarts each member in turn, the leader last, during 300 puts and reads per second.
 
 clients: 100
 connections: 30
@@ -16,7 +16,7 @@ keys:
   count: 10000
 values:
   size: 1KiB
-repeatWrites: true # a put may be done twice; etcd's own clients leave that to the application
+repeatWrites: true # a retried put may be applied twice; etcd's clients leave such retries to the application
 
 phases:
   - name: warm-up

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: somebody else writes to the disk of all members, and syncs each write. Puts wait for the disk too. Give --out on
-# the disk in question.
+# Failure drill: a noisy neighbour writes to the disk that all members use, and syncs every write. Puts compete with the
+# neighbour for the disk. Set --out to a directory on the disk that you want to test.
 #
 #   bench run slow-disk --target etcd:3 --out /var/lib/bench-results
-#   bench run slow-disk --set events[0].writes=200MiB/s
+#   bench run slow-disk --set 'events[0].writes=200MiB/s'
 #
 name: slow-disk
-description: 300 puts per second while a neighbour writes 50 MiB per second to the disk of the members.
+description: Writes 50 MiB/s of unrelated data to the members' disk during 300 puts per second.
 
 clients: 100
 connections: 30

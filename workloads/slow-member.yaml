@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# A drill: first a follower is far away, then the leader. A write waits for the fastest majority, so one slow follower costs
-# nothing, and a slow leader costs every write a round trip.
+# Failure drill: network latency is added first to a follower and then to the leader. A write waits only for the fastest
+# quorum, so one slow follower does not delay it. A slow leader adds a round trip to every write.
 #
 #   bench run slow-member
-#   bench run slow-member --set events[1].by=200ms
+#   bench run slow-member --set 'events[1].by=200ms'
 #
 name: slow-member
-description: 300 puts per second while messages of one member come 50 ms later, first of a follower, then of the leader.
+description: Adds 50 ms of network delay to a follower, then to the leader, during 300 puts per second.
 
 clients: 100
 connections: 30

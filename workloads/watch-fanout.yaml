@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=workload.schema.json
 #
-# For service discovery, controllers and caches: many clients watch the same keys, and each change goes to all of them. This
-# load puts 100 keys per second, which is 100,000 events per second.
+# Models service discovery, controllers and caches, where many clients watch the same keys. Every change goes to every
+# watcher, so 100 puts per second produce 100,000 watch events per second.
 #
 #   bench run watch-fanout --target etcd
 #   bench run watch-fanout --target etcd --set watchers.count=200 --rate 500
 #
 name: watch-fanout
-description: 100 puts per second below one prefix that 1,000 clients watch on 100 connections.
+description: 100 puts per second to a prefix that 1,000 clients watch over 100 connections.
 
 clients: 100
 connections: 10
@@ -20,7 +20,7 @@ values:
 
 watchers:
   count: 1000
-  streams: 100 # each has a connection of its own, and ten watches
+  streams: 100 # each stream has its own connection and ten watches
 
 phases:
   - name: warm-up
@@ -33,5 +33,5 @@ phases:
     duration: 30s
 
 thresholds:
-  maxEventP99: 200ms # from the moment a put was due to the event at a watcher
+  maxEventP99: 200ms # from the scheduled time of a put until a watcher receives the event
   maxErrors: 0
