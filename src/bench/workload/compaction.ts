@@ -13,7 +13,7 @@ export function withoutCompaction(experiment: Experiment): Experiment {
   return {
     ...experiment,
     workload: { ...workload, phases: workload.phases.map(withoutCompactionIn) },
-    leftOut: [...leftOut, 'compact, because bench never compacts your own cluster'],
+    leftOut: [...leftOut, 'the compact operation, because bench never compacts a cluster given with --endpoints'],
   };
 }
 

@@ -16,27 +16,27 @@ import { clusterActions, type EventAction, memberActions } from './workload.ts';
 const when = {
   at: called(
     'atMs',
-    durationFrom(0, '0s').optional().describe('From the first request of the first phase that is no warm-up.'),
+    durationFrom(0, '0s').optional().describe('Start time, measured from the first request after the warm-up.'),
   ),
   after: choice('stable')
     .optional()
-    .describe(
-      'In place of at: when the event before it is over, answers come at a steady rate, and no member is behind.',
-    ),
+    .describe('Alternative to "at": start when the previous event is over, throughput is steady, and no member lags.'),
 };
 const member = choice('leader', 'follower', 'any', 'each').describe(
-  'Which one, as it is when the event begins; each is one after another, the leader last.',
+  'The affected member, by its role when the event starts. "each" affects all members in turn, the leader last.',
 );
 const downtime = durationFrom(100, '100ms');
-const untilUndone = 'Then it ends: the member is started again, its links are as before.';
+const untilUndone = 'How long the fault lasts before it is undone.';
 const duration = called('durationMs', downtime.describe(untilUndone));
 const away = { ...when, member, for: duration };
 const links = {
   ...away,
-  to: choice('leader', 'follower').optional().describe('The link to this member alone, not to all others.'),
+  to: choice('leader', 'follower')
+    .optional()
+    .describe('Affect only the link to this member. By default, the links to all peers are affected.'),
   direction: choice('outgoing', 'incoming')
     .optional()
-    .describe('Only what the member sends to others, or only what they send to it.'),
+    .describe('Affect only the messages that the member sends (outgoing) or receives (incoming).'),
 };
 
 const action = <const Name extends EventAction>(name: Name, words: string): Called<'action', z.ZodLiteral<Name>> =>
@@ -45,68 +45,81 @@ const action = <const Name extends EventAction>(name: Name, words: string): Call
 export const event = z.discriminatedUnion(
   'do',
   [
-    fields({ do: action('kill', 'SIGKILL, as when a machine fails.'), ...away }),
     fields({
-      do: action('stop', 'SIGTERM, as in an upgrade.'),
+      do: action('kill', 'Kills a member with SIGKILL, as in a host failure, and later restarts it.'),
       ...away,
-      for: called('durationMs', downtime.optional().describe(`${untilUndone} It may be left out beside with.`)),
+    }),
+    fields({
+      do: action('stop', 'Stops a member gracefully with SIGTERM, as in an upgrade, and later restarts it.'),
+      ...away,
+      for: called('durationMs', downtime.optional().describe(`${untilUndone} Optional if "with" is set.`)),
       with: choice('new')
         .optional()
-        .describe('Each member starts with the program of --to. Then the way back is tried.'),
+        .describe('Restart each member with the binary given in --to, and then test the rollback.'),
       endsLoad: z
         .boolean(mustBe('true or false'))
         .optional()
-        .describe('Beside with: the load ends when that is done, if its phases last longer.'),
+        .describe('Stop the load as soon as the upgrade rehearsal is complete. Requires "with".'),
     }),
-    fields({ do: action('pause', 'SIGSTOP, as when a virtual machine is moved.'), ...away }),
     fields({
-      do: action('wipe', 'It loses its disk, is removed from the cluster, and later added again.'),
+      do: action('pause', 'Pauses a member with SIGSTOP, as in a VM migration, and later resumes it.'),
       ...away,
     }),
     fields({
-      do: action('cut', 'The other members do not reach it any more; clients do. What is sent comes when it ends.'),
+      do: action('wipe', 'Kills a member, deletes its data, removes it from the cluster, and later adds it again.'),
+      ...away,
+    }),
+    fields({
+      do: action(
+        'cut',
+        'Partitions a member from its peers, but not from clients. Peer messages are held until the partition heals.',
+      ),
       ...links,
       reset: z
         .boolean(mustBe('true or false'))
         .default(false)
-        .describe('End connections and refuse new ones, as a firewall may, in place of letting all packets vanish.'),
+        .describe('Reset peer connections and refuse new ones, as a firewall might. By default, the links go silent.'),
     }),
     fields({
-      do: action('slow', 'What it sends to other members, and they to it, comes later or in less bandwidth.'),
+      do: action('slow', 'Adds latency or limits the bandwidth between a member and its peers.'),
       ...links,
       by: called(
         'byMs',
         durationFrom(1, '1ms')
           .optional()
-          .describe('How much later each message comes: a round trip takes twice that longer.'),
+          .describe('One-way delay of each message. The round-trip time grows by twice this value.'),
       ),
       bandwidth: called(
         'bytesPerSec',
-        bandwidth.optional().describe('How much passes a second, between it and each other member.'),
+        bandwidth.optional().describe('Bandwidth limit between the member and each peer.'),
       ),
     }),
-    fields({ do: action('defragment', 'It serves nobody meanwhile.'), ...when, member }),
-    fields({ do: action('move-leader', 'To the next member.'), ...when }),
-    fields({ do: action('compact', 'All that is older than now.'), ...when }),
     fields({
-      do: action('no-space', 'The alarm NOSPACE, as when the quota is used up: no more writes.'),
+      do: action('defragment', 'Defragments a member. An etcd member serves no requests during defragmentation.'),
+      ...when,
+      member,
+    }),
+    fields({ do: action('move-leader', 'Transfers leadership to the next member.'), ...when }),
+    fields({ do: action('compact', 'Compacts the key history up to the current revision.'), ...when }),
+    fields({
+      do: action('no-space', 'Raises the NOSPACE alarm, so the cluster rejects writes as if its quota were full.'),
       ...when,
       for: duration,
     }),
     fields({
-      do: action('list', 'Somebody reads all keys of the run, again and again.'),
+      do: action('list', 'Starts extra clients that read all keys of the run in a loop.'),
       ...when,
       for: duration,
-      readers: whole(1, 1_000).default(1).describe('How many at once, spread over the members.'),
+      readers: whole(1, 1_000).default(1).describe('Number of concurrent readers, spread over the members.'),
     }),
     fields({
-      do: action('neighbour', 'Somebody else writes to the disk of the members.'),
+      do: action('neighbour', 'Starts a noisy neighbour that writes to the disk of the members.'),
       ...when,
       for: duration,
       ...neighbour,
     }).transform(({ bytesPerSec, sync, ...rest }) => ({ ...rest, neighbour: { bytesPerSec, sync } })),
   ],
-  { error: () => `must be an event, such as {at: 10s, do: kill, member: leader, for: 5s}; do is one of ${all}` },
+  { error: () => `must be an event, such as {at: 10s, do: kill, member: leader, for: 5s}; "do" must be one of ${all}` },
 );
 
 const all = [...memberActions, ...clusterActions].join(', ');

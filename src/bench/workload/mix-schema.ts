@@ -16,12 +16,12 @@ const keptLeasesMax = 100_000;
 const positive = z.number(mustBe('a number above 0')).gt(0, mustBe('a number above 0'));
 
 const common = {
-  weight: positive.optional().describe('How often, beside the weights of the other entries; 1 when it is left out.'),
-  rate: positive.optional().describe('In place of weight: requests per second. The rate of the phase is their sum.'),
+  weight: positive.optional().describe('Frequency of this operation relative to the others in the mix. Defaults to 1.'),
+  rate: positive.optional().describe('Requests per second for this operation, as an alternative to "weight".'),
   prefix: z
     .string(mustBe('the name of a prefix'))
     .optional()
-    .describe('Which of the prefixes of this file it uses; the keys of the workload itself when it is left out.'),
+    .describe('The entry of "prefixes" whose keys the operation uses. Defaults to the top-level "keys".'),
 };
 
 const ttlSecondsMax = 600;
@@ -38,76 +38,86 @@ function secondsOf(text: string): number {
 }
 
 const lease = fields({
-  ttl: ttl.describe('How long it lives, from 5s to 10m.'),
-  keys: whole(1, leaseKeysMax).default(1).describe('How many keys share one. Half of its life a lease takes new ones.'),
+  ttl: ttl.describe('TTL of each lease, from 5s to 10m.'),
+  keys: whole(1, leaseKeysMax)
+    .default(1)
+    .describe('Maximum number of keys per lease. New keys use a lease only during the first half of its TTL.'),
 });
 
 const operations = [
   fields({
-    op: z.literal('put'),
+    op: z.literal('put').describe('Writes one key.'),
     ...common,
-    lease: lease.optional().describe('The keys end with a lease, which is granted when it is needed.'),
+    lease: lease.optional().describe('Attach the keys to leases, so that they expire. Leases are granted on demand.'),
   }),
   fields({
-    op: z.literal('create').describe('Puts a key that does not exist yet. Other operations use those that do.'),
+    op: z
+      .literal('create')
+      .describe('Writes a new key. Other operations on the same prefix then use only keys that exist.'),
     ...common,
   }),
   fields({
-    op: z.literal('range'),
+    op: z.literal('range').describe('Reads one key, or all keys of a prefix.'),
     ...common,
     serializable: z
       .boolean(mustBe('true or false'))
       .default(false)
-      .describe('Read from the member asked, without asking the others.'),
-    span: choice('key', 'prefix').default('key').describe('One key, or all keys of the prefix in order.'),
+      .describe('Send serializable reads, which a member serves locally, instead of linearizable reads.'),
+    span: choice('key', 'prefix').default('key').describe('Whether to read one key or all keys of the prefix.'),
     limit: whole(0, 2 ** 31)
       .default(0)
-      .describe('Keys per reply at most; 0 is all.'),
+      .describe('Maximum number of keys per response. 0 means no limit.'),
     pages: z
       .boolean(mustBe('true or false'))
       .optional()
-      .describe('After a reply with limit keys ask for the next ones, until all keys of the prefix are read.'),
-    only: choice('keys', 'count').optional().describe('The reply has no values, or only the number of keys.'),
+      .describe('Paginate: read all keys of the prefix, in pages of "limit" keys.'),
+    only: choice('keys', 'count').optional().describe('Return only the keys, or only the number of keys.'),
     even: z
       .boolean(mustBe('true or false'))
       .optional()
-      .describe('It has exactly its share of the requests, and is not drawn: for rare reads that are large.'),
+      .describe(
+        'Send exactly the configured share of requests instead of picking at random. Use this for rare, large reads.',
+      ),
   }),
-  fields({ op: z.literal('delete'), ...common }),
+  fields({ op: z.literal('delete').describe('Deletes one key.'), ...common }),
   fields({
-    op: z.literal('delete-oldest').describe('Deletes the key that was created first, of those that exist.'),
+    op: z.literal('delete-oldest').describe('Deletes the oldest existing key.'),
     ...common,
   }),
   fields({
-    op: z.literal('txn'),
+    op: z.literal('txn').describe('Sends a transaction that compares the version of a key and then writes keys.'),
     ...common,
-    puts: whole(1, txnPutsMax)
-      .default(1)
-      .describe('Keys put by one transaction, after a look at the version of the first.'),
+    puts: whole(1, txnPutsMax).default(1).describe('Number of keys that each transaction writes.'),
   }),
   fields({
     op: z
       .literal('update')
-      .describe('Puts a key if nobody has put it since, as the API server of Kubernetes does; else it tries again.'),
+      .describe(
+        'Updates a key with compare-and-swap, like the Kubernetes API server. Conflicts are retried, and the latency includes all attempts.',
+      ),
     ...common,
   }),
   fields({
-    op: z.literal('grant').describe('Grants a lease that has no keys, and lets it end.'),
+    op: z.literal('grant').describe('Grants a lease without keys and lets it expire.'),
     ...common,
-    ttl: ttl.describe('How long it lives, from 5s to 10m.'),
+    ttl: ttl.describe('TTL of each lease, from 5s to 10m.'),
   }),
   fields({
-    op: z.literal('keep-alive').describe('Keeps leases alive in turn, over lasting streams.'),
+    op: z.literal('keep-alive').describe('Renews a set of leases in turn, over long-lived streams.'),
     ...common,
-    leases: whole(1, keptLeasesMax).describe('How many. Each must have its turn before it ends.'),
-    ttl: ttl.describe('How long one lives without a keep-alive, from 5s to 10m.'),
+    leases: whole(1, keptLeasesMax).describe(
+      'Number of leases. The rate must be high enough to renew each lease within its TTL.',
+    ),
+    ttl: ttl.describe('TTL of each lease, from 5s to 10m.'),
   }),
   fields({
-    op: z.literal('compact').describe('Drops old revisions of all keys, at even intervals. Left out with --endpoints.'),
+    op: z
+      .literal('compact')
+      .describe('Compacts the history of all keys at regular intervals. Skipped with --endpoints.'),
     ...common,
     keep: whole(0, 2 ** 31)
       .default(10_000)
-      .describe('How many of the newest revisions stay, for watchers that are behind.'),
+      .describe('Number of recent revisions to keep for watchers that lag.'),
   }),
 ] as const;
 
@@ -120,7 +130,7 @@ export const mix = z
   .min(1, mustBe('a list of at least one operation'))
   .max(operationsMax, mustBe(`a list of at most ${operationsMax} operations`))
   .default([{ op: 'put' }])
-  .describe('What is sent, drawn by weight.');
+  .describe('The operations to send, picked at random by weight. Defaults to puts only.');
 
 export type EntryFile = z.output<typeof operation>;
 type WithWeight<Entry> = Entry extends EntryFile

@@ -27,7 +27,7 @@ export function parameterProblems(parameters: Parameters, fields: readonly strin
     .filter((name) => fields.includes(name))
     .map((name) => ({
       path: ['parameters', name],
-      message: 'must have another name: the file has a field that is called so',
+      message: 'must be renamed, because a workload field has the same name',
     }));
 }
 
@@ -35,10 +35,14 @@ export function parameterProblems(parameters: Parameters, fields: readonly strin
 export function meantParameter(problem: Problem, document: unknown): Problem {
   const [field, ...deeper] = problem.path;
   const names = Object.keys(parametersOf(document) ?? {});
-  if (typeof field !== 'string' || deeper.length > 0 || !problem.message.startsWith('is not a field')) return problem;
+  if (typeof field !== 'string' || deeper.length > 0 || !problem.message.startsWith('is not a known field'))
+    return problem;
   const [near] = nearestWords(field, names, 1);
   if (near === undefined) return problem;
-  return { ...problem, message: `is no parameter: did you mean ${near}? There are ${names.join(', ')}` };
+  return {
+    ...problem,
+    message: `is not a known parameter: did you mean ${near}? valid parameters are ${names.join(', ')}`,
+  };
 }
 
 /** Returns a copy of the parsed file in which all such values are numbers, and what is wrong with those that are not. */
@@ -77,11 +81,11 @@ export function compute(text: string, parameters: Parameters): number | string {
   let at = 0;
   try {
     const value = sum(0);
-    if (at < tokens.length) throw new Wrong(`has ${quoted(tokens[at])} where + - * / or its end belongs`);
+    if (at < tokens.length) throw new Wrong(`has ${quoted(tokens[at])} where an operator is expected`);
     return Number.isFinite(value) ? value : 'divides by 0';
   } catch (thrown) {
     if (!(thrown instanceof Wrong)) throw thrown;
-    return `${thrown.message}: "${shortened(text)}" may have numbers, parameters (${Object.keys(parameters).join(', ')}), + - * / and ( )`;
+    return `${thrown.message}: "${shortened(text)}" may contain numbers, parameters (${Object.keys(parameters).join(', ')}), + - * / and ( )`;
   }
 
   function sum(depth: number): number {
@@ -102,18 +106,20 @@ export function compute(text: string, parameters: Parameters): number | string {
 
   function operand(depth: number): number {
     const token = tokens[at++];
-    if (depth > depthMax) throw new Wrong('has too many brackets');
+    if (depth > depthMax) throw new Wrong('has too many nested parentheses');
     if (token === '-') return -operand(depth + 1);
     if (token === '(') {
       const value = sum(depth + 1);
-      if (tokens[at++] !== ')') throw new Wrong('lacks a closing bracket');
+      if (tokens[at++] !== ')') throw new Wrong('is missing a closing parenthesis');
       return value;
     }
     if (token !== undefined && /^\d/.test(token)) return Number(token);
     const value = token !== undefined && Object.hasOwn(parameters, token) ? parameters[token] : undefined;
     if (typeof value === 'number') return value;
     throw new Wrong(
-      token === undefined ? 'ends too early' : `has ${quoted(token)} where a number or a parameter belongs`,
+      token === undefined
+        ? 'is an incomplete formula'
+        : `has ${quoted(token)} where a number or a parameter is expected`,
     );
   }
 }

@@ -23,7 +23,7 @@ export function mustBe(what: string): { error: (wrong: Wrong) => string } {
 
 function shown(input: unknown): string {
   if (Array.isArray(input)) return 'a list';
-  if (typeof input === 'object' && input !== null) return 'a group of fields';
+  if (typeof input === 'object' && input !== null) return 'a mapping';
   const text = JSON.stringify(input) ?? String(input);
   return text.length <= 60 ? text : `${text.slice(0, 57)}…`;
 }
@@ -56,10 +56,10 @@ type Fields<Shape extends z.core.$ZodShape, Output = z.output<ObjectOf<Shape>>> 
 export function fields<Shape extends z.core.$ZodShape>(shape: Shape): Fields<Shape> {
   const names = Object.keys(shape);
   const error = (wrong: Wrong): string => {
-    if (wrong.code !== 'unrecognized_keys') return mustBe(`a group of fields (${names.join(', ')})`).error(wrong);
+    if (wrong.code !== 'unrecognized_keys') return mustBe(`a mapping (fields: ${names.join(', ')})`).error(wrong);
     const near = nearestWords(wrong.keys[0] ?? '', names, 3);
     const meant = near.length === 0 ? '' : `did you mean ${near.join(' or ')}? `;
-    return `is not a field here: ${meant}allowed are ${names.join(', ')}`;
+    return `is not a known field: ${meant}valid fields are ${names.join(', ')}`;
   };
   const nameOf = (field: string): string => (shape[field] as Partial<Name<string>>).workloadName ?? field;
   const renamed = (found: object): object =>
@@ -74,7 +74,7 @@ export function named<Value extends z.ZodType>(
   what: string,
 ): z.ZodRecord<z.ZodString, Value> {
   const error = (wrong: Wrong): string =>
-    wrong.code === 'invalid_key' ? `must have a name of ${name.words}` : mustBe(what).error(wrong);
+    wrong.code === 'invalid_key' ? `must have a name that consists of ${name.words}` : mustBe(what).error(wrong);
   return z.record(z.string().regex(name.pattern), value, { error });
 }
 
@@ -113,7 +113,7 @@ type Measure = z.ZodPipe<z.ZodString, z.ZodTransform<number, string>>;
 
 /** In ms. */
 export function durationFrom(minMs: number, least: string): Measure {
-  const wrong = mustBe(`a duration with its unit, at least ${least}, such as 500ms, 60s or 1m30s`);
+  const wrong = mustBe(`a duration of at least ${least} with a unit, such as 500ms, 60s or 1m30s`);
   const inRange = (text: string): boolean => toMs(text) >= minMs && toMs(text) <= durationMsMax;
   return z
     .string(wrong)
@@ -146,7 +146,7 @@ export function sizes(minBytes: number, maxBytes: number): z.ZodType<SizeSpec, S
   const one = size(minBytes, maxBytes);
   const part = one.optional();
   const range = fields({
-    min: part.describe('Half of the lowest percentile when it is left out.'),
+    min: part.describe('Smallest size. Defaults to half of the lowest percentile.'),
     ...{ p10: part, p25: part, p50: part, p75: part, p90: part, p99: part, p999: part },
     max: one,
   });
@@ -157,7 +157,7 @@ export function sizes(minBytes: number, maxBytes: number): z.ZodType<SizeSpec, S
     .union([one, range], wrong)
     .refine((found) => typeof found === 'number' || lowestOf(found) !== undefined, {
       path: ['min'],
-      message: 'is missing: {min: …, max: …} are sizes between the two',
+      message: 'is missing: a size range needs both min and max',
     })
     .transform((found): SizeSpec => {
       if (typeof found === 'number') return { kind: 'fixed', bytes: found };
@@ -203,7 +203,7 @@ function toBytes(text: string): number {
 }
 
 function sizePerSecond(minBytes: number, least: string): Measure {
-  const wrong = mustBe(`a size per second, at least ${least}, such as 50MiB/s`);
+  const wrong = mustBe(`a data rate of at least ${least}, such as 50MiB/s`);
   return z
     .string(wrong)
     .regex(sizePerSecondPattern, { ...wrong, abort: true })
@@ -216,6 +216,6 @@ export const bandwidth = sizePerSecond(64 * 1024, '64KiB/s');
 
 /** Another program that writes to a disk. */
 export const neighbour = {
-  writes: called('bytesPerSec', sizePerSecond(1, '1B/s').describe('How much a second.')),
-  sync: z.boolean(mustBe('true or false')).default(true).describe('Whether each write is synced.'),
+  writes: called('bytesPerSec', sizePerSecond(1, '1B/s').describe('Write throughput of the neighbour.')),
+  sync: z.boolean(mustBe('true or false')).default(true).describe('Whether the neighbour syncs each write to disk.'),
 };

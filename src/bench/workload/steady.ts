@@ -11,16 +11,20 @@ export function steadyLoad(experiment: Experiment, durationMs: number): Experime
   const { workload, variants, goal } = experiment;
   const [measured, ...more] = workload.phases.filter(({ warmUp }) => !warmUp);
   if (goal !== null) throw unfit('searches for a rate');
-  if (variants.length > 0) throw unfit('compares variants', 'leave them out');
+  if (variants.length > 0) throw unfit('compares variants', 'remove the variants');
   if (workload.events.length > 0) throw unfit('is a drill');
-  if (measured === undefined || more.length > 0) throw unfit(`has ${more.length + 1} phases beside its warm-up`);
+  if (measured === undefined || more.length > 0) throw unfit(`has ${more.length + 1} measured phases`);
   const arrival = evenArrival(measured.arrival);
   const { maxErrorFraction, ...ofSpeed } = workload.thresholds;
   const leftOut = [
     ...(arrival.model === 'open' && arrival !== measured.arrival
-      ? [`the ups and downs of the rate, because each pair needs the same load: ${formatPerSecond(arrival.toPerSec)}`]
+      ? [
+          `the rate variation, because baseline and candidate need the same constant load (${formatPerSecond(arrival.toPerSec)})`,
+        ]
       : []),
-    ...(Object.keys(ofSpeed).length > 0 ? ['the thresholds of speed, because each server rests half of the time'] : []),
+    ...(Object.keys(ofSpeed).length > 0
+      ? ['the rate and latency thresholds, because each target is idle half of the time']
+      : []),
   ];
   return {
     ...experiment,
@@ -43,6 +47,9 @@ function evenArrival(arrival: Arrival): Arrival {
   return { model: 'open', spacing: arrival.spacing, fromPerSec: perSec, toPerSec: perSec };
 }
 
-function unfit(why: string, remedy = 'run it once for each, and ask bench report OLD NEW --fail-if-worse'): Failure {
-  return new Failure('TURNS', `--fail-if-worse takes one steady load, and this workload ${why}`, { remedy });
+function unfit(
+  why: string,
+  remedy = 'run the workload on each target separately, then compare with bench report OLD NEW --fail-if-worse',
+): Failure {
+  return new Failure('TURNS', `--fail-if-worse needs a single steady load, but this workload ${why}`, { remedy });
 }

@@ -70,18 +70,19 @@ export function variantProblems(entries: readonly VariantFile[]): readonly Probl
   if (faults.length > 0) return faults;
   const names = plans.map(({ name }) => name);
   const twice = names.findIndex((name, i) => names.indexOf(name) < i);
-  if (plans.length === 0) return [{ path: ['variants'], message: 'leave out every combination: nothing is measured' }];
+  if (plans.length === 0)
+    return [{ path: ['variants'], message: 'exclude every combination, so there is nothing to measure' }];
   if (plans.length > variantsMax) {
-    const message = `make ${plans.length} combinations: at most ${variantsMax} can be measured`;
+    const message = `expand to ${plans.length} combinations, but the maximum is ${variantsMax}`;
     return [{ path: ['variants'], message }];
   }
   if (twice === -1) return [];
-  return [{ path: ['variants', plans[twice]!.entry], message: `is the second called "${names[twice]}"` }];
+  return [{ path: ['variants', plans[twice]!.entry], message: `has the duplicate name "${names[twice]}"` }];
 }
 
 function entryProblems({ members, flags }: VariantFile, path: Problem['path']): readonly Problem[] {
   const even = listOf(members).find((count) => count % 2 === 0);
-  const message = `must be odd, not ${even}: an even cluster bears no more failures than one member less`;
+  const message = `must be odd, not ${even}: an even-sized cluster tolerates no more failures than one with a member fewer`;
   return [
     ...(even === undefined ? [] : [{ path: [...path, 'members'], message }]),
     ...Object.entries(flags).flatMap(([name, values]) => {
@@ -93,24 +94,24 @@ function entryProblems({ members, flags }: VariantFile, path: Problem['path']): 
 
 /** Checks settings for single members, which need the number of members. */
 function memberFault({ entry, members, data, wal, neighbour, memberDisks, leader = 1 }: VariantPlan): Problem | null {
-  const words = members === null ? 'members is not set' : `there are ${formatCount(members, 'member')}`;
+  const words = members === null ? 'members is not set' : `the variant has ${formatCount(members, 'member')}`;
   if (leader > 1 && leader > (members ?? 0)) {
     return { path: ['variants', entry, 'leader'], message: `must be the number of a member, not ${leader}: ${words}` };
   }
   if (memberDisks === undefined) return null;
   const path = ['variants', entry, 'memberDisks'];
-  if ((data ?? wal ?? neighbour) !== null) return { path, message: 'cannot stand beside data, wal or neighbour' };
+  if ((data ?? wal ?? neighbour) !== null) return { path, message: 'cannot be combined with data, wal or neighbour' };
   if (memberDisks.length === members) return null;
-  return { path, message: `must name a disk for each member, not ${memberDisks.length}: ${words}` };
+  return { path, message: `must list one disk per member, but lists ${memberDisks.length}: ${words}` };
 }
 
 function flagFault(name: string, values: readonly (string | number | boolean)[]): string | null {
   const flag = etcdFlags.get(name);
   if (flag === undefined) {
     const near = nearestWords(name, [...etcdFlags.keys()], 2);
-    return `is no flag of etcd${near.length === 0 ? '' : `: did you mean ${near.join(' or ')}?`}`;
+    return `is not an etcd flag${near.length === 0 ? '' : `: did you mean ${near.join(' or ')}?`}`;
   }
-  if (ownFlags.has(name)) return 'is set by bench, for each member';
+  if (ownFlags.has(name)) return 'cannot be overridden, because bench sets it for each member';
   const wrong = values.find((value) => !fits(flag.kind, String(value)));
   return wrong === undefined ? null : `must be ${kindWords[flag.kind] ?? 'another value'}, not "${String(wrong)}"`;
 }
@@ -206,7 +207,9 @@ function listOf<T>(value: T | readonly T[] | undefined): readonly T[] {
 export function roundTripFault({ name, flags, workload }: Variant): string | null {
   const rttMs = workload.network?.rttMs ?? 0;
   const timeoutMs = Number(flags['election-timeout'] ?? Infinity);
-  return timeoutMs >= 10 * rttMs ? null : `${name}: an election timeout below ten round trips of ${rttMs} ms`;
+  return timeoutMs >= 10 * rttMs
+    ? null
+    : `${name}: its election timeout is less than 10 times the round-trip time of ${rttMs} ms`;
 }
 
 /** Finds the disks of the variants among those of `--disk`. */
@@ -222,23 +225,23 @@ export function placeOnDisks(
   const placing = entries.some(({ data, wal, memberDisks }) => (data ?? wal ?? memberDisks) !== undefined);
   if (placing && disks.length === 0) {
     throw new Failure('DISK', 'this workload compares disks: name them with --disk NAME=DIR', {
-      remedy: 'such as --disk a=/var/lib/etcd --disk b=/mnt/nvme',
+      remedy: 'for example: --disk a=/var/lib/etcd --disk b=/mnt/nvme',
     });
   }
   if (!placing && disks.length > 0) {
-    throw new Failure('DISK', 'this workload places nothing on a --disk', {
-      remedy: 'run disk-placement, or give its variants the fields data and wal',
+    throw new Failure('DISK', 'this workload does not use --disk', {
+      remedy: 'run the disk-placement workload, or set "data" and "wal" in the variants of this one',
     });
   }
   if (placing && plans.length === 0) {
     const counts = [...new Set(entries.flatMap((entry) => entry.disks ?? []))].sort();
-    throw new Failure('DISK', `this workload takes ${counts.join(' or ')} --disk, not ${disks.length}`);
+    throw new Failure('DISK', `this workload needs ${counts.join(' or ')} disks (--disk), not ${disks.length}`);
   }
   const find = (word: number | string): Disk => {
     const found = disks.find(({ name }) => name === word);
     if (found !== undefined) return found;
     // A number is left here if there are fewer disks.
-    const missing = typeof word === 'number' ? `${word} --disk, not ${disks.length}` : `a --disk called ${word}`;
+    const missing = typeof word === 'number' ? `${word} disks (--disk), not ${disks.length}` : `a --disk named ${word}`;
     throw new Failure('DISK', `this workload needs ${missing}`);
   };
   return plans.map((plan) => ({

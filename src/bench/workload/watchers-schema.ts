@@ -14,26 +14,26 @@ const watchesPerStream = 10;
 export const writes: ReadonlySet<OperationKind> = new Set(['put', 'create', 'txn', 'update'] as const);
 
 export const watchers = fields({
-  count: whole(1, watchesMax).describe('How many watches, for each of the prefixes.'),
+  count: whole(1, watchesMax).describe('Number of watches on each watched prefix.'),
   streams: whole(1, streamsMax)
     .optional()
-    .describe('The streams that carry them, each on a connection of its own; one for ten watches when left out.'),
+    .describe('Number of watch streams, each with its own connection. Defaults to one stream per ten watches.'),
   prefixes: orNull(
     z
       .array(z.string(mustBe('the name of a prefix')), mustBe('a list of names, such as [pods, nodes]'))
       .min(1, mustBe('a list of at least one name')),
-  ).describe('Which of the prefixes of this file are watched; all keys of the run when it is left out.'),
+  ).describe('The entries of "prefixes" to watch. Defaults to all keys of the run.'),
   prevKv: z
     .boolean(mustBe('true or false'))
     .default(false)
-    .describe('Events bring the value that a key had before, as those of Kubernetes do.'),
+    .describe('Include the previous value of the key in each event, as Kubernetes does.'),
   progress: called(
     'progressMs',
     orNull(durationFrom(10, '10ms')).describe(
-      'How often each stream asks how far it is, as Kubernetes does while a consistent read waits.',
+      'Interval between progress requests on each stream. Kubernetes sends these while a consistent read waits.',
     ),
   ),
-}).describe('Clients that watch keys while the load runs: how late events come, and whether one is lost.');
+}).describe('Clients that watch keys during the load, to measure event latency and detect lost events.');
 
 type WatchersFile = z.output<typeof watchers>;
 type Path = readonly (string | number)[];
@@ -44,20 +44,22 @@ export function checkWatchers(file: WorkloadFile, report: Report): void {
   const { watchers, phases, thresholds } = file;
   if (watchers === undefined) {
     if (thresholds.maxEventP99Ms !== undefined)
-      report(['thresholds', 'maxEventP99'], 'needs watchers: without them no event is measured');
+      report(['thresholds', 'maxEventP99'], 'requires watchers, because it limits the latency of watch events');
     return;
   }
   const { streams = 1, count, prefixes } = watchers;
   const watches = count * (prefixes?.length ?? 1);
-  if (watches > watchesMax) report(['watchers', 'count'], `must be at most ${watchesMax} for all prefixes together`);
+  if (watches > watchesMax)
+    report(['watchers', 'count'], `must be at most ${watchesMax}, summed over all watched prefixes`);
   if (streams > watches) report(['watchers', 'streams'], `must be at most the number of watches (${watches})`);
   if (!phases.some(({ warmUp, mix }) => !warmUp && mix.some(({ op }) => writes.has(op))))
-    report(['watchers'], 'needs an operation that writes keys: without one there are no events');
+    report(['watchers'], 'requires an operation that writes keys, or there are no events to watch');
   const known = Object.keys(file.prefixes);
   prefixes?.forEach((name, i) => {
-    const names = known.length === 0 ? 'prefixes, which this file does not have' : known.join(', ');
-    if (!known.includes(name)) report(['watchers', 'prefixes', i], `must be one of ${names}`);
-    if (prefixes.indexOf(name) < i) report(['watchers', 'prefixes', i], 'must not be there twice: raise count');
+    const allowed = known.length === 0 ? 'defined under "prefixes"' : `one of ${known.join(', ')}`;
+    if (!known.includes(name)) report(['watchers', 'prefixes', i], `must be ${allowed}`);
+    if (prefixes.indexOf(name) < i)
+      report(['watchers', 'prefixes', i], 'is listed twice: raise watchers.count instead');
   });
   checkValues(file.values, ['values', 'size'], report);
   for (const name of known) checkValues(file.prefixes[name]!.values, ['prefixes', name, 'values', 'size'], report);
@@ -65,7 +67,7 @@ export function checkWatchers(file: WorkloadFile, report: Report): void {
 
 function checkValues(size: SizeSpec, path: Path, report: Report): void {
   if (leastBytes(size) >= stampBytes) return;
-  report(path, `must be at least ${stampBytes}B with watchers: a value begins with the time of its request`);
+  report(path, `must be at least ${stampBytes}B with watchers, because each value starts with a timestamp`);
 }
 
 /** Ten watches on a stream, unless the file says how many streams there are. */

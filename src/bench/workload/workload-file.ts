@@ -81,7 +81,7 @@ export function parseExperiment(
   const variants = all.filter((variant) => roundTripFault(variant) === null);
   const leftOut = all.flatMap((variant) => roundTripFault(variant) ?? []);
   if (variants.length === 0 && all.length > 0)
-    throw new Failure('WORKLOAD', `no variant is left: ${leftOut.join('; ')}`);
+    throw new Failure('WORKLOAD', `all variants were skipped: ${leftOut.join('; ')}`);
   const rounds = (overrides.quick ? file.quick?.rounds : undefined) ?? file.rounds ?? null;
   const confirmMs = overrides.quick ? null : file.confirmMs;
   return { workload, variants, leftOut, confirmMs, rounds, goal: file.goal ?? null };
@@ -145,7 +145,7 @@ async function textOf(word: string): Promise<string> {
     if (thrown instanceof Failure) throw thrown;
     const near = nearestWorkload(word);
     throw new Failure('WORKLOAD', `workload ${word}: ${systemReason(thrown)}`, {
-      remedy: near === null ? '"bench run" lists those that come with bench' : `did you mean "bench run ${near}"?`,
+      remedy: near === null ? '"bench run" lists the built-in workloads' : `did you mean "bench run ${near}"?`,
     });
   }
 }
@@ -176,16 +176,16 @@ function problemOf(issue: Issue): Problem {
   return { path, message: issue.message };
 }
 
-/** The workloads that come with bench, by the question that they answer. */
+/** The workloads that come with bench, by task. */
 export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
-  'Does it carry this load?': ['kubernetes', 's', 'm', 'l', 'xl', 'mixed', 'watch-fanout', 'lease-storm'],
-  'How much does it carry?': ['put-max', 'range-max', 'capacity'],
-  'Which is better?': ['timeouts', 'cluster-size', 'disk-placement', 'one-slow-disk'],
-  'What happens when something fails?': [
+  'Test whether a target sustains a load:': ['kubernetes', 's', 'm', 'l', 'xl', 'mixed', 'watch-fanout', 'lease-storm'],
+  'Measure maximum throughput:': ['put-max', 'range-max', 'capacity'],
+  'Compare configurations:': ['timeouts', 'cluster-size', 'disk-placement', 'one-slow-disk'],
+  'Run a failure drill:': [
     ...['leader-loss', 'partition', 'slow-member'],
     ...['slow-disk', 'list-storm', 'rolling-restart'],
   ],
-  'Will this upgrade work?': ['upgrade'],
+  'Rehearse an upgrade:': ['upgrade'],
 };
 
 export const shippedWorkloads: readonly string[] = Object.values(workloadGroups).flat();
@@ -223,7 +223,7 @@ class Source {
     const [error] = this.#document.errors;
     if (error === undefined) return;
     if (yamlLimit(error.message) !== null) throw this.#unreadable(error, error.pos[0]);
-    throw this.#at(error.pos[0], `is not YAML: ${yamlReason(error)}`);
+    throw this.#at(error.pos[0], `is not valid YAML: ${yamlReason(error)}`);
   }
 
   data(): unknown {
@@ -301,7 +301,9 @@ function overlaps(a: FieldPath, b: FieldPath): boolean {
 
 /** The message of the parser, without its advice for programmers. */
 function yamlReason({ code, message }: YAMLError): string {
-  return code === 'MULTIPLE_DOCS' ? 'a second document begins here; a workload is one' : firstLine(message);
+  return code === 'MULTIPLE_DOCS'
+    ? 'a second document starts here, but a workload must be a single document'
+    : firstLine(message);
 }
 
 function firstLine(text: string): string {

@@ -69,7 +69,7 @@ export function applyOverrides(document: unknown, overrides: OverrideTexts): App
 function setQuick(document: Data): AppliedOverride[] {
   const quick: unknown = (document as Record<string, unknown>)['quick'];
   if (!isData(quick)) {
-    throw failure('--quick: this workload has no quick form', 'leave it out, or shorten the load with --duration');
+    throw failure('--quick: this workload has no "quick" section', 'omit --quick, or shorten the load with --duration');
   }
   const set: unknown = 'set' in quick ? quick['set'] : {};
   const applied = isData(set) ? setFields(document, set, '--quick') : [];
@@ -84,7 +84,8 @@ export function setFields(
 ): { readonly field: string; readonly path: FieldPath }[] {
   return Object.entries(fields).map(([field, value]) => {
     const path = parsePath(field);
-    if (path === null) throw failure(`${where}: ${field} is no path`, 'write it as phases[0].arrival.rate');
+    if (path === null)
+      throw failure(`${where}: ${field} is not a valid field path`, 'use a path such as phases[0].arrival.rate');
     return { field, path: setAt(document as Data, path, value, where) };
   });
 }
@@ -107,7 +108,7 @@ function setRate(document: Data, text: string, set: Set): void {
   if (open.length === 0) {
     throw failure(
       `--rate ${text}: no phase of this workload has a rate`,
-      'leave it out: a closed loop sends as fast as the server answers',
+      'omit --rate: a closed loop sends as fast as the server responds',
     );
   }
   const flag = `--rate ${text}`;
@@ -136,7 +137,7 @@ function setField(text: string, set: Set): void {
   const equals = text.indexOf('=');
   const path = equals < 1 ? null : parsePath(text.slice(0, equals));
   const flag = `--set ${shortened(text)}`;
-  if (path === null) throw failure(`${flag} is not PATH=VALUE`, 'write --set phases[0].arrival.rate=500');
+  if (path === null) throw failure(`${flag} is not PATH=VALUE`, 'for example: --set phases[0].arrival.rate=500');
   set(flag, path, scalar(text.slice(equals + 1), flag));
 }
 
@@ -156,7 +157,10 @@ function withoutSearch(set: Set): Set {
     for (const [name, each] of fields) {
       const limit = limits[name];
       if (limit === undefined || path.length > 2)
-        throw failure(`${flag}: this workload does not search for a rate`, 'use the workload capacity, which does');
+        throw failure(
+          `${flag}: this workload does not search for a rate`,
+          'use "bench run capacity" to search for a rate',
+        );
       set(flag, ['thresholds', limit], each);
     }
   };
@@ -176,13 +180,14 @@ function scalar(text: string, flag: string): unknown {
   try {
     const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
     const [error] = document.errors;
-    if (error !== undefined) throw failure(`${flag} is not YAML: ${error.message}`, 'quote it for the shell');
+    if (error !== undefined)
+      throw failure(`${flag} is not valid YAML: ${error.message}`, 'put the argument in single quotes');
     return document.toJS({ maxAliasCount: 0 }) as unknown;
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
     throw failure(
       `${flag} cannot be read: ${yamlLimit(messageOf(thrown)) ?? messageOf(thrown)}`,
-      'write the value out',
+      'use a plain value, without YAML aliases or deep nesting',
     );
   }
 }
@@ -202,7 +207,10 @@ function setAt(document: Data, named: FieldPath, value: unknown, flag: string): 
   });
   const last = path[path.length - 1]!;
   if (Array.isArray(at) && (typeof last !== 'number' || last > at.length)) {
-    throw failure(`${flag}: ${formatPath(path)} is not there`, `the list has ${at.length} items, counted from 0`);
+    throw failure(
+      `${flag}: ${formatPath(path)} does not exist`,
+      `the list has length ${at.length}, and indexes start at 0`,
+    );
   }
   define(at, last, value);
   return path;

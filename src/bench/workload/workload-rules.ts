@@ -38,7 +38,10 @@ export function brokenRules(file: WorkloadFile): Problem[] {
 
 function checkConnections({ clients, connections }: WorkloadFile, report: Report): void {
   if (connections !== undefined && connections > clients) {
-    report(['connections'], `must be at most the number of clients (${clients}), as a client uses one connection`);
+    report(
+      ['connections'],
+      `must be at most the number of clients (${clients}), because each client uses one connection`,
+    );
   }
 }
 
@@ -52,11 +55,12 @@ function checkKeys({ keys, values, preload }: KeysFile, at: Path, report: Report
   if (keys.count === null) {
     if (least < randomKeyBytesMin)
       report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B without keys.count`);
-    if (preload > 0) report([...at, 'preload'], 'needs keys.count: there are no keys to put beforehand');
+    if (preload > 0) report([...at, 'preload'], 'requires keys.count, which defines the keys to preload');
     return;
   }
   const digits = keyDigits(keys.count);
-  if (least < digits) report([...at, 'keys', 'size'], `must be at least ${digits}B, so that ${keys.count} keys differ`);
+  if (least < digits)
+    report([...at, 'keys', 'size'], `must be at least ${digits}B to allow ${keys.count} distinct keys`);
   if (preload > keys.count) report([...at, 'preload'], `must be at most keys.count (${keys.count})`);
   if (keys.order === 'zipfian' && keys.count > zipfianCountMax) {
     report([...at, 'keys', 'count'], `must be at most ${zipfianCountMax} in zipfian order`);
@@ -74,12 +78,12 @@ function checkMovingKeys({ keys, values }: KeysFile, at: Path, report: Report): 
   if (leastBytes(keys.sizeBytes) < randomKeyBytesMin)
     report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B with create or delete-oldest`);
   if (keys.order !== 'uniform')
-    report([...at, 'keys', 'order'], 'must be uniform with create or delete-oldest, as keys come and go');
+    report([...at, 'keys', 'order'], 'must be uniform with create or delete-oldest, because the set of keys changes');
 }
 
 function checkPhase(file: WorkloadFile, phase: PhaseFile, path: Path, report: Report): void {
   if (phase.durationMs === null && phase.count === null) {
-    report(path, 'needs a duration or a count: without one it would never end');
+    report(path, 'needs a duration or a count');
   }
   checkRates(phase, path, report);
   phase.mix.forEach((entry, i) => {
@@ -87,22 +91,26 @@ function checkPhase(file: WorkloadFile, phase: PhaseFile, path: Path, report: Re
     if (!movesKeys(entry)) return;
     const { op, prefix } = entry;
     if (phase.arrival?.model === 'closed')
-      report([...path, 'arrival'], `must be open for ${op}: which keys exist follows from the rates`);
+      report([...path, 'arrival'], `must be an open loop with ${op}, because the rates determine which keys exist`);
     if (phase.mix.findIndex((other) => other.op === op && other.prefix === prefix) < i)
-      report([...path, 'mix', i], `must not be there twice for the same keys: add up the rates of ${op}`);
+      report([...path, 'mix', i], `repeats ${op} for the same keys: merge the entries and add up their rates`);
   });
 }
 
 function checkRates({ arrival, mix, durationMs }: PhaseFile, path: Path, report: Report): void {
   const rated = mix.some((entry) => entry.rate !== undefined);
   const other = mix.findIndex((entry) => entry.rate === undefined || entry.weight !== undefined);
-  if (rated && other >= 0) report([...path, 'mix', other], 'must have a rate and no weight, as others of this mix do');
+  if (rated && other >= 0)
+    report(
+      [...path, 'mix', other],
+      'must have a rate and no weight, because rates and weights cannot be combined in one mix',
+    );
   if (arrival?.model === 'closed') {
-    if (rated) report([...path, 'arrival'], 'must be open: operations with a rate do not wait for each other');
+    if (rated) report([...path, 'arrival'], 'must be an open loop, because the operations have rates');
     return;
   }
   const { rate, shape } = arrival ?? {};
-  if (shape !== undefined && durationMs === null) report(path, 'needs a duration: a shape goes over one');
+  if (shape !== undefined && durationMs === null) report(path, 'needs a duration, because it has arrival.shape');
   if (shape?.every((factor) => factor === 0) === true)
     report([...path, 'arrival', 'shape'], 'must have a number above 0');
   if (rate === undefined && !rated) {
@@ -114,8 +122,8 @@ function checkRates({ arrival, mix, durationMs }: PhaseFile, path: Path, report:
   const { fromPerSec, toPerSec } = rate;
   if (fromPerSec + toPerSec === 0) report([...path, 'arrival', 'rate'], 'must be above 0 at one end of the ramp');
   if (fromPerSec === toPerSec) return;
-  if (durationMs === null) report(path, 'needs a duration: a ramp goes over one');
-  if (shape !== undefined) report([...path, 'arrival', 'shape'], 'cannot stand beside a ramp, which has its own');
+  if (durationMs === null) report(path, 'needs a duration, because its rate is a ramp');
+  if (shape !== undefined) report([...path, 'arrival', 'shape'], 'cannot be combined with a rate ramp');
 }
 
 function checkEntry(file: WorkloadFile, entry: EntryFile, at: Path, report: Report): void {
@@ -123,10 +131,7 @@ function checkEntry(file: WorkloadFile, entry: EntryFile, at: Path, report: Repo
   const used = prefix === undefined ? file : Object.hasOwn(file.prefixes, prefix) ? file.prefixes[prefix] : undefined;
   if (used === undefined) {
     const names = Object.keys(file.prefixes).join(', ');
-    report(
-      [...at, 'prefix'],
-      names === '' ? 'must be one of prefixes, which this file does not have' : `must be one of ${names}`,
-    );
+    report([...at, 'prefix'], names === '' ? 'must be defined under "prefixes"' : `must be one of ${names}`);
     return;
   }
   const { count } = used.keys;
@@ -134,23 +139,23 @@ function checkEntry(file: WorkloadFile, entry: EntryFile, at: Path, report: Repo
     report([...at, 'op'], 'must be delete-oldest for keys that are created while the load runs');
   const needsKeys = op === 'delete' || op === 'update' || (op === 'range' && entry.span === 'key');
   if (needsKeys && count === null && !moves(file, prefix))
-    report(at, `needs keys.count: without numbered keys a ${op} finds none`);
+    report(at, `requires keys.count, so that ${op} can find existing keys`);
   if (op === 'range' && entry.pages === true && (entry.span === 'key' || entry.limit === 0)) {
-    report([...at, 'pages'], 'needs span: prefix and a limit, which is the size of a page');
+    report([...at, 'pages'], 'requires "span: prefix" and a limit (the page size)');
   }
   if (op === 'txn' && count !== null && entry.puts > count) {
-    report([...at, 'puts'], `must be at most keys.count (${count}), as a transaction puts different keys`);
+    report([...at, 'puts'], `must be at most keys.count (${count}), because a transaction writes distinct keys`);
   }
 }
 
 function checkMeasured({ phases, thresholds }: WorkloadFile, report: Report): void {
   const measured = phases.filter((phase) => !phase.warmUp);
-  if (measured.length === 0) report(['phases'], 'must have a phase that is no warm-up: nothing would be measured');
+  if (measured.length === 0) report(['phases'], 'must include at least one phase that is not a warm-up');
   const relative = thresholds.minRateFraction !== undefined;
   if (relative && measured.some((phase) => phase.arrival?.model === 'closed')) {
     report(
       ['thresholds', 'minRate'],
-      'must be requests per second: a closed phase offers no rate to take a percentage of',
+      'must be requests per second, not a percentage, because a closed-loop phase has no offered rate',
     );
   }
 }
@@ -162,7 +167,10 @@ function checkEvents({ events, phases }: WorkloadFile, report: Report): void {
   phases.forEach(({ mix }, i) => {
     const at = mix.findIndex(({ op }) => op === 'delete' || op === 'delete-oldest');
     if (at >= 0 && upgrades.length === 0)
-      report(['phases', i, 'mix', at], 'must not delete keys in a workload with events: lost ones are searched');
+      report(
+        ['phases', i, 'mix', at],
+        'must not delete keys in a workload with events, because a drill reads back every key to detect lost writes',
+      );
   });
   const first = phases.findIndex(({ warmUp }) => !warmUp);
   const measured = phases.slice(Math.max(0, first));
@@ -173,37 +181,41 @@ function checkEvents({ events, phases }: WorkloadFile, report: Report): void {
   const lengthMs = measured.reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
   events.forEach((event, i) => {
     if ((event.atMs === undefined) === (event.after === undefined))
-      report(['events', i], 'needs either at: 10s, or after: stable');
+      report(['events', i], 'needs exactly one of "at" (such as 10s) and "after: stable"');
     if (event.atMs !== undefined && event.atMs >= lengthMs)
       report(['events', i, 'at'], `must be before the end of the load, which lasts ${formatDurationMs(lengthMs)}`);
-    if (upgrades.indexOf(event) > 0) report(['events', i, 'with'], 'must be there once: several --to are the steps');
+    if (upgrades.indexOf(event) > 0)
+      report(['events', i, 'with'], 'is allowed in only one event: repeat --to for a multi-step upgrade');
     if (event.action === 'stop') checkStop(event, ['events', i], report);
     if (event.action === 'slow' && event.byMs === undefined && event.bytesPerSec === undefined)
-      report(['events', i], 'needs by: 50ms, or bandwidth: 1MiB/s, or both');
+      report(['events', i], 'needs "by" (such as 50ms), "bandwidth" (such as 1MiB/s), or both');
     if (event.action === 'cut' && event.reset && event.direction !== undefined)
-      report(['events', i, 'direction'], 'cannot stand beside reset, which ends connections for both sides');
+      report(['events', i, 'direction'], 'cannot be combined with reset, which closes connections in both directions');
   });
 }
 
 function checkStop(event: Extract<EventFile, { action: 'stop' }>, at: Path, report: Report): void {
   if (event.with !== undefined) {
-    if (event.member !== 'each') report([...at, 'member'], 'must be each beside with: new');
+    if (event.member !== 'each') report([...at, 'member'], 'must be "each" in an event that has "with: new"');
     return;
   }
   if (event.durationMs === undefined) report([...at, 'for'], 'is missing: it must be a duration, such as 5s');
-  if (event.endsLoad !== undefined) report([...at, 'endsLoad'], 'needs with: new');
+  if (event.endsLoad !== undefined) report([...at, 'endsLoad'], 'requires "with: new"');
 }
 
 function checkNetwork({ network }: WorkloadFile, report: Report): void {
   const stall = network?.stall;
   if (stall !== undefined && stall.forMs >= stall.everyMs)
-    report(['network', 'stall', 'for'], `must be shorter than every (${formatDurationMs(stall.everyMs)})`);
+    report(
+      ['network', 'stall', 'for'],
+      `must be shorter than network.stall.every (${formatDurationMs(stall.everyMs)})`,
+    );
 }
 
 function checkGoal({ goal, variants, events }: WorkloadFile, report: Report): void {
   if (goal === undefined) return;
-  if (variants.length > 0) report(['goal'], 'cannot stand beside variants: search the rate of one at a time');
-  if (events.length > 0) report(['goal'], 'cannot stand beside events: they would spoil the search');
+  if (variants.length > 0) report(['goal'], 'cannot be combined with variants: run a separate search for each variant');
+  if (events.length > 0) report(['goal'], 'cannot be combined with events, because faults would distort the search');
 }
 
 function checkSize(size: SizeSpec, path: Path, report: Report): void {

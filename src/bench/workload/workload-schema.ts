@@ -59,10 +59,12 @@ const arrival = z
     'model',
     [
       fields({
-        model: z.literal('open').describe('Requests leave by the clock, whatever the server does.'),
+        model: z
+          .literal('open')
+          .describe('Open loop: requests are sent on a schedule, however slowly the server responds.'),
         spacing: choice('constant', 'poisson')
           .default('constant')
-          .describe('Even gaps, or random ones as of many independent users.'),
+          .describe('Intervals between requests: constant, or random as with many independent users (poisson).'),
         rate: z
           .union(
             [
@@ -72,52 +74,59 @@ const arrival = z
             mustBe('requests per second, or {from: …, to: …} for a ramp'),
           )
           .optional()
-          .describe(
-            'Requests per second; {from, to} goes from one to the other in a straight line over the phase. When it is ' +
-              'left out, the sum of the rates in the mix.',
-          ),
+          .describe('Requests per second, or {from, to} for a linear ramp. Defaults to the sum of the rates in "mix".'),
         shape: z
           .array(shapeFactor, mustBe('a list of numbers, such as [1.2, 0.8, 1]'))
           .min(1, mustBe('a list of at least one number'))
           .max(workloadLimits.shape, mustBe(`a list of at most ${workloadLimits.shape} numbers`))
           .optional()
           .describe(
-            'How the rate goes up and down: a number for each equal part of the phase, beside the others. The rate is ' +
-              'their mean.',
+            'Varies the rate over time. The phase is split into equal intervals, and each number is the relative rate ' +
+              'of one interval. The average stays at "rate".',
           ),
       }),
       fields({
-        model: z.literal('closed').describe('Each client sends its next request when the reply to its last has come.'),
+        model: z
+          .literal('closed')
+          .describe('Closed loop: each client sends its next request as soon as it has the previous response.'),
       }),
     ],
     { error: () => 'must be {model: open, rate: …} or {model: closed}' },
   )
-  .describe('When requests leave.');
+  .describe('When requests are sent. Optional if every operation has a rate.');
 
 const phase = fields({
-  name: z.string(mustBe('a name')).min(1, mustBe('a name')).max(100, mustBe('a name of at most 100 letters')),
+  name: z
+    .string(mustBe('a name'))
+    .min(1, mustBe('a name'))
+    .max(100, mustBe('a name of at most 100 characters'))
+    .describe('Name of the phase in reports.'),
   warmUp: z
     .boolean(mustBe('true or false'))
     .default(false)
-    .describe('A warm-up is sent and drawn, but does not count.'),
+    .describe('Exclude the phase from results and thresholds. The charts still show it.'),
   arrival: arrival.optional(),
   duration: called(
     'durationMs',
-    orNull(durationFrom(1, '1ms')).describe('How long; the phase ends at whichever of duration and count comes first.'),
+    orNull(durationFrom(1, '1ms')).describe(
+      'Length of the phase. A phase needs "duration" or "count", and ends at whichever comes first.',
+    ),
   ),
-  count: orNull(whole(1, workloadLimits.requests)).describe('How many requests.'),
+  count: orNull(whole(1, workloadLimits.requests)).describe('Number of requests to send.'),
   mix,
 });
 
 const keys = fields({
   size: called(
     'sizeBytes',
-    sizes(1, workloadLimits.keyBytes).prefault('256B').describe("Bytes of a key after the run's prefix."),
+    sizes(1, workloadLimits.keyBytes).prefault('256B').describe("Key size, excluding the run's key prefix."),
   ),
   count: orNull(whole(1, workloadLimits.keys)).describe(
-    'How many different keys; left out, every put has a new random key. With create or delete-oldest, preload says it.',
+    'Number of distinct keys. If omitted, every put writes a new random key. If the mix has "create" or "delete-oldest", the load starts with "preload" keys instead.',
   ),
-  order: choice('sequential', 'uniform', 'zipfian').default('uniform').describe('How keys are picked.'),
+  order: choice('sequential', 'uniform', 'zipfian')
+    .default('uniform')
+    .describe('How each request picks its key. With zipfian, a few hot keys get most requests.'),
   theta: called(
     'zipfTheta',
     z
@@ -125,17 +134,25 @@ const keys = fields({
       .gt(0, mustBe('a number between 0 and 1'))
       .lt(1, mustBe('a number between 0 and 1'))
       .default(0.99)
-      .describe('Skew of the zipfian order: the nearer to 1, the more the popular keys are asked for.'),
+      .describe('Skew of the zipfian distribution. Values closer to 1 send more requests to the hot keys.'),
   ),
 });
 
-const values = fields({ size: sizes(0, workloadLimits.valueBytes).prefault('1KiB') }).transform(({ size }) => size);
+const values = fields({ size: sizes(0, workloadLimits.valueBytes).prefault('1KiB').describe('Value size.') }).transform(
+  ({ size }) => size,
+);
 
 const preload = whole(0, workloadLimits.keys)
   .default(0)
-  .describe('Keys put once before the first phase, so that ranges and deletes find something.');
+  .describe('Number of keys to write before the first phase, so that reads and deletes find existing keys.');
 
-const wrongShare = mustBe('a share from 0 to 1, or a percentage such as 1%');
+const keySpace = {
+  keys: keys.prefault({}).describe('Size, number and access pattern of the keys.'),
+  values: values.prefault({}).describe('Size of the values.'),
+  preload,
+};
+
+const wrongShare = mustBe('a fraction from 0 to 1, or a percentage such as 1%');
 const toFraction = (percentage: string): number => Number.parseFloat(percentage) / 100;
 const share = z.union(
   [
@@ -167,19 +184,22 @@ const thresholds = fields({
     )
     .optional()
     .describe(
-      'More completed requests per second than this, or than this share of what was offered. All of it is no rate that ' +
-        'can be exceeded, as the last answers come after the last request: for that, set maxErrors to 0.',
+      'Throughput must exceed this number of requests per second, or this percentage of the offered rate. ' +
+        'To require that all requests succeed, set maxErrors to 0.',
     ),
-  maxLatency: called('maxLatencyMs', latency.describe('The slowest request.')),
-  maxStddev: called('maxStddevMs', latency.describe('Standard deviation of the latency.')),
-  maxP50: called('maxP50Ms', latency.describe('Half of the requests take no longer.')),
-  maxP90: called('maxP90Ms', latency.describe('90 of 100 requests take no longer.')),
-  maxP99: called('maxP99Ms', latency.describe('99 of 100 requests take no longer.')),
-  maxP999: called('maxP999Ms', latency.describe('999 of 1,000 requests take no longer.')),
-  maxEventP99: called('maxEventP99Ms', latency.describe('From the moment a put was due to the event at a watcher.')),
+  maxLatency: called('maxLatencyMs', latency.describe('Maximum latency of any request.')),
+  maxStddev: called('maxStddevMs', latency.describe('Maximum standard deviation of the request latency.')),
+  maxP50: called('maxP50Ms', latency.describe('Maximum median request latency.')),
+  maxP90: called('maxP90Ms', latency.describe('Maximum p90 request latency.')),
+  maxP99: called('maxP99Ms', latency.describe('Maximum p99 request latency.')),
+  maxP999: called('maxP999Ms', latency.describe('Maximum p99.9 request latency.')),
+  maxEventP99: called(
+    'maxEventP99Ms',
+    latency.describe('Maximum p99 watch latency, from the scheduled time of a put until a watcher receives the event.'),
+  ),
   maxErrors: called(
     'maxErrorFraction',
-    share.optional().describe('Share of requests that may fail; 0 is none, 1 % when not set.'),
+    share.optional().describe('Maximum fraction of requests that may fail. Defaults to 1%.'),
   ),
 }).transform(({ minRate, ...rest }) => ({ ...rest, ...minRate }));
 
@@ -195,41 +215,50 @@ const disk = z.union([whole(1, 9), z.string()], mustBe('the number or the name o
 const settings = {
   members: oneOrMore(whole(1, 9))
     .optional()
-    .describe('Members of the cluster: 1, 3, 5, 7 or 9. When it is left out, as many as --target says.'),
+    .describe('Cluster size: 1, 3, 5, 7 or 9. Defaults to the size in --target.'),
   flags: z
-    .record(z.string(), oneOrMore(scalar), mustBe("a group of etcd's flags, such as {heartbeat-interval: 50}"))
+    .record(z.string(), oneOrMore(scalar), mustBe('a mapping of etcd flags, such as {heartbeat-interval: 50}'))
     .default({})
-    .describe("etcd's flags without their dashes, for every member."),
+    .describe('etcd flags for every member, without the leading dashes.'),
   set: z
-    .record(z.string(), z.unknown(), mustBe('a group of fields, such as {values.size: 4KiB}'))
+    .record(z.string(), z.unknown(), mustBe('a mapping of field paths to values, such as {values.size: 4KiB}'))
     .default({})
-    .describe('Fields of this file, by the path that --set takes.'),
-  data: oneOrMore(disk).optional().describe("Where members keep their data: the first --disk is 1; or a disk's name."),
-  wal: oneOrMore(disk).optional().describe('A disk for the WAL alone.'),
+    .describe('Workload fields to override, with the same paths as --set.'),
+  data: oneOrMore(disk)
+    .optional()
+    .describe('The --disk for the data directories, by name or by position (starting at 1).'),
+  wal: oneOrMore(disk).optional().describe('The --disk for the WAL, if it differs from "data".'),
   memberDisks: z
     .array(disk, mustBe('a list of disks, such as [1, 1, 2]'))
     .optional()
-    .describe('In place of data and wal: a disk for each member.'),
-  leader: oneOrMore(whole(1, 9)).optional().describe('Which member leads when the load begins, from 1.'),
+    .describe('One --disk per member, as an alternative to "data" and "wal".'),
+  leader: oneOrMore(whole(1, 9))
+    .optional()
+    .describe('The member that is the leader when the load starts (the first member is 1).'),
 };
 
 const variant = fields({
-  name: z.string(mustBe('a name')).min(1, mustBe('a name')).max(100, mustBe('a name')).optional(),
+  name: z
+    .string(mustBe('a name'))
+    .min(1, mustBe('a name'))
+    .max(100, mustBe('a name'))
+    .optional()
+    .describe('Name of the variant in reports. Defaults to a summary of its settings.'),
   ...settings,
   without: z
     .array(fields(settings), mustBe('a list of combinations, such as [{members: 5}]'))
     .prefault([])
-    .describe('Combinations to leave out: each that has all of these values.'),
-  neighbour: fields(neighbour).optional().describe('Who writes to the disk of the data meanwhile.'),
-  disks: whole(1, 9).optional().describe('Only when so many --disk are given.'),
+    .describe('Combinations to skip. A combination is skipped if it matches all values of an entry.'),
+  neighbour: fields(neighbour).optional().describe('A noisy neighbour that writes to the data disk during the load.'),
+  disks: whole(1, 9).optional().describe('Run this variant only if exactly this many --disk flags are given.'),
 });
 
 const rounds = whole(1, 1_000);
 
 const goal = fields({
-  p99: called('p99Ms', durationFrom(0.001, '1us').describe('Latency that 99 of 100 requests must not exceed.')),
-  errors: called('errorFraction', share.prefault(0).describe('Share of requests that may fail.')),
-  probe: called('probeMs', durationFrom(500, '500ms').prefault('5s').describe('How long each rate is tried.')),
+  p99: called('p99Ms', durationFrom(0.001, '1us').describe('Maximum p99 request latency.')),
+  errors: called('errorFraction', share.prefault(0).describe('Maximum fraction of requests that may fail.')),
+  probe: called('probeMs', durationFrom(500, '500ms').prefault('5s').describe('Length of the trial at each rate.')),
 });
 
 /** The whole file. Units such as `10s` and the rules between fields are handled later. */
@@ -237,102 +266,111 @@ export const workloadSchema = fields({
   name: z
     .string(mustBe('a name'))
     .min(1, mustBe('a name'))
-    .max(100, mustBe('a name of at most 100 letters'))
+    .max(100, mustBe('a name of at most 100 characters'))
     .optional()
-    .describe("The file's name when it is left out."),
-  description: z.string(mustBe('a text')).max(10_000, mustBe('a text of at most 10000 letters')).trim().default(''),
+    .describe('Name of the workload in reports. Defaults to the file name.'),
+  description: z
+    .string(mustBe('a string'))
+    .max(10_000, mustBe('a string of at most 10000 characters'))
+    .trim()
+    .default('')
+    .describe('Description of the workload in reports.'),
   parameters: named(
     { pattern: /^[A-Za-z]\w{0,63}$/, words: 'letters and digits' },
     z.number(mustBe('a number')),
-    'a group of numbers, such as {nodes: 1000}',
+    'a mapping of names to numbers, such as {nodes: 1000}',
   )
     .default({})
-    .describe('Numbers that --set NAME=VALUE changes, and that others are computed from: rate: =nodes / 10.'),
-  clients: whole(1, workloadLimits.clients).describe('Requests in flight at most, over all connections.'),
+    .describe('Named numbers for use in formulas, such as "=nodes / 10". Override one with --set NAME=VALUE.'),
+  clients: whole(1, workloadLimits.clients).describe('Maximum number of concurrent requests, across all connections.'),
   connections: whole(1, workloadLimits.connections)
     .optional()
-    .describe('TCP connections over which the clients are spread; one for each client when it is left out.'),
+    .describe('Number of TCP connections that the clients share. Defaults to one per client.'),
   spread: choice('leader', 'followers', 'all')
     .default('all')
-    .describe('Send to the leader alone, to the followers in turn, or to all endpoints in turn.'),
+    .describe('Which members receive requests: only the leader, the followers in turn, or all endpoints in turn.'),
   timeout: called(
     'requestTimeoutMs',
     durationFrom(1, '1ms')
       .prefault('5s')
-      .describe('How long a request may take; then it counts as an error, and its latency as this.'),
+      .describe('Request timeout. A request that times out counts as an error, with the timeout as its latency.'),
   ),
   repeatWrites: called(
     'repeatsWrites',
-    onlyIfOn("Send a write again when its answer was lost. etcd's own clients leave that to the application."),
+    onlyIfOn("Retry a write whose response was lost. etcd's client libraries leave such retries to the application."),
   ),
   seed: whole(0, 2 ** 32 - 1)
     .default(1)
-    .describe('Of everything random: the same seed sends the same requests.'),
-  keys: keys.prefault({}),
-  values: values.prefault({}),
-  preload,
+    .describe('Random seed. Runs with the same seed send the same requests.'),
+  ...keySpace,
   prefixes: named(
-    { pattern: /^[\w.-]{1,64}$/, words: 'letters, digits, points and dashes, as it is part of the keys' },
-    fields({ keys: keys.prefault({}), values: values.prefault({}), preload }),
-    'a group of prefixes, such as {pods: {keys: {count: 1000}}}',
+    { pattern: /^[\w.-]{1,64}$/, words: 'letters, digits, dots and dashes, because it becomes part of the keys' },
+    fields(keySpace),
+    'a mapping of prefixes, such as {pods: {keys: {count: 1000}}}',
   )
     .prefault({})
-    .describe('Keys with sizes of their own, each below its name. Operations name one: {op: put, prefix: pods}.'),
+    .describe(
+      'Named key prefixes, each with its own "keys", "values" and "preload". An operation selects one with "prefix".',
+    ),
   watchers: watchers.optional(),
   phases: z
     .array(phase, mustBe('a list of phases'))
     .min(1, mustBe('a list of at least one phase'))
-    .max(workloadLimits.phases, mustBe(`a list of at most ${workloadLimits.phases} phases`)),
-  thresholds: thresholds.prefault({}),
-  goal: goal.optional().describe('Bench searches the highest rate that keeps it, in place of the rates of the phases.'),
+    .max(workloadLimits.phases, mustBe(`a list of at most ${workloadLimits.phases} phases`))
+    .describe('The stages of the load, which run in order.'),
+  thresholds: thresholds.prefault({}).describe('Limits that the target must meet for the run to pass.'),
+  goal: goal
+    .optional()
+    .describe('Search for the highest rate that meets this goal. The rates of the phases are then ignored.'),
   variants: z
     .array(variant, mustBe('a list of variants, such as [{members: 1}, {members: 3}]'))
     .max(workloadLimits.variants, mustBe(`a list of at most ${workloadLimits.variants} variants`))
     .prefault([])
-    .describe('What is compared, in rounds that take turns. Lists of values make every combination.'),
-  rounds: rounds.optional().describe('How often each variant is measured, unless --rounds says it.'),
+    .describe('Configurations to compare in alternating rounds. Lists of values expand to every combination.'),
+  rounds: rounds.optional().describe('Number of times that each variant is measured. --rounds overrides this field.'),
   confirm: called(
     'confirmMs',
     orNull(durationFrom(1_000, '1s')).describe(
-      'How long the recommended variant then runs without events, to confirm it; not with --quick.',
+      'Length of a final run, without events, that confirms the recommended variant. --quick skips this run.',
     ),
   ),
   quick: fields({
-    rounds: rounds.optional(),
-    set: z.record(z.string(), z.unknown(), mustBe('a group of fields')).default({}),
+    rounds: rounds.optional().describe('Number of rounds with --quick.'),
+    set: z
+      .record(z.string(), z.unknown(), mustBe('a mapping of field paths to values'))
+      .default({})
+      .describe('Workload fields to override, with the same paths as --set.'),
   })
     .optional()
-    .describe('What --quick changes, for a first answer.'),
+    .describe('Overrides that --quick applies to shorten the run.'),
   events: z
     .array(event, mustBe('a list of events, such as [{at: 10s, do: kill, member: leader, for: 5s}]'))
     .max(workloadLimits.events, mustBe(`a list of at most ${workloadLimits.events} events`))
     .prefault([])
-    .describe('What goes wrong while the load runs. It needs a cluster that bench starts.'),
-  tls: onlyIfOn('Encrypt what clients and servers that bench starts send to each other, to see what it costs.'),
+    .describe('Faults to inject during the load. Requires a cluster started with --target.'),
+  tls: onlyIfOn('Use TLS with the servers started by --target, to measure its overhead.'),
   network: fields({
     rtt: called(
       'rttMs',
-      durationFrom(0, '0ms')
-        .prefault('0ms')
-        .describe('How much longer a round trip between two members takes than on this machine.'),
+      durationFrom(0, '0ms').prefault('0ms').describe('Round-trip time to add between any two members.'),
     ),
     jitter: called(
       'jitterMs',
-      durationFrom(0, '0ms').prefault('0ms').describe('Each message comes up to that much later.'),
+      durationFrom(0, '0ms').prefault('0ms').describe('Maximum random delay to add to each message.'),
     ),
-    bandwidth: called(
-      'bytesPerSec',
-      bandwidth.optional().describe('How much passes a second, from each member to each other one.'),
-    ),
+    bandwidth: called('bytesPerSec', bandwidth.optional().describe('Bandwidth limit from each member to each peer.')),
     stall: fields({
-      every: called('everyMs', durationFrom(1_000, '1s').describe('From the beginning of one to that of the next.')),
-      for: called('forMs', durationFrom(10, '10ms').describe('How long each lasts.')),
+      every: called(
+        'everyMs',
+        durationFrom(1_000, '1s').describe('Time from the start of one stall to the start of the next.'),
+      ),
+      for: called('forMs', durationFrom(10, '10ms').describe('Length of each stall.')),
     })
       .optional()
-      .describe('Now and then nothing passes between members, and comes later.'),
+      .describe('Periodic stalls, during which all peer messages are held back.'),
   })
     .optional()
-    .describe('Between the members of a cluster that bench starts: proxies delay what they send to each other.'),
+    .describe('Simulated network between the members. Requires a cluster started with --target.'),
 });
 
 export type VariantFile = z.output<typeof variant>;

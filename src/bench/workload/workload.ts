@@ -202,18 +202,18 @@ const words: Readonly<Record<EventAction, Words>> = {
   kill: { done: 'killed', doing: 'killing' },
   stop: { done: 'stopped', doing: 'stopping' },
   pause: { done: 'paused', doing: 'pausing' },
-  cut: { done: 'cut off', doing: 'cutting off' },
+  cut: { done: 'partitioned', doing: 'partitioning' },
   slow: { done: 'slowed', doing: 'slowing' },
   defragment: { done: 'defragmented', doing: 'defragmenting' },
   wipe: { done: 'wiped', doing: 'wiping' },
   'move-leader': { thing: 'leader', done: 'moved', doing: 'moving' },
   compact: { thing: 'keys', done: 'compacted', doing: 'compacting' },
-  'no-space': { thing: 'quota', done: 'used up', doing: 'using up' },
+  'no-space': { thing: 'quota', done: 'exhausted', doing: 'exhausting' },
   list: { thing: 'keys', done: 'listed', doing: 'listing' },
   neighbour: { thing: 'disk', done: 'shared with a neighbour', doing: 'sharing' },
 };
 
-/** `leader slowed by 50 ms`, `leader slowed to 1 MiB/s`, `leader cut off, outgoing only`, `leader cut off, with a reset` */
+/** `leader slowed by 50 ms`, `leader slowed to 1 MiB/s`, `leader partitioned, outgoing only` */
 export function doneWords(
   { action, byMs, bytesPerSec, direction, reset }: PlannedEvent,
   role: MemberRole | null,

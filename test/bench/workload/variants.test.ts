@@ -54,33 +54,37 @@ describe('variants', () => {
     [
       'a mistyped flag',
       '  - flags: { heartbeat-intervall: 50 }',
-      /variants\[0\].flags.heartbeat-intervall is no flag of etcd: did you mean heartbeat-interval/,
+      /variants\[0\].flags.heartbeat-intervall is not an etcd flag: did you mean heartbeat-interval/,
     ],
     [
       'a flag of ours',
       '  - flags: { data-dir: /tmp }',
-      /variants\[0\].flags.data-dir is set by bench, for each member$/,
+      /variants\[0\].flags.data-dir cannot be overridden, because bench sets it for each member$/,
     ],
     ['a wrong value', '  - flags: { election-timeout: 1s }', /election-timeout must be a whole number, not "1s"$/],
     ['a wrong load', '  - set: { values.size: 1GiB }', /variants\[0\].set.values.size must be a size from 0 to /],
-    ['nothing left', '  - { members: 1, without: [{ members: 1 }] }', /variants leave out every combination/],
+    ['nothing left', '  - { members: 1, without: [{ members: 1 }] }', /variants exclude every combination/],
     [
       'five members with four disks',
       '  - { members: 5, memberDisks: [1, 1, 1, 2] }',
-      /^w.yaml:4:\d+: variants\[0\].memberDisks must name a disk for each member, not 4: there are 5 members$/,
+      /^w.yaml:4:\d+: variants\[0\].memberDisks must list one disk per member, but lists 4: the variant has 5 members$/,
     ],
     [
       'two places for the data',
       '  - { members: 1, data: 1, memberDisks: [1] }',
-      /memberDisks cannot stand beside data, wal or neighbour$/,
+      /memberDisks cannot be combined with data, wal or neighbour$/,
     ],
     [
       'a leader that is no member',
       '  - { members: 3, leader: 5 }',
-      /variants\[0\].leader must be the number of a member, not 5: there are 3 members$/,
+      /variants\[0\].leader must be the number of a member, not 5: the variant has 3 members$/,
     ],
-    ['twice the same', '  - members: 1\n  - members: 1', /variants\[1\] is the second called "1 member"$/],
-    ['too many', '  - set: { seed: [1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17] }', /make 17 combinations: at most 16/],
+    ['twice the same', '  - members: 1\n  - members: 1', /variants\[1\] has the duplicate name "1 member"$/],
+    [
+      'too many',
+      '  - set: { seed: [1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17] }',
+      /expand to 17 combinations, but the maximum is 16/,
+    ],
   ])('%s', (_what, text, said) => {
     if (typeof said === 'string') expect(lineOf(text)).toBe(said);
     else expect(lineOf(text)).toMatch(said);
@@ -99,6 +103,6 @@ describe('--quick', () => {
   });
 
   it('is refused for a workload without', () => {
-    expect(() => parseExperiment(load, 'w', { ...noOverrides, quick: true })).toThrow('has no quick form');
+    expect(() => parseExperiment(load, 'w', { ...noOverrides, quick: true })).toThrow('has no "quick" section');
   });
 });
