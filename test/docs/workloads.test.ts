@@ -1,0 +1,23 @@
+/** Generates the tables of built-in workloads in docs/workloads.md, and validates the example on that page. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { parseWorkload, readWorkload, workloadGroups } from '../../src/bench/workload/workload-file.ts';
+import { expectGeneratedSection, markdownTable } from './generated-section.ts';
+
+async function rowOf(name: string): Promise<string[]> {
+  return [`[\`${name}\`](../workloads/${name}.yaml)`, (await readWorkload(name)).description];
+}
+
+it('lists every built-in workload', async () => {
+  const sections = Object.entries(workloadGroups).map(async ([task, names]) => {
+    const table = markdownTable(['Workload', 'Description'], await Promise.all(names.map(rowOf)));
+    return `### ${task.replace(/:$/, '')}\n\n${table}`;
+  });
+  await expectGeneratedSection('docs/workloads.md', 'workloads', (await Promise.all(sections)).join('\n\n'));
+});
+
+it('has a valid example', () => {
+  const page = readFileSync(new URL('../../docs/workloads.md', import.meta.url), 'utf8');
+  const example = /```yaml\n([^]*?) *```/.exec(page)![1]!;
+  expect(parseWorkload(example, 'my-load.yaml').parameters).toEqual({ users: 500 });
+});
