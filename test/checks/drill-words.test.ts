@@ -107,7 +107,7 @@ describe('answers first', () => {
       inside: 0,
       outside: 200,
       words:
-        'only one side of the partition accepted writes: none on the isolated leader, 1,800 on the other members; writes stopped for up to 1.4 s; cutting off',
+        'only one side of the partition accepted writes: none on the isolated leader, 1,800 on the other members; writes stopped for up to 1.4 s; partitioning',
     },
     {
       inside: 3,
@@ -120,7 +120,7 @@ describe('answers first', () => {
     const phase = { members: members(inside, outside) };
     expect(verdictOn({ ...drill, events: [cut] }, phase, [planned]).cause).toMatch(new RegExp(`^${words}`));
     const oneLink = { ...planned, to: 'follower' } as const;
-    expect(verdictOn({ ...drill, events: [cut] }, phase, [oneLink]).cause).toMatch(/^cutting off/);
+    expect(verdictOn({ ...drill, events: [cut] }, phase, [oneLink]).cause).toMatch(/^partitioning/);
   });
 
   it.each([

@@ -56,7 +56,7 @@ describe('a server of our own', () => {
 
 describe('a workload on stdin', () => {
   it.each([
-    { what: 'no YAML', input: 'clients: [', line: /^bench: <stdin>:1:\d+: is not YAML/ },
+    { what: 'no YAML', input: 'clients: [', line: /^bench: <stdin>:1:\d+: is not valid YAML/ },
     { what: 'more than a workload is', input: 'a'.repeat(70_000), line: /^bench: <stdin>:1:1: is longer than 65536/ },
   ])('that is $what is refused with one line', async ({ input, line }) => {
     const ended = await start(['run', '-', '--out', results.path], { input }).ended;

@@ -55,7 +55,7 @@ describe('disk-placement', () => {
 
   it('says which --disk it needs', async () => {
     await expect(variantsFor()).rejects.toThrow('name them with --disk NAME=DIR');
-    await expect(variantsFor('a', 'b', 'c')).rejects.toThrow('takes 1 or 2 --disk, not 3');
-    await expect(readExperiment('s', noOverrides, [disk('a')])).rejects.toThrow('places nothing on a --disk');
+    await expect(variantsFor('a', 'b', 'c')).rejects.toThrow('needs 1 or 2 disks (--disk), not 3');
+    await expect(readExperiment('s', noOverrides, [disk('a')])).rejects.toThrow('does not use --disk');
   });
 });

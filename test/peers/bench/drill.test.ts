@@ -55,8 +55,8 @@ it.each(['etcd:3', 'embedded:3'])(
       await readFile(join(await onlyRun(results.path), 'result.json'), 'utf8'),
     ) as RunResult;
     const [first, second] = rounds[0]!.drill!.events;
-    expect(first).toMatchObject({ words: 'leader cut off, outgoing only', error: null });
-    expect(second).toMatchObject({ words: 'leader cut off, incoming only', error: null });
+    expect(first).toMatchObject({ words: 'leader partitioned, outgoing only', error: null });
+    expect(second).toMatchObject({ words: 'leader partitioned, incoming only', error: null });
     expect(second!.fromMs).toBeGreaterThan(first!.toMs!);
     expect(Math.min(first!.writesStoppedMs!, second!.writesStoppedMs!)).toBeGreaterThan(500);
   },

@@ -50,11 +50,11 @@ async function expectLine(
 describe('a workload', () => {
   it.each([
     { what: 'that is missing', text: null, line: /no-such\.yaml: no such file/ },
-    { what: 'that is no YAML', text: 'clients: [', line: /w\.yaml:1:\d+: is not YAML/ },
+    { what: 'that is no YAML', text: 'clients: [', line: /w\.yaml:1:\d+: is not valid YAML/ },
     {
       what: 'with an unknown field',
       text: 'clients: 1\nclinets: 2\nphases: []\n',
-      line: /w\.yaml:2:1: clinets is not a field here: did you mean clients/,
+      line: /w\.yaml:2:1: clinets is not a known field: did you mean clients/,
     },
     {
       what: 'with a bad number',
@@ -82,7 +82,7 @@ describe('a workload', () => {
   it('with a bad override', () =>
     expectLine([s, '--target', 'etcd', '--rate', 'fast'], 2, /--rate fast: .*rate must be/));
   it('that sets what is not there', () =>
-    expectLine([s, '--target', 'etcd', '--set', 'valeus.size=1'], 2, /valeus is not a field/));
+    expectLine([s, '--target', 'etcd', '--set', 'valeus.size=1'], 2, /valeus is not a known field/));
 });
 
 describe('a target', () => {
