@@ -169,7 +169,7 @@ export function partsOf(flags: TypedFlags): number | null {
   return text === null ? null : wholeNumber('--parts', text, { min: 1, max: partsMax });
 }
 
-function readOverrides(flags: TypedFlags): OverrideTexts {
+export function readOverrides(flags: TypedFlags): OverrideTexts {
   return {
     duration: flags.text('duration'),
     rate: flags.text('rate'),

@@ -6,6 +6,7 @@ import { readExperiment, shippedWorkloads } from '../../src/bench/workload/workl
 import { explain } from '../../src/checks/explain.ts';
 import { commands } from '../../src/cli/commands.ts';
 import { parseWords, type TypedWords } from '../../src/cli/flags.ts';
+import { backupIn } from '../../src/cli/node-backup.ts';
 import { readOverrides } from '../../src/cli/run-options.ts';
 import { findCommand } from '../../src/ctl/commands.ts';
 import { parseWords as parseCtlWords } from '../../src/ctl/flags.ts';
@@ -20,7 +21,8 @@ type Arguments = Pick<Invocation, 'args' | 'isInline'>;
 export async function checkBenchArguments({ args: [name = '--help', ...args], isInline }: Arguments): Promise<void> {
   if (['help', '--help', '--version'].includes(name)) return;
   if (name === 'ctl') return checkEtcdctlArguments({ args, isInline });
-  if (name === 'node') return checkEtcdArguments({ args, isInline });
+  if (name === 'node')
+    return checkEtcdArguments({ args: backupIn(withValueForLastFlag(args, isInline)).rest, isInline });
   if (name === 'gateway' || name === 'grpc-proxy') return checkProxyFlags(name, args);
   const command = commands.find((each) => each.name === name);
   if (command === undefined) throw new Error('no such command');
