@@ -170,7 +170,7 @@ const deliveryMs = 1_000;
 
 /**
  * The default action of the signal waits for no thread, and the parent sees the same as with etcd. The first process of
- * a container gets no such signal from the kernel, and ends with 0 (docs/etcd-facts.md, ends).
+ * a container gets no such signal from the kernel, and ends with 0 (docs/etcd-facts.md, shutdown).
  */
 async function endBySignal(interrupts: Interrupts, logger: ClosableLogger): Promise<number> {
   const signal = signals.find((each) => each === interrupts.reason) ?? 'SIGTERM';
