@@ -1,6 +1,7 @@
 /**
- * What bench says to any question: about a run, a cluster, a machine, a configuration, a backup or logs. The terminal and the page
- * show every answer in the same way. What `--json` prints has fields of its own, and one mapping for each kind of document.
+ * The common report for a run, a cluster, a host, a configuration, a backup or logs. The terminal and HTML renderers
+ * display every `Answer` in the same way. `--json` output has separate fields, with one mapping for each kind of
+ * document.
  */
 import type { TroubleId } from '../troubles/table.gen.ts';
 import type { Finding } from './check.ts';
@@ -11,54 +12,59 @@ import type { TimelineRow } from './log/timeline.ts';
 import type { OutcomeWord, TargetVerdict, VerdictWord } from './verdict.ts';
 
 export interface Answer {
-  /** `FAIL` and its like (docs/exit-codes.md); null for logs and a history, which are asked what happened. */
+  /**
+   * A verdict such as `FAIL` (docs/exit-codes.md). Null for logs and run histories, which only describe what happened.
+   */
   readonly verdict: VerdictWord | CheckWord | null;
-  /** What people read in its place when runs are compared: `BETTER`. */
+  /** Displayed instead of `verdict` when runs are compared, such as `BETTER`. */
   readonly word?: OutcomeWord;
   readonly exitCode: number;
-  /** What it means, as a sentence without its full stop. */
+  /** A one-sentence summary of the verdict, without the final period. */
   readonly meaning: string;
-  /** When bench looked, as an ISO instant; null for logs, which have their own times. */
+  /** The time of the check, as an ISO timestamp; null for logs, which have their own timestamps. */
   readonly checkedAt: string | null;
-  /** What belongs to it, one fact each, the most important first. */
+  /** Supporting facts, most important first. */
   readonly facts: readonly string[];
-  /** How far to rely on it, and what it does not say. */
+  /** Caveats: how reliable the verdict is, and what it does not cover. */
   readonly notes: readonly string[];
-  /** The worst first. */
+  /** Most severe first. */
   readonly causes: readonly Cause[];
-  /** Of all checks, also of those that passed. */
+  /** The findings of all checks, including those that passed. */
   readonly findings: readonly Finding[];
   readonly blocks: readonly Block[];
-  /** What a comparison ends with: what to do about the difference. */
+  /** The closing advice of a comparison: what to do about the difference. */
   readonly remedy?: string;
-  /** A command that shows more, or null. */
+  /** A command that shows more detail, or null. */
   readonly next: string | null;
-  /** Of members, targets or runs: they keep their case at the start of a sentence. */
+  /** Names of members, targets or runs, which must not be capitalized at the start of a sentence. */
   readonly names: readonly string[];
 }
 
-/** One reason for several findings. Two looks see the same cause if its id and its members are the same. */
+/** A cause that explains one or more findings. Across repeated checks, its id and members identify it. */
 export interface Cause {
   /** A noun in kebab-case: `member-down`. */
   readonly id: string;
-  /** "bench explain" says more about it. Null if it is no trouble of etcd, or if a check could not look. */
+  /**
+   * The problem that `bench explain` describes. Null if the cause is not an etcd problem, or if a check could not
+   * collect its evidence.
+   */
   readonly trouble?: TroubleId | null;
-  /** Their names; none if it is not about single members. */
+  /** The names of the affected members; empty if the cause does not concern specific members. */
   readonly members: readonly string[];
   readonly words: string;
-  /** Null if the findings that it explains have theirs. */
+  /** Null if the explained findings have their own remedies. */
   readonly remedy: string | null;
-  /** The ids of these findings. */
+  /** The ids of the findings that this cause explains. */
   readonly explains: readonly string[];
-  /** The ids of findings whose evidence is in `words`, so that nobody reads it twice. */
+  /** The ids of findings whose evidence `words` already includes, so that the report does not repeat it. */
   readonly tells?: readonly string[];
-  /** False if `words` are the evidence of one of them, and no more. */
+  /** False if `words` only repeats the evidence of one finding. */
   readonly isNews?: boolean;
-  /** Unless it is `confirmed`, this is a symptom whose cause was not found. */
+  /** Any value other than `confirmed` marks a symptom whose root cause was not found. */
   readonly confidence: Confidence;
-  /** The possible causes of such a symptom that were measured as normal. */
+  /** Possible causes of the symptom that measurements have ruled out. */
   readonly ruledOut?: readonly { readonly trouble: TroubleId; readonly evidence: string }[];
-  /** Those that could not be measured, each with the way to confirm it. */
+  /** Possible causes that could not be measured, each with instructions for confirming it. */
   readonly suspects?: readonly { readonly trouble: TroubleId; readonly check: string }[];
   /** The root causes that logs, configuration and certificate files show. */
   readonly reasons?: readonly Reason[];
@@ -67,13 +73,13 @@ export interface Cause {
 export interface Reason {
   readonly member: string;
   readonly from: 'log' | 'settings' | 'certificate' | 'host' | 'probe';
-  /** Of a problem, or of a configuration check. */
+  /** The id of a problem or of a configuration check. */
   readonly id: string;
-  /** Follows `c is down: `. */
+  /** A clause that completes a sentence such as `infra2 is down: `. */
   readonly words: string;
-  /** The log line or file that shows it. Null if `words` say it all. */
+  /** The log line or file that proves the reason. Null if `words` needs no further evidence. */
   readonly proof: string | null;
-  /** Null if the finding's own remedy is as good. */
+  /** Null if the finding's own remedy is sufficient. */
   readonly remedy: string | null;
   readonly commands?: readonly string[];
   /** The member's data is lost or corrupt. Only the cluster can show whether the member may be replaced. */
@@ -82,18 +88,18 @@ export interface Reason {
 
 export interface TimedCause extends Cause, ToldSpan {
   readonly trouble: TroubleId;
-  /** The logs end before it does. */
+  /** The problem still persists at the end of the logs. */
   readonly holds: boolean;
   /** `words` as a clause, for use in other sentences. */
   readonly event: string;
 }
 
-/** What is shown below the findings. */
+/** A report section that is displayed below the findings. */
 export type Block =
   | Table
   /** An answer for each target of a run, if there are several. */
   | { readonly kind: 'targets'; readonly targets: readonly TargetVerdict[] }
-  /** What did not decide. */
+  /** Findings that did not affect the verdict. */
   | { readonly kind: 'warnings'; readonly title: string; readonly findings: readonly Finding[] }
   /** What another program would have printed. */
   | { readonly kind: 'output'; readonly title: string; readonly lines: readonly string[] }
@@ -105,33 +111,33 @@ export type Block =
   | Members
   | Timeline;
 
-/** What was seen beside the findings, and decides nothing. */
+/** Additional observations that do not affect the verdict. */
 export interface Remarks {
   readonly kind: 'remarks';
   /** Set for the remarks that `--json` includes. */
   readonly id?: 'follow-ups';
   readonly title: string;
-  /** A sentence each. */
+  /** One sentence per line. */
   readonly lines: readonly string[];
   /** The terminal shows these only with `--all`. */
   readonly more?: readonly string[];
-  /** The lines begin with an id, which keeps its case. */
+  /** Each line begins with an id, which must not be capitalized. */
   readonly isVerbatim?: boolean;
   readonly commands?: readonly string[];
 }
 
-/** What members did, by their logs. */
+/** Each member's activity, according to its server log. */
 export interface Members {
   readonly kind: 'members';
   readonly members: readonly ToldMember[];
-  /** Those of the answer, with their times. */
+  /** The causes of the `Answer`, with their time spans. */
   readonly causes: readonly TimedCause[];
 }
 
 export interface Timeline {
   readonly kind: 'timeline';
   readonly rows: readonly TimelineRow[];
-  /** Lines of other programs in the same logs. */
+  /** The number of lines from other processes in the same logs. */
   readonly otherLines: number;
 }
 
@@ -139,14 +145,17 @@ export interface Table {
   readonly kind: 'table';
   readonly title: string;
   /**
-   * When the terminal shows it. `results` are what was asked for. `figures` help when something is wrong. `settings` are known to
-   * the user, so they need `--all`.
+   * Determines when the terminal shows the table: `results` always, `figures` when something is wrong, and `settings`,
+   * which the user already knows, only with `--all`.
    */
   readonly of: 'results' | 'figures' | 'settings';
-  /** The first cell is the name of the row. Without columns the terminal shows the title above them. */
+  /**
+   * The column headings. The first cell of each row is its name. Without headings, the terminal shows the title above
+   * the rows.
+   */
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /** Columns that a narrow table leaves out, the first one first. */
+  /** Columns to omit from a narrow table, in the order in which they are dropped. */
   readonly minor?: readonly string[];
   /** Which rows are recommended. */
   readonly chosen?: readonly boolean[];

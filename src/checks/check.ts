@@ -1,6 +1,6 @@
 /**
- * The form of every check. A check says what must be true, who says so, and what happens otherwise. It judges evidence that was
- * gathered before, without I/O, so that saved evidence can be judged again.
+ * The types and helpers that all checks share. A check states a condition, the source of that rule, and the consequence
+ * of violating it. Checks evaluate previously collected evidence without I/O, so saved evidence can be evaluated again.
  */
 import { messageOf } from '../base/failure.ts';
 import type { Seen } from '../collect/seen.ts';
@@ -13,13 +13,13 @@ export interface Check<Evidence> extends Rule {
   judge(evidence: Evidence): CheckJudgement;
 }
 
-/** A check that says what it needs to know of the evidence. */
+/** A check that declares which part of the evidence it requires. */
 interface NeedingCheck<Evidence, Known> extends Rule {
   readonly needs: (evidence: Evidence) => Seen<Known>;
   readonly judge: (known: Known, evidence: Evidence) => CheckJudgement;
 }
 
-/** The check is skipped if what it needs is missing. If it is missing of some members, a pass says of whom. */
+/** Builds a check that is skipped if its evidence is missing. If only some members lack evidence, a pass names them. */
 export function check<Evidence, Known>({ needs, judge, ...rule }: NeedingCheck<Evidence, Known>): Check<Evidence> {
   return {
     ...rule,
@@ -33,57 +33,59 @@ export function check<Evidence, Known>({ needs, judge, ...rule }: NeedingCheck<E
   };
 }
 
-/** `skip`: there was no evidence. `error`: the check itself has failed. Neither is a pass. */
+/** `skip`: there was no evidence. `error`: the check threw an exception. Neither is a pass. */
 export type FindingStatus = 'pass' | 'warn' | 'fail' | 'skip' | 'error';
 
 export interface CheckJudgement {
   readonly status: FindingStatus;
-  /** What was found, with figures. */
+  /** What the check found, with the measured values. */
   readonly evidence: string;
-  /** The line of a file with which the evidence begins. */
+  /** The file location that `evidence` starts with. */
   readonly at?: { readonly file: string; readonly line: number | null };
-  /** These say more than the check itself. */
+  /** This field and the next three override the rule's defaults with more specific values. */
   readonly threshold?: string;
   readonly why?: string;
   readonly effect?: Effect;
   readonly trouble?: TroubleId | undefined;
   /** See Finding. */
   readonly isOver?: boolean;
-  /** Null if another check says what to do. */
+  /** Null if another check provides the remedy. */
   readonly remedy?: string | null | undefined;
-  /** Commands for a shell, in this order. */
+  /** Shell commands, to be run in this order. */
   readonly commands?: readonly string[];
-  /** The members that it is about, if it is about single ones. */
+  /** The affected members, if the finding concerns specific members. */
   readonly members?: readonly { readonly name: string }[] | undefined;
 }
 
-/** What a check says. */
+/** The result of a check. */
 export interface Finding extends Required<Pick<Rule, 'id' | 'title' | 'threshold' | 'source' | 'why' | 'effect'>> {
   readonly status: FindingStatus;
   readonly evidence: string;
   readonly remedy: string | null;
   readonly commands: readonly string[];
-  /** What it has found, if it warns or fails: "bench explain" says more about it. */
+  /** The problem that was found, if the status is `warn` or `fail`. `bench explain` describes it. */
   readonly trouble?: TroubleId;
-  /** The names of the members that it is about. Absent if it is not about single ones. */
+  /** The names of the affected members. Absent if the finding does not concern specific members. */
   readonly members?: readonly string[];
-  /** It passes by what happens now, and is far from its limit: what was found before is over. */
+  /**
+   * The check passes on current measurements and is well within its threshold, so an earlier finding can be cleared.
+   */
   readonly isOver?: true;
   /** See Rule. */
   readonly isHistory?: true;
 }
 
-/** The judgement of a check that has one limit, and one remedy. */
+/** The judgement for a check with one threshold and one remedy. */
 export function warnIf(isBeyond: boolean, evidence: string): CheckJudgement {
   return { status: isBeyond ? 'warn' : 'pass', evidence };
 }
 
-/** For a finding of another trouble than that of its check. */
+/** The fields for a finding that reports a different problem than its check's default. */
 export function about(trouble: TroubleId): Pick<CheckJudgement, 'trouble' | 'why' | 'remedy'> {
   return { trouble, why: troubles[trouble].why, remedy: troubles[trouble].remedy };
 }
 
-/** One of several things that a check may find. */
+/** One of several problems that a single check can find. */
 export interface Problem {
   readonly seen: string;
   readonly remedy: string;
@@ -92,7 +94,9 @@ export interface Problem {
   readonly trouble?: TroubleId;
 }
 
-/** Says all of them, the gravest first. Passes without any, with `good` as the evidence. */
+/**
+ * Combines all problems into one judgement, most severe first. With no problems, it passes with `good` as the evidence.
+ */
 export function allOf(problems: readonly Problem[], good: string): CheckJudgement {
   if (problems.length === 0) return { status: 'pass', evidence: good };
   const gravestFirst = problems.toSorted((a, b) => Number(b.fails ?? false) - Number(a.fails ?? false));
@@ -105,7 +109,7 @@ export function allOf(problems: readonly Problem[], good: string): CheckJudgemen
   };
 }
 
-/** Several findings with one id, as one. */
+/** Merges findings that have the same id. */
 export function merged(findings: readonly Finding[]): Finding {
   const distinct = (of: (finding: Finding) => string | readonly string[]): readonly string[] => [
     ...new Set(findings.flatMap(of)),
@@ -119,7 +123,7 @@ export function merged(findings: readonly Finding[]): Finding {
   };
 }
 
-/** Whether the check of this id warns or fails. */
+/** Whether the check with this id has the status `warn` or `fail`. */
 export function isFound(findings: readonly Finding[], id: string): boolean {
   return findings.some((finding) => finding.id === id && (finding.status === 'warn' || finding.status === 'fail'));
 }

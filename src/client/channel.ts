@@ -1,6 +1,7 @@
 /**
  * The interfaces between calls and connections. A channel has one connection at a time, to one of its endpoints, over
- * our own engine or grpc-js. The load calls `unary` directly. `client.ts` adds promises, tokens and retries.
+ * the wire engine or grpc-js. The load generator calls `unary` directly. `client.ts` adds promises, auth tokens and
+ * retries.
  */
 import type { CallOptions, ClientConnection, ClientStream, ReplySink, StreamHandler } from '../wire/contract.ts';
 import type { BackoffSettings } from './retry-policy.ts';
@@ -22,36 +23,38 @@ export interface TlsSettings {
 export interface ChannelSettings {
   readonly transport: TransportName;
   readonly tls: TlsSettings | null;
-  /** The limit for TCP, TLS and the HTTP/2 preface together. */
+  /** The total timeout for the TCP connect, the TLS handshake and the HTTP/2 preface. */
   readonly connectTimeoutMs: number;
   /** Sends a PING after this time of silence while a call is open; 0 for never. */
   readonly keepAliveMs: number;
-  /** If nothing comes for this time after the PING, the connection is lost. Default 20 s, as in grpc-go. */
+  /** The connection counts as lost if nothing arrives for this long after a PING. Default 20 s, as in grpc-go. */
   readonly keepAliveTimeoutMs?: number;
   /**
-   * The shortest time between two PINGs without an answer to a call in between. Default 5 s: etcd closes connections
-   * that send more.
+   * The minimum interval between PINGs, unless a call received a response in between. Default 5 s, because etcd closes
+   * connections that ping more often.
    */
   readonly keepAliveGapMs?: number;
   readonly maxReceiveBytes: number;
-  /** Memory for the incomplete answers and the unsent requests of one connection. Default 64 MiB; grpc-js has no limit. */
+  /**
+   * The memory limit for one connection's partial responses and unsent requests. Default 64 MiB; grpc-js has no limit.
+   */
   readonly heldBytesMax?: number;
-  /** Default: gRPC's, from 1 s to 120 s. */
+  /** The backoff between reconnects. Default: gRPC's, from 1 s to 120 s. */
   readonly reconnect?: BackoffSettings;
   /** Opens the connections of the `wire` transport. Default: a direct connection, which reads without allocating. */
   readonly dial?: Dial | undefined;
 }
 
 export interface Channel {
-  /** True while it is connected and the server accepts calls. */
+  /** True while the channel is connected and the server accepts calls. */
   readonly ready: boolean;
-  /** Why it is not ready, with the endpoint. */
+  /** Why the channel is not ready, including the endpoint. */
   readonly trouble?: string | undefined;
-  /** The endpoint that calls go to, as its place in the list. */
+  /** The index of the current endpoint in the endpoint list. */
   readonly place: number;
   /**
-   * Connects, and from then on reconnects by itself. Rejects with a ConnectFailure if no endpoint can be reached. Then
-   * it does not try again until the next call of `connect`.
+   * Connects, and reconnects automatically afterwards. Rejects with a ConnectFailure if no endpoint is reachable. In
+   * that case, the channel does not retry until `connect` is called again.
    */
   connect(): Promise<void>;
   /**
@@ -65,20 +68,20 @@ export interface Channel {
   close(graceMs: number): Promise<void>;
 }
 
-/** One connection, as a channel uses it. The connections of our own engine have this form. */
+/** One connection, as a channel uses it. The wire engine's connections implement this type directly. */
 export type Link = Pick<
   ClientConnection,
   'ready' | 'openCalls' | 'unary' | 'cancel' | 'openStream' | 'close' | 'abort'
 >;
 
 export interface LinkEvents {
-  /** It accepts no more calls. The open ones may still succeed. Can be called again when the connection ends. */
+  /** The connection accepts no new calls, but open calls may still succeed. May be called again when it closes. */
   onLost(reason: string): void;
   /** Called once, when the connection and all its calls have ended. */
   onClosed(): void;
 }
 
-/** Makes one connection. Rejects with a ConnectFailure, also soon after `signal` aborts. */
+/** Opens one connection. Rejects with a ConnectFailure if that fails, or soon after `signal` aborts. */
 export type Connect = (
   endpoint: Endpoint,
   settings: ChannelSettings,

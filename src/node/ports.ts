@@ -1,9 +1,9 @@
 /**
- * What the node needs from outside: a clock, files and a backend. The loop, the state and the WAL use only these
- * interfaces, so that a simulation can replace all three and repeat a run from its seed.
+ * The built-in server's external dependencies: a clock, files and a backend. The main loop, the state and the WAL use
+ * only these interfaces, so that a simulation can replace all three and replay a run from its seed.
  *
- * Promises of every implementation: a callback comes in a later turn, never during the call. The caller may reuse the
- * bytes that it passed once the callback has come.
+ * Every implementation invokes callbacks in a later event loop turn, never during the call. The caller may reuse a
+ * buffer that it passed once the callback has run.
  */
 
 /** Monotonic time and timers. */
@@ -28,13 +28,13 @@ export interface Logger {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** The line is written when the call returns, so the process may end at once. */
+  /** Writes the line before returning, so the process may exit immediately. */
   fatal(message: string, fields?: LogFields): void;
 }
 
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Records one measurement, at the cost of an increment. Mostly a histogram of src/metrics. */
+/** Records one measurement, as cheaply as a counter increment. Usually a histogram from src/metrics. */
 export interface Meter {
   observe(value: number): void;
 }
@@ -43,8 +43,8 @@ export interface Meter {
 export type Done = (error: Error | null) => void;
 
 /**
- * `Done`, and how long the disk took. It is measured in the thread that waits for the disk, so that a busy event loop
- * does not count.
+ * Like `Done`, plus the duration of the disk operation. The thread that waits for the disk measures it, so event loop
+ * delays are excluded.
  */
 export type Timed = (error: Error | null, seconds: number) => void;
 
@@ -67,12 +67,12 @@ export interface Files {
   remove(path: string, done: Done): void;
   /** Syncs the names that were created, renamed or removed in the directory. */
   syncDirectory(path: string, done: Done): void;
-  /** This method and those below are synchronous, for the start. They throw Node's errors. */
+  /** This method and those below are synchronous, for use at startup. They throw Node's errors. */
   makeDirectory(path: string): void;
   list(path: string): string[];
   /** Null when there is no such file. */
   sizeOf(path: string): number | null;
-  /** Reads into `into` from `position` on. Returns how many bytes there were. */
+  /** Reads into `into`, starting at `position`. Returns the number of bytes read. */
   read(path: string, position: number, into: Uint8Array): number;
 }
 
@@ -91,14 +91,14 @@ export const tables = [
 ] as const;
 export type Table = (typeof tables)[number];
 
-/** A key of a table has 1 to so many bytes. */
+/** The maximum length of a table key. The minimum is 1 byte. */
 export const keyBytesMax = 1_978;
 
 /** Ordered tables of bytes. Reads see committed transactions only: LMDB in production, memory in simulation. */
 export interface Storage {
   /**
-   * Null if there is no such key. The value is valid until the next call: copy what you keep. Throws `Failure` if it is
-   * damaged.
+   * Returns null if the key does not exist. The value is valid only until the next call. Throws `Failure` if the value
+   * is corrupt.
    */
   get(table: Table, key: Uint8Array): Uint8Array | null;
   /**
@@ -107,8 +107,8 @@ export interface Storage {
    */
   scan(table: Table, from: Uint8Array, to: Uint8Array | null, visit: ScanVisitor): void;
   /**
-   * Begins a write transaction. The next one may be filled while this one is being committed, but is committed only
-   * after its `done`.
+   * Begins a write transaction. The next transaction may be filled during this one's commit, but is committed only
+   * after this one's `done` callback.
    */
   begin(): WriteTransaction;
   /** The size of the backend's file, and how much of it is in use: etcd's db_total_size and db_total_size_in_use. */
@@ -120,22 +120,27 @@ export interface Storage {
 
 export type ScanVisitor = (key: Uint8Array, value: Uint8Array) => boolean;
 
-/** Reads see it once `commit` has called back. After a crash all of it is there, or nothing. */
+/** An atomic transaction, even across a crash. Its writes become visible to reads once `commit` has called back. */
 export interface WriteTransaction {
   /** Copies `key`. The caller must not change `value` before the commit is done. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void;
   delete(table: Table, key: Uint8Array): void;
-  /** Calls back once it is on the disk. After an error it is unknown what was written, and the node must end. */
+  /**
+   * Calls back once the transaction is durable. After an error, the state on disk is unknown and the server must exit.
+   */
   commit(done: Timed): void;
 }
 
-/** The backend at one moment as a database file of etcd, made while it is read. */
+/** A point-in-time snapshot of the backend in etcd's database format, generated while it is read. */
 export interface DatabaseImage {
   readonly sizeBytes: number;
-  /** The next piece, valid until the next but one is asked for. After the database comes its SHA-256, and then null. */
+  /**
+   * Returns the next chunk: first the database, then its SHA-256, then null. A chunk stays valid until the second
+   * following call.
+   */
   next(): Promise<Uint8Array | null>;
-  /** etcd's hash of all tables, but for what each member keeps of its own (docs/etcd-facts.md, snapshot files). */
+  /** etcd's hash of all tables, excluding member-specific fields (docs/etcd-facts.md, snapshot files). */
   hash(): Promise<number>;
-  /** Call it in any case. */
+  /** Must always be called, even after an error. */
   close(): void;
 }

@@ -5,7 +5,7 @@
  *   socket --receive(chunk)--> connection --callbacks--> caller or handler
  *   socket <--takeOutput()---- connection <---calls----- caller or handler
  *
- * A connection does no I/O and has no timers: it gets the time as an argument, and its output is taken from it.
+ * A connection does no I/O and has no timers: the socket passes in the time and fetches the output.
  * `receive` never throws, whatever the peer sends.
  */
 import type { ByteBudget, InputGate } from './byte-budget.ts';
@@ -36,7 +36,7 @@ export interface StreamHandler {
   /** One gRPC message; `payload` is valid only during the callback. */
   onMessage(payload: Uint8Array): void;
   onEnd(code: number, message: string, trailers: Metadata): void;
-  /** After `send` has returned false: there is room again. */
+  /** Called when the send buffer has free space again, after `send` returned false. */
   onDrain?(): void;
 }
 
@@ -44,48 +44,48 @@ export interface StreamHandler {
 export interface ClientStream {
   /** Copies and queues one message. If it returns false, wait for `onDrain` before you send more. */
   send(payload: Uint8Array): boolean;
-  /** Call it after the last message. */
+  /** Half-closes the stream. Call it after the last message. */
   end(): void;
   cancel(): void;
-  /** Stops the server from sending more, so that messages do not fill our memory. */
+  /** Applies backpressure to the server, so that unread messages do not accumulate in memory. */
   pause(): void;
   resume(): void;
 }
 
-/** What the socket needs of a connection, on either side. */
+/** The interface that a socket uses to drive a client or server connection. */
 export interface Connection {
-  /** Takes bytes from the peer, and keeps none of `chunk` after the call. `nowMs` is the monotonic clock. */
+  /** Processes bytes from the peer. Does not retain `chunk` after the call. `nowMs` is the monotonic clock. */
   receive(chunk: Uint8Array, nowMs: number): void;
-  /** All output, or null. Its memory is not used again before `outputLeft`. */
+  /** Returns all pending output, or null. The buffer is not reused until `outputLeft` is called. */
   takeOutput(): Uint8Array | null;
   /** Checks deadlines, keepalive and slow peers. Call it at least every 100 ms. */
   tick(nowMs: number): void;
   /** The peer closed its side, or the socket failed with `reason`: every open call ends with Unavailable. */
   transportClosed(reason: string): void;
-  /** Optional, before `outputDrained`: nobody uses the taken bytes any more, so their memory can be used again. */
+  /** Releases the buffer from `takeOutput` for reuse. Optional; call it before `outputDrained`. */
   outputLeft(): void;
-  /** All taken bytes have left the process: `write` returned true, or the socket has drained. */
+  /** Reports that all output has left the process: `write` returned true, or the socket has drained. */
   outputDrained(): void;
   /** False if there is no output and the connection is alive, so that a flush would do nothing. */
   readonly hasOutput: boolean;
-  /** False while too much of the peer's data is in memory. Then stop reading the socket. */
+  /** False while too much of the peer's data is buffered. Stop reading the socket until it is true again. */
   readonly wantsInput: boolean;
-  /** True when the last output was taken. Then end the socket. */
+  /** True once the final output has been taken. The caller must then close the socket. */
   readonly finished: boolean;
-  /** Why the connection ends or has ended, for messages and logs; '' before. */
+  /** Why the connection is closing or closed, for errors and logs; '' while it is open. */
   readonly closeReason: string;
-  /** The memory that holds data of this peer. */
+  /** The bytes of memory that this peer's buffered data occupies. */
   readonly pinnedBytes: number;
   readonly counters: WireCounters;
   readonly openCalls: number;
-  /** Refuses new calls, and closes when the open ones have ended. A server sends two GOAWAYs. */
+  /** Rejects new calls, and closes once the open calls have finished. A server sends two GOAWAYs. */
   close(): void;
   /** Ends all open calls at once and sends GOAWAY. */
   abort(reason: string): void;
 }
 
 /**
- * A client's connection. Calls above the server's limit of streams wait in a queue. If it is full, they fail with
+ * A client connection. Calls beyond the server's stream limit are queued. If the queue is full, they fail with
  * ResourceExhausted.
  */
 export interface ClientConnection extends Connection {
@@ -105,14 +105,14 @@ export interface ClientConnection extends Connection {
   readonly ready: boolean;
 }
 
-/** A call that a handler answers. Answers after the end are ignored. */
+/** A call as its handler sees it. Responses sent after the call has ended are ignored. */
 export interface ServerCall {
   readonly method: string;
   readonly metadata: Metadata;
   readonly authority: string;
   /** The client's deadline on the monotonic clock; Infinity for none. */
   readonly deadlineMs: number;
-  /** The client has gone or has cancelled, or its deadline has passed. */
+  /** The client has disconnected or cancelled, or its deadline has passed. */
   readonly cancelled: boolean;
   /** The client's address, and the subject of its TLS certificate. */
   readonly peer: Peer;
@@ -125,17 +125,17 @@ export interface ServerCall {
   /** `send` then `end(OK)`: the hot path of every unary handler. */
   reply(payload: Uint8Array): void;
   /**
-   * Begins a message that is too large for memory. `sendPart` sends its `messageBytes` in parts. If the call ends
-   * before the last part, the stream is reset.
+   * Begins a message that is too large to buffer. Send its `messageBytes` with `sendPart`. If the call ends before the
+   * last part, the stream is reset.
    */
   beginMessage(messageBytes: number, source: PartSource): void;
   /** Copies and sends the next part. If it returns false, wait for `onDrain` before you send more. */
   sendPart(bytes: Uint8Array): boolean;
 }
 
-/** Sends a message in parts. It gets `onDrain` instead of the handler. */
+/** The producer of a message that is sent in parts. It receives `onDrain` instead of the handler. */
 export interface PartSource {
-  /** After `sendPart` has returned false: there is room again. Send in a later turn, not in this call. */
+  /** The send buffer has free space again. Send the next part in a later event loop turn, not in this callback. */
   onDrain(): void;
   /** The client has ended the call. */
   onCancel(): void;
@@ -151,7 +151,10 @@ export interface Peer {
 /** A unary method. `request` is only valid during the call. */
 export type UnaryHandler = (call: ServerCall, request: Uint8Array) => void;
 
-/** A streaming method (either direction or both): called at the request headers, returns where its messages go. */
+/**
+ * A client, server or bidirectional streaming method. Called when the request headers arrive. Returns the handler for
+ * the request messages.
+ */
 export type StreamingHandler = (call: ServerCall) => ServerStreamHandler;
 
 export interface ServerStreamHandler {
@@ -160,7 +163,7 @@ export interface ServerStreamHandler {
   onHalfClose(): void;
   /** The client has ended the call. */
   onCancel(): void;
-  /** Before `onCancel`: the call was ended for what the client has sent, such as a message that is too long. */
+  /** Called before `onCancel` if the server aborted the call because of invalid input, such as an oversized message. */
   onRefused?(reason: string): void;
   onDrain?(): void;
 }
@@ -178,18 +181,18 @@ export interface HttpRequest {
   readonly headers: Metadata;
   readonly body: HttpBody;
   readonly peer: Peer;
-  /** Aborted when the client has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Read it once, in one of two ways. Both reject if the client goes or sends too much. If the handler passes that on, the wire
- * answers.
+ * A request body. Read it once, with either method. Both reject if the client disconnects or exceeds the size limit. If
+ * the handler rethrows that error, the engine sends the error response.
  */
 export interface HttpBody {
   /** The whole body, if the client sends it in time. */
   whole(): Promise<Uint8Array>;
-  /** The body as it comes, for requests that last. Only parts that wait count against the limit. */
+  /** Streams the body, for long-lived requests. Only unread parts count against the size limit. */
   parts(): AsyncIterable<Uint8Array>;
 }
 
@@ -200,7 +203,7 @@ export interface HttpResponse {
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
-/** Called at the headers. */
+/** Called when the request headers arrive. */
 export type HttpHandler = (request: HttpRequest) => Promise<HttpResponse>;
 
 /** The counters of a connection, for metrics. */
@@ -224,7 +227,7 @@ export class WireCounters {
   deadlinesExceeded = 0;
 }
 
-/** Options of a connection on either side. The socket gives the callbacks. */
+/** Options for client and server connections. The socket provides the callbacks. */
 export interface ConnectionOptions {
   /** The monotonic clock at the start. */
   readonly nowMs: number;
@@ -233,15 +236,15 @@ export interface ConnectionOptions {
    * `tick`. Called at most once between two calls of `takeOutput`. Flush the socket at the end of the turn.
    */
   readonly onOutput: () => void;
-  /** Replaces single values of `defaultLimits`. */
+  /** Overrides individual values of `defaultLimits`. */
   readonly limits?: Partial<WireLimits>;
   /** Shared by all connections of the process. Default: its own budget of `connectionBytesMax`. */
   readonly budget?: ByteBudget;
-  /** Nothing is read while it is closed. Default: always open. */
+  /** The connection reads no input while this gate is closed. Default: always open. */
   readonly gate?: InputGate;
   /**
-   * An answer to PING may wait this long, and up to twice as long for other output to leave with. Default 0: it does
-   * not wait.
+   * Delays a PING ACK by this time, and then sends it with the next output, or alone after twice this time.
+   * Default 0: no delay.
    */
   readonly pingAnswerWaitMs?: number;
   /** Sends a PING when the peer was silent for this time. Default 0: never. etcd: `--grpc-keepalive-interval`, 2 h. */
@@ -255,21 +258,24 @@ export interface ConnectionOptions {
    * abuse.
    */
   readonly keepAliveWithoutCalls?: boolean;
-  /** PINGs of the peer closer together than this are strikes; 0 allows any. Default: a server 5 s, a client 0. */
+  /**
+   * The minimum interval between the peer's PINGs. Each violation counts as a strike; 0 allows any rate. Default: 5 s
+   * for a server, 0 for a client.
+   */
   readonly keepAliveMinMs?: number;
-  /** Applies `keepAliveMinMs` also while no stream is open. Default false: 2 h, as in etcd. */
+  /** Applies `keepAliveMinMs` even while no stream is open. Default false: the minimum is then 2 h, as in etcd. */
   readonly keepAlivePermitWithoutStream?: boolean;
 }
 
 export interface ClientConnectionOptions extends ConnectionOptions {
-  /** What goes into :authority. */
+  /** The value of the :authority header. */
   readonly authority: string;
   /** Whether :scheme says https. */
   readonly secure: boolean;
   readonly userAgent?: string;
   /**
-   * Plain text in the first packet, which a proxy can read. It is in a frame of a type for experiments, which servers
-   * ignore (RFC 7540 11.2, RFC 9113 5.5).
+   * Plain text in the first packet, for a proxy to read. It uses an experimental frame type, which servers ignore (RFC
+   * 7540 11.2, RFC 9113 5.5).
    */
   readonly greeting?: string;
 }

@@ -1,9 +1,11 @@
 /**
- * The result document `result.json`: one schema, which checks a saved file and gives the types. It has what was measured;
- * `verdict.json` has the judgement. Times are in ms since the start of the phase or round, unless the comment says
- * otherwise. Histograms are in HDR's compressed V2 format in base64, with values in microseconds, so that runs can be
- * merged. A changed field needs a new `formatVersion` and an upgrade step in result-file.ts. Longer than most files, because
- * it describes one document. The whole is at the end.
+ * The schema of `result.json`, which validates saved files and provides the types. `result.json` contains the
+ * measurements, and `verdict.json` their evaluation. This file is longer than most files because it describes one
+ * document. The top-level schema, `runResult`, is at the end.
+ *
+ * Times are in ms since the start of the phase or round, unless noted. Histograms use HDR's compressed V2 format in
+ * base64, with values in microseconds, so that runs can be merged. Changing a field requires a new `formatVersion` and
+ * an upgrade step in result-file.ts.
  */
 import { z } from 'zod';
 import type { EncodedHistogram, LatencySummary } from '../measure/histogram.ts';
@@ -16,7 +18,7 @@ export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
 
 export const formatVersion = 4;
 
-/** What a schema reads, and nobody changes. */
+/** The output type of a schema, deeply read-only. */
 type Frozen<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
 type DeepReadonly<T> = T extends object ? { readonly [Name in keyof T]: DeepReadonly<T[Name]> } : T;
 
@@ -26,7 +28,7 @@ const flag = z.boolean();
 const textOrNull = text.nullable();
 const numberOrNull = number.nullable();
 
-// What other files declare:
+// Schemas for types that other files declare:
 
 const histogram: z.ZodType<EncodedHistogram> = z.object({
   base64: text,
@@ -80,14 +82,14 @@ const variant: z.ZodType<Variant> = z.object({
 
 const goal: z.ZodType<Goal> = z.object(each(number, 'p99Ms', 'errorFraction', 'probeMs'));
 
-/** The events of the puts of one phase, at all watchers. */
+/** The watch events for the puts of one phase, across all watchers. */
 const phaseEvents = z.object({
   count: number,
   /** From the start of the phase to its last event. `count / elapsedMs` is the rate. */
   elapsedMs: number,
-  /** From the moment a put was due to the arrival of its event. */
+  /** From a put's scheduled time to the arrival of its event. */
   latency: histogram,
-  /** The same without events that the generator had no CPU time to read at once. */
+  /** Like `latency`, excluding events that the load generator read late for lack of CPU time. */
   prompt: histogram,
   /** `completed` counts events. */
   timeline,
@@ -95,14 +97,14 @@ const phaseEvents = z.object({
 export type PhaseEvents = Frozen<typeof phaseEvents>;
 
 const watcherFault = z.object({
-  /** From 1. */
+  /** Counted from 1. */
   watcher: number,
-  /** The member that it watched when the first fault came. */
+  /** The member that the watcher was connected to at its first fault. */
   endpoint: text,
   /** The name of the prefix; '' for all keys of the run. */
   prefix: text,
   ...each(number, 'lost', 'doubled', 'disordered'),
-  /** Of the first event that was lost, doubled or disordered. */
+  /** The revision of the first lost, duplicated or out-of-order event. */
   revision: number,
 });
 export type WatcherFault = Frozen<typeof watcherFault>;
@@ -110,33 +112,35 @@ export type WatcherFault = Frozen<typeof watcherFault>;
 /** The watchers of one round. */
 const watchResult = z.object({
   ...each(number, 'watchers', 'streams', 'events'),
-  /** Events that a watcher never got although a later one came, as the sum over all watchers. */
+  /** Events that a watcher never received although it received a later one, summed over all watchers. */
   lost: number,
   doubled: number,
-  /** Events that came after a later one. */
+  /** Events that arrived out of order. */
   disordered: number,
-  /** Acknowledged puts of which no watcher was told, and the revision of the first; 0 without any. */
+  /** Acknowledged puts that no watcher received, and the revision of the first such put (0 if none). */
   untold: number,
   firstUntold: number,
-  /** Events that were compacted while a watcher had no stream. It went on after them, as etcd's clients do. */
+  /**
+   * Events that were compacted while a watcher was disconnected. The watcher resumed after them, as etcd's clients do.
+   */
   compacted: number,
-  /** Events that had not come when the wait after the load was over, and how many watchers missed them. */
+  /** Events still undelivered when the wait after the load timed out, and the number of watchers affected. */
   outstanding: number,
   behind: number,
-  /** How long after the load all events had come; null if that did not happen within the limit. */
+  /** The time from the end of the load until all events had arrived; null if the wait timed out. */
   settledMs: numberOrNull,
-  /** Events that came after a progress notification had said that all up to them had come. */
+  /** Events that arrived after a progress notification had already covered their revision. */
   afterProgress: number,
   /** The watchers with faults: at most 20, the worst first. */
   faults: z.array(watcherFault),
-  /** How often streams ended and went on elsewhere, by reason. */
+  /** How often streams were interrupted and resumed elsewhere, by reason. */
   resumed: z.array(z.object({ endpoint: text, words: text, count: number })),
-  /** The share of the load in which the generator had no CPU time to read events at once, 0 to 1. */
+  /** The fraction of the load (0 to 1) during which the load generator read events late for lack of CPU time. */
   delayedFraction: number,
 });
 export type WatchResult = Frozen<typeof watchResult>;
 
-/** The machine, on which the results depend. Unknown values are null. */
+/** The host that the results were measured on. Unknown values are null. */
 const environment = z.object({
   ...each(text, 'hostname', 'os', 'kernel', 'cpuModel'),
   cpuCount: number,
@@ -154,10 +158,10 @@ const targetInfo = z.object({
   /** `etcd`, `etcd@/path`, `embedded`, or the endpoints. Unique within the run. */
   name: text,
   kind: z.enum(['etcd', 'embedded', 'endpoints']),
-  /** Empty for a server that bench should have started, and that never served. */
+  /** Empty if bench tried to start the server and it never became ready. */
   endpoints: z.array(text),
   transport: text,
-  /** The command of a server that bench has started, without the folder of the program; null for others. */
+  /** The command line of a server that bench started, without the binary's directory; null for other targets. */
   serverCommand: z.array(text).nullable(),
   /** The file system of the data directory of a server that bench has started; null if unknown. */
   storage: storage.nullable(),
@@ -166,48 +170,48 @@ const targetInfo = z.object({
   /** The variant of this target, if the workload compares variants. */
   variant: variant.optional(),
   /**
-   * The target that this one is once more: the recommended variant, for longer, or the only target, after a load that
-   * failed in a few seconds.
+   * The name of the target that this one repeats for confirmation. That is either the recommended variant, run for
+   * longer, or the only target, after a load that failed within a few seconds.
    */
   confirms: text.optional(),
-  /** Why this variant could not serve a round. It has no rounds after that. */
+  /** Why this variant could not complete a round. Its remaining rounds were skipped. */
   gaveUp: text.optional(),
 });
 export type TargetInfo = Frozen<typeof targetInfo>;
 
 const operationResult = z.object({
   op: z.enum(operationKinds),
-  /** The prefix of the workload whose keys it uses; undefined for the keys of the workload itself. */
+  /** The named prefix whose keys the operation uses; undefined for the workload's top-level keys. */
   prefix: text.optional(),
   completed: number,
   errors: number,
-  /** How often somebody else had changed the key, and the request was sent again. Undefined for never. */
+  /** The number of retries because another client had changed the key. Undefined if there were none. */
   conflicts: number.optional(),
   latency: histogram,
   service: histogram,
 });
 export type OperationResult = Frozen<typeof operationResult>;
 
-/** The requests to one member in each second since the first intended time of the phase, for up to ten hours. */
+/** Per-second request counts for one member, from the phase's first scheduled request, for up to ten hours. */
 const memberLoad = z.object({
   endpoint: text,
-  /** A repeated request counts each time. */
+  /** Each retry counts separately. */
   sent: z.array(number),
   /** Replies with status OK. */
   completed: z.array(number),
-  /** Failed attempts, also those that were repeated. */
+  /** Failed attempts, including those that were retried. */
   failed: z.array(number),
   /**
-   * The sum of the service times of all requests that ended in that second, with those that failed after they had hung.
-   * Divided by `completed` it is the mean, unless some hung.
+   * The total service time of the requests that finished in that second, including those that hung and then failed. If
+   * none hung, dividing by `completed` gives the mean.
    */
   waitedMs: z.array(number),
 });
 export type MemberLoad = Frozen<typeof memberLoad>;
 
-/** Requests that have finally failed with the same message at the same member. */
+/** Requests that failed permanently with the same message on the same member. */
 const requestFailure = z.object({
-  /** Where the request was last sent; null if it never was, without a connection or a free client. */
+  /** Where the request was last sent; null if it was never sent, for lack of a connection or a free client. */
   endpoint: textOrNull,
   /** The name of the gRPC status. */
   code: text,
@@ -220,11 +224,11 @@ const requestFailure = z.object({
 export type RequestFailure = Frozen<typeof requestFailure>;
 
 /**
- * An event of the load's connections to one member. Equal events of several connections are merged.
+ * A change in the load generator's connections to one member. Identical events on several connections are merged.
  *
- * `lost`: an open connection has ended. `refused`: an attempt to connect has failed. `silent`: the member has not
- * answered any request for half a second or more. `moved`: the connection now goes to this member, because another one
- * was lost or this one leads. `returned`: it is back at its own member.
+ * `lost`: an open connection was closed. `refused`: a connection attempt failed. `silent`: the member sent no response
+ * for at least half a second. `moved`: the connection switched to this member, because another member was lost or this
+ * one is the leader. `returned`: the connection switched back to its original member.
  */
 const connectionEvent = z.object({
   endpoint: text,
@@ -244,7 +248,7 @@ const generatorHealth = z.object({
   scheduleSlip: histogram.nullable(),
   eventLoopLagMsP99: numberOrNull,
   eventLoopLagMsMax: numberOrNull,
-  /** The total time in which lanes were stopped for 20 ms or more at a time, as the mean over the lanes. */
+  /** The total duration of stalls of 20 ms or more, averaged over the lanes (the sending threads). */
   stoodStillMs: number,
   gcPauseMsMax: numberOrNull,
   gcPauseMsTotal: numberOrNull,
@@ -252,7 +256,7 @@ const generatorHealth = z.object({
   stealFraction: numberOrNull,
   /** The share of the host's CPU time that was used, 0 to 1. */
   hostCpuFraction: numberOrNull,
-  /** The worst lane in each second of the phase: its largest slip, and for how long it was stopped. */
+  /** For each second of the phase, the worst lane's largest send delay and its stall time. */
   seconds: z.array(z.object({ slipMsMax: number, stoodStillMs: number })),
 });
 export type GeneratorHealth = Frozen<typeof generatorHealth>;
@@ -261,17 +265,17 @@ const phaseResult = z.object({
   name: text,
   warmUp: flag,
   model: z.enum(['open', 'closed']),
-  /** From the start of the round to the first intended time of the phase. */
+  /** From the start of the round to the phase's first scheduled request. */
   offsetMs: number,
-  /** From the first intended time to the last successful reply or the end of sending. Errors may come later. */
+  /** From the first scheduled request to the last successful reply or the end of sending. Errors may come later. */
   elapsedMs: number,
   /** The length of the schedule. `sent / scheduledMs` is the rate of released requests. */
   scheduledMs: number,
-  /** How many requests were due until the phase ended. For a closed loop: how many were sent. */
+  /** The number of requests scheduled before the phase ended. For a closed loop, the number sent. */
   planned: number,
   /**
-   * `released`: each of these requests has completed or is an error, except those that waited for a client at an early
-   * end. `sent`: the others found no client in time.
+   * `released`: requests that the schedule released. Each one completed or failed, unless it was still waiting for a
+   * client when the phase ended early. `sent`: released requests that found a free client in time.
    */
   released: number,
   sent: number,
@@ -282,13 +286,11 @@ const phaseResult = z.object({
   requestBytes: number,
   operations: z.array(operationResult),
   /**
-   * From the intended time to the reply, or to the failure of a request that has hung. In a closed loop it equals
-   * `service`.
+   * From the scheduled time to the reply, or to the failure of a hung request. In a closed loop it equals `service`.
    */
   latency: histogram,
   /**
-   * From the release to the reply, without the time in which the lane was stopped. It is the latency without delays of
-   * the generator.
+   * From the request's release to the reply, minus lane stalls. This latency excludes the load generator's own delays.
    */
   fromRelease: histogram,
   /** From the send to the reply. Tools without a schedule report this value. */
@@ -305,14 +307,14 @@ const phaseResult = z.object({
 });
 export type PhaseResult = Frozen<typeof phaseResult>;
 
-/** Quantiles are of the values since the last sample; null without values. */
+/** One scrape of a member. Quantiles cover the interval since the previous sample, and are null if it has no data. */
 const serverSample = z.object({
   atMs: number,
   walFsyncP99Ms: numberOrNull,
   backendCommitP99Ms: numberOrNull,
   /** The mean round trip to all peers since the last sample. etcd measures it every 30 s. */
   peerRoundTripMs: numberOrNull,
-  /** How long the fastest of ten small calls of bench took, on a connection of their own. */
+  /** The latency of the fastest of ten small probe requests, sent on a dedicated connection. */
   smallCallMs: numberOrNull.optional(),
   ...each(numberOrNull, 'proposalsPending', 'proposalsFailedTotal', 'leaderChangesTotal'),
   hasLeader: flag.nullable(),
@@ -324,7 +326,7 @@ const serverSample = z.object({
   startedAtSeconds: numberOrNull,
   /** The index of the last applied log entry. */
   appliedIndex: numberOrNull.optional(),
-  /** Counted since the process started. A member gets a snapshot when it is too far behind for the others' logs. */
+  /** Counted since the process started. A member receives a snapshot when it lags behind the retained Raft log. */
   snapshotsReceived: numberOrNull.optional(),
   /** Watchers that are behind, and events that were not sent yet. Only if the workload has watchers. */
   slowWatchers: numberOrNull.optional(),
@@ -335,7 +337,7 @@ export type ServerSample = Frozen<typeof serverSample>;
 const scrapeFailure = z.object({
   atMs: number,
   reason: text,
-  /** `silent`: no answer within `waitedMs`. Results of older releases have only the reason. */
+  /** `silent`: no response within `waitedMs`. Results from older versions have only `reason`. */
   kind: z.enum(['silent', 'refused', 'lost']).optional(),
   waitedMs: number.optional(),
 });
@@ -346,7 +348,7 @@ const serverSeries = z.object({
   /** Why the endpoint served no metrics; null if it did. */
   unavailable: textOrNull,
   samples: z.array(serverSample),
-  /** Scrapes without an answer, or with a malformed one. */
+  /** Scrapes with no response or a malformed one. */
   failures: z.array(scrapeFailure),
 });
 export type ServerSeries = Frozen<typeof serverSeries>;
@@ -371,22 +373,22 @@ const hostSample = z.object({
   /** Shares of the time of all cores since the last sample, 0 to 1. */
   ...each(numberOrNull, 'cpuFraction', 'stealFraction', 'ioWaitFraction'),
   ...each(numberOrNull, 'memoryAvailableBytes', 'diskWriteBytesPerSec', 'diskWritesPerSec'),
-  /** The share of the time in which the device had a request. */
+  /** The fraction of the time during which the device had a request in progress. */
   diskBusyFraction: numberOrNull,
   /**
-   * The cores that were busy, and neither for bench nor for the servers that it has started, and the share of the time in which no core
-   * was idle. Missing without /proc, and in results of older releases.
+   * `otherCores`: cores used by processes other than bench and the servers that it started. `fullFraction`: the
+   * fraction of the time with no idle core. Both are missing without /proc, and in results from older versions.
    */
   otherCores: number.optional(),
   fullFraction: number.optional(),
 });
 export type HostSample = Frozen<typeof hostSample>;
 
-/** All processes of one program together. */
+/** The combined resource usage of all processes with the same name. */
 const programUse = z.object({
   name: text,
   cpuCores: number,
-  /** Null without permission; missing in results of older releases. */
+  /** Null if permission was denied; missing in results from older versions. */
   writtenBytesPerSec: numberOrNull.optional(),
 });
 export type ProgramUse = Frozen<typeof programUse>;
@@ -400,7 +402,7 @@ const hostSeries = z.object({
    * servers that it has started.
    */
   programs: z.array(programUse),
-  /** All such programs together. Missing in results of older releases. */
+  /** The total over all other processes. Missing in results from older versions. */
   others: programUse.omit({ name: true }).optional(),
 });
 export type HostSeries = Frozen<typeof hostSeries>;
@@ -409,7 +411,7 @@ const cleanupResult = z.object({
   keysRemoved: number,
   /** Counted after the removal; null if that was impossible. */
   keysLeft: numberOrNull,
-  /** Only of a load with leases; null if unknown. They end by themselves. */
+  /** Only for workloads with leases; null if unknown. Remaining leases expire by themselves. */
   leasesLeft: numberOrNull.optional(),
   tookMs: number,
   error: textOrNull,
@@ -422,7 +424,7 @@ const eventResult = z.object({
   role: z.enum(['leader', 'follower']).nullable(),
   /** The event in words: `leader slowed by 50 ms`. */
   words: text,
-  /** The member that it happened to; null if there was none. */
+  /** The affected member; null if there was none. */
   endpoint: textOrNull,
   fromMs: number,
   /** When the member was ready for requests again; null if it did not come back. */
@@ -433,7 +435,7 @@ const eventResult = z.object({
   p50Ms: numberOrNull,
   /** Why the event itself has failed; null if it did not. */
   error: textOrNull,
-  /** Of a restart in an upgrade: the place of its stage. */
+  /** For a restart during an upgrade, the index of the upgrade stage. */
   stage: number.optional(),
 });
 export type EventResult = Frozen<typeof eventResult>;
@@ -442,8 +444,8 @@ const lostKey = z.object({ key: text, acknowledgedMs: number });
 export type LostKey = Frozen<typeof lostKey>;
 
 /**
- * One write or read of a key that only these clients use. All times are different. They count from the same start as
- * those of the events.
+ * One read or write of a key that only the history clients use. All timestamps are distinct, and have the same origin
+ * as the event times.
  */
 const historyCall = z.object({
   key: number,
@@ -461,7 +463,7 @@ export type HistoryCall = Frozen<typeof historyCall>;
 /** The events of a drill, and what they did to the data. */
 const drillResult = z.object({
   events: z.array(eventResult),
-  /** The median latency while no event lasted, in phases that have events; null if there was no such time. */
+  /** The median latency between events, in phases that have events; null if an event was always active. */
   quietP50Ms: numberOrNull,
   /** How many puts were acknowledged, without the preload. */
   acknowledged: number,
@@ -473,8 +475,8 @@ const drillResult = z.object({
   /** How long it took after the load until all members had the same revision. Null if they never did. */
   equalAfterMs: numberOrNull,
   /**
-   * The calls of a few clients during the drill. Missing when variants are compared, because these calls are an
-   * additional load.
+   * The call history of a few extra clients during the drill. Missing when variants are compared, because these calls
+   * add load.
    */
   history: z.array(historyCall).optional(),
 });
@@ -490,7 +492,7 @@ export type Leadership = Frozen<typeof leadership>;
 
 /** What the proxies between the members did. */
 const networkResult = z.object({
-  /** The real delays of all links together; null if no message was delayed. */
+  /** The measured delay across all links; null if no message was delayed. */
   medianMs: numberOrNull,
   p99Ms: numberOrNull,
   /** Spans in which no message passed between any two members: the first 200. */
@@ -515,14 +517,14 @@ const serverFault = z.object({
     'removed',
     'ended',
   ]),
-  /** The words that tell it, as in the log: `no space left on device`. Empty if the kind says it all. */
+  /** The error text from the server log, such as `no space left on device`. Empty if `kind` is sufficient. */
   words: text,
-  /** The name of the log of a server that has ended. It is in the folder of the run. */
+  /** The log file of a server that has exited, in the run's directory. */
   log: text.optional(),
 });
 export type ServerFault = Frozen<typeof serverFault>;
 
-/** Why a round ended before its plan: `reason` is for the checks, `words` for people. */
+/** Why a round ended early: `reason` is for the checks, and `words` is for display. */
 const earlyEnd = z.object({
   reason: z.enum([
     'server-ended',
@@ -538,17 +540,17 @@ const earlyEnd = z.object({
 });
 export type EarlyEnd = Frozen<typeof earlyEnd>;
 
-/** One of several machines that have sent the load together. */
+/** One of several hosts that generated the load together. */
 const loadPart = z.object({
-  /** From 1. */
+  /** Counted from 1. */
   part: number,
-  /** Null if it has told nothing. The other figures are null then too. */
+  /** Null if the host reported no result. Its measurements are then null too. */
   hostname: textOrNull,
   /** In the measured phases. */
   ...each(numberOrNull, 'achievedPerSec', 'lateP99Ms'),
   /** To each endpoint of the target, in their order. */
   roundTripsMs: z.array(numberOrNull),
-  /** Why its requests do not count, such as `it was interrupted`; null if they do. */
+  /** Why this host's requests are excluded from the result; null if they are included. */
   leftOut: textOrNull,
 });
 export type LoadPart = Frozen<typeof loadPart>;
@@ -568,13 +570,13 @@ const roundResult = z.object({
   upgrade: upgradeResult.optional(),
   /** Only if the workload has watchers. */
   watch: watchResult.optional(),
-  /** From the logs of a cluster that bench has started; null or missing for others. */
+  /** Parsed from the server logs of a cluster that bench started; null or missing for other targets. */
   leadership: leadership.nullable().optional(),
-  /** Only if the workload delays messages or has events of the network. */
+  /** Only if the workload delays messages or injects network faults. */
   network: networkResult.optional(),
-  /** What the operating system refused to servers that bench has started, and why they ended. Missing if nothing. */
+  /** Operating system errors and exit reasons of the servers that bench started. Missing if there were none. */
   faults: z.array(serverFault).optional(),
-  /** Only if several machines have sent the load. */
+  /** Only if several hosts generated the load. */
   parts: z.array(loadPart).optional(),
   /** Null if the round ran to the end of its plan. */
   earlyEnd: earlyEnd.nullable(),
@@ -584,7 +586,7 @@ export type RoundResult = Frozen<typeof roundResult>;
 /** A round that failed before its end, or could not begin. It is the last one of the run. */
 const runFailure = z.object({
   target: text,
-  /** From 0. `rounds` has it if its load had begun. */
+  /** Counted from 0. `rounds` includes this round if its load had started. */
   round: number,
   words: text,
   /** The exit code of the run, unless an interrupt or remaining keys have a higher priority (docs/exit-codes.md). */
@@ -604,11 +606,11 @@ const ratio = z.object({
 });
 export type Ratio = Frozen<typeof ratio>;
 
-/** Null if unknown. */
+/** Resource usage during a trial. Unknown values are null. */
 const busyParts = z.object({
-  /** The share of this machine's CPU, 0 to 1. */
+  /** This host's CPU utilization, 0 to 1. */
   cpuFraction: numberOrNull,
-  /** The most that one member used. */
+  /** The highest CPU usage of any member. */
   memberCpuCores: numberOrNull,
   diskBusyFraction: numberOrNull,
   /** On the slowest member. */
@@ -623,53 +625,62 @@ const probe = z.object({
   ratePerSec: numberOrNull,
   /** The value of the parameter that was searched. */
   value: number.optional(),
-  /** The first threshold that did not hold: `p99 812 ms, limit 100 ms`. Only for a parameter. */
+  /** The first threshold that was exceeded, such as `p99 812 ms, limit 100 ms`. Only in a parameter search. */
   broken: text.optional(),
   achievedPerSec: number,
   p99Ms: numberOrNull,
   errorFraction: number,
-  /** Whether the goal was kept. */
+  /** Whether the trial met the goal. */
   holds: flag,
-  /** What was busy meanwhile. Missing in results of older releases. */
+  /** Resource usage during the trial. Missing in results from older versions. */
   busy: busyParts.optional(),
-  /** Set if this was the whole load, which confirms the rate of a shorter try. */
+  /** Set for a full-length run, which confirms the rate of a shorter trial. */
   confirms: z.literal(true).optional(),
-  /** Set if the rate was tried a second time, because only a bad moment had broken the goal. */
+  /** Set if this trial is a retry, because the first trial may have failed only from a transient disturbance. */
   again: z.literal(true).optional(),
-  /** What others took of the machine meanwhile, if it may have decided. It excuses a failure. */
+  /**
+   * The resources that other processes used, if that may have caused a failure. Such a failure is not held against the
+   * target.
+   */
   othersTook: text.optional(),
-  /** Set if all thresholds hold without the delay of bench itself. Only for a parameter. */
+  /** Set if all thresholds pass once the load generator's own delay is excluded. Only in a parameter search. */
   wasOnlyLate: z.literal(true).optional(),
 });
 export type Probe = Frozen<typeof probe>;
 
 const rateSearch = z.object({
-  /** Of a parameter, what the thresholds of the workload say of it. */
+  /** In a parameter search, the goal is derived from the workload's thresholds. */
   goal: goal,
-  /** What was searched, if it was not a rate, and its value in the workload. `unit` says what that is in requests and keys. */
+  /**
+   * The searched parameter and its value in the workload; missing in a rate search. `unit` describes the parameter in
+   * terms of requests and keys.
+   */
   parameter: z.object({ name: text, value: number, unit: text.optional() }).optional(),
   /** Why no higher value was tried, if the target is not the reason. */
   notTried: text.optional(),
   /** In the order in which the rates were tried. */
   probes: z.array(probe),
-  /** What other programs took of the machine, if that ended the search. */
+  /** The resources that other processes used, if that ended the search. */
   endedBy: text.optional(),
-  /** What others took when a higher rate did not hold. So it may hold without them, and the rate that was found is a lower limit. */
+  /**
+   * The resources that other processes used while a higher rate failed. The rate that was found is then only a lower
+   * bound.
+   */
   atLeastBecause: text.optional(),
 });
 export type RateSearch = Frozen<typeof rateSearch>;
 
-/** What one server did in its turns of a pair. */
+/** One server's measurements within a pair. */
 const pairSide = z.object({ ...each(numberOrNull, 'perSec', 'p99Ms'), ...each(number, 'completed', 'errors') });
 export type PairSide = Frozen<typeof pairSide>;
 
-/** Ten seconds of load, which changed sides between the first target and the second one. `tookMs` has the time between turns too. */
+/** Ten seconds of load that alternates between the two targets. `tookMs` includes the time between turns. */
 const pair = z.object({ before: pairSide, after: pairSide, tookMs: number });
 export type Pair = Frozen<typeof pair>;
 
 export const runResult = z.object({
   formatVersion: number,
-  /** From `--name`. Without it the folder names the run. */
+  /** From `--name`. Defaults to the name of the run's directory. */
   name: text.optional(),
   tool: z.object({ name: text, version: text }),
   startedAt: text,
@@ -687,18 +698,18 @@ export const runResult = z.object({
   rounds: z.array(roundResult),
   /** How many rounds each target should have. If `rounds` has fewer, `failure` or `interrupted` says why. */
   roundsAsked: number,
-  /** What ended the run early; null if nothing did, or if it was a signal. */
+  /** The failure that ended the run early; null if there was none, or if a signal ended the run. */
   failure: runFailure.nullable(),
   ratios: z.array(ratio),
   /** How the rate was found, if the workload has a goal. `rounds` has the rounds that confirmed it. */
   search: rateSearch.optional(),
-  /** Of saved searches that `bench report` compares: each one, and the load at which it ended. */
+  /** When `bench report` compares saved searches: each search, and its final workload. */
   searches: z.array(z.object({ target: text, search: rateSearch, workload })).optional(),
   /** False for saved runs that `bench report` compares. */
   tookTurns: z.literal(false).optional(),
   /** From `--fail-if-worse 10%`: 0.1. */
   worseMax: z.number().optional(),
-  /** Only of `bench run --fail-if-worse`. Each target has one round, with all its turns. */
+  /** Only for `bench run --fail-if-worse`. Each target has one round, which includes all its turns. */
   pairs: z.array(pair).optional(),
   /** The signal that ended the run early, or null. */
   interrupted: textOrNull,

@@ -1,7 +1,7 @@
 /**
- * A workload: what to send, at which rate, for how long, and the thresholds. Plain data, which is passed to worker
- * threads and stored in the result. The fields are those of workload-schema.ts, with their meaning; here is what the schema
- * cannot say.
+ * A workload: which requests to send, at what rate, for how long, and the thresholds for passing. It is plain data, so
+ * it can be passed to worker threads and stored in the result. workload-schema.ts defines and documents the fields.
+ * This file adds what the schema cannot express.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatBytes } from '../../base/figures.ts';
@@ -37,8 +37,8 @@ export type Neighbour = DeepReadonly<NonNullable<VariantFile['neighbour']>>;
 export type PrefixKeys = DeepReadonly<WorkloadFile['prefixes'][string]>;
 
 /**
- * With watchers, every value begins with 8 bytes: the time at which its request was due, as a float64 (little-endian) in
- * µs on the monotonic clock. So a watcher measures from the due time to the arrival of the event.
+ * With watchers, every value starts with its request's scheduled time: a little-endian float64, in µs on the monotonic
+ * clock. A watcher uses it to measure the latency from the scheduled time to the event's arrival.
  */
 export interface Watchers extends DeepReadonly<NonNullable<WorkloadFile['watchers']>> {
   readonly streams: number;
@@ -46,33 +46,41 @@ export interface Watchers extends DeepReadonly<NonNullable<WorkloadFile['watcher
 
 export interface Phase extends Omit<DeepReadonly<PhaseFile>, 'arrival' | 'mix'> {
   readonly arrival: Arrival;
-  /** Weights need no particular sum. */
+  /** Weights are relative, and need not add up to any total. */
   readonly mix: readonly MixEntry[];
 }
 
-/** Whether it changes which keys exist, one after the other. Such keys have a window of numbers (plan/moving-keys.ts). */
+/**
+ * Whether the operation creates or deletes keys in sequence. Their numbers form a sliding window (plan/moving-keys.ts).
+ */
 export function movesKeys({ op }: Pick<MixEntry, 'op'>): boolean {
   return op === 'create' || op === 'delete-oldest';
 }
 
-/** Whether it has exactly its share of the requests. Others are drawn at random. */
+/** Whether the operation gets exactly its share of the requests. Other operations are chosen at random. */
 export function takesTurns(entry: MixEntry): boolean {
   return movesKeys(entry) || entry.op === 'compact' || (entry.op === 'range' && entry.even === true);
 }
 
 type ArrivalFile = DeepReadonly<NonNullable<PhaseFile['arrival']>>;
 type OpenFile = Extract<ArrivalFile, { readonly model: 'open' }>;
-/** With the sum of the rates in the mix, if the file has no other rate. */
+/** If the file specifies no rate for the phase, the rate is the sum of the rates in the mix. */
 export type Arrival = Exclude<ArrivalFile, OpenFile> | (Omit<OpenFile, 'rate'> & NonNullable<OpenFile['rate']>);
 
-/** A fault of one member, of each member in turn, or of the whole cluster: all fields that any of them has. */
+/** A fault injected into one member, each member in turn, or the whole cluster. Has the fields of all event types. */
 export interface PlannedEvent extends Omit<AnyOf<EventFile>, 'after' | 'atMs' | 'member'> {
   readonly action: EventAction;
-  /** The time since the first request after the warm-up. Null: when the last event is over and the cluster is stable. */
+  /**
+   * The time since the first request after the warm-up. Null: once the previous event is over and the cluster is
+   * stable.
+   */
   readonly atMs: number | null;
-  /** The role of the member at the beginning of the event. Null if it is not about a single member. */
+  /** The member's role when the event starts. Null if the event does not target a single member. */
   readonly member: MemberRole | 'any' | 'each' | null;
-  /** When to undo it, by a restart of the member or with the old network. 0 if there is nothing to undo. */
+  /**
+   * The time until the fault is undone, by restarting the member or restoring the network. 0 if there is nothing to
+   * undo.
+   */
   readonly durationMs: number;
 }
 
@@ -81,19 +89,19 @@ type AnyOf<Union> = {
     (Union extends unknown ? (Name extends keyof Union ? DeepReadonly<Union[Name]> : never) : never) | undefined;
 };
 
-/** The name is undefined for the keys of the workload itself. */
+/** A set of keys and its prefix name. The name is undefined for the workload's top-level keys. */
 export interface NamedKeys extends PrefixKeys {
   readonly name: string | undefined;
 }
 
-/** The keys of the workload itself, and those of its prefixes. */
+/** The workload's top-level keys, followed by the keys of each named prefix. */
 export function prefixesOf(workload: Workload): readonly NamedKeys[] {
   const named = Object.entries(workload.prefixes ?? {}).map(([name, keys]) => ({ ...keys, name }));
   const { keys, values, preload } = workload;
   return [{ keys, values, preload, name: undefined }, ...named];
 }
 
-/** What keys have after the prefix of the run: `pods/`, or nothing for the keys of the workload itself. */
+/** The key segment that follows the run's prefix, such as `pods/`. Empty for the workload's top-level keys. */
 export function pathOf(prefix: string | undefined): string {
   return prefix === undefined ? '' : `${prefix}/`;
 }
@@ -103,13 +111,13 @@ export interface Experiment {
   readonly workload: Workload;
   /** The variants to compare. Empty if only the targets are compared. */
   readonly variants: readonly Variant[];
-  /** Combinations that make no sense, each with the reason. */
+  /** Invalid combinations that were skipped, each with the reason. */
   readonly leftOut: readonly string[];
-  /** How long the recommended variant runs once more, to confirm it; null for not at all. */
+  /** The duration of the confirmation run of the recommended variant; null for no such run. */
   readonly confirmMs: number | null;
   /** The rounds for each variant or target; null if the file does not say. */
   readonly rounds: number | null;
-  /** The run searches the highest rate that keeps this goal; null to use the rates of the workload. */
+  /** The run searches for the highest rate that meets this goal; null to use the workload's rates. */
   readonly goal: Goal | null;
 }
 
@@ -117,21 +125,21 @@ export interface Experiment {
 export interface Variant {
   /** Unique within the run. */
   readonly name: string;
-  /** Null for the number of `--target`. */
+  /** The cluster size; null to use the size from `--target`. */
   readonly members: number | null;
   /** etcd's flags without dashes, for every member. */
   readonly flags: Readonly<Record<string, string>>;
-  /** The fields of the load that it sets, by path. */
+  /** The workload fields that the variant overrides, by path. */
   readonly set: Readonly<Record<string, string>>;
-  /** The disk for the data; null for the folder of the run. */
+  /** The disk for the data directory; null to use the run's directory. */
   readonly data: Disk | null;
-  /** Null if the WAL is with the data. */
+  /** The disk for the WAL; null to keep the WAL in the data directory. */
   readonly wal: Disk | null;
   /** The disk of each member, for data and WAL. `data` and `wal` are null then. */
   readonly memberDisks?: readonly Disk[] | undefined;
-  /** Which member leads at the beginning of the load, from 1. Default: any. */
+  /** The member that is leader when the load starts, counted from 1. Default: any. */
   readonly leader?: number | undefined;
-  /** Another program that writes to the same disk. */
+  /** A noisy neighbor: another process that writes to the same disk. */
   readonly neighbour: Neighbour | null;
   readonly workload: Workload;
 }
@@ -144,7 +152,7 @@ export type ClusterAction = (typeof clusterActions)[number];
 export type EventAction = MemberAction | ClusterAction;
 export type MemberRole = 'leader' | 'follower';
 
-/** A folder of `--disk`, and its file system. */
+/** A directory given with `--disk`, and its file system. */
 export interface Disk {
   readonly name: string;
   readonly directory: string;
@@ -154,7 +162,7 @@ export interface Disk {
   readonly options: string;
 }
 
-/** The longest key after the prefix of the run. */
+/** The length of the longest key, excluding the run's prefix. */
 export function longestKeyBytes(workload: Workload): number {
   return Math.max(...prefixesOf(workload).map(({ name, keys }) => pathOf(name).length + largestBytes(keys.sizeBytes)));
 }
@@ -163,7 +171,7 @@ export function leastBytes(size: SizeSpec): number {
   return size.kind === 'fixed' ? size.bytes : size.minBytes;
 }
 
-/** The largest value of a size. */
+/** The upper bound of a size specification. */
 export function largestBytes(size: SizeSpec): number {
   return size.kind === 'fixed' ? size.bytes : size.maxBytes;
 }
@@ -177,7 +185,7 @@ export function networkOf({ network, events }: Workload): NetworkPlan | null {
   return network ?? (isDisturbed ? { rttMs: 0, jitterMs: 0 } : null);
 }
 
-/** How many decimal digits `count` keys need, which is the smallest size of a key. */
+/** The number of decimal digits needed to number `count` keys, which is the minimum key size. */
 export function keyDigits(count: number): number {
   return String(count - 1).length;
 }
@@ -185,12 +193,12 @@ export function keyDigits(count: number): number {
 /** Enough for any number of keys. */
 const digitsMax = 8;
 
-/** How many digits a numbered key begins with. They do not depend on the number of keys. */
+/** The number of digits at the start of a numbered key. It does not depend on the key count. */
 export function numberDigits(keys: KeySpace): number {
   return Math.min(digitsMax, leastBytes(keys.sizeBytes));
 }
 
-/** The words for an event of a drill. */
+/** The verb forms that describe a drill event. */
 interface Words {
   readonly done: string;
   readonly doing: string;

@@ -1,13 +1,13 @@
 /**
- * What goes into consensus and what comes out: `step(input) -> effects`, a pure function of the configuration, the
- * restored log and all inputs so far. Time comes as ticks, randomness as a seed, the disk answers with `persisted`, and
- * other members with messages. The loop carries out the effects in the order of their fields.
+ * The inputs and outputs of the Raft state machine. `step(input) -> effects` is a pure function of the configuration,
+ * the restored log and all inputs so far. Time enters as ticks, randomness as a seed, completed disk writes as
+ * `persisted`, and peer traffic as messages. The main loop executes the effects in the order of their fields.
  *
  *   propose -> persist ---- disk ----> persisted -> commit -> apply
  *              send ------ network --> receive
  *
  * Effects are valid until the next step. The caller must not change an input afterwards. The same inputs always give
- * the same effects, so a recorded list of them can be replayed.
+ * the same effects, so recorded inputs can be replayed.
  */
 import type { ConfState, Entry, EntryType, HardState, Message } from '../../wal/raftpb.ts';
 
@@ -20,34 +20,35 @@ export interface RaftConfig {
   readonly checkQuorum: boolean;
   /** For the random part of the election timeout. */
   readonly seed: number;
-  /** A leader refuses proposals while its uncommitted entries have more payload than this. Infinity: no limit. */
+  /** A leader rejects proposals while the payload of its uncommitted entries exceeds this size. Infinity: no limit. */
   readonly uncommittedBytesMax: number;
   /** Default: `flowLimits` in progress.ts. */
   readonly flowLimits?: FlowLimits;
 }
 
-/** How much a leader sends to one member before it has an answer. */
+/** Limits on the unacknowledged data that a leader sends to one member. */
 export interface FlowLimits {
-  /** Payload of one append. A single entry may be larger. */
+  /** The maximum payload of one append. A single entry may exceed it. */
   readonly appendBytesMax: number;
-  /** Appends without an answer, and their payload. */
+  /** The maximum number of unacknowledged appends, and their maximum total payload. */
   readonly inFlightMax: number;
   readonly inFlightBytesMax: number;
 }
 
-/** What a start read back from the disk. */
+/** The Raft state that was recovered from disk at startup. */
 export interface Restored {
   readonly hardState: HardState;
   /** The configuration at `applied`. */
   readonly confState: ConfState;
   /**
-   * The newest entry that is only in a snapshot: its index and its term. Both are 0 when the log begins with entry 1.
+   * The index and term of the last entry that exists only in a snapshot. Both are 0 if the Raft log begins with entry
+   * 1.
    */
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
-  /** Without gaps, from snapshotIndex + 1 on. */
+  /** Consecutive entries, starting at snapshotIndex + 1. */
   readonly entries: readonly Entry[];
-  /** The state already contains everything up to here. Between the snapshot and the commit index. */
+  /** The index of the last applied entry. It lies between the snapshot index and the commit index. */
   readonly applied: number;
 }
 
@@ -63,19 +64,19 @@ export type Input =
   | { readonly kind: 'propose'; readonly proposals: readonly Proposal[] }
   /** The `Persist` with this number, and every one before it, is on our disk. */
   | { readonly kind: 'persisted'; readonly number: number }
-  /** Ask for an index that covers every write acknowledged before now. Ids grow. */
+  /** Request an index that covers every write acknowledged so far. IDs must increase. */
   | { readonly kind: 'readIndex'; readonly id: number }
   /** Entries up to `index` are applied. If one of them changed the configuration, `confState` is the new one. */
   | { readonly kind: 'applied'; readonly index: number; readonly confState: ConfState | null }
   /** Entries up to `keepAfter` are not needed any more. */
   | { readonly kind: 'compact'; readonly keepAfter: number }
-  /** A message from another member. The log keeps its entries and their data. */
+  /** A message from another member. The Raft log takes ownership of its entries and their data. */
   | { readonly kind: 'receive'; readonly message: Message }
-  /** The connection to a member is lost, and what was sent last may be lost with it. */
+  /** The connection to a member was lost, possibly along with the most recent messages. */
   | { readonly kind: 'unreachable'; readonly id: bigint }
-  /** Hand the leadership over. Done when another member leads; given up after an election timeout. */
+  /** Transfer leadership. Completes when another member is leader, and is abandoned after an election timeout. */
   | { readonly kind: 'transferLeadership'; readonly to: bigint }
-  /** How the snapshot that `Effects.snapshots` asked for gets on. `index` is the newest entry in it. */
+  /** The progress of a snapshot that `Effects.snapshots` requested. `index` is the snapshot's last entry. */
   | {
       readonly kind: 'snapshot';
       readonly to: bigint;
@@ -87,7 +88,7 @@ export type SnapshotStatus = 'sending' | 'installed' | 'failed';
 
 export interface Proposal {
   readonly type: EntryType;
-  /** Belongs to the log from now on. */
+  /** The Raft log takes ownership of this buffer. */
   readonly data: Uint8Array;
 }
 
@@ -95,37 +96,38 @@ export interface Effects {
   /** Write this first. */
   readonly persist: Persist | null;
   /**
-   * For other members, in this order, without waiting for the disk. A vote or an acknowledgement, which promises that
-   * something is on our disk, is held back by consensus itself until `persisted` says so.
+   * Messages to send in this order, without waiting for the disk. Raft itself withholds votes and acknowledgements,
+   * which promise durability, until it receives `persisted`.
    */
   readonly send: readonly Message[];
-  /** Members that need entries which the log has forgotten: send each of them a snapshot of the state. */
+  /** Members that need entries which were compacted from the Raft log. Send each of them a snapshot. */
   readonly snapshots: readonly bigint[];
-  /** Committed entries, to be applied in this order. Over all steps there is no gap between them. */
+  /** Committed entries, to be applied in this order. They are consecutive across steps. */
   readonly commit: readonly Entry[];
   /** Answers to `readIndex`: read once everything up to `index` is applied. */
   readonly reads: readonly ReadIndex[];
   /** The new role, leader or term, if one of them has changed. */
   readonly role: Role | null;
   /**
-   * The proposals of this step were refused, for now: no leader is known, the leadership is being handed over, too much
-   * is uncommitted, or an earlier configuration change is not applied.
+   * This step's proposals were rejected, but can be retried. No leader is known, a leadership transfer is in progress,
+   * too much data is uncommitted, or an earlier configuration change is not yet applied.
    */
   readonly refused: boolean;
 }
 
-/** Append the entries, which replace existing ones from their first index on. Then write the hard state. */
+/** Append the entries, replacing any existing entries from the same index onward. Then write the hard state. */
 export interface Persist {
   /**
-   * 1, 2, 3 and so on: `persisted` names it. An index would not do, because a vote has none and a replaced entry can
-   * come back under the same index.
+   * A sequence number, starting at 1, that `persisted` refers to. A Raft index would be ambiguous: a vote has no index,
+   * and a replacement entry reuses one.
    */
   readonly number: number;
   readonly entries: readonly Entry[];
   /** Null when it has not changed. */
   readonly hardState: HardState | null;
   /**
-   * True with entries, a new term or a new vote. A commit index needs no sync (docs/etcd-facts.md, when the wal syncs).
+   * True if there are entries, a new term or a new vote. A commit index needs no sync
+   * (docs/etcd-facts.md, when the wal syncs).
    */
   readonly mustSync: boolean;
 }
@@ -143,11 +145,11 @@ export interface Role {
   readonly leader: bigint;
 }
 
-/** What a leader knows of another member. */
+/** A leader's view of another member's replication progress. */
 export interface MemberProgress {
-  /** The newest entry that is known to be on its disk. */
+  /** The index of the last entry that the member is known to have persisted. */
   readonly match: number;
-  /** It has answered within the last election timeout. */
+  /** The member has responded within the last election timeout. */
   readonly isActive: boolean;
   readonly state: 'probe' | 'replicate' | 'snapshot';
 }
