@@ -100,7 +100,7 @@ export class BoltFile {
   }
 
   *#recordsBelow(page: Buffer, level = 0): Generator<ReadRecord> {
-    if (level > levelsMax) throw new RangeError('a page leads back to itself');
+    if (level > levelsMax) throw new RangeError('the page tree contains a cycle');
     for (let i = 0; i < countOf(page); i++) {
       if (isBranch(page)) yield* this.#recordsBelow(this.#child(page, i), level + 1);
       else yield recordOf(page, i);

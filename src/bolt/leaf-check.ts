@@ -18,7 +18,7 @@ export type OnRecord = (bytes: Buffer, key: number, value: number, end: number) 
 /** `flags` are those of each record. Throws a Damage. */
 export function checkLeaf({ page, bytes, first, next }: Leaf, flags: number, onRecord: OnRecord): void {
   const count = bytes.readUInt16LE(10);
-  assertPage(bytes.readUInt16LE(8) === PageFlag.leaf, page, 'is no leaf');
+  assertPage(bytes.readUInt16LE(8) === PageFlag.leaf, page, 'is not a leaf page');
   assertPage(count > 0 || first.length === 0, page, 'has no records');
   const dataFrom = headerBytes * (count + 1);
   assertPage(dataFrom <= bytes.length, page, cutShort);
@@ -40,8 +40,8 @@ export function checkLeaf({ page, bytes, first, next }: Leaf, flags: number, onR
   assertPage(next.length === 0 || next.compare(bytes, lastKey, lastEnd) > 0, page, disordered);
 }
 
-const cutShort = 'has a record that ends outside';
-const disordered = 'has keys that are not in order';
+const cutShort = 'has a record that extends past the end of the page';
+const disordered = 'has keys that are out of order';
 
 function isEqual(bytes: Buffer, from: number, to: number, key: Buffer): boolean {
   return key.compare(bytes, from, to) === 0;

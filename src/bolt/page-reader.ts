@@ -56,7 +56,7 @@ export class PageReader {
   /** With its overflow pages. */
   #pagesOf(page: number, first: Buffer): number {
     const overflow = first.readUInt32LE(12);
-    assertPage(Number(first.readBigUInt64LE()) === page, page, isZero(first) ? 'is empty' : 'is another one');
+    assertPage(Number(first.readBigUInt64LE()) === page, page, isZero(first) ? 'is empty' : 'has the wrong page id');
     assertPage(overflow * this.#layout.pageBytes <= overflowBytesMax, page, 'is too long');
     this.use(page + 1, overflow);
     return overflow + 1;
@@ -73,11 +73,11 @@ export class PageReader {
   #useFreePages(page: number): void {
     this.use(page);
     const list = this.read(page);
-    assertPage(list.readUInt16LE(8) === PageFlag.freelist, page, 'is no list of free pages');
+    assertPage(list.readUInt16LE(8) === PageFlag.freelist, page, 'is not a freelist page');
     const short = list.readUInt16LE(10);
     const [from, count] =
       short === longCount ? [headerBytes + 8, Number(list.readBigUInt64LE(headerBytes))] : [headerBytes, short];
-    assertPage(from + 8 * count <= list.length, page, 'ends too early');
+    assertPage(from + 8 * count <= list.length, page, 'is truncated');
     for (let i = 0; i < count; i++) this.use(Number(list.readBigUInt64LE(from + 8 * i)));
   }
 }

@@ -33,7 +33,7 @@ export async function walkPages(layout: BoltLayout): Promise<Walked> {
     return { damage: null, keys: walk.keys };
   } catch (thrown) {
     if (thrown instanceof Damage) return { damage: thrown.message, keys: null };
-    if (thrown instanceof RangeError) return { damage: 'its pages are damaged', keys: null };
+    if (thrown instanceof RangeError) return { damage: 'its pages are corrupt', keys: null };
     throw thrown;
   }
 }
@@ -79,8 +79,7 @@ class PageWalk {
   /** Others may work between two steps. */
   *steps(): Generator<void> {
     const { rootPage, pages, hasBothMetas } = this.#layout;
-    if (!hasBothMetas)
-      throw new Damage('one of its first two pages is damaged, and perhaps the newest writes are lost');
+    if (!hasBothMetas) throw new Damage('one of its two meta pages is corrupt, so the latest writes may be lost');
     const tables = this.#readTree(rootPage, bucketFlag);
     const meta = tables.get('meta');
     if (meta !== undefined) this.#revisions = new RevisionCheck(this.#readBucket(meta));
@@ -142,7 +141,7 @@ class PageWalk {
     for (let page = root; ; levels++) {
       const bytes = this.#pages.peek(page);
       if (!isBranch(bytes)) break;
-      assertPage(levels < levelsMax, root, 'leads back to itself');
+      assertPage(levels < levelsMax, root, 'is part of a cycle');
       page = childOf(bytes, 0).page;
     }
     return this.#leavesBelow({ page: root, first: noKey }, levels);
@@ -157,12 +156,8 @@ class PageWalk {
     }
     const bytes = this.#pages.read(page);
     const count = bytes.readUInt16LE(10);
-    assertPage(isBranch(bytes) && count > 0, page, 'is no branch');
-    assertPage(
-      first.length === 0 || first.equals(childOf(bytes, 0).first),
-      page,
-      'begins with another key than expected',
-    );
+    assertPage(isBranch(bytes) && count > 0, page, 'is not a branch page');
+    assertPage(first.length === 0 || first.equals(childOf(bytes, 0).first), page, 'begins with an unexpected key');
     for (let i = 0; i < count; i++) yield* this.#leavesBelow(childOf(bytes, i), levels - 1);
   }
 }

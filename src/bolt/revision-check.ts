@@ -53,7 +53,7 @@ export class RevisionCheck {
     // A restore with --bump-revision adds a record without a value.
     if (value === end) return;
     const version = versionIn(bytes, value, end, isTombstone ? 0 : this.#main);
-    if (version < 0) throw new Damage(`the record of revision ${this.#main} is damaged`);
+    if (version < 0) throw new Damage(`the record of revision ${this.#main} is corrupt`);
     const isOld = this.#main <= this.#finished;
     if (isTombstone) this.#keys -= isOld ? 0 : 1;
     else if (isOld || version === 1) this.#keys++;
@@ -62,7 +62,7 @@ export class RevisionCheck {
   #follow(bytes: Buffer, key: number, end: number): void {
     const length = end - key;
     if ((length !== plainBytes && length !== tombstoneBytes) || bytes[key + 8] !== 0x5f) {
-      throw new Damage('a record of its keys has no revision');
+      throw new Damage('a key record has no revision');
     }
     const main = mainAt(bytes, key);
     const sub = bytes.readUInt32BE(key + 13); // a request has fewer than 2^32 changes

@@ -50,7 +50,8 @@ export async function readSnapshot(source: BoltSource, bytes: number): Promise<S
   const transaction = transactionOf(source);
   const content = await contentOf(source, bytes);
   if (content.damage === null || (transactionOf(source) === transaction && sizeOf(source) === bytes)) return content;
-  const damage = 'it is still written to. If it is of a running member, save a snapshot of that';
+  const damage =
+    'the file is still being written. If it belongs to a running member, save a snapshot of that member instead';
   return { ...unknownContent, hasHash: content.hasHash, damage };
 }
 
@@ -67,9 +68,10 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
   const damaged = (damage: string): SnapshotContent => ({ ...unknownContent, hasHash, damage });
   const database = openWhole(source, dataBytes);
   if (typeof database === 'string') return damaged(database);
-  if (!hasHash && bytes % blockBytes !== 0) return damaged('its sha256 is cut short, or something was added behind it');
+  if (!hasHash && bytes % blockBytes !== 0)
+    return damaged('its SHA-256 checksum is truncated, or data was appended after the checksum');
   if (hasHash && !(await hashOf(source, dataBytes)).equals(readAt(source, dataBytes, hashBytes))) {
-    return damaged('its sha256 does not fit: something in it has changed');
+    return damaged('its SHA-256 checksum does not match its contents');
   }
   const { damage, keys } = await walkPages(database.layout);
   if (damage !== null) return { ...damaged(damage), hasDamagedPages: true };
@@ -77,7 +79,8 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
     const members = [...database.records('members')];
     const newest = database.lastKey('key');
     // etcdctl's `backup`, which is for etcd v2, leaves out all keys and members of v3.
-    if (newest === null && members.length === 0) return damaged('it has no keys of etcd v3, as a backup of etcd v2');
+    if (newest === null && members.length === 0)
+      return damaged('it contains no etcd v3 keys and looks like an etcd v2 backup');
     return {
       ...unknownContent,
       hasHash,
@@ -87,18 +90,18 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
       peerUrls: members.flatMap(({ value }) => (JSON.parse(value.toString()) as SavedMember).peerURLs),
     };
   } catch {
-    return damaged('its list of members is damaged'); // a changed value, which is only possible without a hash
+    return damaged('its member list is corrupt'); // a changed value, which is only possible without a hash
   }
 }
 
 /** The database in the first `bytes`, or why there is none. */
 export function openWhole(source: BoltSource, bytes: number): BoltFile | string {
-  if (bytes === 0) return 'it is empty';
+  if (bytes === 0) return 'the file is empty';
   const database = BoltFile.open(source);
   if (database === null) return otherContent(readAt(source, 0, blockBytes));
   if (bytes >= database.bytesMin) return database;
   const [has, needs] = [formatBytes(bytes), formatBytes(database.bytesMin)];
-  return has === needs ? 'its last bytes are missing' : `it ends after ${has} of ${needs}`;
+  return has === needs ? 'the file is truncated by a few bytes' : `the file is truncated: it has ${has} of ${needs}`;
 }
 
 interface SavedMember {
@@ -108,10 +111,12 @@ interface SavedMember {
 /** What a file has that is no database. */
 function otherContent(head: Buffer): string {
   const packing = packingOf(head);
-  if (packing !== null) return `it is ${packedWords(packing)}: unpack it first`;
-  if (head.every((byte) => byte === 0)) return 'it begins with zeros, and is no database';
+  if (packing !== null) return `the file is ${packedWords(packing)}: unpack it first`;
+  if (head.every((byte) => byte === 0)) return 'the file begins with zeros and is not an etcd database';
   const isText = !/[\x00-\x08\x0e-\x1f\ufffd]/.test(head.toString().slice(0, -1));
-  return isText ? 'it is text, and no database' : 'its first pages are no database';
+  return isText
+    ? 'the file contains text, not an etcd database'
+    : 'the file does not begin with a valid database header';
 }
 
 /** Of the first `bytes`. */

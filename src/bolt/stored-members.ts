@@ -17,16 +17,16 @@ const triesMax = 10;
 export function storedMembersIn(source: BoltSource): readonly StoredMember[] {
   for (let tries = 0; tries < triesMax; tries++) {
     const database = BoltFile.open(source);
-    if (database === null) throw new Error('it is no database of etcd');
+    if (database === null) throw new Error('it is not an etcd database');
     const isUnchanged = (): boolean => BoltFile.open(source)?.layout.transaction === database.layout.transaction;
     try {
       const members = [...database.records('members')].map(({ key, value }) => memberOf(key, value));
       if (isUnchanged()) return members;
     } catch {
-      if (isUnchanged()) throw new Error('its list of members is damaged');
+      if (isUnchanged()) throw new Error('its member list is corrupt');
     }
   }
-  throw new Error('it changes while it is read');
+  throw new Error('it changed while it was being read');
 }
 
 function memberOf(key: Buffer, value: Buffer): StoredMember {

@@ -39,13 +39,13 @@ export function readBundle(bytes: Buffer, name: string): Evidence {
   const json = evidenceIn(bytes, name);
   if (json === undefined)
     throw failure(
-      `${name} is no bundle of bench check`,
-      'give a file that --bundle has written, or --config FILE for settings',
+      `${name} is not a bench check bundle`,
+      'pass a file written by --bundle, or use --config FILE for an etcd configuration',
     );
   try {
     const { benchCheck, ...saved } = JSON.parse(json) as Evidence & { readonly benchCheck: number };
     if (!(benchCheck >= oldestVersion && benchCheck <= formatVersion)) {
-      throw failure(`${name} was written by another release of bench`, 'use the release that wrote it');
+      throw failure(`${name} was written by another version of quorumbench`, 'use the version that wrote the bundle');
     }
     const of = upgradeEvidence(saved, benchCheck);
     judgeEvidence(of); // throws if a field is missing
@@ -63,14 +63,14 @@ function evidenceIn(bytes: Buffer, name: string): string | undefined {
     if (systemCodeOf(thrown) !== 'ERR_BUFFER_TOO_LARGE') throw damaged(name);
     const limit = formatBytes(unpackedBytesMax);
     throw failure(
-      `${name} is too large: it has more than ${limit} when unpacked`,
-      'no bundle of bench check has so much',
+      `${name} is too large: more than ${limit} when decompressed`,
+      'pass a file written by --bundle; real bundles are much smaller',
     );
   }
 }
 
 function damaged(name: string): Failure {
-  return failure(`${name} is damaged`, 'ask for the file again');
+  return failure(`${name} is corrupt`, 'ask the sender for a new copy of the file');
 }
 
 function failure(message: string, remedy: string): Failure {

@@ -85,7 +85,9 @@ export async function askCluster(
 ): Promise<ClusterSubject> {
   const lost = machineFlags.find((name) => flags.has(name));
   if (lost !== undefined) {
-    throw new Failure('USAGE', `--${lost} is for this machine`, { remedy: 'leave it out, or leave out --endpoints' });
+    throw new Failure('USAGE', `--${lost} applies only to a check of this host`, {
+      remedy: 'omit either this flag or --endpoints',
+    });
   }
   const progress = new Progress(stderrSink(), nowMs);
   const evidence = await gatherCluster({
@@ -129,7 +131,7 @@ async function hostOf(endpoints: readonly Endpoint[], host: Host): Promise<HostE
 function contentsOptions(flags: TypedFlags, progress: Progress): GatherOptions['contents'] {
   const timeMs = timeOf(flags, 'contents', contentsMs);
   if (timeMs === null) return null;
-  return { timeMs, onPage: (share) => progress.status(`reading the keys: ${formatShare(share)}`) };
+  return { timeMs, onPage: (share) => progress.status(`reading keys: ${formatShare(share)}`) };
 }
 
 function trafficOptions(flags: TypedFlags, progress: Progress): Pick<GatherOptions, 'traffic' | 'clientsMs'> {
@@ -138,7 +140,7 @@ function trafficOptions(flags: TypedFlags, progress: Progress): Pick<GatherOptio
   return {
     clientsMs: timeMs,
     traffic: async (client, endpoint) => {
-      progress.status(`watching every write for ${formatDurationMs(timeMs)}`);
+      progress.status(`watching all writes for ${formatDurationMs(timeMs)}`);
       const { gatherTraffic } = await import('../bench/record/gather-traffic.ts');
       return gatherTraffic(client, endpoint, timeMs);
     },
@@ -150,7 +152,8 @@ function timeOf(flags: TypedFlags, name: string, usualMs: number): number | null
   const text = flags.text(name);
   if (text === null) return null;
   const timeMs = text === '' ? usualMs : parseDurationMs(text);
-  if (timeMs === null) throw new Failure('USAGE', `--${name}=${text} is no time`, { remedy: `write --${name}=5m` });
+  if (timeMs === null)
+    throw new Failure('USAGE', `--${name}=${text} is not a duration`, { remedy: `for example, use --${name}=5m` });
   return timeMs;
 }
 

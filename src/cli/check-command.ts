@@ -44,7 +44,9 @@ function demandOneSubject({ flags, positional }: Typed): void {
   const named = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name)).slice(0, 1);
   const subjects = [...positional, ...named.map((name) => `--${name}`)];
   if (subjects.length < 2) return;
-  throw new Failure('USAGE', `one thing at a time: ${subjects.join(' or ')}`, { remedy: 'see bench check --help' });
+  throw new Failure('USAGE', `these flags cannot be combined; use only one: ${subjects.join(' or ')}`, {
+    remedy: 'see bench check --help',
+  });
 }
 
 const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic', 'no-follow-up'];
@@ -70,7 +72,10 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
       ...(await logBeside(backup)),
     };
   const lost = clusterFlags.find((name) => flags.has(name));
-  if (lost !== undefined) throw new Failure('USAGE', `--${lost} needs --endpoints`, { remedy: 'name the cluster' });
+  if (lost !== undefined)
+    throw new Failure('USAGE', `--${lost} needs --endpoints`, {
+      remedy: "pass the cluster's client URLs in --endpoints",
+    });
   const { examineMachine } = await import('./check-machine.ts');
   return { kind: 'machine', evidence: await examineMachine(flags, interrupts) };
 }
@@ -79,7 +84,10 @@ async function gatherFiles(flags: TypedFlags): Promise<Evidence> {
   await readClusterAccess(flags); // rejects the flags of a connection
   const [config, backup] = [flags.text('config'), flags.text('backup')];
   const lost = clusterFlags.find((name) => flags.has(name) && (name !== 'contents' || backup === null));
-  if (lost !== undefined) throw new Failure('USAGE', `--${lost} needs --endpoints`, { remedy: 'name the cluster' });
+  if (lost !== undefined)
+    throw new Failure('USAGE', `--${lost} needs --endpoints`, {
+      remedy: "pass the cluster's client URLs in --endpoints",
+    });
   return {
     kind: 'files',
     checkedAt: new Date().toISOString(),

@@ -27,8 +27,12 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
   const lost = ['html', 'bundle', 'junit', 'backup', 'contents', 'traffic', 'hash', 'log', 'config', 'upgrade-to'].find(
     (name) => flags.has(name),
   );
-  if (lost !== undefined) throw new Failure('USAGE', `--${lost} is for one look`, { remedy: 'leave out --every' });
-  if (!flags.has('endpoints')) throw new Failure('USAGE', '--every needs --endpoints', { remedy: 'name the cluster' });
+  if (lost !== undefined)
+    throw new Failure('USAGE', `--${lost} applies only to a single check`, { remedy: 'omit --every' });
+  if (!flags.has('endpoints'))
+    throw new Failure('USAGE', '--every needs --endpoints', {
+      remedy: "pass the cluster's client URLs in --endpoints",
+    });
   let access = (await readClusterAccess(flags))!;
   const metricsAt = flags.text('metrics-listen');
   const options = {

@@ -18,7 +18,7 @@ export async function examineBackup(path: string, withContents: boolean): Promis
   const backup = await gatherBackup(path);
   const { file = '', damage = '', packing = null } = backup.value ?? {};
   const read = (): SnapshotEvidence['contents'] =>
-    packing === null ? snapshotContents(file) : unseen('the backup is packed; unpack it first');
+    packing === null ? snapshotContents(file) : unseen('the backup is compressed; decompress it first');
   const contents = withContents && damage === null ? read() : null;
   return { checkedAt: new Date().toISOString(), backup, contents };
 }
@@ -28,7 +28,10 @@ export async function readConfig(path: string): Promise<ConfigEvidence> {
   const isFolder = (await stat(path).catch(() => null))?.isDirectory() === true;
   const found = isFolder
     ? await configurationsBelow(path)
-    : await configurationsIn(await contentOf(path, configBytesMax, 'give the part of it that starts etcd'), path);
+    : await configurationsIn(
+        await contentOf(path, configBytesMax, 'pass only the part of the file that starts etcd'),
+        path,
+      );
   return { checkedAt: new Date().toISOString(), name: path, ...found };
 }
 
@@ -38,7 +41,7 @@ async function contentOf(path: string, bytesMax: number, smaller: string | null 
     return await readWhole(path, bytesMax);
   } catch (thrown) {
     const isTooLarge = systemCodeOf(thrown) === null;
-    const remedy = (isTooLarge ? smaller : null) ?? 'give another file, or name a cluster with --endpoints';
+    const remedy = (isTooLarge ? smaller : null) ?? 'pass another file, or check a cluster with --endpoints';
     throw new Failure('CHECK_FILE', `${path} cannot be read: ${systemReason(thrown)}`, { remedy });
   }
 }

@@ -72,7 +72,7 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
   const read = [...stories.values()].flatMap(({ value }) => value ?? []);
   return {
     local: { members, others },
-    ...(own.length > 0 && { config: { checkedAt, name: 'this machine', configurations, leftOut: null } }),
+    ...(own.length > 0 && { config: { checkedAt, name: 'this host', configurations, leftOut: null } }),
     ...(read.length > 0 && { story: together(read) }),
   };
 }

@@ -13,7 +13,8 @@ const flagsForLogs: ReadonlySet<string> = new Set(['log', 'all', 'json', 'html',
 
 export async function gatherLogs(flags: TypedFlags): Promise<Evidence> {
   const other = flags.names.find((name) => !flagsForLogs.has(name));
-  if (other !== undefined) throw new Failure('USAGE', `--${other} does not go with --log`, { remedy: 'leave it out' });
+  if (other !== undefined)
+    throw new Failure('USAGE', `--${other} cannot be combined with --log`, { remedy: 'omit one of the two flags' });
   return { kind: 'log', story: await storyOf(flags) };
 }
 

@@ -42,7 +42,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
   const leftOut = flags.has('yes') ? null : await whyNoTest(etcds);
   const { windowMs, loadTime } = flags.has('quick') ? quick : usual;
   interrupts.watch();
-  const directory = await makeFolder(parent, flags.text('dir') ?? 'this folder');
+  const directory = await makeFolder(parent, flags.text('dir') ?? 'this directory');
   try {
     const host = async (): Promise<MachineEvidence['host']> => {
       const facts = await hostFacts(directory, etcds[0]);
@@ -82,7 +82,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
 function classOf(flags: TypedFlags): LoadClass {
   const names = Object.keys(loadClasses) as LoadClass[];
   const [asked, nodes] = [flags.text('for'), flags.text('nodes')];
-  if (asked !== null && nodes !== null) throw new Failure('USAGE', 'give --for or --nodes, not both');
+  if (asked !== null && nodes !== null) throw new Failure('USAGE', 'use either --for or --nodes, not both');
   if (nodes !== null) {
     const count = wholeNumber('--nodes', nodes, { min: 1, max: loadClasses.xl.nodes });
     return names.find((name) => count <= loadClasses[name].nodes)!;
@@ -97,7 +97,7 @@ async function makeFolder(parent: string, typed: string): Promise<string> {
     return await mkdtemp(join(parent, 'bench-check-'));
   } catch (thrown) {
     throw new Failure('CHECK_DIR', `cannot write to ${typed}: ${systemReason(thrown)}`, {
-      remedy: 'name a folder that you may write to with --dir',
+      remedy: 'choose a writable directory with --dir',
     });
   }
 }
@@ -137,7 +137,7 @@ async function tryLoad(
     const result = await resultOf({ ...run, ...rest }, outcome, null);
     const { evidence, why } = loadEvidence(result);
     if (why === null || loads === loadsMax) return evidence;
-    events.log.info(`${why}: the same load once more`);
+    events.log.info(`${why}: repeating the load`);
   }
 }
 
@@ -153,6 +153,6 @@ function loadEvidence(result: RunResult): { readonly evidence: LoadEvidence; rea
   const why = whyAgain({ ...result, target: target!, summary: summary! });
   return {
     evidence: { verdict, tested, cause: causeOf(judged), causeIds: causes.map(({ id }) => id), ...seen },
-    why: verdict === 'PASS' ? null : verdict === 'INVALID' ? (why ?? 'requests left late') : why,
+    why: verdict === 'PASS' ? null : verdict === 'INVALID' ? (why ?? 'the load generator sent requests late') : why,
   };
 }

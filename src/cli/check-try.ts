@@ -14,9 +14,11 @@ import { Progress, stderrSink } from './progress.ts';
 /** Throws a Failure USAGE. */
 export function demandBackup(flags: TypedFlags): void {
   if (!flags.has('backup'))
-    throw new Failure('USAGE', '--try needs --backup', { remedy: 'name a snapshot, or a folder with snapshots' });
+    throw new Failure('USAGE', '--try needs --backup', {
+      remedy: 'pass a snapshot or a directory of snapshots in --backup',
+    });
   if (flags.has('upgrade-to'))
-    throw new Failure('USAGE', '--try does not go with --upgrade-to', { remedy: 'leave it out' });
+    throw new Failure('USAGE', '--try cannot be combined with --upgrade-to', { remedy: 'omit one of the two flags' });
 }
 
 export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evidence> {
@@ -27,7 +29,9 @@ export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evi
   }
   // The database of a data directory lacks the writes that only its log has.
   if (of.kind !== 'cluster' && (of.kind !== 'backup' || of.directory !== undefined))
-    throw new Failure('USAGE', '--try is for a snapshot', { remedy: 'leave it out for data directories' });
+    throw new Failure('USAGE', '--try applies only to snapshots', {
+      remedy: 'omit --try when checking data directories',
+    });
   const backup = of.evidence.backup?.value ?? null;
   if (backup === null) return of;
   const members = of.kind === 'cluster' ? of.evidence.members : [];
@@ -37,9 +41,9 @@ export async function withTry(of: Evidence, interrupts: Interrupts): Promise<Evi
 
 /** Other checks tell of these. */
 function unfit(backup: BackupEvidence, members: BackupSubject['members']): TriedRestore | null {
-  if (backup.damage !== null) return untried('it is damaged', null);
-  if (backup.unread !== null) return untried('it is not unpacked', null);
-  return isOfOthers(backup, members) ? untried('it is of another cluster', null) : null;
+  if (backup.damage !== null) return untried('the backup is corrupt', null);
+  if (backup.unread !== null) return untried('the backup could not be decompressed', null);
+  return isOfOthers(backup, members) ? untried('the backup belongs to another cluster', null) : null;
 }
 
 async function tryShown(backup: BackupEvidence, interrupts: Interrupts): Promise<TriedRestore> {

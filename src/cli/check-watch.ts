@@ -50,7 +50,9 @@ const unreachable = 'unreachable';
 export function everyMsOf(text: string): number {
   const everyMs = parseDurationMs(text);
   if (everyMs !== null && everyMs >= everyMsMin) return everyMs;
-  throw new Failure('USAGE', `--every ${text} is no time of a second or more`, { remedy: 'write --every 30s' });
+  throw new Failure('USAGE', `--every ${text} must be a duration of at least 1s`, {
+    remedy: 'for example, use --every 30s',
+  });
 }
 
 /** Returns the exit code of the last state. */
@@ -157,8 +159,8 @@ function dateOf(ms: number): Date {
 function endWords({ id, members, words, sinceMs }: DatedCause): string {
   if (id === 'members' && members.length > 0)
     return `${formatList(members)} ${members.length === 1 ? 'is' : 'are'} back`;
-  if (id === unreachable) return 'the cluster answers again';
-  return sinceMs === null ? `over: ${words}` : `over after ${formatDurationMs(nowMs() - sinceMs)}: ${words}`;
+  if (id === unreachable) return 'the cluster is reachable again';
+  return sinceMs === null ? `resolved: ${words}` : `resolved after ${formatDurationMs(nowMs() - sinceMs)}: ${words}`;
 }
 
 function isReached({ causes }: State): boolean {

@@ -64,7 +64,7 @@ export function machineFiles(): OtherFiles {
 /** A pipe would keep us waiting, and a device has no end. */
 async function readConfig(path: string): Promise<string> {
   const found = await stat(path);
-  if (!found.isFile() && !found.isDirectory()) throw new Error('it is no plain file');
+  if (!found.isFile() && !found.isDirectory()) throw new Error('it is not a regular file');
   return decodeText(await readWhole(path, configBytesMax), path);
 }
 
@@ -142,7 +142,7 @@ export async function configurationsIn(bytes: Buffer, path: string): Promise<Fou
   requireParsed(launches);
   // Everything else takes them as plain ones.
   const shell = /^#![^\r\n]*(?=\r\n)/.exec(bytes.toString('latin1', 0, 200))?.[0];
-  const text = `${shell} ends like a line of Windows: Linux finds no such program, and does not start the script`;
+  const text = `${shell} has a Windows line ending (CRLF), so Linux cannot find the interpreter and the script does not start`;
   const dropped = shell === undefined ? [] : [{ text, file: path, line: 1 }];
   const configurations = launches.map((launch) => settingsOf({ ...launch, dropped: [...launch.dropped, ...dropped] }));
   return { configurations, leftOut: null };
@@ -152,12 +152,12 @@ export async function configurationsIn(bytes: Buffer, path: string): Promise<Fou
 export async function configurationsBelow(folder: string): Promise<Found> {
   const { launches, isCut } = await launchesBelow(folder);
   if (launches.length === 0) {
-    throw new Failure('CONFIG', `no file in ${folder} starts an etcd`, {
-      remedy: 'give a file, to be told what it is',
+    throw new Failure('CONFIG', `no file in ${folder} starts etcd`, {
+      remedy: 'pass a single file to see how it is interpreted',
     });
   }
   requireParsed(launches);
-  const leftOut = `only the first ${formatCount(filesMax, 'file')} and ${depthMax} levels of folders are read`;
+  const leftOut = `only the first ${formatCount(filesMax, 'file')} and ${depthMax} directory levels were read`;
   return {
     configurations: launches.map((launch) => settingsOf(withUnreadVariables(launch, launches))),
     leftOut: isCut ? leftOut : null,

@@ -36,8 +36,8 @@ export async function findLocalCluster(members?: readonly LocalMember[], isForCh
     if (found !== null) return demandReadable(isForCheck ? await withUsableCa(found) : found);
   }
   if (server !== null) return demandReadable(server);
-  throw new Failure('LOCAL', '--endpoints local finds no etcd here, and no Kubernetes that has one', {
-    remedy: 'run it on a member or a control plane, as root, or write --endpoints URL',
+  throw new Failure('LOCAL', '--endpoints local found no etcd member or Kubernetes control plane on this host', {
+    remedy: 'run the command as root on a member or a control plane node, or use --endpoints URL',
   });
 }
 
@@ -176,9 +176,9 @@ async function demandReadable(found: LocalCluster): Promise<LocalCluster> {
     const isDenied = isDenial(code);
     throw new Failure(
       'LOCAL',
-      `--endpoints local: ${cluster.from} names ${path}, which ${isDenied ? 'this user may not read' : 'is missing'}`,
+      `--endpoints local: ${path} ${isDenied ? 'is not readable by this user' : 'is missing'} (source: ${cluster.from})`,
       {
-        remedy: isDenied ? 'run it with sudo' : 'write --endpoints URL with --cacert, --cert and --key',
+        remedy: isDenied ? 'run the command with sudo' : 'use --endpoints URL with --cacert, --cert and --key',
       },
     );
   }

@@ -17,7 +17,7 @@ export async function readLog(
 ): Promise<Seen<string>> {
   const hints = await hintsOf(etcd);
   const place = await logPlaceOf(hints);
-  if (place.value === null) return { value: null, missing: `${place.missing}; give it with --log` };
+  if (place.value === null) return { value: null, missing: `${place.missing}; pass the server log with --log` };
   const { shown } = place.value;
   const story = stories.get(shown) ?? completed(await readLogAt(place.value, name), name, etcd.settings);
   stories.set(shown, story);

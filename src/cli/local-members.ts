@@ -29,7 +29,7 @@ export interface LocalMember {
   readonly from: string;
 }
 
-export const fromNode = 'the bench node that runs here';
+export const fromNode = 'the built-in server running on this host';
 
 /** Those that serve come first, the oldest before the others, and those that do not run come last. */
 export async function localMembers(): Promise<readonly LocalMember[]> {
@@ -109,11 +109,11 @@ async function running(pid: number, server: LocalEtcd | undefined): Promise<read
         file,
         commands: [{ words: ['etcd', ...words.slice(start + 1)].map(placed), variables }],
       },
-      partOf: (await isReadable(`/proc/${pid}/root`)) ? null : 'its variables, which only root sees',
+      partOf: (await isReadable(`/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)',
     },
     filesOf(pathOf),
   );
-  const from = isNode ? fromNode : 'the etcd that runs here';
+  const from = isNode ? fromNode : 'the etcd process on this host';
   const database = server?.files?.database ?? null;
   return launches.map((launch) => ({ launch, settings: settingsOf(launch), pid, database, pathOf, from }));
 }
@@ -129,16 +129,16 @@ const openShift = '/etc/kubernetes/static-pod-resources/etcd-certs';
 /** Of two that tell of the same etcd the first counts: a unit has the files that it reads. */
 const places: readonly (readonly [pattern: string, from?: string])[] = [
   ['/etc/kubernetes/manifests/etcd.yaml'],
-  ['/var/lib/rancher/k3s/server/db/etcd/config', 'the etcd of k3s'],
-  ['/var/lib/rancher/rke2/server/db/etcd/config', 'the etcd of rke2'],
+  ['/var/lib/rancher/k3s/server/db/etcd/config', 'the k3s etcd configuration'],
+  ['/var/lib/rancher/rke2/server/db/etcd/config', 'the rke2 etcd configuration'],
   ['/etc/systemd/system/etcd*.service'],
   ['/usr/lib/systemd/system/etcd.service'],
   ['/lib/systemd/system/etcd.service'],
-  ['/etc/etcd.env', 'the settings in /etc/etcd.env'],
-  ['/etc/etcd/etcd.conf.yml', 'the settings in /etc/etcd'],
-  ['/etc/etcd/etcd.conf', 'the settings in /etc/etcd'],
-  ['/etc/default/etcd', 'the settings in /etc/default/etcd'],
-  [`${openShift}/configmaps/etcd-scripts/etcd.env`, 'the etcd of OpenShift'],
+  ['/etc/etcd.env', 'the configuration in /etc/etcd.env'],
+  ['/etc/etcd/etcd.conf.yml', 'the configuration in /etc/etcd'],
+  ['/etc/etcd/etcd.conf', 'the configuration in /etc/etcd'],
+  ['/etc/default/etcd', 'the configuration in /etc/default/etcd'],
+  [`${openShift}/configmaps/etcd-scripts/etcd.env`, 'the OpenShift etcd configuration'],
 ];
 
 async function toldByFiles(servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {

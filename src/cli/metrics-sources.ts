@@ -18,7 +18,7 @@ function parseMetricsUrl(text: string): Endpoint {
   const endpoint = endpointOf(text.trim().replace(/(?<=:\d+)\/metrics$/, ''));
   if (endpoint !== null) return endpoint;
   throw new Failure('USAGE', `--metrics-url "${withoutLogin(text)}" is not the URL of a metrics listener`, {
-    remedy: 'write --metrics-url http://10.0.0.1:2381, without credentials or a path',
+    remedy: 'use a URL such as http://10.0.0.1:2381, without credentials or a path',
   });
 }
 

@@ -143,7 +143,7 @@ function metricsOf(
   return { metrics: found(digestOf(scrapes, peerIds)), scrapes: scrapes.map(({ artifact }) => artifact) };
 }
 
-const notAsked = unseen('not asked');
+const notAsked = unseen('not queried');
 
 /** The leader, or else a voter that knows one. */
 function writerAmong(known: readonly Known[]): Known | undefined {
@@ -154,7 +154,7 @@ function writerAmong(known: readonly Known[]): Known | undefined {
 function lookAt(known: readonly Known[], { calls, cluster, metrics }: Around): Promise<readonly Look[]> {
   return Promise.all(
     known.map(async (member): Promise<Look> => {
-      if (member.places.length === 0) return { status: null, page: unseen('it does not answer') };
+      if (member.places.length === 0) return { status: null, page: unseen('the member does not respond') };
       const asking = calls.onMember(idsOf(member, cluster), member.places, async (_member, status) => status);
       const [status, page] = await Promise.all([asking.catch(() => null), metrics.scrape(member)]);
       return { status, page };
@@ -164,10 +164,10 @@ function lookAt(known: readonly Known[], { calls, cluster, metrics }: Around): P
 
 function readFrom(member: Known, { asked, calls, cluster }: Around): Promise<Seen<ReadsEvidence>> {
   const { id, listed } = member;
-  if (member.places.length === 0) return Promise.resolve(unseen('it does not answer'));
+  if (member.places.length === 0) return Promise.resolve(unseen('the member does not respond'));
   // A proxy remembers answers, and asks any member for the others.
   const own = asked.answers.filter(({ memberId, isProxied }) => memberId === id && !isProxied);
-  if (own.length === 0) return Promise.resolve(unseen('a grpc-proxy answers in its place'));
+  if (own.length === 0) return Promise.resolve(unseen('a grpc-proxy responds instead of the member'));
   const places = own.map(({ place }) => place);
   return readsAt({ clusterId: cluster.clusterId, memberId: id }, places, { calls, isLearner: listed.isLearner });
 }
@@ -193,7 +193,7 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
     of && certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts, host });
   const [flags, clockAheadMs, takes, ...certificates] = await Promise.all([
     places[0] === undefined ? null : flagsAt(places[0], id),
-    peer === null ? unseen('it has no peer URL') : clockAhead(to(peer)),
+    peer === null ? unseen('the member has no peer URL') : clockAhead(to(peer)),
     Promise.all(silent.map((url) => isHanging(to(parseEndpoint(url)), asked.failures.get(url)))),
     certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
     certificate(peer, 'peer port', true),
@@ -211,12 +211,12 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
 /** Why a member has no status: the error at its own URL, or who answers there in its place. */
 function whyNotFound({ listed }: Known, known: readonly Known[], { answers, failures }: Asked): Missing {
   const urls = urlsOf(listed);
-  if (urls.length === 0) return unseen('it never joined');
+  if (urls.length === 0) return unseen('the member never joined the cluster');
   const failure = urls.map((url) => failures.get(url)).find((each) => each !== undefined);
   if (failure !== undefined) return targetFailure(failure)?.code === 'AUTH' ? passwordWithheld : failed(failure);
   const other = answers.find(({ place }) => urls.includes(place.endpoint.url));
   const name = known.find(({ id }) => id === other?.memberId)?.name ?? 'another server';
-  return unseen(`${name} answers at its URL ${urls[0]!}`);
+  return unseen(`${name} responds at the member's URL ${urls[0]!}`);
 }
 
 /**
@@ -236,9 +236,10 @@ async function hashesOf(
   const tooLarge = seen.some(({ dbSizeInUseBytes }) => dbSizeInUseBytes > hashedBytesMax);
   return Promise.all(
     known.map(async (member, i) => {
-      if (looks[i]!.status === null) return tooLarge ? unseen('not asked') : hashWithoutLogin(member, revision, around);
-      if (hashedBytesMax === 0) return unseen('a repeated check compares no hashes', 'not-wanted');
-      if (tooLarge) return unseen('each member would read its whole database: --hash allows it');
+      if (looks[i]!.status === null)
+        return tooLarge ? unseen('not queried') : hashWithoutLogin(member, revision, around);
+      if (hashedBytesMax === 0) return unseen('hashes are not compared in a repeated check', 'not-wanted');
+      if (tooLarge) return unseen('hashing makes each member read its entire database; pass --hash to allow it');
       try {
         const { compact_revision: compactRevision, hash } = await calls.onMember(
           idsOf(member, cluster),
@@ -281,10 +282,10 @@ async function hashWithoutLogin({ listed }: Known, revision: number, around: Aro
   const { cluster, tls, host } = around;
   const url = listed.peerURLs[0] ?? '';
   const endpoint = endpointOf(url);
-  if (endpoint === null) return unseen('it has no peer URL');
+  if (endpoint === null) return unseen('the member has no peer URL');
   const list = await peerListAt({ endpoint, tls, host });
-  if (list === null) return unseen('it does not answer');
-  if (kindAtPeerUrl(list, url, cluster) !== null) return unseen('another cluster answers');
+  if (list === null) return unseen('the member does not respond');
+  if (kindAtPeerUrl(list, url, cluster) !== null) return unseen('a member of another cluster responds');
   return hashAtPeer({ endpoint, tls, host }, revision);
 }
 

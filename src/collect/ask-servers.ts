@@ -183,8 +183,8 @@ async function answersBehindProxy(first: Answer, calls: ServerCalls): Promise<re
     ids ??= await idsOnPage(answer);
   }
   if (ids?.length !== answers.length) {
-    throw new Failure('GRPC_PROXY', `${place.endpoint.url} is a grpc-proxy, and hides members that do not answer`, {
-      remedy: 'name a member in --endpoints',
+    throw new Failure('GRPC_PROXY', `${place.endpoint.url} is a grpc-proxy, which hides unreachable members`, {
+      remedy: "pass a member's client URL in --endpoints",
     });
   }
   const list = answers.map(({ memberId, isLearner }) => ({

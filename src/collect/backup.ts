@@ -34,11 +34,11 @@ const headBytes = 64 * 1024;
 export async function gatherBackup(path: string): Promise<Seen<BackupEvidence>> {
   try {
     const stats = await stat(path);
-    if (!stats.isDirectory() && !stats.isFile()) throw new Error('it is no file');
+    if (!stats.isDirectory() && !stats.isFile()) throw new Error('it is not a regular file');
     const file = stats.isDirectory() ? await newestIn(path) : path;
-    return file === null ? unseen(`${path} holds no snapshot (*.db)`) : found(await examine(file));
+    return file === null ? unseen(`${path} contains no snapshot (*.db)`) : found(await examine(file));
   } catch (thrown) {
-    const remedy = 'give a snapshot, or a folder with snapshots';
+    const remedy = 'pass a snapshot or a directory of snapshots';
     throw new Failure('BACKUP', `--backup ${path} cannot be read: ${systemReason(thrown)}`, { remedy, cause: thrown });
   }
 }
@@ -111,7 +111,7 @@ function examine(path: string): Promise<BackupEvidence> {
       if (content === null) return { ...about, ...unknownContent, unread };
       return { ...about, ...(await readSnapshot(content, content.length)) };
     } catch (thrown) {
-      return { ...about, ...unknownContent, damage: `its ${about.packing} data are damaged: ${messageOf(thrown)}` };
+      return { ...about, ...unknownContent, damage: `its ${about.packing} data is corrupt: ${messageOf(thrown)}` };
     }
   });
 }
@@ -161,9 +161,9 @@ export async function unpackedDatabase(
   bytesMax = unpackedBytesMax,
 ): Promise<Seen<Buffer>> {
   const unpack = unpackerFor(head);
-  if (unpack === null) return unseen('bench cannot read that');
+  if (unpack === null) return unseen('this compression format is not supported');
   const content = await unpacked(file, unpack, bytesMax);
-  if (content === null) return unseen(`it has more than ${formatBytes(bytesMax)} when unpacked`);
+  if (content === null) return unseen(`it is larger than ${formatBytes(bytesMax)} when decompressed`);
   if (packingOf(content) !== 'tar') return found(content);
   for (const { content: inside } of filesIn(content)) if (BoltFile.open(inside) !== null) return found(inside);
   return unseen('no snapshot was found in the archive');

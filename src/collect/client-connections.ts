@@ -59,7 +59,7 @@ export async function connectionsTo(
 ): Promise<Reading> {
   const [all, bytes] = await Promise.all([
     tcpSockets(host, pid),
-    countsBytes ? bytesAt(host, pid, ports) : unseen('not asked'),
+    countsBytes ? bytesAt(host, pid, ports) : unseen('not queried'),
   ]);
   const sockets = all.filter(({ local, state }) => state === 'open' && ports.has(local.port));
   const pairs = new Set(sockets.map(({ local, remote }) => pairOf(remote, local)));
@@ -163,7 +163,9 @@ async function bytesAt(
     return found(parseBytes((await host.run(words, timeoutMs)).toString()));
   } catch (thrown) {
     const isMissing = ['ENOENT', 127].includes((thrown as RunError).code ?? '');
-    return unseen(isMissing ? `${isNear ? 'ss' : 'ss or nsenter'} is not installed` : 'ss does not tell them');
+    return unseen(
+      isMissing ? `${isNear ? 'ss' : 'ss or nsenter'} is not installed` : 'ss did not report the connections',
+    );
   }
 }
 

@@ -39,7 +39,7 @@ export async function gatherHistory(
     const memberAt = new Map(targets.map(({ labels }) => [targetOf(labels), names.get(labels['server_id']!) ?? '']));
     return await historyOf({ prometheus, week, ids, matchers: matchersOf(targets), memberAt });
   } catch (thrown) {
-    return unknown(`cannot be asked: ${messageOf(thrown)}`, faultOf(thrown));
+    return unknown(`cannot be queried: ${messageOf(thrown)}`, faultOf(thrown));
   }
 }
 
@@ -186,7 +186,7 @@ async function revisionFallOf({ prometheus, week, matchers }: Scraped): Promise<
     prometheus.query(`max_over_time(${revision}[7d])`, { time: week.end }),
   ]);
   if (hourly.length === 0)
-    throw new QueryError('noMetric', 'it has no etcd_debugging_mvcc_current_revision of these members');
+    throw new QueryError('noMetric', 'it has no etcd_debugging_mvcc_current_revision series for these members');
   const highestAt = new Map(highest.map(({ labels, samples }) => [targetOf(labels), samples[0]]));
   const falls = hourly.flatMap(
     ({ labels, samples }) => fallIn(samples, highestAt.get(targetOf(labels))?.[1] ?? 0) ?? [],
@@ -233,7 +233,9 @@ export class Prometheus {
   /** Throws a Failure USAGE if `url` is none. */
   constructor(url: string, host = localHost) {
     if (!/^https?:/.test(url) || !URL.canParse(url)) {
-      throw new Failure('USAGE', `--prometheus ${withoutLogin(url)} is no URL`, { remedy: 'write http://HOST:9090' });
+      throw new Failure('USAGE', `--prometheus ${withoutLogin(url)} is not a URL`, {
+        remedy: 'use a URL such as http://HOST:9090',
+      });
     }
     const base = new URL(url);
     const login = `${unescaped(base.username)}:${unescaped(base.password)}`; // takes a lone % too
@@ -252,7 +254,7 @@ export class Prometheus {
     const { status, body } = await this.#get(url).catch(rethrowAsQueryError);
     const answer = parsed(body);
     if (answer === null)
-      throw new QueryError(faultAt(status) ?? 'path', `HTTP ${status} and a page that is no answer of a Prometheus`);
+      throw new QueryError(faultAt(status) ?? 'path', `HTTP ${status}, and the body is not a Prometheus API response`);
     if (Array.isArray(answer)) return answer;
     throw new QueryError(
       faultAt(status) ?? (overLimit.test(answer) ? 'limit' : 'unreached'),
@@ -302,7 +304,7 @@ function rethrowAsQueryError(thrown: unknown): never {
   const code = systemCodeOf(thrown) ?? '';
   if (code === 'DIAL_TIMEOUT') throw new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
   if (code === 'DIAL_TOO_LARGE')
-    throw new QueryError('limit', `its answer is larger than ${formatBytes(answerBytesMax)}`);
+    throw new QueryError('limit', `its response is larger than ${formatBytes(answerBytesMax)}`);
   throw new QueryError(untrusted.test(code) ? 'certificate' : 'unreached', messageOf(thrown));
 }
 

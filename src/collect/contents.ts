@@ -85,7 +85,7 @@ export async function readKeys(
     }
     onPage(keys === 0 ? 1 : keysSeen / keys);
     await sleep(ranges.done ? 0 : restFactor * (nowMs() - startMs));
-    if (nowMs() > endMs && !ranges.done) stopped ??= 'the time was up';
+    if (nowMs() > endMs && !ranges.done) stopped ??= 'the time limit was reached';
   }
   return found({ keys, keysSeen, stopped });
 }
@@ -176,9 +176,9 @@ export function snapshotContents(path: string): Seen<ContentsEvidence> {
   const file = openSync(path, 'r');
   try {
     const database = BoltFile.open(file);
-    return database === null ? unseen('it is no database') : found(tallied(database));
+    return database === null ? unseen('it is not an etcd database') : found(tallied(database));
   } catch (thrown) {
-    return unseen(`it is damaged: ${messageOf(thrown)}`); // possible if the file has no hash
+    return unseen(`it is corrupt: ${messageOf(thrown)}`); // possible if the file has no hash
   } finally {
     closeSync(file);
   }

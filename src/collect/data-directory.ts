@@ -79,7 +79,7 @@ async function readDatabase(directory: string): Promise<Pick<DataDirectory, 'mem
   const file = await open(join(directory, 'member/snap/db'), 'r');
   try {
     const database = BoltFile.open(file.fd);
-    if (database === null) throw new Error('member/snap/db is no database of etcd');
+    if (database === null) throw new Error('member/snap/db is not an etcd database');
     return {
       members: storedMembersIn(file.fd),
       hasUsers: [...database.records('auth')].some(
@@ -103,7 +103,7 @@ async function readSnapshot(
   const name = await newestSnapshot(directory);
   if (name === null) return null;
   const store = storeInSnap(await readWhole(join(directory, 'member/snap', name), fileBytesMax));
-  if (store === null) throw new Error(`member/snap/${name} is damaged`);
+  if (store === null) throw new Error(`member/snap/${name} is corrupt`);
   const { Root: root } = (store.length === 0 ? {} : JSON.parse(utf8Text(store))) as { readonly Root?: StoreNode };
   const members = Object.entries(root?.Children?.['0']?.Children?.['members']?.Children ?? {}).map(([id, node]) =>
     memberOf(id, node.Children?.['raftAttributes']?.Value ?? '{}'),

@@ -21,7 +21,7 @@ export async function filesOf(directory: string): Promise<readonly DataFile[]> {
       /^db$|\.(snap|snap\.db|wal)$/.test(each),
     )) {
       const file = await stat(join(directory, folder, name));
-      if (!file.isFile()) throw new Error(`${folder}/${name} is no file`);
+      if (!file.isFile()) throw new Error(`${folder}/${name} is not a regular file`);
       files.push({ path: join(folder, name), bytes: file.size, changedMs: file.mtimeMs });
     }
   }

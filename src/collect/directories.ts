@@ -69,17 +69,20 @@ export async function gatherDirectories(paths: readonly string[]): Promise<reado
     const refused = (why: string, remedy: string): Failure => new Failure('BACKUP', `${given} ${why}`, { remedy });
     const path = dataDirectoryAt(given);
     if (path !== null && existsSync(join(path, 'member/format')))
-      throw refused('is of bench node, not of etcd', 'start it: with --force-new-cluster too it keeps all of its log');
+      throw refused(
+        'belongs to the built-in server (bench node), not to etcd',
+        'start bench node on it: the built-in server keeps its entire Raft log, even with --force-new-cluster',
+      );
     try {
       if (path !== null) directories.push(await gatherDirectory(path));
       else if (existsSync(given)) await readdir(given).catch(rethrowDenial);
     } catch (thrown) {
-      throw refused(`cannot be read: ${systemReason(thrown)}`, 'run this as root, or as the user of etcd');
+      throw refused(`cannot be read: ${systemReason(thrown)}`, 'run the command as root or as the user that runs etcd');
     }
     if (path === null)
       throw refused(
-        existsSync(given) ? 'is no data directory: it has no member/snap' : 'does not exist',
-        'give the --data-dir of each member, or one snapshot alone',
+        existsSync(given) ? 'is not a data directory: it has no member/snap' : 'does not exist',
+        'pass the --data-dir of each member, or a single snapshot',
       );
   }
   return directories;
@@ -101,7 +104,7 @@ async function tried<T>(read: Promise<T>, ifAbsent: string): Promise<Seen<T>> {
 
 async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
   const isRunning = (await isHeld(path).catch(() => null)) === true;
-  const noLog = 'member/wal is missing; if etcd has a --wal-dir, copy or link that there';
+  const noLog = 'member/wal is missing; if etcd uses --wal-dir, copy or link that directory to member/wal';
   const log = await tried(readWholeLog(join(path, 'member/wal')), noLog);
   const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
   const start = log.value === null ? null : await startOf(path, log.value, own.value?.needsSnapFile ?? true);
@@ -132,10 +135,11 @@ async function startOf(
 }
 
 function misfitOf({ terms }: WholeLog, { appliedIndex }: DatabaseEvidence, start: number | null): string | null {
-  if (start === null) return 'no raft snapshot (member/snap/*.snap) is left that its log continues';
-  if (appliedIndex < start) return `its database ends at entry ${appliedIndex}, before its raft snapshot at ${start}`;
+  if (start === null) return 'no remaining Raft snapshot (member/snap/*.snap) matches its WAL';
+  if (appliedIndex < start)
+    return `its database ends at entry ${appliedIndex}, before its Raft snapshot at entry ${start}`;
   const { to } = terms.at(-1)!;
-  return appliedIndex > to ? `its log ends at entry ${to}, before its database at ${appliedIndex}` : null;
+  return appliedIndex > to ? `its WAL ends at entry ${to}, but its database has applied entry ${appliedIndex}` : null;
 }
 
 async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {

@@ -89,7 +89,7 @@ async function atFollower<T>(
   const able = members.filter(({ later, isLearner }) => later !== null && !isLearner);
   const member = able.find(({ id, later }) => later?.leaderId !== id) ?? able[0];
   const place = known.find(({ id }) => id === member?.id)?.places[0];
-  if (member === undefined || place === undefined) return unseen('no member answers');
+  if (member === undefined || place === undefined) return unseen('no member responds');
   const client = calls.client(place);
   try {
     return await ask(client, place.endpoint, member);

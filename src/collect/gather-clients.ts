@@ -63,8 +63,8 @@ async function membersHere(host: Host, members: readonly MemberEvidence[]): Prom
   const seen = all.filter((each) => each !== null);
   if (seen.length > 0) return found(seen);
   if (etcds.some(({ files }) => files === null))
-    return { ...unseen('this user does not see the connections of etcd'), remedy: 'run it as root' };
-  return { ...unseen('no member runs on this machine'), remedy: 'run it on a member, as root' };
+    return { ...unseen("this user cannot see etcd's connections"), remedy: 'run the command as root' };
+  return { ...unseen('no member runs on this host'), remedy: "run the command as root on a member's host" };
 }
 
 /**

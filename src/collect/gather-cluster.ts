@@ -133,19 +133,18 @@ async function withPage(answer: Answer, metrics: MetricsFinder): Promise<PagedSe
 /** A wrong password has ended the check before. So a member that asks for a user did not answer the login in time. */
 function withoutLogin(thrown: unknown): Failure | null {
   if (!(thrown instanceof StatusError) || thrown.message !== etcdErrors.USER_EMPTY.message) return null;
-  return new Failure('UNREACHABLE', 'the login gets no answer in time, and without it no member tells how it is', {
+  return new Failure('UNREACHABLE', 'authentication timed out, and members do not report their status without it', {
     exitCode: ExitCode.unreachable,
     remedy:
-      'a login needs a leader and a sync on a majority: give the logs of the members to --log, which says what they lack',
+      "authentication needs a leader and a WAL fsync on a quorum; pass the members' server logs to --log to find out which is missing",
   });
 }
 
 function withoutList({ place, isLearner }: Answer): Failure {
   const { url } = place.endpoint;
-  const remedy = 'name a voter in --endpoints';
-  if (isLearner)
-    return new Failure('LEARNER', `${url} is a learner, which does not tell the other members`, { remedy });
-  return new Failure('MEMBERS', `${url} does not tell its members`, { remedy });
+  const remedy = 'add a voting member to --endpoints';
+  if (isLearner) return new Failure('LEARNER', `${url} is a learner, which does not serve the member list`, { remedy });
+  return new Failure('MEMBERS', `${url} did not return the member list`, { remedy });
 }
 
 function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): Known {
@@ -161,7 +160,7 @@ function knownMember(listed: Member, { answers }: ChosenCluster<PagedServer>): K
     listed,
     places: own.map(({ place }) => place),
     status: first?.status ?? null,
-    page: own.find(({ page }) => page.value !== null)?.page ?? unseen('it does not answer'),
+    page: own.find(({ page }) => page.value !== null)?.page ?? unseen('the member does not respond'),
   };
 }
 
@@ -217,7 +216,7 @@ async function alarmsOf(
 ): Promise<Seen<readonly AlarmEvidence[]>> {
   if (first.value !== null) return first;
   const able = known[ableMember(members)];
-  if (able === undefined) return unseen('without a leader they cannot be listed');
+  if (able === undefined) return unseen('alarms cannot be listed without a leader');
   return askForAlarms(idsOf(able, cluster), able.places, calls);
 }
 
@@ -225,7 +224,7 @@ async function alarmsOf(
 async function keyMarksOf({ known, members, calls, cluster }: Surveyed): Promise<Seen<readonly KeyMark[]>> {
   const at = members.findIndex(({ isLearner, later }) => !isLearner && later !== null);
   const voter = known[at];
-  if (voter === undefined) return unseen('no voter answers');
+  if (voter === undefined) return unseen('no voting member responds');
   const keys = members[at]!.metrics.value?.use.keys ?? null;
   return calls.onMember(idsOf(voter, cluster), voter.places, (member) => keyMarksAt(member, keys)).catch(failed);
 }

@@ -95,7 +95,7 @@ async function freeBytesBeside(host: Host, path: string, other: string): Promise
 /** A /proc that is mounted with hidepid shows a user only the own processes. */
 async function whyNoEtcd(): Promise<string> {
   const isHidden = (await localHost.read('/proc/1/stat')) === '';
-  return isHidden ? "this user does not see other users' processes; root does" : 'no etcd runs here';
+  return isHidden ? "only root can see other users' processes on this host" : 'no etcd runs on this host';
 }
 
 /** A thread can end while it is looked at. */
@@ -111,7 +111,7 @@ export async function ioPriorityOf(pid: number, host = localHost): Promise<Seen<
       const count = (words: string): number => all.filter((each) => each === words).length;
       return found({ pid, threads: [...new Set(all)].map((words) => ({ words, count: count(words) })) });
     } catch (thrown) {
-      why = systemCodeOf(thrown) === 'ENOENT' ? 'ionice is not installed' : 'ionice does not tell it';
+      why = systemCodeOf(thrown) === 'ENOENT' ? 'ionice is not installed' : 'ionice did not report the I/O priority';
     }
   }
   return unseen(why);

@@ -114,7 +114,7 @@ async function readAllKeys(member: Client): Promise<Keys> {
       bytes += key.length;
     }
     if (keys.size > keysMax || bytes > bytesMax) throw new Error(`it has more than ${formatNumber(keysMax)} keys`);
-    if (nowMs() > endMs) throw new Error(`after ${timeMsMax / 1_000} s only ${formatNumber(keys.size)} keys were read`);
+    if (nowMs() > endMs) throw new Error(`only ${formatNumber(keys.size)} keys were read in ${timeMsMax / 1_000} s`);
     ranges.advance({ keys: page.kvs.map(({ key }) => key), more: page.more });
     await sleep(ranges.done ? 0 : nowMs() - startMs); // clients have the other half of the time
   }

@@ -97,11 +97,11 @@ export async function etcdAt(
   if (owner !== undefined) return found(owner);
   const hidden = etcds.filter(({ files }) => files === null);
   if (hidden.length === 0)
-    return unseen('no etcd of this machine listens there; it may be in a container, or behind a tunnel');
+    return unseen('no etcd on this host listens on that port; it may be in a container or behind a tunnel');
   // Any user can see which user owns a socket.
   const owners = await Promise.all(hidden.map(({ pid }) => host.files.stat(`/proc/${pid}`).catch(() => null)));
   const likely = hidden.filter((_, i) => sockets.some(({ user }) => user === owners[i]?.uid.toString()));
-  return likely.length === 1 ? found(likely[0]!) : unseen('only root sees which etcd listens there');
+  return likely.length === 1 ? found(likely[0]!) : unseen('only root can see which etcd process listens on that port');
 }
 
 interface ListeningSocket {

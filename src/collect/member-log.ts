@@ -43,14 +43,14 @@ export async function logPlaceOf(hints: LogHints, host = localHost): Promise<See
   if (file !== undefined) return found({ shown: ownPath(file), files: [file] });
   if (pid !== null) return placeOfProcess(host, pid, `/proc/${pid}/fd/${isOnStdout ? 1 : 2}`);
   if (isStaticPod) return placeOfPod(host, /^(kube-system|openshift-etcd)_etcd-(?!manager-|guard-)/);
-  return unit === null ? unseen('nothing tells where it is') : found(journalOf('-u', unit));
+  return unit === null ? unseen('the location of the server log is unknown') : found(journalOf('-u', unit));
 }
 
 async function placeOfProcess(host: Host, pid: number, output: string): Promise<Seen<LogPlace>> {
   const target = await host.files.link(output).catch(() => null);
   if (target !== null && (await host.files.stat(output).catch(() => null))?.isFile())
     return found({ shown: target, files: [output] });
-  if (target?.startsWith('/dev/')) return unseen(`it goes to ${target}`);
+  if (target?.startsWith('/dev/')) return unseen(`the server log is written to ${target}`);
   const { pod, container, unit } = ownersIn(await host.read(`/proc/${pid}/cgroup`));
   if (pod !== null) return placeOfPod(host, new RegExp(`_${pod}$`));
   if (container !== null) {
@@ -59,9 +59,9 @@ async function placeOfProcess(host: Host, pid: number, output: string): Promise<
     return found(isThere ? { shown: file, files: [file] } : journalOf(`CONTAINER_ID_FULL=${container}`));
   }
   if (unit !== null) return found(journalOf('-u', unit));
-  if (target !== null) return unseen('it goes to another program');
+  if (target !== null) return unseen('the server log is piped to another process');
   const hasExited = (await host.read(`/proc/${pid}/cmdline`)) === '';
-  return unseen(hasExited ? 'etcd exited during the check' : 'only root sees where it is');
+  return unseen(hasExited ? 'etcd exited during the check' : 'only root can see where the server log is written');
 }
 
 /** What the control groups of a process say of it. systemd writes the dashes of a pod's id as underscores. */
@@ -92,7 +92,7 @@ async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
       }
     }
     const [newest, ...older] = files.sort((a, b) => b.savedMs - a.savedMs);
-    if (newest === undefined) return unseen(`${pods} has none`);
+    if (newest === undefined) return unseen(`${pods} contains no etcd log`);
     const wanted = [newest, ...older.filter(({ savedMs }) => Date.now() - savedMs < dayMs)];
     return found({ shown: join(newest.path, '..'), files: wanted.map(({ path }) => path).reverse() });
   } catch (thrown) {
@@ -106,7 +106,9 @@ export async function readLogAt(place: LogPlace, origin: string, host = localHos
     const sources = 'files' in place ? await endsOf(host, place, origin) : [await journal(host, place, origin)];
     const story = await readLogSources(sources);
     if (story.members.length > 0) return found(story);
-    return unseen(`${place.shown} has no line of etcd${process.getuid?.() === 0 ? '' : ' for this user'}`);
+    return unseen(
+      `${place.shown} contains no etcd log lines${process.getuid?.() === 0 ? '' : ' that this user can read'}`,
+    );
   } catch (thrown) {
     return unseen(thrown instanceof Failure ? thrown.message : `${place.shown}: ${systemReason(thrown)}`);
   }
@@ -144,8 +146,13 @@ async function journal(host: Host, place: Extract<LogPlace, { journal: unknown }
   // Local times without a zone, as etcd 3.4 has them in some of its lines.
   const words = ['journalctl', '--no-pager', '--quiet', '--all', '-o', 'short-precise', '-n', String(journalLinesMax)];
   const stdout = await host.run([...words, ...place.journal], journalMs).catch((thrown: RunError) => {
-    const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'it has failed';
-    const why = systemCodeOf(thrown) === 'ENOENT' ? 'it is not installed' : thrown.killed ? 'it takes too long' : said;
+    const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'the command failed';
+    const why =
+      systemCodeOf(thrown) === 'ENOENT'
+        ? 'the command is not installed'
+        : thrown.killed
+          ? 'the command timed out'
+          : said;
     throw new Failure('LOG_FILE', `${place.shown}: ${why}`);
   });
   return { path: place.shown, savedMs: Date.now(), origin, open: () => Readable.from([stdout]) };

@@ -114,9 +114,10 @@ async function gatewayRejection(certificate: X509Certificate, route: Route): Pro
     const { status, body: answer } = await probeHttp(route, '/v3/maintenance/status', { method: 'POST', body: '{}' });
     // Without a leader the API works, and passes on what etcd says.
     if (status !== unavailable || answer.includes('etcdserver:')) return null;
-    if (!isMeantFor(certificate, 'client')) return 'its certificate is for servers only, and it connects as a client';
+    if (!isMeantFor(certificate, 'client'))
+      return 'its certificate allows only server authentication, but it connects as a client';
     return refusedHandshake.test(answer)
-      ? "it shows the member's own certificate, whose issuer or name is not allowed for clients"
+      ? "it presents the member's own certificate, whose issuer or name is not allowed for clients"
       : null;
   } catch {
     return null; // it does not answer; the status says so

@@ -100,7 +100,7 @@ const hashTimeoutMs = 10_000;
 export async function hashAtPeer(peer: Route, revision: number): Promise<Seen<HashEvidence>> {
   try {
     const newest = await askHash(peer, 0);
-    if (newest.revision < revision) return unseen(`its data are at revision ${newest.revision}`);
+    if (newest.revision < revision) return unseen(`its data is only at revision ${newest.revision}`);
     return found(
       newest.revision === revision || newest.compactRevision >= revision
         ? newest

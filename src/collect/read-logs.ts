@@ -60,7 +60,7 @@ export async function readLogSources(sources: readonly LogSource[], onBytes: OnB
   }
 }
 
-function unreadable(path: string, why: string, remedy = 'give another file'): Failure {
+function unreadable(path: string, why: string, remedy = 'pass another file'): Failure {
   return new Failure('LOG_FILE', `${path} cannot be read: ${why}`, { remedy });
 }
 
@@ -72,7 +72,7 @@ async function filesAt(path: string): Promise<readonly LogFile[]> {
   const entries = await readdir(path, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   const logs = ofEtcd(files.filter((file) => /\.(log|txt|json|gz|out)$|\.log\b/.test(file)).sort());
-  if (logs.length === 0) throw unreadable(path, 'it has no log', 'name the files');
+  if (logs.length === 0) throw unreadable(path, 'it contains no log files', 'pass the log files by name');
   return Promise.all(
     logs.slice(0, filesMax).map(async (file) => {
       return { path: file, savedMs: (await stat(file)).mtimeMs, origin: originOf(relative(path, file)) };
@@ -114,7 +114,7 @@ async function readLines(
       );
     }
     if (packing === null) return await cut(chunks, file, reader);
-    throw unreadable(file.path, `it is packed (${packing})`, 'unpack it first');
+    throw unreadable(file.path, `it is compressed (${packing})`, 'decompress it first');
   } catch (thrown) {
     throw thrown instanceof Failure ? thrown : unreadable(file.path, systemReason(thrown));
   }
@@ -134,12 +134,16 @@ async function* limited(data: AsyncIterable<Buffer>, path: string): AsyncGenerat
     if (lineBytes > endlessLineBytes) {
       throw unreadable(
         path,
-        `it unpacks to a line of more than ${formatBytes(endlessLineBytes)}`,
-        'give the log itself',
+        `it decompresses to a line longer than ${formatBytes(endlessLineBytes)}`,
+        'pass the uncompressed log file',
       );
     }
     if (bytes > unpackedBytesMax) {
-      throw unreadable(path, `it unpacks to more than ${formatBytes(unpackedBytesMax)}`, 'unpack it, and give a part');
+      throw unreadable(
+        path,
+        `it decompresses to more than ${formatBytes(unpackedBytesMax)}`,
+        'decompress it, and pass only the relevant part',
+      );
     }
     yield chunk;
   }

@@ -130,7 +130,7 @@ export class ServerCalls {
 
   /** The same for a client that is connected to this member. It logs in there, also if the members do not have the same users. */
   async clientOf(memberId: string, places: readonly Place[]): Promise<Client> {
-    let failure: unknown = new Error('it did not answer again');
+    let failure: unknown = new Error('the member stopped responding');
     for (let finds = 0; finds < findsMax; finds++) {
       const client = this.client(places[finds % places.length]!);
       try {
@@ -179,7 +179,7 @@ export class ServerCalls {
     places: readonly Place[],
     use: (member: ServerCaller, status: StatusEvidence | null) => Promise<T>,
   ): Promise<T> {
-    let failure: unknown = new Error('it did not answer again');
+    let failure: unknown = new Error('the member stopped responding');
     for (let finds = 0; finds < findsMax; finds++) {
       try {
         return await this.#onConnection(places[finds % places.length]!, async (server) => {
@@ -227,7 +227,7 @@ export class ServerCalls {
 }
 
 /** A local URL in the member list may lead to any process on this host. */
-export const withheld = 'a password goes to a local URL only if --endpoints names it';
+export const withheld = 'the password is sent to a local URL only if that URL is listed in --endpoints';
 export const passwordWithheld = unseen(withheld, 'password-withheld');
 
 async function introduction(place: Place, server: ServerCaller): Promise<Answer> {
@@ -247,7 +247,7 @@ async function introduction(place: Place, server: ServerCaller): Promise<Answer>
     return { ...ids, place, isLearner, status: missing, list: members, isProxied: false, errors: [] };
   }
   const ids = idsOf(status.value);
-  if (ids === null) throw new StatusError(Code.Internal, 'the answer does not say which member it is from');
+  if (ids === null) throw new StatusError(Code.Internal, 'the response does not identify the member that sent it');
   const { isLearner } = status.value;
   // Learners have no list for anybody, and newer releases have one for users only.
   if (list.status === 'rejected' && place.isTrusted && !isLearner) throw list.reason;
@@ -265,7 +265,7 @@ async function introduction(place: Place, server: ServerCaller): Promise<Answer>
   };
 }
 
-const otherServer = new Error('another server has answered');
+const otherServer = new Error('a different server responded');
 
 /** Takes no answer but that of one member. */
 function only(ids: ServerIds, server: ServerCaller): ServerCaller {

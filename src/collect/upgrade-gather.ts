@@ -31,7 +31,7 @@ export async function gatherUpgrade(evidence: ClusterEvidence, options: UpgradeO
   const replays = [];
   for (const { id, name } of wanted.replays ? evidence.members : []) {
     const directory = directories.find(({ memberId }) => memberId === id);
-    if (directory !== undefined) tell(`reading the log of ${name}`);
+    if (directory !== undefined) tell(`reading the WAL of ${name}`);
     replays.push({ memberId: id, replay: directory === undefined ? unseen(notHere) : await replayIn(directory) });
   }
   return {
@@ -42,12 +42,12 @@ export async function gatherUpgrade(evidence: ClusterEvidence, options: UpgradeO
   };
 }
 
-const notHere = 'its data directory is not on this machine, or only root reads it';
+const notHere = 'its data directory is not on this host, or is readable only by root';
 
 async function replayIn({ memberId, path, walPath }: MemberDirectory): Promise<Seen<ReplayEvidence>> {
   try {
     const log = await readReplayedLog(join(path, 'member/snap'), walPath ?? join(path, 'member/wal'));
-    if (hex(log.memberId) !== memberId) return unseen(`${path} has the log of another member`);
+    if (hex(log.memberId) !== memberId) return unseen(`${path} contains the WAL of another member`);
     const v2Requests: Record<string, number> = {};
     for (const { method, isOwn } of log.v2Requests) if (!isOwn) v2Requests[method] = (v2Requests[method] ?? 0) + 1;
     return found({
@@ -65,7 +65,7 @@ async function replayIn({ memberId, path, walPath }: MemberDirectory): Promise<S
 /** etcd 3.4 cannot be asked whether they are on. It lists them to root, and to everybody while they are off. */
 async function hasUsers({ members }: ClusterEvidence, cluster: UpgradeOptions['cluster']): Promise<Seen<boolean>> {
   const voter = members.find(({ later, isLearner }) => !isLearner && (later?.leaderId ?? null) !== null);
-  if (voter === undefined) return unseen('without a leader they cannot be listed');
+  if (voter === undefined) return unseen('users cannot be listed without a leader');
   try {
     return found((await cluster.on(voter, Auth.UserList, {})).users.length > 0);
   } catch (thrown) {

@@ -49,7 +49,7 @@ export async function gatherStoredLists(
   for (const member of areSmall ? able : own.length > 0 ? [] : likeliest(able))
     saved.push(await inSnapshot(member, sources));
   const lists = [...own, ...saved.flatMap(({ value }) => value ?? [])];
-  return lists.length > 0 ? found(lists) : (saved[0] ?? unseen('no member answers'));
+  return lists.length > 0 ? found(lists) : (saved[0] ?? unseen('no member responds'));
 }
 
 /** The follower that has started last. */
@@ -71,10 +71,10 @@ function membersIn(file: Pick<BackupEvidence, 'file' | 'packing'>): Promise<read
 
 async function inBackup(backup: BackupEvidence, listed: readonly MemberEvidence[]): Promise<Seen<StoredList[]>> {
   const { file, savedAt, memberIds } = backup;
-  const remedy = 'Leave out --backup: then a new snapshot is read.';
+  const remedy = 'Omit --backup to read a new snapshot from the cluster.';
   if (memberIds === null) return { ...unseen(`${file} cannot be read`), remedy };
   if (!listed.some(({ id }) => memberIds.includes(id)))
-    return { ...unseen(`${file} has none of these members`), remedy };
+    return { ...unseen(`${file} contains none of this cluster's members`), remedy };
   return found([{ from: { kind: 'backup', file, savedAt }, members: await membersIn(backup) }]);
 }
 
@@ -83,19 +83,20 @@ const roomFactor = 2;
 
 /** The file has no name, so it is gone however this process ends. */
 async function inSnapshot(member: MemberEvidence, { cluster, tell }: Sources): Promise<Seen<StoredList[]>> {
-  const remedy = 'Give a new snapshot in --backup, or run this on a member with --endpoints local.';
+  const remedy = 'Pass a recent snapshot in --backup, or run the check on a member with --endpoints local.';
   const size = member.later?.dbSizeBytes ?? 0;
   const path = join(tmpdir(), `quorumbench-${randomBytes(8).toString('hex')}.db`);
   try {
     if ((await localHost.files.freeBytes(tmpdir())) < roomFactor * size)
-      return { ...unseen(`${tmpdir()} has too little room for a snapshot of ${formatBytes(size)}`), remedy };
+      return { ...unseen(`${tmpdir()} has too little free space for a snapshot of ${formatBytes(size)}`), remedy };
     const file = await open(path, 'wx+', 0o600);
     try {
       await rm(path);
       let bytes = 0;
       for await (const chunk of cluster.snapshot(member)) {
         bytes += chunk.length;
-        if (bytes > roomFactor * size) throw new Error(`it is larger than its database of ${formatBytes(size)}`);
+        if (bytes > roomFactor * size)
+          throw new Error(`the snapshot is larger than the member's database (${formatBytes(size)})`);
         await file.writeFile(chunk);
         tell(`reading a snapshot of ${member.name}: ${formatBytes(bytes)} of ${formatBytes(size)}`);
       }

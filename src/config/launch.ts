@@ -175,7 +175,7 @@ export const unclosed = 'ExecStart=';
 export const unparsed = 'a YAML file that does not parse';
 
 /** Of what runs another program. */
-export const giveItsScript = 'give the script that it runs, if that starts one';
+export const giveItsScript = 'pass the script that it runs, if that script starts etcd';
 
 /** A file that could not be read. */
 export interface Unread {

@@ -46,7 +46,7 @@ export async function readReplayedLog(snapFolder: string, walFolder: string): Pr
       return { ...log, snapshotAt: (await stat(path)).mtime, v2Keys: v2KeysIn(store) };
   }
   const log = await logAfter({ term: 0, index: 0 }, walFolder);
-  if (log === null) throw new Error(`${walFolder} has no log that begins at a raft snapshot`);
+  if (log === null) throw new Error(`${walFolder} has no WAL that begins at a Raft snapshot`);
   return { ...log, snapshotAt: null, v2Keys: 0 };
 }
 
@@ -85,7 +85,7 @@ async function* recordsFrom(index: number, folder: string): AsyncGenerator<reado
       const [start, end] = [at + frameBytes, at + frameBytes + length];
       if (length < 0 || end > bytes.length || record.parse(bytes, start, end, length) !== 'sound') {
         if (segment === all.at(-1)) break;
-        throw new Error(`${path} is damaged at byte ${at}`);
+        throw new Error(`${path} is corrupt at byte ${at}`);
       }
       yield [record, bytes];
       at = end + paddingOf(length);

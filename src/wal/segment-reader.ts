@@ -64,7 +64,7 @@ export class SegmentReader {
     }
     const length = readFrame(this.bytes, this.#load(this.offset, frameBytes));
     if (length === 0) return this.#readZeros();
-    if (length < 0) return this.#stop('damaged', 'there is no record with such a length');
+    if (length < 0) return this.#stop('damaged', 'a record has an invalid length');
     if (frameBytes + length + paddingOf(length) > left) return this.#readCut(length, left);
     return this.#readRecord(length, running);
   }
@@ -102,7 +102,7 @@ export class SegmentReader {
   #readZeros(): Outcome {
     if (this.#isZero(this.offset, this.sizeBytes)) return 'end';
     const outcome = this.#isZero(this.offset, nextSector(this.offset)) ? 'lost' : 'damaged';
-    return this.#stop(outcome, 'there is something after the end of the log');
+    return this.#stop(outcome, 'there is unexpected data after the end of the WAL');
   }
 
   /** Disks write whole sectors, so one that is all zeros, after the record's first, was never written. */

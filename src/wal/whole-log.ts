@@ -57,10 +57,10 @@ export async function readWholeLog(folder: string): Promise<WholeLog> {
     end = readSegment(join(folder, name), log, name === names.at(-1));
   }
   const { metadata, hardState, terms, writes, changes, snapshots, lastIndex } = log;
-  if (end === null || metadata === null) throw new Error('there is no log of etcd');
-  if (terms.length === 0) throw new Error('it has no entries');
+  if (end === null || metadata === null) throw new Error('no etcd WAL was found');
+  if (terms.length === 0) throw new Error('the WAL has no entries');
   if (hardState.commit > lastIndex)
-    throw new Error(`it ends at entry ${lastIndex}, though all up to ${hardState.commit} were committed`);
+    throw new Error(`the WAL ends at entry ${lastIndex}, but entries up to ${hardState.commit} were committed`);
   return { metadata, hardState, terms, writes, changes, snapshots, end };
 }
 
@@ -105,24 +105,24 @@ class GrowingLog {
   /** Returns what is wrong with the record, or null. */
   take({ type, crc, dataFrom, dataTo }: RecordFields, bytes: Uint8Array): string | null {
     if (type === RecordType.crc && this.metadata !== null && crc !== this.crc)
-      return 'a segment does not continue the one before it';
+      return 'a WAL segment does not continue the previous segment';
     this.crc = crc;
     if (type === RecordType.metadata) this.metadata = readMetadata(bytes, dataFrom, dataTo);
     else if (type === RecordType.state) {
       const state = readHardState(bytes, dataFrom, dataTo);
-      if (state === null) return 'a state is malformed';
+      if (state === null) return 'a hard state record is malformed';
       this.hardState = state;
       this.#followSnapshot(state.commit);
     } else if (type === RecordType.snapshot) {
       const snapshot = readWalSnapshot(bytes, dataFrom, dataTo);
-      if (snapshot === null) return 'a snapshot is malformed';
+      if (snapshot === null) return 'a snapshot record is malformed';
       this.snapshots.push({ index: snapshot.index, term: snapshot.term });
     } else if (type === RecordType.entry) {
       const entry = viewEntry(bytes, dataFrom, dataTo);
       if (entry === null) return 'an entry is malformed';
       this.#followSnapshot(entry.index - 1);
       this.#add(entry);
-    } else if (type !== RecordType.crc) return 'there is no such type of record';
+    } else if (type !== RecordType.crc) return 'a record has an unknown type';
     return null;
   }
 

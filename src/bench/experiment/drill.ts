@@ -106,7 +106,7 @@ export class Drill {
     const signal = AbortSignal.any([this.#options.signal, this.#loadEnd.signal]);
     if (await this.#stability.reached(signal)) return this.#run(event);
     const role = event.member === 'leader' || event.member === 'follower' ? event.member : null;
-    return [notDone(event, role, 'the cluster was not stable before the load ended')];
+    return [notDone(event, role, 'the cluster did not stabilize before the load finished')];
   }
 
   async #run(event: PlannedEvent): Promise<readonly EventOutcome[]> {
@@ -191,7 +191,7 @@ export class Drill {
       const undo = await begin();
       await sleep(Math.max(0, fromMs + durationMs - nowMs()), signal);
       await undo();
-      if (endpoint !== null && durationMs > 0) log.info(`${endpoint} is back`);
+      if (endpoint !== null && durationMs > 0) log.info(`${endpoint} is running again`);
       return { action, role, words, fromMs, endpoint, toMs: nowMs(), error: null };
     } catch (thrown) {
       const failure = targetFailure(thrown);

@@ -100,8 +100,8 @@ export const clusterActions: Readonly<
     return async () => {
       ending.abort();
       const answered = (await Promise.all(reading)).reduce((sum, count) => sum + count, 0);
-      if (answered === 0 && !signal.aborted) throw new Failure('NO_LIST', 'nobody answered a list of all keys');
-      log.info(`${answered} lists of all keys were answered`);
+      if (answered === 0 && !signal.aborted) throw new Failure('NO_LIST', 'no request to list all keys succeeded');
+      log.info(`${answered} requests to list all keys succeeded`);
     };
   },
   neighbour: async ({ neighbour }, { directory }) => {

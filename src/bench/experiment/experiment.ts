@@ -85,7 +85,7 @@ export async function runExperiment(
       if (!(thrown instanceof Failure)) throw thrown;
       if (target.variant !== null && !signals.stop.aborted) {
         gaveUp.set(target.name, thrown);
-        events.log.warn(`${target.name}: ${thrown.message}; the others go on without it`);
+        events.log.warn(`${target.name}: ${thrown.message}; continuing with the other targets`);
         continue;
       }
       if (rounds.length === 0) throw thrown;

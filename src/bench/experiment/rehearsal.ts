@@ -220,7 +220,7 @@ export class Rehearsal {
     const { name, dataDirectory } = this.#tools.members.places[place]!;
     await this.#restart(stage, place, this.#running[place]!, [fewEntries]);
     const before = await newestSnapshot(dataDirectory);
-    await this.#until(`${name} has written no raft snapshot`, async () => {
+    await this.#until(`${name} has not written a Raft snapshot`, async () => {
       for (let i = 0; i < putsPerLook; i++) {
         if ((await this.#cluster.unary(KV.Put, { key: utf8(this.#prefix) }).catch(unanswered)) === null) break;
       }
@@ -246,7 +246,8 @@ export class Rehearsal {
     throwIf(await this.#endedMember());
     const [member, old] = [this.#members[place]!, this.#running[place]!];
     const role: MemberRole = (await control.leader()) === place ? 'leader' : 'follower';
-    const what = release !== old ? `gets ${release.name}` : flags.length > 0 ? 'writes a raft snapshot' : 'restarted';
+    const what =
+      release !== old ? `switches to ${release.name}` : flags.length > 0 ? 'writes a Raft snapshot' : 'restarted';
     const about = { action: 'stop', role, words: `${role} ${what}`, stage: this.#stages.indexOf(stage) } as const;
     const event = { ...about, endpoint: endpoints[place]!, fromMs: nowMs() };
     log.info(`${event.words}: ${member.name}, ${event.endpoint}`);
@@ -272,7 +273,7 @@ export class Rehearsal {
     const found = changed?.kind === 'old-peer-urls' ? { ...fault, ...changed } : fault;
     if (!isOtherProgram) return found;
     const old = this.#running[place]!;
-    log.info(`${name} did not start: it gets ${old.name} again`);
+    log.info(`${name} did not start: rolling it back to ${old.name}`);
     return { ...found, mended: (await faultOfStart(members.restart(place, signal, { kind: old.kind }))) === null };
   }
 
@@ -293,7 +294,7 @@ export class Rehearsal {
     const { endpoints, tls } = this.#tools;
     const pages = endpoints.map((url) => new Scraper(parseEndpoint(url), tls, { path: '/version' }));
     try {
-      await this.#until(`not every member has "${field}": "3.${minor}.0" in /version`, async () => {
+      await this.#until(`not every member reports "${field}": "3.${minor}.0" in /version`, async () => {
         const texts = await Promise.all(pages.map((page) => page.text().catch(() => '')));
         return texts.every((text) => text.includes(`"${field}":"3.${minor}.`));
       });

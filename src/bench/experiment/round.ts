@@ -154,7 +154,7 @@ async function prepare(spec: RoundSpec, driven: Driven): Promise<Prepared> {
   const { workload, channel, context, meeting } = spec;
   const { signal } = context;
   const members = await stateOfMembers(control.members(signal), (url, why) => {
-    context.log.warn(`${url} is away (${why}): the load begins without it`);
+    context.log.warn(`${url} is unreachable (${why}): starting the load without this member`);
   });
   const routes = await scrapeRoutes(running, channel.tls, members, control.members(signal));
   const watch = await RoundWatch.open(running, channel.tls, {
@@ -269,7 +269,7 @@ async function networkResult({ network }: RunningTarget, zeroMs: number, log: Lo
   const { medianMs, p99Ms } = result;
   if (medianMs !== null && p99Ms !== null) {
     const [median, p99] = [medianMs, p99Ms].map(formatDurationMs);
-    log.info(`messages between members were held for ${median} (median), p99 ${p99}`);
+    log.info(`measured delay of peer messages: median ${median}, p99 ${p99}`);
   }
   const stalls = result.stalls.map(({ fromMs, toMs }) => ({ fromMs: fromMs - zeroMs, toMs: toMs - zeroMs }));
   return { ...result, stalls: stalls.filter(({ toMs }) => toMs > 0) };
@@ -283,8 +283,8 @@ interface Sent {
 
 /** If the server has ended, that is the reason, because every other error follows from it. */
 function earlyEndOf({ failure, outcome }: Sent, serverEnd: AbortSignal, diskFull: AbortSignal): EarlyEnd | null {
-  if (serverEnd.aborted) return { reason: 'server-ended', words: `the server ended with ${String(serverEnd.reason)}` };
-  if (diskFull.aborted) return { reason: 'failure', words: 'bench stopped it to leave room on the disk' };
+  if (serverEnd.aborted) return { reason: 'server-ended', words: `the server exited with ${String(serverEnd.reason)}` };
+  if (diskFull.aborted) return { reason: 'failure', words: 'the load was stopped because the disk was almost full' };
   if (failure === null) return outcome?.earlyEnd ?? null;
   return { reason: failure.code === generatorBroke ? 'generator-broke' : 'failure', words: failure.message };
 }
@@ -294,7 +294,7 @@ function logEarlyEnd({ failure, outcome }: Sent, earlyEnd: EarlyEnd | null, { co
   if (failure !== null || context.signal.aborted || outcome === null || earlyEnd === null) return;
   if (outcome.phases.every((phase) => phase.warmUp)) return;
   const { words } = earlyEnd;
-  context.log.info(outcome.earlyEnd === null ? `${words} during the load` : `the load ended early: ${words}`);
+  context.log.info(outcome.earlyEnd === null ? `${words} during the load` : `the load stopped early: ${words}`);
 }
 
 /** Never rejects, because the clean-up has to follow. */
@@ -387,6 +387,6 @@ async function dropServer(running: RunningTarget): Promise<CleanupResult> {
  * The Failure for a bug of the load generator. It is reported after the clean-up, and never as a fault of the target.
  */
 function generatorFailure(thrown: unknown): Failure {
-  const details = { exitCode: ExitCode.invalid, cause: thrown, remedy: 'please report it' };
-  return new Failure(generatorBroke, `the load generator broke: ${messageOf(thrown)}`, details);
+  const details = { exitCode: ExitCode.invalid, cause: thrown, remedy: 'report this as a bug in quorumbench' };
+  return new Failure(generatorBroke, `the load generator crashed: ${messageOf(thrown)}`, details);
 }

@@ -23,7 +23,7 @@ export function announce(info: TargetInfo, log: Log): void {
   const quota = info.serverCommand.find((argument) => argument.startsWith('--quota-backend-bytes='));
   const { storage } = info;
   const isCluster = info.endpoints.length > 1;
-  const place = (path: string): string => (isCluster ? `beside each other in ${dirname(path)}` : `in ${path}`);
+  const place = (path: string): string => (isCluster ? `under ${dirname(path)}` : `in ${path}`);
   const where =
     storage === null ? '' : `, data ${place(storage.directory)} (${storage.fileSystem} on ${storage.device})`;
   const program = info.serverCommand.filter((word) => !word.startsWith('--')).join(' ');

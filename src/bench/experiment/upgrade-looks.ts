@@ -68,7 +68,9 @@ export function changedMembers(
   ];
   if (others.length > 0) return { kind: 'other-members', members: [name], words: formatList(others) };
   const moved = pairs.flatMap(([member, was]) =>
-    urlsOf(member) === urlsOf(was!) ? [] : `${called(member)} at ${urlsOf(member)}, not ${urlsOf(was!)}`,
+    urlsOf(member) === urlsOf(was!)
+      ? []
+      : `${called(member)} has the peer URL ${urlsOf(member)}, expected ${urlsOf(was!)}`,
   );
   return moved.length === 0 ? null : { kind: 'old-peer-urls', members: [name], words: moved.join('; ') };
 }

@@ -91,7 +91,7 @@ class Cleanup {
 
   whyStopped(): string {
     if (this.#job.signal.aborted) return 'interrupted';
-    return this.outOfTime ? `not done within ${timeLimitMs / 1e3} s` : 'keys keep appearing';
+    return this.outOfTime ? `timed out after ${timeLimitMs / 1e3} s` : 'new keys keep appearing under the prefix';
   }
 
   /** Returns how many keys are left. */

@@ -65,14 +65,18 @@ const serverFiles = 150;
 export function checkGuards(guards: Guards): void {
   if (guards.parent !== null) checkParent(guards.parent);
   if (!guards.disposable && guards.maxBytes === null && isUnbounded(guards.workload)) {
-    throw new Failure('UNBOUNDED', 'a closed loop against --endpoints needs a limit for what it writes', {
+    throw new Failure('UNBOUNDED', 'a closed-loop workload against --endpoints needs a limit on the bytes it writes', {
       remedy: 'add --max-bytes 500MB',
     });
   }
   if (!guards.disposable && compacts(guards.workload)) {
-    throw new Failure('COMPACT', 'this workload compacts, which would drop the history of all keys of your cluster', {
-      remedy: 'leave {op: compact} out, or use --target etcd',
-    });
+    throw new Failure(
+      'COMPACT',
+      'this workload runs compactions, which would discard the history of every key in your cluster',
+      {
+        remedy: 'remove {op: compact} from the workload, or use --target etcd',
+      },
+    );
   }
   const filesMax = openFilesMax() ?? Infinity;
   const { connections } = guards.workload;
@@ -80,7 +84,7 @@ export function checkGuards(guards: Guards): void {
     throw new Failure(
       'CONNECTIONS',
       `${connections} connections need more open files than ulimit -n ${filesMax} allows`,
-      { remedy: `raise it to ${connections + serverFiles} or more, or lower --connections` },
+      { remedy: `raise the limit to at least ${connections + serverFiles}, or lower --connections` },
     );
   }
 }
@@ -144,11 +148,15 @@ export function leaderPlace(spread: Workload['spread'], members: readonly (Membe
   const leader = members.findIndex((member) => member !== null && member.memberId === member.leaderId);
   if (leader >= 0 && (spread === 'leader' || members.length > 1)) return leader;
   if (spread === 'followers') {
-    throw new Failure('NO_FOLLOWER', 'this workload loads the followers, and needs a cluster with all its endpoints', {
-      remedy: 'name all members in --endpoints, write --target etcd:3, or set spread: all',
-    });
+    throw new Failure(
+      'NO_FOLLOWER',
+      'this workload sends requests to followers, so it needs the endpoints of all cluster members',
+      {
+        remedy: 'list all members in --endpoints, use --target etcd:3, or set spread: all',
+      },
+    );
   }
-  throw new Failure('NO_LEADER', 'this workload loads the leader, which is not among --endpoints', {
+  throw new Failure('NO_LEADER', 'this workload sends requests to the leader, which is not listed in --endpoints', {
     remedy: "add the leader's URL to --endpoints, or set spread: all",
   });
 }
@@ -165,9 +173,13 @@ export function boundOf(guards: Guards, prefixBytes: number, headroomBytes: numb
   if (Math.min(planned, asked) > headroomBytes) {
     const wanted = formatBytes(Math.min(planned, asked));
     const left = formatBytes(headroomBytes);
-    throw new Failure('HEADROOM', `the workload writes ${wanted}, and the target's quota has room for ${left}`, {
-      remedy: 'shorten it with --duration or --rate, or raise the quota',
-    });
+    throw new Failure(
+      'HEADROOM',
+      `the workload would write ${wanted}, but only ${left} of the target's quota is free`,
+      {
+        remedy: 'lower --duration or --rate, or raise the quota',
+      },
+    );
   }
   return guards.maxBytes === null ? null : byUser;
 }
@@ -180,15 +192,15 @@ export function refuseOtherClusters([first, ...others]: readonly Pick<MemberStat
   const stranger = others.find((member) => member.clusterId !== first?.clusterId);
   if (first === undefined || stranger === undefined) return;
   throw new Failure('CLUSTERS', `${first.url} and ${stranger.url} belong to different clusters`, {
-    remedy: 'give --endpoints of one cluster',
+    remedy: 'list the members of only one cluster in --endpoints',
   });
 }
 
 function refuseLearners(members: readonly MemberStatus[]): void {
   const learner = members.find((member) => member.isLearner);
   if (learner === undefined) return;
-  throw new Failure('LEARNER', `${learner.url} is a learner, which takes no writes`, {
-    remedy: 'leave it out of --endpoints',
+  throw new Failure('LEARNER', `${learner.url} is a learner and does not accept writes`, {
+    remedy: 'remove it from --endpoints',
   });
 }
 
@@ -196,22 +208,22 @@ function refuseUnhealthy(members: readonly MemberStatus[]): void {
   if (members.every((member) => member.leaderId !== 0n)) return;
   throw new Failure('NO_LEADER', 'the target has no leader', {
     exitCode: ExitCode.unreachable,
-    remedy: 'see etcdctl endpoint status',
+    remedy: 'check the members with etcdctl endpoint status',
   });
 }
 
 function refuseAlarms(alarms: readonly Alarm[]): void {
   if (alarms.length === 0) return;
   const names = [...new Set(alarms.map((alarm) => alarm.name))].join(' and ');
-  throw new Failure('ALARM', `the target has raised the alarm ${names}`, {
-    remedy: 'fix its cause, then run etcdctl alarm disarm',
+  throw new Failure('ALARM', `the target has an active alarm: ${names}`, {
+    remedy: 'fix the cause of the alarm, then run etcdctl alarm disarm',
   });
 }
 
 function notEmpty(prefix: string, key: string): Failure {
   const shown = key.length > 80 ? `${key.slice(0, 80)}…` : key;
-  return new Failure('PREFIX', `the prefix "${prefix}" is not empty: it holds ${JSON.stringify(shown)}`, {
-    remedy: 'choose another --prefix, or leave it out',
+  return new Failure('PREFIX', `the prefix "${prefix}" is not empty: it contains ${JSON.stringify(shown)}`, {
+    remedy: 'choose another --prefix, or omit the flag',
   });
 }
 
@@ -223,11 +235,11 @@ const parentBytesMax = 512;
 /** Throws a Failure PREFIX if a benchmark must not use `parent`. */
 export function checkParent(parent: string): void {
   if (/^\/*$/.test(parent)) {
-    throw refused(`--prefix "${parent}" would put keys among all others`);
+    throw refused(`--prefix "${parent}" would mix benchmark keys with the cluster's other keys`);
   }
   if (utf8(parent).length > parentBytesMax) throw refused(`--prefix is longer than ${parentBytesMax} bytes`);
   const owner = productionOwner(parent);
-  if (owner !== null) throw refused(`--prefix "${parent}" belongs to ${owner}`);
+  if (owner !== null) throw refused(`--prefix "${parent}" is used by ${owner}`);
 }
 
 /**
@@ -245,7 +257,7 @@ export function meetingPath(parent: string | null, runId: string): string {
 
 function refused(why: string): Failure {
   return new Failure('PREFIX', why, {
-    remedy: `leave --prefix out (${defaultParent}), or choose an empty one`,
+    remedy: `omit --prefix (default: ${defaultParent}), or choose a prefix that contains no keys`,
   });
 }
 

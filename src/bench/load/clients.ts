@@ -247,7 +247,7 @@ export class Clients implements ReplySink {
       if (this.#inFlight[client] === 0) continue;
       this.#inFlight[client] = 0; // set first, because a channel may answer during the call
       this.#channelOf(client).cancel(this.#handle[client]!);
-      this.#end(client, Code.Canceled, 'no answer, and no time-out either', nowUs);
+      this.#end(client, Code.Canceled, 'no response, and the request timeout did not fire', nowUs);
     }
   }
 
@@ -283,15 +283,18 @@ export class Clients implements ReplySink {
       if (outcome === 'done') this.#phase.putRevisions?.add(this.#row[client]!, reply);
     } catch (thrown) {
       if (!(thrown instanceof DecodeError)) throw thrown;
-      return this.#failed(client, Code.Internal, `malformed reply: ${thrown.message}`, nowUs);
+      return this.#failed(client, Code.Internal, `malformed response: ${thrown.message}`, nowUs);
     }
-    if (outcome === 'gone') return this.#failed(client, Code.NotFound, 'the lease had ended', nowUs);
+    if (outcome === 'gone') return this.#failed(client, Code.NotFound, 'the lease had expired or been revoked', nowUs);
     if (outcome === 'done') {
       this.#end(client, Code.OK, '', nowUs);
       return this.#free.push(client);
     }
     if (outcome === 'conflict') this.#recorder.conflict(this.#row[client]!);
-    const message = outcome === 'conflict' ? 'others have changed the key each time' : 'not all of its steps were done';
+    const message =
+      outcome === 'conflict'
+        ? 'another client changed the key before every attempt'
+        : 'the operation did not complete all of its steps';
     this.#held[client] = { code: Code.Aborted, message, tried: true };
     if (nowUs >= this.#deadlineUs[client]! || !this.#sendAgain(client, nowUs)) this.#holdUp(client, nowUs);
   }
@@ -329,7 +332,7 @@ export class Clients implements ReplySink {
   #resume(client: number, nowUs: number): boolean {
     const held = this.#held[client]!;
     if (held !== null && nowUs >= this.#deadlineUs[client]!) {
-      const words = `not sent${held.tried ? ' again' : ''} in time: ${held.message}`;
+      const words = `not sent${held.tried ? ' again' : ''} before the timeout: ${held.message}`;
       this.#end(client, Code.DeadlineExceeded, words, nowUs);
     } else {
       if (nowUs < this.#heldUntilUs[client]!) return false;

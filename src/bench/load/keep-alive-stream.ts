@@ -30,12 +30,12 @@ export class KeepAliveStream {
   /** Ends a stream that does not answer. Call it every few milliseconds. */
   tick(nowUs: number): void {
     if (this.#open !== null && nowUs - this.#open.oldestUs >= this.#timeoutUs) {
-      this.#open.abort(Code.DeadlineExceeded, 'no answer to a keep-alive');
+      this.#open.abort(Code.DeadlineExceeded, 'no response to a keep-alive');
     }
   }
 
   close(): void {
-    this.#open?.abort(Code.Canceled, 'the phase is over');
+    this.#open?.abort(Code.Canceled, 'the phase has finished');
   }
 }
 
@@ -66,7 +66,7 @@ class OpenStream implements StreamHandler {
   }
 
   onEnd(code: number, message: string): void {
-    this.#fail(code === Code.OK ? Code.Unavailable : code, message === '' ? 'the stream has ended' : message);
+    this.#fail(code === Code.OK ? Code.Unavailable : code, message === '' ? 'the stream was closed' : message);
   }
 
   abort(code: number, message: string): void {

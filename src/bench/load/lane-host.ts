@@ -137,7 +137,7 @@ export class LaneHost {
   /** There is a new leader, at `place`. */
   followLeader(place: number): void {
     const { workload, endpoints } = this.#spec;
-    const why = workload.spread === 'leader' ? 'it leads now' : 'it follows now';
+    const why = workload.spread === 'leader' ? 'the member is now the leader' : 'the member is now a follower';
     for (const [i, number] of connectionsOf(workload, this.#place).entries()) {
       this.#channels[i]!.prefer(homeOf(number, place, workload.spread, endpoints.length), why);
     }

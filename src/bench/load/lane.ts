@@ -337,7 +337,7 @@ export class LaneRun {
     const { trouble } = this.#clients;
     if (trouble === null) return; // they wait for a client, because the server is slow
     while (this.#waiting > 0 && nowUs - this.#releases.oldestUs >= this.#timeoutUs) {
-      this.#giveUpNext(nowUs, 0, `not sent in time: ${trouble}`);
+      this.#giveUpNext(nowUs, 0, `not sent before the timeout: ${trouble}`);
     }
   }
 
@@ -347,7 +347,7 @@ export class LaneRun {
    */
   #failWaiting(nowUs: number): void {
     const patienceUs = this.#stop === null ? 0 : this.#timeoutUs;
-    while (this.#waiting > 0) this.#giveUpNext(nowUs, patienceUs, 'not sent in time: no client was free');
+    while (this.#waiting > 0) this.#giveUpNext(nowUs, patienceUs, 'not sent before the timeout: all clients were busy');
   }
 
   #giveUpNext(nowUs: number, patienceUs: number, why: string): void {

@@ -184,7 +184,7 @@ export class LaneThread {
       else this.#arrived(message);
     });
     this.#worker.on('error', (error) => this.#arrived(error));
-    this.#worker.on('exit', (code) => this.#arrived(new Error(`a lane's thread ended with code ${code}`)));
+    this.#worker.on('exit', (code) => this.#arrived(new Error(`a load generator thread exited with code ${code}`)));
   }
 
   post(message: ToLane): void {
@@ -201,7 +201,8 @@ export class LaneThread {
   async runPhase(start: PhaseStart): Promise<LanePhaseReport> {
     this.post({ kind: 'phase', start });
     const message = await this.#next();
-    if (message.kind !== 'phaseEnd') throw new Error(`a lane answered ${message.kind} to a phase`);
+    if (message.kind !== 'phaseEnd')
+      throw new Error(`a load generator thread sent the unexpected message ${message.kind} during a phase`);
     return message.report;
   }
 

@@ -246,12 +246,12 @@ function withoutPuts({ load, ...rest }: LanePhaseReport): LanePhaseReport {
 function boundUsedUp(spec: LoadSpec, index: number): EarlyEnd {
   const { workload, bound } = spec;
   assert(bound !== null, 'lanes stop at a bound that there is');
-  const usedUp = `was used up in ${phaseName(spec, index)}`;
+  const usedUp = `was exhausted in ${phaseName(spec, index)}`;
   if (bound.name === quotaBound) {
     const words = `${bound.name} (${formatBytes(bound.bytes)}) ${usedUp}; shorten the load, or raise --quota-backend-bytes`;
     return { reason: 'quota-used-up', words };
   }
-  const remedy = phaseAt(workload, index).phase.warmUp ? `; raise it, or write less there` : '';
+  const remedy = phaseAt(workload, index).phase.warmUp ? '; raise the limit, or write less during the warm-up' : '';
   return { reason: 'bound-used-up', words: `${bound.name} ${usedUp}${remedy}` };
 }
 
@@ -265,6 +265,6 @@ function preloadFailure(reports: readonly LanePhaseReport[]): EarlyEnd | null {
   const errors = reports.flatMap(({ load }) => Object.entries(load.errors));
   const failed = errors.reduce((sum, [, count]) => sum + count, 0);
   if (failed === 0) return null;
-  const words = `${failed} puts of the preload failed: ${errors.map(([code]) => code).join(', ')}`;
+  const words = `${failed} puts failed during the preload: ${errors.map(([code]) => code).join(', ')}`;
   return { reason: 'preload-failed', words };
 }

@@ -136,7 +136,7 @@ export function mergeHistograms(parts: readonly EncodedHistogram[]): EncodedHist
 
 /** Throws `Failure` BROKEN_HISTOGRAM if the text is malformed. It comes from a file that may have been edited. */
 export function decodeHistogram(encoded: EncodedHistogram): Histogram {
-  if (encoded.base64.length > encodedCharsMax) throw broken('it is too long');
+  if (encoded.base64.length > encodedCharsMax) throw broken('the encoded data is too long');
   try {
     return hdr().decodeFromCompressedBase64(encoded.base64);
   } catch (thrown) {
@@ -166,7 +166,7 @@ export function percentileMs(histogram: Histogram, percentile: number, maxUs: nu
 
 function broken(why: string): Failure {
   return new Failure('BROKEN_HISTOGRAM', `a histogram in the result cannot be read: ${why}`, {
-    remedy: 'repeat the run: its result file was changed or cut',
+    remedy: 'repeat the run: the result file was modified or truncated',
   });
 }
 

@@ -71,14 +71,14 @@ export class Meeting {
     void meeting.#stay();
     if ([...meeting.#keys.keys()].some((name) => name.startsWith('phases/'))) {
       await meeting.#end();
-      throw new Failure('LATE_PART', `part ${place.part} comes too late: the load has begun without it`, {
-        remedy: `start all parts again; if none runs any more, first remove what they left: etcdctl del --prefix ${place.path}`,
+      throw new Failure('LATE_PART', `part ${place.part} joined too late: the load has already started`, {
+        remedy: `restart all parts; if none is still running, first delete their leftover keys: etcdctl del --prefix ${place.path}`,
       });
     }
     if (await meeting.#create(keyOf(place.part), 'here', ID)) return meeting;
     await meeting.#end();
-    throw new Failure('SAME_PART', `part ${place.part} is there already`, {
-      remedy: `give each part its own number; one that was killed is forgotten after ${leaseSeconds} s`,
+    throw new Failure('SAME_PART', `part ${place.part} has already joined`, {
+      remedy: `give each part a unique number; the number of a killed part is released after ${leaseSeconds} s`,
     });
   }
 
@@ -98,16 +98,17 @@ export class Meeting {
   async together(phase: number, patienceMs: number): Promise<void> {
     const { part, signal } = this.#place;
     const isFirst = ![...this.#keys.keys()].some((name) => name.startsWith('phases/'));
-    if (this.#keys.has(beginOf(phase))) throw broken(`part ${part} was so slow that the others went on without it`);
+    if (this.#keys.has(beginOf(phase)))
+      throw broken(`part ${part} fell behind, and the other parts continued without it`);
     await this.#put(keyOf(part), String(phase), phase <= 0 ? this.#lease : 0n);
     const isReady = (): boolean => this.#keys.has(beginOf(phase)) || this.#missing(phase).length === 0;
     // Before the load a part that is gone has not put all its keys.
     const isBroken = (): boolean => !isFirst && phase <= 0 && this.#gone().length > 0;
     await this.#until(() => isReady() || isBroken(), isFirst ? arrivalMs : patienceMs, signal);
     if (signal.aborted) return;
-    if (isBroken()) throw broken(`${partsWords(this.#gone())} ended while the keys were put`);
+    if (isBroken()) throw broken(`${partsWords(this.#gone())} exited during the preload`);
     if (isFirst && !isReady())
-      throw broken(`${partsWords(this.#missing(phase))} did not come within ${arrivalMs / 60_000} minutes`);
+      throw broken(`${partsWords(this.#missing(phase))} did not join within ${arrivalMs / 60_000} minutes`);
     await this.#create(beginOf(phase), '', 0n);
     await this.#until(() => this.#keys.has(beginOf(phase)), eventMs, signal);
   }
@@ -236,7 +237,7 @@ export class Meeting {
 function broken(why: string): Failure {
   return new Failure('PARTS', why, {
     exitCode: ExitCode.inconclusive,
-    remedy: 'start all parts again, with the same workload, flags and endpoints',
+    remedy: 'restart all parts with the same workload, flags and endpoints',
   });
 }
 

@@ -26,7 +26,7 @@ import type { PartReport } from './part-report.ts';
 export function mergeParts({ runId, parts, reports, unreadable }: ReadParts): RunResult {
   const [first] = reports;
   if (first === undefined) {
-    const [[part, why] = [1, 'it is missing']] = unreadable;
+    const [[part, why] = [1, 'its report is missing']] = unreadable;
     throw new Failure('PARTS', `no part of run ${runId} can be read; part ${part}: ${why}`, {
       remedy: 'save the log again',
     });
@@ -48,7 +48,7 @@ export function mergeParts({ runId, parts, reports, unreadable }: ReadParts): Ru
     ...(watch && { watch }),
     parts: Array.from({ length: parts }, (_, i) => {
       const report = reports.find(({ part }) => part === i + 1);
-      if (report === undefined) return silentPart(i + 1, unreadable.get(i + 1) ?? 'it has told nothing');
+      if (report === undefined) return silentPart(i + 1, unreadable.get(i + 1) ?? 'no report was received');
       return loadPart(report, phases, counted.includes(report) ? null : 'it was interrupted');
     }),
     earlyEnd: earlyEnd(counted),
@@ -72,9 +72,13 @@ function refuseOtherLoads(first: PartReport, reports: readonly PartReport[]): vo
     JSON.stringify([workload, targets.map(({ endpoints }) => endpoints)]);
   const other = reports.find((report) => loadOf(report) !== loadOf(first));
   if (other === undefined) return;
-  throw new Failure('PARTS', `part ${other.part} had another load than part ${first.part}, or other endpoints`, {
-    remedy: 'start all parts with the same workload and flags',
-  });
+  throw new Failure(
+    'PARTS',
+    `part ${other.part} used a different workload or different endpoints than part ${first.part}`,
+    {
+      remedy: 'start all parts with the same workload and flags',
+    },
+  );
 }
 
 function roundOf({ result }: Pick<PartReport, 'result'>): RoundResult {
@@ -123,7 +127,7 @@ function serverResult(
 ): ServerResult {
   const { server } = roundOf(first);
   if (first.part !== 1) {
-    const unavailable = 'part 1, which looks at the servers, has told nothing';
+    const unavailable = 'no report was received from part 1, which collects the server metrics';
     const series = first.result.targets[0]!.endpoints.map((endpoint) => ({
       endpoint,
       unavailable,
@@ -160,7 +164,12 @@ function hostSeries(first: PartReport, busiest: PartReport): RoundResult['host']
 function cleanupResult(reports: readonly PartReport[]): CleanupResult {
   const cleaner = reports.find(({ hasCleanedUp }) => hasCleanedUp);
   if (cleaner !== undefined) return roundOf(cleaner).cleanup;
-  return { keysRemoved: 0, keysLeft: null, tookMs: 0, error: 'the part that removes them has told nothing' };
+  return {
+    keysRemoved: 0,
+    keysLeft: null,
+    tookMs: 0,
+    error: 'no report was received from the part that deletes the keys',
+  };
 }
 
 /** Of the first part that has one. Says which part it was, unless all have ended so. */

@@ -63,8 +63,8 @@ export function readParts(text: string, name: string): ReadParts {
   const other = lines.find((line) => line.data !== null && !isOfRun(line));
   if (other !== undefined) {
     const runs = [first, other].map((line) => `${line.runId} (${line.parts} parts)`);
-    throw new Failure('PARTS', `${name} has parts of two runs: ${runs.join(' and ')}`, {
-      remedy: 'give the log of one of them',
+    throw new Failure('PARTS', `${name} contains parts of different runs: ${runs.join(' and ')}`, {
+      remedy: 'pass the log of a single run',
     });
   }
   const reports: PartReport[] = [];
@@ -100,9 +100,13 @@ function* linesIn(text: string, name: string): Generator<Line> {
   for (const head of text.matchAll(heads)) {
     const [start, format, release, runId, part, parts, at, count, report] = head;
     if (Number(format) !== formatVersion) {
-      throw new Failure('PARTS', `the parts in ${name} are from release ${release}, which this one cannot read`, {
-        remedy: `use bench report of release ${release}`,
-      });
+      throw new Failure(
+        'PARTS',
+        `the parts in ${name} were written by quorumbench ${release}, whose format this version cannot read`,
+        {
+          remedy: `run bench report with quorumbench ${release}`,
+        },
+      );
     }
     rest.lastIndex = head.index + start.length;
     const [, data = '', sum] = rest.exec(text) ?? [];
@@ -116,12 +120,12 @@ function* linesIn(text: string, name: string): Generator<Line> {
 
 function noLines(name: string, damaged: number): Failure {
   if (damaged > 0) {
-    return new Failure('PARTS', `all lines of parts in ${name} are damaged or cut`, {
-      remedy: `save them whole: each has up to ${dataCharsMax + 200} characters`,
+    return new Failure('PARTS', `all part reports in ${name} are corrupt or truncated`, {
+      remedy: `save the log without truncating lines: a line has up to ${dataCharsMax + 200} characters`,
     });
   }
   return new Failure('PARTS', `${name} has no line that begins with "${word}"`, {
-    remedy: 'give all that the parts of the load have printed',
+    remedy: 'pass the complete output of all parts',
   });
 }
 
@@ -139,7 +143,7 @@ function readReport(lines: readonly Line[]): PartReport | string {
   const pieces = new Map(lines.flatMap(({ at, data }) => (data === null ? [] : [[at, data]])));
   const { count } = lines.find(({ data }) => data !== null) ?? lines[0]!;
   const missing = count - pieces.size;
-  if (missing > 0) return `${missing} of its ${count} lines ${missing === 1 ? 'is' : 'are'} missing or damaged`;
+  if (missing > 0) return `${missing} of its ${count} lines ${missing === 1 ? 'is' : 'are'} missing or corrupt`;
   const data = [...pieces].sort(([a], [b]) => a - b).map(([, piece]) => piece);
   let json: unknown;
   try {
@@ -147,7 +151,7 @@ function readReport(lines: readonly Line[]): PartReport | string {
       gunzipSync(Buffer.from(data.join(''), 'base64url'), { maxOutputLength: jsonBytesMax }).toString(),
     );
   } catch (thrown) {
-    return `its report cannot be unpacked: ${messageOf(thrown)}`;
+    return `its report cannot be decompressed: ${messageOf(thrown)}`;
   }
   const { data: report, error } = partReport.safeParse(json);
   return report ?? `its report is malformed: ${shapeFault(error)}`;

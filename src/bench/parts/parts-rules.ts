@@ -10,14 +10,14 @@ export const partsMax = 256;
 export function refuseUnfit({ workload, variants, goal, rounds }: Experiment, parts: number): void {
   const alone = [
     { found: workload.events.length > 0, what: 'with events' },
-    { found: networkOf(workload) !== null, what: 'with a network of its own' },
+    { found: networkOf(workload) !== null, what: 'with a simulated network' },
     { found: variants.length > 0, what: 'with variants' },
     { found: goal !== null, what: 'that searches for a rate' },
-    { found: (rounds ?? 1) > 1, what: `of ${rounds} rounds` },
+    { found: (rounds ?? 1) > 1, what: `with ${rounds} rounds` },
   ].find(({ found }) => found);
   if (alone !== undefined) {
-    throw new Failure('PARTS', `a workload ${alone.what} does not run in parts`, {
-      remedy: 'run it on one machine, without --parts',
+    throw new Failure('PARTS', `a workload ${alone.what} cannot be split into parts`, {
+      remedy: 'run it on one host, without --parts',
     });
   }
   // Every connection has a client: the rules of workloads see to that.
@@ -25,9 +25,9 @@ export function refuseUnfit({ workload, variants, goal, rounds }: Experiment, pa
   if (workload.connections >= needed) return;
   throw new Failure(
     'PARTS',
-    `${parts} parts need ${needed} connections or more, and this load has ${workload.connections}`,
+    `${parts} parts need at least ${needed} connections, but the workload has ${workload.connections}`,
     {
-      remedy: 'raise --connections and --clients, or take fewer parts',
+      remedy: 'raise --connections and --clients, or lower --parts',
     },
   );
 }

@@ -46,7 +46,7 @@ export async function apiServerRequests(url: string, seconds: number): Promise<R
     `sum by (operation, type, group, resource) (rate(etcd_request_duration_seconds_count${window}))`,
     time,
   );
-  if (rates.length === 0) throw new Error('it does not scrape an API server');
+  if (rates.length === 0) throw new Error('this Prometheus does not scrape kube-apiserver');
   const objects = await prometheus.query(
     objectMetrics.map((name) => `max by (group, resource) (${name})`).join(' or '),
     time,

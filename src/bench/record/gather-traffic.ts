@@ -31,7 +31,7 @@ export async function gatherTraffic(
     return { ...unseen(messageOf(thrown)), ...(remedy === null ? {} : { remedy }) };
   }
   const traffic = await tallyWrites(client, { endpoint, signal: AbortSignal.timeout(timeMs) }, timeMs);
-  return known(traffic, 'the time was too short, or the member ended each watch');
+  return known(traffic, 'the sampling time was too short, or the member canceled every watch');
 }
 
 /** The same as an automatic follow-up: a single watch within the budget, and a hot key is known only by its prefix. */

@@ -112,7 +112,7 @@ function prefixesOf(from: RecordedPrefix, recording: Recording, seconds: number,
   const longer = Math.round(keys - creates * ttl);
   const preload = updates > 0 ? Math.max(1, longer) : longer > keys / 4 ? longer : 0;
   if (preload === 0) return [prefix];
-  const kept = { name: `${name}-kept`, comment: `those of ${name} that outlive the load, or change`, preload };
+  const kept = { name: `${name}-kept`, comment: `keys of ${name} that are updated or that outlive the run`, preload };
   return [prefix, lasting(from, recording, { ...kept, writes: { creates: 0, updates, deletes: 0 } })];
 }
 
@@ -148,7 +148,7 @@ function ending(
   const keys = Math.min(leaseKeysMax, Math.max(1, Math.round(leased.puts / leased.ids.size)));
   const ttl = ttlFor(leased.ttlSeconds, keys / creates, loadSeconds);
   const real =
-    leased.ttlSeconds === null || leased.ttlSeconds === ttl ? '' : `; their leases live for ${leased.ttlSeconds} s`;
+    leased.ttlSeconds === null || leased.ttlSeconds === ttl ? '' : `; the recorded lease TTL is ${leased.ttlSeconds} s`;
   const lifeSeconds = Math.min(loadSeconds, ttl);
   const count = creates * lifeSeconds * (1 - lifeSeconds / loadSeconds / 2);
   const replayed = { name, ...bytes, count, areNumbered: false };

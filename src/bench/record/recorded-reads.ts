@@ -59,14 +59,14 @@ export function recordedReads(
   const notes = [
     requests.reads > 0 &&
       byKind === null &&
-      'Reads: their number and their bytes are measured. Which keys they are for is not known: here, as the writes.',
+      'The number and size of reads are measured. The keys that were read are unknown, so reads are distributed like writes.',
     lists.length > 0 &&
-      'More bytes left than reads of single keys explain, so some are lists here. Their prefix and limit are a guess.',
+      'The cluster sent more bytes than single-key reads explain, so some reads are modeled as lists. Their prefix and limit are estimates.',
     fitted !== all &&
-      'Fewer bytes left than reads of single keys would bring, so some bring no value here (only: count).',
+      'The cluster sent fewer bytes than single-key reads would return, so some reads return no value (only: count).',
     listCount > 0 &&
       listCount < sureLists &&
-      `Lists are rare, ${listCount} in all: one more or less in a replay changes its bytes out. Record for longer.`,
+      `Only ${listCount} lists were recorded, so one list more or less noticeably changes the bytes sent in a replay. Record for longer.`,
   ];
   return { entries: entriesOf(fitted), notes: notes.filter((note) => note !== false) };
 }

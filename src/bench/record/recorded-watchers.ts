@@ -51,14 +51,14 @@ export function recordedWatchers(
     prevKv ? 'prevKv: true' : null,
   ];
   const notes = [
-    !isAll && 'Watches: their events are counted. Which prefixes they are for is a guess.',
+    !isAll && 'The number of watch events is measured. The watched prefixes are estimates.',
     seen === null &&
       !isKubernetes &&
       watched.some(({ events }) => events.previousBytes > 0) &&
-      'Whether watches ask for previous values is not known. If yours do, add prevKv: true, and take as many bytes from the reads.',
+      'It is unknown whether watches request previous values. If yours do, add prevKv: true and reduce the reads by the same number of bytes.',
   ];
   return {
-    line: `watchers: { ${fields.filter((field) => field !== null).join(', ')} } # so many get each event`,
+    line: `watchers: { ${fields.filter((field) => field !== null).join(', ')} } # count: watchers that receive each event`,
     bytesOut: count * sum(watched, ({ events }) => events.bytes + (prevKv ? events.previousBytes : 0)),
     notes: notes.filter((note) => note !== false),
   };

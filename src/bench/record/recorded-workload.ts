@@ -48,7 +48,7 @@ export function recordedWorkload(recording: Recording, { name, showKeys }: Workl
     '    mix:',
     ...mix.map((line) => `      - ${line}`),
     '',
-    'thresholds: # those of workloads/kubernetes.yaml',
+    'thresholds: # copied from workloads/kubernetes.yaml',
     '  minRate: 95%',
     '  maxP99: 100ms',
     '  maxErrors: 0.1%',
@@ -64,24 +64,28 @@ function comments(recording: Recording, name: string, { seconds, traffic, notes:
   const unseen = formatShare(Math.max(0, 1 - (seconds * 1e3) / durationMs));
   const notes = [
     ...(behind > 0
-      ? [`The recording did not keep up ${behind} times, and began anew: ${unseen} of the time is missing.`]
+      ? [
+          `The recorder fell behind and restarted its watch ${behind} times, so ${unseen} of the recording time is missing.`,
+        ]
       : []),
-    ...(rate > 0 ? [`There was more to watch than --max-rate allows, so ${unseen} of the time is missing.`] : []),
-    ...(lost > 0 ? [`The member that was watched was away: ${unseen} of the time is missing.`] : []),
-    ...(uncounted === null ? [] : ['Not all keys were counted: there are more than "preload" says.']),
-    ...(requests === null ? ['No member shows its metrics: reads, leases and watches are missing.'] : []),
+    ...(rate > 0 ? [`Write traffic exceeded --max-rate, so ${unseen} of the recording time is missing.`] : []),
+    ...(lost > 0 ? [`The watched member was unreachable, so ${unseen} of the recording time is missing.`] : []),
+    ...(uncounted === null ? [] : ['Not all keys were counted, so the cluster has more keys than "preload" says.']),
+    ...(requests === null ? ["No member's metrics could be scraped, so reads, leases and watches are missing."] : []),
     ...(requests !== null && silentMembers > 0
-      ? [`No metrics came from ${formatCount(silentMembers, 'member')}: those reads, leases and watches are missing.`]
+      ? [
+          `The metrics of ${formatCount(silentMembers, 'member')} could not be scraped, so the reads, leases and watches served there are missing.`,
+        ]
       : []),
-    ...(typeof kinds === 'string' ? ['Prometheus did not tell what API servers read.'] : []),
+    ...(typeof kinds === 'string' ? ['Prometheus returned no data on what the API servers read.'] : []),
     ...guesses,
   ];
   return [
     `Recorded by bench record: ${formatNumber(writes)} writes.`,
     '',
-    `  ${run}                   the same load`,
-    `  ${run} --set speed=3     three times as much`,
-    `  ${run} --search speed    how much more it carries`,
+    `  ${run}                   replay the recorded load`,
+    `  ${run} --set speed=3     replay it at three times the rate`,
+    `  ${run} --search speed    find the highest speed that the target sustains`,
     '',
     ...agreement(recording, traffic),
     ...notes,
@@ -100,10 +104,10 @@ function agreement({ requests, silentMembers }: Recording, replay: Traffic): str
   const warnings = rows.flatMap(({ name, was, is }) => {
     const off = is / was - 1;
     if (Math.abs(off) <= agreedShare) return [];
-    return `A replay has ${formatNumber(Math.round(100 * Math.abs(off)))} % ${off > 0 ? 'more' : 'fewer'} ${name} than the cluster had.`;
+    return `A replay has ${formatNumber(Math.round(100 * Math.abs(off)))} % ${off > 0 ? 'more' : 'fewer'} ${name} than the recorded traffic.`;
   });
   return [
-    line('Per second', 'the cluster', 'a replay, calculated'),
+    line('Per second', 'recorded', 'replay (calculated)'),
     ...rows.map(({ name, format, was, is }) => line(name, format(was), format(is))),
     '',
     ...warnings,

@@ -105,12 +105,12 @@ export async function record(options: RecordOptions): Promise<Recording> {
   try {
     await requireFullRead(client, endpoint);
     const stored = new StoredKeys();
-    const onPage = (share: number): void => options.onStep(`counting the keys: ${Math.round(100 * share)} %`);
+    const onPage = (share: number): void => options.onStep(`counting keys: ${Math.round(100 * share)} %`);
     const counting = readKeys(client, { endpoint, timeMs: countingMs, onPage }, (kvs) => stored.add(kvs));
     const counted = await orAborted(counting, options.signal);
     if (counted === null)
       throw new Failure('INTERRUPTED', 'interrupted before the recording began', { exitCode: ExitCode.interrupted });
-    if (counted.value === null) throw new Failure('RECORD', `the keys cannot be counted: ${counted.missing}`);
+    if (counted.value === null) throw new Failure('RECORD', `cannot count the keys: ${counted.missing}`);
     await sleep(pageAgeMs, options.signal); // the reads that count keys are none of the load
     const before = await scrapeAll();
     const fromMs = nowMs();
@@ -144,8 +144,8 @@ async function requireApiServers(url: string): Promise<void> {
     await apiServerRequests(url, 0);
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
-    const remedy = 'name the one that scrapes kube-apiserver, or leave out --prometheus';
-    throw new Failure('PROMETHEUS', `--prometheus does not help: ${messageOf(thrown)}`, { remedy });
+    const remedy = 'pass the Prometheus that scrapes kube-apiserver, or omit --prometheus';
+    throw new Failure('PROMETHEUS', `cannot use --prometheus: ${messageOf(thrown)}`, { remedy });
   }
 }
 
@@ -161,7 +161,9 @@ async function watchFor(
   const endMs = nowMs() + durationMs;
   while (nowMs() < endMs && !signal.aborted) {
     const leftMs = endMs - nowMs();
-    onStep(`recording: ${Math.ceil(leftMs / 1e3)} s left, ${writes.sums.count} writes; Ctrl-C ends it and keeps them`);
+    onStep(
+      `recording: ${Math.ceil(leftMs / 1e3)} s left, ${writes.sums.count} writes; press Ctrl-C to stop early and save`,
+    );
     await sleep(Math.min(1e3, leftMs), signal);
   }
   end.abort();
@@ -256,7 +258,10 @@ async function membersOf(
   const cluster = chooseCluster(answers.map((answer) => ({ ...answer, startedAtSeconds: null })));
   if (cluster === null) {
     const failure = failures.get(endpoints[0]!.url);
-    throw targetFailure(failure) ?? new Failure('RECORD', 'no voter answers', { remedy: 'name one in --endpoints' });
+    throw (
+      targetFailure(failure) ??
+      new Failure('RECORD', 'no voting member responds', { remedy: 'add a reachable voting member to --endpoints' })
+    );
   }
   const voters = cluster.answers.filter(({ isLearner }) => !isLearner);
   const members = voters.filter(({ memberId }, i) => voters.findIndex((other) => other.memberId === memberId) === i);

@@ -60,7 +60,7 @@ export async function requireFullRead(client: Caller, endpoint: Endpoint, timeou
     await client.unary(KV.Range, { ...everything, limit: 1, keys_only: true, serializable: true }, options);
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || !thrown.message.endsWith('permission denied')) throw thrown;
-    throw new Failure('AUTH', 'a watch on every write needs the right to read every key', {
+    throw new Failure('AUTH', 'watching all writes requires read permission on all keys', {
       remedy: "use --user root, or: etcdctl role grant-permission ROLE read '' --from-key",
       cause: thrown,
     });

@@ -200,9 +200,9 @@ export interface MachineUse {
 /** What may have made a sync or a request slow in these seconds; null if the machine was free enough. */
 export function disturbance({ cpuFraction, stealFraction, otherBytesPerSec }: MachineUse): string | null {
   if ((stealFraction ?? 0) > stealFractionMax) return stolenWords(stealFraction ?? 0);
-  if ((cpuFraction ?? 0) > cpuFractionFull) return `${formatShare(cpuFraction ?? 0)} of the CPU was busy`;
+  if ((cpuFraction ?? 0) > cpuFractionFull) return `CPU utilization was ${formatShare(cpuFraction ?? 0)}`;
   const written = otherBytesPerSec ?? 0;
-  return written < writtenBytesMax ? null : `other programs wrote ${formatBytes(written)} a second to the disk`;
+  return written < writtenBytesMax ? null : `other processes wrote ${formatBytes(written)}/s to the disk`;
 }
 
 /** `other virtual machines took 31 % of the CPU (steal)` */
@@ -219,8 +219,8 @@ export function cpuTakenWords({ cpuCores, programs }: OtherUsers, cpuCount: numb
     .filter((program) => program.cpuCores >= coresShown)
     .map((program) => `${program.name} ${formatNumber(program.cpuCores)}`);
   const isUnseen = cpuCores >= burstShareMin * cpuCount && sumOf(programs.map((each) => each.cpuCores)) < cpuCores / 4;
-  const who = isUnseen ? [...named, 'their names cannot be seen from here'] : named;
-  return `other programs used ${formatNumber(cpuCores)} of ${cpuCount} cores${inBrackets(who)}`;
+  const who = isUnseen ? [...named, 'process names are not visible from here'] : named;
+  return `other processes used ${formatNumber(cpuCores)} of ${cpuCount} cores${inBrackets(who)}`;
 }
 
 /** `other programs wrote 310 MiB a second to the disk (dd, rsync)` */
@@ -230,7 +230,7 @@ export function diskTakenWords({ writtenBytesPerSec, programs }: OtherUsers): st
     .filter((program) => (program.writtenBytesPerSec ?? 0) > written / 10)
     .toSorted((a, b) => (b.writtenBytesPerSec ?? 0) - (a.writtenBytesPerSec ?? 0))
     .map(({ name }) => name);
-  return `other programs wrote ${formatBytes(written)} a second to the disk${inBrackets(named)}`;
+  return `other processes wrote ${formatBytes(written)}/s to the disk${inBrackets(named)}`;
 }
 
 function inBrackets(named: readonly string[]): string {

@@ -51,7 +51,7 @@ async function readBounded(path: string): Promise<string> {
   try {
     const file = await open(path, 'r');
     try {
-      if ((await file.stat()).size > resultBytesMax) throw broken(path, 'it is too large to be one');
+      if ((await file.stat()).size > resultBytesMax) throw broken(path, 'the file is too large to be a result');
       return await file.readFile('utf8');
     } finally {
       await file.close();
@@ -95,7 +95,7 @@ function expected(issue: z.core.$ZodIssue): string {
 
 function broken(name: string, why: string): Failure {
   return new Failure('RESULT_FILE', `cannot read the result ${name}: ${why}`, {
-    remedy: 'give a folder that bench run has written',
+    remedy: 'pass a directory written by bench run',
   });
 }
 
@@ -116,13 +116,17 @@ export function upgradeDocument(document: AnyDocument, present = formatVersion, 
   const version = document['formatVersion'];
   if (typeof version !== 'number' || !Number.isInteger(version) || version < 1) {
     throw new Failure('RESULT_VERSION', 'the result file has no formatVersion', {
-      remedy: 'give a folder that bench run has written',
+      remedy: 'pass a directory written by bench run',
     });
   }
   if (version > present) {
-    throw new Failure('RESULT_VERSION', `the result file has format ${version}, this release reads up to ${present}`, {
-      remedy: 'use the release that wrote it, or a newer one',
-    });
+    throw new Failure(
+      'RESULT_VERSION',
+      `the result file has format ${version}, but this version of quorumbench reads only formats up to ${present}`,
+      {
+        remedy: 'use the quorumbench version that wrote the file, or a newer one',
+      },
+    );
   }
   return chain
     .slice(version - 1, present - 1)

@@ -24,7 +24,7 @@ export async function makeRunDirectory(out: string, workloadName: string, starte
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
     throw new Failure('OUT', `cannot write results to ${out}: ${reasonOf(thrown)}`, {
-      remedy: 'choose another folder with --out',
+      remedy: 'choose another directory with --out',
       cause: thrown,
     });
   }
@@ -53,7 +53,7 @@ export async function writeFileWhole(path: string, content: string | Uint8Array)
     await rm(temporary, { force: true }).catch(() => {});
     const isFull = ['ENOSPC', 'EDQUOT'].includes(systemCodeOf(thrown) ?? '');
     throw new Failure('OUT', `cannot write ${path}: ${reasonOf(thrown)}`, {
-      remedy: isFull ? 'make room there' : 'use a folder that you may write to',
+      remedy: isFull ? 'free up space on that disk' : 'use a writable directory',
       exitCode: isFull ? ExitCode.output : ExitCode.usage,
       cause: thrown,
     });
@@ -65,7 +65,7 @@ export async function checkFolderOf(path: string): Promise<void> {
   try {
     await access(dirname(path), constants.W_OK);
   } catch (thrown) {
-    const remedy = 'use a folder that you may write to';
+    const remedy = 'use a writable directory';
     throw new Failure('OUT', `cannot write ${path}: ${systemReason(thrown)}`, { remedy, cause: thrown });
   }
 }
@@ -107,9 +107,9 @@ function compactTime(time: Date): string {
 
 function reasonOf(thrown: unknown): string {
   const reasons: Readonly<Record<string, string>> = {
-    ENOTDIR: 'a part of the path is a file',
-    EEXIST: 'a file has that name',
-    ENOENT: 'no folder can be made there',
+    ENOTDIR: 'a component of the path is a file',
+    EEXIST: 'a file with that name exists',
+    ENOENT: 'a directory cannot be created there',
   };
   return reasons[systemCodeOf(thrown) ?? ''] ?? systemReason(thrown);
 }

@@ -84,8 +84,8 @@ function refuseOtherLoad(first: SavedRun, second: SavedRun): void {
   const command = shellLine(withoutFlag(first.result.command, '--name'));
   throw new Failure(
     'RESULT_FILE',
-    `${first.name} and ${second.name} cannot be compared: their loads differ (${shown})`,
-    { remedy: `send the load of one in both runs; that of ${first.name} was: ${command}` },
+    `${first.name} and ${second.name} cannot be compared: their workloads differ (${shown})`,
+    { remedy: `use the same workload in both runs; ${first.name} was run with: ${command}` },
   );
 }
 
@@ -154,14 +154,14 @@ function leaves(value: unknown, path = ''): ReadonlyMap<string, Leaf> {
 
 const names: readonly (readonly [path: RegExp, name: string])[] = [
   [/^phases\.\d+\.arrival\.\w+PerSec$/, 'rate'],
-  [/^phases\.\d+\.arrival\.model$/, 'kind of loop'],
-  [/^phases\.\d+\.durationMs$/, 'length of a phase'],
+  [/^phases\.\d+\.arrival\.model$/, 'arrival model'],
+  [/^phases\.\d+\.durationMs$/, 'phase duration'],
   [/^phases\.\d+\.mix\./, 'operations'],
-  [/^values\./, 'size of values'],
-  [/^keys\.sizeBytes\./, 'size of keys'],
+  [/^values\./, 'value size'],
+  [/^keys\.sizeBytes\./, 'key size'],
   [/^keys\.count$/, 'number of keys'],
-  [/^goal\.p99Ms$/, 'p99 of the goal'],
-  [/^requestTimeoutMs$/, 'time-out of requests'],
+  [/^goal\.p99Ms$/, 'p99 goal'],
+  [/^requestTimeoutMs$/, 'request timeout'],
 ];
 
 function nameOf(path: string): string {

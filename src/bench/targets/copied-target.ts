@@ -63,7 +63,7 @@ export class CopiedTarget implements Target {
   async firstStart(old: Release, next: Release, context: StartContext): Promise<UpgradeStage> {
     const stage = { kind: 'first-start', from: old.name, to: next.name, fromMs: nowMs() } as const;
     for (const copy of this.#spec.copies) {
-      context.log.info(`${copy.name} alone gets ${next.name}`);
+      context.log.info(`starting ${copy.name} on its own with ${next.name}`);
       const { plan, remove } = await this.#prepare([copy], { ...context, label: `${context.label}-alone` }, true);
       const tryWith = async ({ kind }: Release): Promise<void> =>
         (await StartedCluster.start({ ...plan, kind, disposable: false }, context.signal)).stop();
@@ -164,6 +164,6 @@ function blameOldProgram(thrown: unknown): never {
   if (!(thrown instanceof Failure) || thrown.code !== 'SERVER_START') throw thrown;
   throw new Failure(thrown.code, `before any upgrade, ${thrown.message}`, {
     exitCode: thrown.exitCode,
-    remedy: `--target must be the release that the cluster runs, and the copies whole; ${thrown.remedy}`,
+    remedy: `--target must be the etcd version that the cluster runs, and the copies must be complete; ${thrown.remedy}`,
   });
 }

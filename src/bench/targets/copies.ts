@@ -29,11 +29,12 @@ export interface Copies {
   readonly notes: readonly string[];
 }
 
-const sameMoment = 'stop all members, and copy each; or take snapshots of their disks while nothing is written';
+const sameMoment =
+  'stop all members before copying their data directories, or take disk snapshots while there are no writes';
 
 /** `texts` are NAME=DIR. `out` is the folder for results. Throws a Failure DATA. */
 export async function readCopies(texts: readonly string[], out: string): Promise<Copies> {
-  if (texts.length > membersMax) throw new Failure('DATA', `--data: at most ${membersMax} members are started`);
+  if (texts.length > membersMax) throw new Failure('DATA', `--data: at most ${membersMax} members are supported`);
   const read: Omit<Copy, 'peerUrls'>[] = [];
   for (const text of texts) read.push(await readCopy(text, out));
   refuseStrangers(read);
@@ -45,7 +46,7 @@ export async function readCopies(texts: readonly string[], out: string): Promise
   if (missing.length > 0 && copies.length > 1) {
     const urls = formatList(missing.map(({ peerUrls }) => peerUrls.join()));
     throw new Failure('DATA', `--data: the cluster also has ${formatCount(missing.length, 'member')} at ${urls}`, {
-      remedy: 'give all members, or one alone to see whether it starts',
+      remedy: 'pass the data directories of all members, or of a single member to test only whether it starts',
     });
   }
   return { copies, isAlone: missing.length > 0, notes: behindWords(copies, newest) };
@@ -54,29 +55,29 @@ export async function readCopies(texts: readonly string[], out: string): Promise
 async function readCopy(text: string, out: string): Promise<Omit<Copy, 'peerUrls'>> {
   const [, name, directory] = /^(\w[\w.-]{0,99})=(.+)$/s.exec(text) ?? [];
   if (name === undefined || directory === undefined)
-    throw new Failure('DATA', `--data "${text}" is not NAME=DIR, such as infra1=/copy/infra1`);
+    throw new Failure('DATA', `--data "${text}" must have the form NAME=DIR, such as infra1=/copy/infra1`);
   const refused = (why: string, remedy: string): Failure => new Failure('DATA', `--data ${text}: ${why}`, { remedy });
   try {
     if ((await stat(directory)).isFile())
-      throw refused('it is a file', 'give a data directory: a restored snapshot hides the faults of an upgrade');
+      throw refused('it is a file', 'pass a data directory: restoring a snapshot would hide upgrade problems');
     if (!(await readdir(directory)).includes('member') || !existsSync(join(directory, 'member/snap/db')))
-      throw refused('it has no member/snap/db', 'give a copy of the --data-dir of an etcd');
+      throw refused('it has no member/snap/db', "pass a copy of an etcd member's --data-dir");
     if (!existsSync(join(directory, 'member/wal')))
-      throw refused('it has no member/wal', 'copy the --wal-dir of the member to that place');
+      throw refused('it has no member/wal', "copy the member's --wal-dir to member/wal");
     if (`${await realPathOf(resolve(out))}${sep}`.startsWith(`${await realpath(directory)}${sep}`))
-      throw refused('the results would be written into it', 'name another folder with --out');
+      throw refused('the results would be written into this directory', 'choose another directory with --out');
     const files = await filesOf(directory);
     const isRunning = await isHeld(directory);
     if (isRunning === null)
       throw refused(
-        'cannot find out whether an etcd holds it',
+        'cannot determine whether a running etcd is using it',
         'install flock (Debian: util-linux), and keep the copies on a local disk',
       );
-    if (isRunning) throw refused('a running etcd holds it', `give copies: ${sameMoment}`);
+    if (isRunning) throw refused('a running etcd is using it', `pass copies: ${sameMoment}`);
     return { name, directory, files, ...(await readDataDirectory(directory)) };
   } catch (thrown) {
     if (thrown instanceof Failure) throw thrown;
-    throw refused(`it cannot be read: ${systemReason(thrown)}`, 'give a whole copy that you may read');
+    throw refused(`it cannot be read: ${systemReason(thrown)}`, 'pass a complete, readable copy');
   }
 }
 
@@ -90,11 +91,11 @@ function refuseStrangers(copies: readonly Omit<Copy, 'peerUrls'>[]): void {
     for (const other of copies.slice(0, i)) {
       const refused = (why: string): Failure =>
         new Failure('DATA', `--data: ${other.directory} and ${copy.directory} ${why}`, {
-          remedy: 'give each member of one cluster once',
+          remedy: 'pass each member of one cluster exactly once',
         });
-      if (other.clusterId !== copy.clusterId) throw refused('are of different clusters');
-      if (other.memberId === copy.memberId) throw refused(`are of the same member, ${copy.memberId}`);
-      if (other.name === copy.name) throw refused(`are both called ${copy.name}`);
+      if (other.clusterId !== copy.clusterId) throw refused('belong to different clusters');
+      if (other.memberId === copy.memberId) throw refused(`belong to the same member, ${copy.memberId}`);
+      if (other.name === copy.name) throw refused(`are both named ${copy.name}`);
     }
   }
 }
@@ -102,12 +103,15 @@ function refuseStrangers(copies: readonly Omit<Copy, 'peerUrls'>[]): void {
 function peerUrlsOf({ name, memberId }: Omit<Copy, 'peerUrls'>, members: readonly StoredMember[]): readonly URL[] {
   const refused = (why: string, remedy: string): Failure => new Failure('DATA', `--data ${name}: ${why}`, { remedy });
   const member = members.find(({ id }) => id === memberId);
-  if (member === undefined) throw refused(`${memberId} is no member of the cluster any more`, 'leave it out');
-  if (member.isLearner) throw refused('it is a learner, which takes no load', 'leave it out');
+  if (member === undefined) throw refused(`${memberId} is no longer a member of the cluster`, 'omit this directory');
+  if (member.isLearner) throw refused('this member is a learner and cannot serve the load', 'omit this directory');
   // The socket of a file is reached from every network namespace.
   const foreign = members.flatMap(({ peerUrls }) => peerUrls).find((url) => !isPeerUrl(url));
   if (foreign !== undefined)
-    throw refused(`the cluster has the peer URL ${foreign}`, 'only http:// and https:// with a port can be kept apart');
+    throw refused(
+      `the cluster has the peer URL ${foreign}`,
+      'only http:// and https:// peer URLs with a port can be isolated',
+    );
   return member.peerUrls.map((url) => new URL(url));
 }
 
@@ -124,10 +128,14 @@ function behindWords(copies: readonly Copy[], newest: Pick<Copy, 'name' | 'commi
   const words = behind.map(({ name, lastIndex }) => {
     return `${name} lacks ${formatNumber(newest.commitIndex - lastIndex)} of the entries that ${newest.name} has committed`;
   });
-  if (2 * behind.length < copies.length) return words.map((each) => `${each}: it catches up from the others`);
-  throw new Failure('DATA', `--data: the copies are of different moments, and would lose writes: ${words.join(', ')}`, {
-    remedy: sameMoment,
-  });
+  if (2 * behind.length < copies.length) return words.map((each) => `${each}: it will catch up from the other members`);
+  throw new Failure(
+    'DATA',
+    `--data: the copies were taken at different times, so writes would be lost: ${words.join(', ')}`,
+    {
+      remedy: sameMoment,
+    },
+  );
 }
 
 /** Throws a Failure DATA. The caller removes `to`. */
@@ -136,10 +144,10 @@ export async function makeCopy({ name, directory, files }: Copy, to: string, sig
     if (await copyFiles({ directory, files }, to, signal)) return;
   } catch (thrown) {
     throw new Failure('DATA', `--data ${name}: cannot copy ${directory} to ${to}: ${systemReason(thrown)}`, {
-      remedy: 'name a folder with more room with --out',
+      remedy: 'use --out to choose a directory with more free space',
     });
   }
-  throw new Failure('DATA', `--data ${name}: ${directory} has changed meanwhile`, {
-    remedy: `give copies: ${sameMoment}`,
+  throw new Failure('DATA', `--data ${name}: ${directory} changed during the run`, {
+    remedy: `pass copies: ${sameMoment}`,
   });
 }

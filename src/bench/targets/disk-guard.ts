@@ -28,8 +28,8 @@ export async function refuseFullDisks(directories: readonly string[], dataBytes:
     const who = servers === 1 ? 'the server needs' : `${formatCount(servers, 'member')} need`;
     throw new Failure(
       'DISK_FULL',
-      `the disk of ${room.directory} has ${formatBytes(room.freeBytes)} left, and ${who} at least ${formatBytes(needed)}`,
-      { remedy: 'make room there, or name a folder on another disk with --out' },
+      `the disk of ${room.directory} has ${formatBytes(room.freeBytes)} free, but ${who} at least ${formatBytes(needed)}`,
+      { remedy: 'free up space, or use --out to choose a directory on another disk' },
     );
   }
 }
@@ -61,7 +61,7 @@ export class DiskGuard {
     for (const { directory, freeBytes: atStart } of this.#rooms) {
       const left = (await roomUnder(directory))?.freeBytes ?? Infinity;
       if (left >= Math.min(keptBytes, keptShare * atStart)) continue;
-      this.#full.abort(`only ${formatBytes(left)} left`);
+      this.#full.abort(`only ${formatBytes(left)} free`);
     }
   }
 }

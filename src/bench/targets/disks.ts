@@ -14,12 +14,12 @@ export async function readDisks(texts: readonly string[]): Promise<readonly Disk
   for (const text of texts) {
     const disk = await readDisk(text);
     const twin = disks.find(({ name, wholeDevice }) => name === disk.name || wholeDevice === disk.wholeDevice);
-    if (twin?.name === disk.name) throw failure(text, `there is a disk called ${disk.name} already`);
+    if (twin?.name === disk.name) throw failure(text, `the disk name ${disk.name} is already in use`);
     if (twin !== undefined) {
       throw failure(
         text,
         `it is on the same device as ${twin.name}: ${disk.device}`,
-        'name a folder on another disk, or one --disk alone',
+        'choose a directory on another disk, or pass only one --disk',
       );
     }
     disks.push(disk);
@@ -36,11 +36,11 @@ export async function readDisks(texts: readonly string[]): Promise<readonly Disk
 async function readDisk(text: string): Promise<Disk & { readonly wholeDevice: string }> {
   const [, name, typed] = /^([A-Za-z][\w-]{0,30})=(.+)$/s.exec(text) ?? [];
   if (name === undefined || typed === undefined)
-    throw failure(text, 'it is not NAME=DIR', 'write --disk a=/var/lib/etcd');
+    throw failure(text, 'expected NAME=DIR', 'for example, use --disk a=/var/lib/etcd');
   const directory = resolve(typed);
   try {
     const found = await stat(directory);
-    if (!found.isDirectory()) throw failure(text, 'it is no folder');
+    if (!found.isDirectory()) throw failure(text, 'not a directory');
     await proveWritable(directory);
     const mount = mountOf(directory, await readFile('/proc/self/mountinfo', 'utf8').catch(() => ''));
     const { source: device = 'unknown device', fileSystem = 'unknown', options = '', deviceId } = mount ?? {};

@@ -27,7 +27,7 @@ export function hasLeftNetwork(): boolean {
 
 /** The words before a command that runs it in new namespaces, and its environment. Throws a Failure NAMESPACE. */
 export async function isolation(): Promise<{ readonly words: readonly string[]; readonly env: NodeJS.ProcessEnv }> {
-  if (process.platform !== 'linux') throw refusal('only Linux has them');
+  if (process.platform !== 'linux') throw refusal('network namespaces require Linux');
   const plain = ['unshare', '--net', '--mount'];
   const asUser = [...plain, '--map-root-user'];
   let why = '';
@@ -57,7 +57,7 @@ export class OwnNetwork {
       namespaces().some((name) => left.includes(name)) ||
       Object.keys(networkInterfaces()).length > 0
     )
-      throw refusal(`${variable} is set, and this is no new namespace`);
+      throw refusal(`${variable} is set, but the process is not in a new namespace`);
     const hosts = [...new Set(urls.map(hostOf))];
     const names = hosts.filter((host) => isIP(host) === 0 && host !== 'localhost');
     const addresses = new Map([
@@ -121,11 +121,15 @@ function reasonOf(thrown: unknown): string {
     .trim()
     .split('\n')
     .at(-1)!
-    .replace(/^spawn (\S+) ENOENT$/, 'there is no $1');
+    .replace(/^spawn (\S+) ENOENT$/, '$1 is not installed');
 }
 
 function refusal(why: string): Failure {
-  return new Failure('NAMESPACE', `--data needs a network namespace, because copies call their old peers: ${why}`, {
-    remedy: 'run it on Linux with unshare and ip (Debian: util-linux, iproute2), as root or with user namespaces',
-  });
+  return new Failure(
+    'NAMESPACE',
+    `--data needs a network namespace to keep the copies from contacting the real cluster: ${why}`,
+    {
+      remedy: 'run it on Linux with unshare and ip (Debian: util-linux, iproute2), as root or with user namespaces',
+    },
+  );
 }

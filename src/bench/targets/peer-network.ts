@@ -50,7 +50,7 @@ export class PeerNetwork {
     const answer = await network.#ask({ kind: 'open', ports, plan, seed, tls });
     if (answer.kind !== 'failed') return network;
     await network.stop();
-    throw new Failure('PORT_TAKEN', `no proxy between the members: ${answer.why}`);
+    throw new Failure('PORT_TAKEN', `cannot start the proxy between the members: ${answer.why}`);
   }
 
   private constructor() {

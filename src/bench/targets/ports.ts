@@ -37,7 +37,7 @@ async function freePort(ephemeral: PortRange, random: () => number, taken: reado
     if (!taken.includes(port) && (await isFree(port))) return port;
   }
   throw new Failure('NO_PORT', `no free port on 127.0.0.1 after ${attemptsMax} attempts`, {
-    remedy: 'stop some of the programs that listen there',
+    remedy: 'stop some of the processes that listen on 127.0.0.1',
   });
 }
 

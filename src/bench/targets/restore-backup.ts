@@ -14,7 +14,9 @@ import type { ServerKind } from './server-kind.ts';
 /** Throws a Failure BACKUP if the file cannot be restored. */
 export async function checkBackup(path: string): Promise<void> {
   const damaged = (why: string): Failure =>
-    new Failure('BACKUP', `cannot restore ${path}: ${why}`, { remedy: 'give a file of "etcdctl snapshot save"' });
+    new Failure('BACKUP', `cannot restore ${path}: ${why}`, {
+      remedy: 'pass a file written by "etcdctl snapshot save"',
+    });
   const file = await open(path, 'r').catch((thrown: unknown) => {
     throw damaged(systemReason(thrown));
   });
@@ -32,8 +34,8 @@ async function restoringTool(kind: ServerKind): Promise<string> {
   const tool = await firstTool(kind, (name, release) => restoresFor(server, name, release));
   if (tool !== null) return tool;
   const release = Number.isNaN(server) ? 'etcd' : `etcd 3.${server}`;
-  throw new Failure('ETCD_MISSING', `there is no etcdutl in PATH that restores backups for ${release}`, {
-    remedy: `put that of its release beside ${kind.program}, or leave out --etcd`,
+  throw new Failure('ETCD_MISSING', `no etcdutl in PATH can restore snapshots for ${release}`, {
+    remedy: `put the etcdutl of the same version next to ${kind.program}, or omit --etcd`,
   });
 }
 

@@ -59,7 +59,7 @@ export async function serverFaults(
   const found = faults.flat();
   if (!ended || found.some(({ kind }) => kind !== 'ended')) return found;
   const full = (await roomsUnder(directories)).some(({ freeBytes }) => freeBytes < fullBytes);
-  return full ? servers.map(({ endpoint }) => ({ endpoint, kind: 'disk-full', words: 'no room left' })) : found;
+  return full ? servers.map(({ endpoint }) => ({ endpoint, kind: 'disk-full', words: 'no space left' })) : found;
 }
 
 /** The last lines; empty if there is no such file. `from` is where the lines of the server begin. */

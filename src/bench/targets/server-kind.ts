@@ -34,8 +34,11 @@ export async function etcdKind(path: string | null, flag: string): Promise<Serve
   }
   const [why, remedy] =
     path === null
-      ? ['there is no etcd in PATH', 'install it (Debian: etcd-server), or give the path of one: see --help']
-      : ['no such executable file', 'give the path of an etcd binary'];
+      ? [
+          'etcd was not found in PATH',
+          'install etcd (Debian: etcd-server), or pass the path of an etcd binary (see --help)',
+        ]
+      : ['no such executable file', 'pass the path of an etcd binary'];
   throw new Failure('ETCD_MISSING', `${flag}: ${why}`, { exitCode: ExitCode.unreachable, remedy });
 }
 

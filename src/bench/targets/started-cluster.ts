@@ -93,7 +93,7 @@ export class NotStarted extends Failure {
   readonly fault: UpgradeFault;
 
   constructor(code: string, message: string, logPath: string, fault: UpgradeFault) {
-    super(code, message, { exitCode: ExitCode.unreachable, remedy: `see its log, ${logPath}` });
+    super(code, message, { exitCode: ExitCode.unreachable, remedy: `see the server log, ${logPath}` });
     this.fault = fault;
   }
 }

@@ -77,7 +77,7 @@ export class StartedTarget implements Target {
     );
     const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ clientPort }, how, why) => {
       const words = why === null || why.words === '' ? '' : `: ${why.words}`;
-      if (places.length > 1) context.log.info(`the member at :${clientPort} ended with ${how}${words}`);
+      if (places.length > 1) context.log.info(`the member at :${clientPort} exited with ${how}${words}`);
     };
     const helpers: Helper[] = [];
     const stopHelpers = async (): Promise<void> => {

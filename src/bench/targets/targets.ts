@@ -36,13 +36,17 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   const running = choice.clusters.map(nameOf);
   if (running.length > 0) {
     if (choice.isDrill)
-      throw new Failure('TARGET', 'a workload with events or a network of its own takes a cluster that bench starts', {
-        remedy: 'write --target etcd:3 in place of --endpoints',
+      throw new Failure('TARGET', 'a workload with events or a simulated network needs a cluster that bench starts', {
+        remedy: 'use --target etcd:3 instead of --endpoints',
       });
     if (choice.variants.length > 0) {
-      throw new Failure('TARGET', 'this workload compares servers that bench starts: it takes no --endpoints', {
-        remedy: 'give --target etcd instead',
-      });
+      throw new Failure(
+        'TARGET',
+        'this workload compares servers that bench starts, so it cannot be used with --endpoints',
+        {
+          remedy: 'use --target etcd instead',
+        },
+      );
     }
   }
   if (choice.variants.length > 0) return variantTargets(choice);
@@ -52,9 +56,13 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   if (count > targetsMax) throw new Failure('TARGET', `${count} targets: at most ${targetsMax} are allowed`);
   const alone = choice.isDrill ? typed.find((text) => !/^\w+:(?!1\b)\d/.test(text)) : undefined;
   if (alone !== undefined)
-    throw new Failure('TARGET', `--target "${alone}": a workload with events or a network of its own takes a cluster`, {
-      remedy: `write --target ${alone.replace(/^(\w+)(:1\b)?/, '$1:3')}`,
-    });
+    throw new Failure(
+      'TARGET',
+      `--target "${alone}": a workload with events or a simulated network needs a multi-member cluster`,
+      {
+        remedy: `use --target ${alone.replace(/^(\w+)(:1\b)?/, '$1:3')}`,
+      },
+    );
   return [
     ...choice.clusters.map(
       (endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice.metrics),
@@ -68,7 +76,7 @@ function variantTargets({ targets, variants, random }: TargetChoice): Target[] {
   const [text = 'embedded:3', second] = targets;
   if (second !== undefined) {
     const remedy = `run it once with --target ${text} and once with --target ${second}`;
-    throw new Failure('TARGET', 'a workload with variants takes one --target', { remedy });
+    throw new Failure('TARGET', 'a workload with variants accepts only one --target', { remedy });
   }
   return variants.map((variant) => targetOf(text, { name: variant.name, variant }, random));
 }
@@ -83,12 +91,12 @@ export function serverOf(text: string): Pick<StartedTargetSpec, 'kind' | 'member
   const members = Number(count);
   if (kind === undefined || (kind === 'embedded' && path !== null)) {
     throw new Failure('TARGET', `--target "${text}" is unknown`, {
-      remedy: 'write embedded, etcd or etcd@/path/to/etcd, or for a cluster embedded:3, etcd:3 or etcd:3@/path/to/etcd',
+      remedy: 'use embedded, etcd or etcd@/path/to/etcd; for a cluster, use embedded:3, etcd:3 or etcd:3@/path/to/etcd',
     });
   }
   // A cluster with an even number of members survives no more failures than one with a member less.
   if (members % 2 === 0 || members > membersMax) {
-    throw new Failure('TARGET', `--target "${text}": a cluster has 3, 5, 7 or ${membersMax} members`);
+    throw new Failure('TARGET', `--target "${text}": a cluster must have 3, 5, 7 or ${membersMax} members`);
   }
   return kind === 'embedded'
     ? { kind, members, open: async () => embeddedKind() }

@@ -41,16 +41,17 @@ interface Plan extends TryOptions {
 export async function tryBackup(backup: BackupEvidence, options: TryOptions): Promise<TriedRestore> {
   const tried = await databaseOf(backup, (source) => tryDatabase(backup, source, options)).catch(unfinished);
   if (options.signal.aborted)
-    throw new Failure('INTERRUPTED', 'interrupted; the restored copy is removed', { exitCode: ExitCode.interrupted });
+    throw new Failure('INTERRUPTED', 'interrupted; the restored copy was removed', { exitCode: ExitCode.interrupted });
   if (tried.outcome === 'restored' && tried.isSame) return tried;
   const now = await stat(backup.file).catch(() => null);
   if (now?.mtime.toISOString() === backup.savedAt && now.size === backup.bytes) return tried;
-  return untried('the file has changed meanwhile', 'Try a snapshot that nobody writes to.');
+  return untried('the file changed during the test restore', 'Use a snapshot that is not being written to.');
 }
 
 function unfinished(thrown: unknown): TriedRestore {
-  if (systemCodeOf(thrown) === null) return untried('the try has broken off', 'Try it again.', messageOf(thrown));
-  return untried(`cannot write to ${tmpdir()}: ${systemReason(thrown)}`, 'Name another folder in TMPDIR.');
+  if (systemCodeOf(thrown) === null)
+    return untried('the test restore was aborted', 'Run the test restore again.', messageOf(thrown));
+  return untried(`cannot write to ${tmpdir()}: ${systemReason(thrown)}`, 'Set TMPDIR to another directory.');
 }
 
 async function tryDatabase(backup: BackupEvidence, source: BoltSource, options: TryOptions): Promise<TriedRestore> {
@@ -63,7 +64,7 @@ async function tryDatabase(backup: BackupEvidence, source: BoltSource, options: 
   const room = await TryRoom.under(tmpdir());
   const lack = await room.lackFor({ bytes: copies * file.bytes, keys: backup.keys ?? 0 });
   if (lack !== null) return lack;
-  options.onStep('reading the keys of the backup');
+  options.onStep('reading the keys in the backup');
   const saved = savedKeys(database, Date.parse(backup.savedAt));
   options.onFirstWrite();
   return whileRoom(room, (full) => {
@@ -124,18 +125,18 @@ async function tryIn(folder: string, plan: Plan): Promise<TriedRestore> {
 
 function restoreAndRead(server: TryServer, plan: Plan): Promise<TriedRestore> {
   const { name } = plan.program;
-  plan.onStep(`restoring it with ${name}`);
+  plan.onStep(`restoring the backup with ${name}`);
   const startMs = nowMs();
   return server.run(plan.file, plan.signal, (client) =>
     compare(client, Math.round(nowMs() - startMs), plan).catch((thrown: unknown) =>
-      untried(`${name} has started from it, but not returned all keys`, elsewhere, messageOf(thrown)),
+      untried(`${name} started from the backup but did not return all keys`, elsewhere, messageOf(thrown)),
     ),
   );
 }
 
 async function compare(client: Client, restoreMs: number, { program, saved, signal, onStep }: Plan): Promise<Restored> {
   const alarms = await activeAlarms(client);
-  const onPage = (share: number): void => onStep(`comparing the keys: ${formatShare(share)}`);
+  const onPage = (share: number): void => onStep(`comparing keys: ${formatShare(share)}`);
   const served = await servedKeys(client, saved, { signal, onPage });
   return {
     ...{ outcome: 'restored', server: program.name, whyNoEtcd: program.whyNoEtcd, restoreMs },
@@ -145,7 +146,7 @@ async function compare(client: Client, restoreMs: number, { program, saved, sign
   };
 }
 
-const elsewhere = 'Try it again, or on a machine with more memory and a faster disk.';
+const elsewhere = 'Run the test restore again, if possible on a host with more memory and a faster disk.';
 
 /** A limit of this machine, a signal from outside, or no start in time. */
 const ofMachine =
@@ -153,11 +154,11 @@ const ofMachine =
 
 async function whoseFault(words: string, server: TryServer, { program, signal }: Plan): Promise<TriedRestore> {
   const { name, isOfBackup } = program;
-  const ownRelease = "Put etcd and etcdutl of the cluster's release first in PATH, and try it again.";
+  const ownRelease = "Put etcd and etcdutl of the cluster's version first in PATH, and run the test restore again.";
   if (signal.aborted || ofMachine.test(words))
-    return untried(`${name} has not finished on this machine`, elsewhere, words);
+    return untried(`${name} could not finish the restore on this host`, elsewhere, words);
   if (!isOfBackup)
-    return untried(`${name} does not restore it, but is not the release that saved it`, ownRelease, words);
+    return untried(`${name} cannot restore the backup, which was saved by a different etcd version`, ownRelease, words);
   if (await server.restoresOwn(signal)) return { outcome: 'refused', server: name, words };
-  return untried(`${name} does not work here, even without the backup`, ownRelease, words);
+  return untried(`${name} does not work on this host, even without the backup`, ownRelease, words);
 }

@@ -16,7 +16,7 @@ const serverMemory = { bytes: 192 * MiB, bytesPerKey: 400 };
 /** TMPFS_MAGIC in statfs(2). */
 const tmpfs = 0x0102_1994;
 
-const otherDisk = 'Make room there, or name a folder on another disk in TMPDIR.';
+const otherDisk = 'Free up space, or set TMPDIR to a directory on another disk.';
 
 export class TryRoom {
   readonly #folder: string;
@@ -47,23 +47,30 @@ export class TryRoom {
     const { freeBytes, isMemory } = await this.#disk();
     const written = bytes + logBytes;
     if (freeBytes < written + this.#keptBytes) {
-      const kept = `${formatBytes(this.#keptBytes)} stay free${this.#isShared ? ' for the etcd that runs here' : ''}`;
-      const has = `the disk of ${this.#folder} has ${formatBytes(freeBytes)} left`;
-      return untried(`${has}; the try needs ${formatBytes(written)}, and ${kept}`, otherDisk);
+      const kept = `${formatBytes(this.#keptBytes)} must stay free${this.#isShared ? ' for the etcd on this host' : ''}`;
+      const has = `the disk of ${this.#folder} has ${formatBytes(freeBytes)} free`;
+      return untried(`${has}; the test restore needs ${formatBytes(written)}, and ${kept}`, otherDisk);
     }
     const needed = serverMemory.bytes + keys * serverMemory.bytesPerKey + (isMemory ? written : 0);
     const memory = Math.min(freemem(), (process.constrainedMemory() || Infinity) - process.memoryUsage.rss());
     if (memory >= needed) return null;
-    const lack = `${formatBytes(Math.max(0, memory))} of memory are left, and the try needs ${formatBytes(needed)}`;
-    if (isMemory) return untried(`${lack}, because ${this.#folder} is in memory`, 'Name a folder on a disk in TMPDIR.');
-    return untried(lack, 'Raise the limit of memory, or try it on another machine.');
+    const lack = `${formatBytes(Math.max(0, memory))} of memory is available, but the test restore needs ${formatBytes(needed)}`;
+    if (isMemory)
+      return untried(
+        `${lack}, because ${this.#folder} is on an in-memory file system`,
+        'Set TMPDIR to a directory on a disk.',
+      );
+    return untried(lack, 'Raise the memory limit, or run the test restore on another host.');
   }
 
   /** For the time of the try: others write too. Null while half of what shall stay free is there. */
   async lackNow(): Promise<Untried | null> {
     const { freeBytes } = await this.#disk();
     if (freeBytes >= this.#keptBytes / 2) return null;
-    return untried(`the disk of ${this.#folder} had only ${formatBytes(freeBytes)} left meanwhile`, otherDisk);
+    return untried(
+      `free space on the disk of ${this.#folder} dropped to ${formatBytes(freeBytes)} during the test restore`,
+      otherDisk,
+    );
   }
 
   /** Without the blocks that are reserved for root: an etcd may run as another user. */

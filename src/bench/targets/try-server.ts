@@ -28,13 +28,13 @@ export async function programFor(savedMinor: number): Promise<TryProgram> {
     return { kind: embeddedKind(), name: 'bench node', tool: null, whyNoEtcd, isOfBackup: false };
   };
   const kind = await etcdKind(null, '--try').catch(() => null);
-  if (kind === null) return node('there is no etcd in PATH');
+  if (kind === null) return node('etcd was not found in PATH');
   const { version, minor } = await versionOf(kind.program, '--version');
-  if (version === null) return node('the etcd in PATH does not tell its version');
+  if (version === null) return node('the etcd in PATH does not report its version');
   const name = `etcd ${version}`;
-  if (minor < savedMinor) return node(`${name} in PATH is older than the backup, which is of 3.${savedMinor}`);
+  if (minor < savedMinor) return node(`${name} in PATH is older than etcd 3.${savedMinor}, which saved the backup`);
   const tool = await toolOfRelease(kind, minor);
-  if (tool === null) return node(`${name} in PATH has no ${minor < 5 ? 'etcdctl' : 'etcdutl'} of its release`);
+  if (tool === null) return node(`${name} in PATH has no ${minor < 5 ? 'etcdctl' : 'etcdutl'} of the same version`);
   return { kind, name, tool, whyNoEtcd: null, isOfBackup: minor === savedMinor };
 }
 

@@ -34,8 +34,8 @@ export function upgradeTargets(typed: readonly string[], choice: UpgradeChoice, 
   const name = texts[0]!;
   const { kind, members, open } = serverOf(name);
   if (texts.length > 1 || kind !== 'etcd' || (members !== 1 && members !== copies.copies.length))
-    throw new Failure('TARGET', '--data takes one --target, the etcd that has written the data', {
-      remedy: 'write --target etcd@/path/to/etcd',
+    throw new Failure('TARGET', '--data needs exactly one --target: the etcd version that wrote the data', {
+      remedy: 'use --target etcd@/path/to/etcd',
     });
   return [new UpgradeTarget(new CopiedTarget({ ...copies, name, network, random, open }), open, choice)];
 }
@@ -82,7 +82,8 @@ class UpgradeTarget implements Target {
       const [before, release] = [releases.at(-1)!, await releaseOf(kind, flag)];
       if (release.minor < before.minor) {
         throw new Failure('UPGRADE', `${flag} is ${release.name}, which is older than ${before.name}`, {
-          remedy: 'give the oldest as --target, and the others in their order: each rehearsal tries the way back too',
+          remedy:
+            'pass the oldest version as --target and the others in ascending order; each rehearsal also tests the rollback',
         });
       }
       releases.push(release);
@@ -98,8 +99,8 @@ async function releaseOf(kind: ServerKind, flag: string): Promise<Release> {
   );
   const [, version, minor] = /^etcd Version: (3\.(\d+)\.\S{1,40})/m.exec(told?.stdout ?? '') ?? [];
   if (version === undefined) {
-    throw new Failure('UPGRADE', `${flag}: its --version names no release of etcd 3`, {
-      remedy: 'give the path of the program etcd, for this kind of machine',
+    throw new Failure('UPGRADE', `${flag}: the output of --version does not contain an etcd 3 version`, {
+      remedy: 'pass the path of an etcd binary built for this platform',
     });
   }
   const isNode = told!.stdout.includes('(quorumbench ');

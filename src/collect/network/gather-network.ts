@@ -42,7 +42,9 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
 
 export function withDeadline(host: Host, endMs: number): Host {
   const dial: Host['dial'] = (address, signal) =>
-    nowMs() < endMs ? host.dial(address, signal) : Promise.reject(new Error('the time for probes is over'));
+    nowMs() < endMs
+      ? host.dial(address, signal)
+      : Promise.reject(new Error('the time limit for network probes was reached'));
   return { ...host, dial };
 }
 

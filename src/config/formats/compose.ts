@@ -50,7 +50,7 @@ export async function readCompose(document: YamlPart, others: OtherFiles): Promi
     const parts = [...(await withExtended(value, project)), ...own];
     starts.push(await startOf({ name: key.text, parts }, project));
   }
-  return { starts, kind: { what: 'a compose file whose services name no etcd', instead: giveItsScript } };
+  return { starts, kind: { what: 'a compose file with no etcd service', instead: giveItsScript } };
 }
 
 async function readTasks(document: YamlPart, others: OtherFiles): Promise<Reading | null> {
@@ -60,7 +60,7 @@ async function readTasks(document: YamlPart, others: OtherFiles): Promise<Readin
   const starts = containers
     .filter(({ value }) => !/^(absent|stopped)$/.test(value.text('state') ?? ''))
     .map(({ value }) => startOf({ name: value.text('name') ?? 'etcd', parts: [value] }, project));
-  return { starts: (await Promise.all(starts)).map((start) => ({ ...start, format: 'a task of Ansible' })) };
+  return { starts: (await Promise.all(starts)).map((start) => ({ ...start, format: 'an Ansible task' })) };
 }
 
 const containerModule = /^([\w.]+\.)?(docker|docker_container|podman_container)$/;
@@ -157,7 +157,10 @@ function droppedVariables(environment: YamlPart, known: KnownValues): readonly P
   const withoutValue = environment
     .scalars()
     .filter(({ text }) => withColon.test(text))
-    .map((word) => ({ ...word, text: `${word.text.split(':')[0]} sets nothing: in a list it is NAME=value` }));
+    .map((word) => ({
+      ...word,
+      text: `${word.text.split(':')[0]} has no effect: list entries must have the form NAME=value`,
+    }));
   return [...withoutValue, ...repeatsIn(environmentOf(environment, known))];
 }
 

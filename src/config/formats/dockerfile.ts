@@ -47,7 +47,7 @@ export function readDockerfile(text: string, path: string): Reading {
   const container = { image, entrypoint, command, variables: [...variables.values()], volumes: [] };
   return {
     starts: [{ format: 'a Dockerfile', file: path, container, partOf: 'the command that starts the container' }],
-    kind: { what: 'a Dockerfile whose image starts no etcd' },
+    kind: { what: 'a Dockerfile whose image does not start etcd' },
   };
 }
 

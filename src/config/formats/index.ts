@@ -34,7 +34,7 @@ import { readYaml, syntaxErrors } from './yaml-formats.ts';
 import { nomadJob } from './yaml-kinds.ts';
 
 const accepted =
-  "give etcd's YAML, a file of ETCD_* variables, a systemd unit, a compose file, a pod, a script that starts etcd, or " +
+  "pass etcd's YAML, a file of ETCD_* variables, a systemd unit, a compose file, a pod, a script that starts etcd, or " +
   "kubeadm's ClusterConfiguration";
 
 /** An API server next to etcd, or a unit that is described as, or ordered before, a part of Kubernetes. */
@@ -49,8 +49,8 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
   }
   const excess = excessIn(text);
   if (excess !== null) {
-    throw new Failure('CONFIG', `${path}, line ${excess.line}: ${excess.what} are not read`, {
-      remedy: 'give only the part that starts etcd',
+    throw new Failure('CONFIG', `${path}, line ${excess.line}: ${excess.what} are not supported`, {
+      remedy: 'pass only the part that starts etcd',
     });
   }
   const { text: plain, signs } = readPasted(text);
@@ -71,8 +71,8 @@ export async function launchesIn(text: string, path: string, others: OtherFiles)
       ...(errors.length > 0 && { rejected: [...errors, ...(launch.rejected ?? [])] }),
     }));
   }
-  if (kind === null) throw new Failure('CONFIG', `${path} is no configuration of etcd`, { remedy: accepted });
-  throw new Failure('CONFIG', `${path} starts no etcd: it is ${kind.what}`, { remedy: kind.instead ?? accepted });
+  if (kind === null) throw new Failure('CONFIG', `${path} is not an etcd configuration`, { remedy: accepted });
+  throw new Failure('CONFIG', `${path} does not start etcd: it is ${kind.what}`, { remedy: kind.instead ?? accepted });
 }
 
 /** Far above what people write, and far below what ends the parsers, or keeps them busy for minutes. */
@@ -99,7 +99,11 @@ function droppedSigns(text: string, file: string, signs: readonly PastedSign[]):
   const lines = text.split('\n');
   return signs.map(({ line, what }) => {
     const typed = lines[line - 1]!.trim().slice(0, 60);
-    return { text: `${typed}: it has ${what}, which etcd does not take as what it looks like`, file, line };
+    return {
+      text: `${typed}: contains ${what}, which etcd does not convert to plain ASCII`,
+      file,
+      line,
+    };
   });
 }
 
@@ -146,9 +150,9 @@ async function* readings(text: string, path: string, others: OtherFiles): AsyncG
 /** Files whose commands are not read, although they may start an etcd. */
 function foreignKind(text: string, path: string): Kind | null {
   if (/^[ \t]*job[ \t]+"[^"]*"[ \t]*\{/m.test(text)) return nomadJob;
-  if (text.includes('<plist')) return { ...nomadJob, what: "a file of macOS' launchd" };
+  if (text.includes('<plist')) return { ...nomadJob, what: 'a macOS launchd file' };
   const isOfWindows = /\.(bat|cmd|ps1)$/i.test(path) || /^@?echo off\b/im.test(text);
-  return isOfWindows ? { ...nomadJob, what: 'a script of Windows' } : null;
+  return isOfWindows ? { ...nomadJob, what: 'a Windows script' } : null;
 }
 
 /** YAML, or else lines without a format of their own. */
@@ -188,7 +192,7 @@ async function launchesWritten(files: readonly WrittenFile[], path: string): Pro
     if (launches.length > 0)
       return launches.map((launch) => ({
         ...launch,
-        what: `${file.path}, which it writes`,
+        what: `the generated file ${file.path}`,
         file: path,
         args: launch.args.map(placed),
         variables: launch.variables.map(placed),
@@ -206,14 +210,17 @@ function kindOf(text: string): Kind | null {
   if (text.trim() === '') return { what: 'an empty file' };
   if (text.startsWith('#cloud-config')) return { what: 'cloud-config that writes no unit for etcd' };
   if (/^[ \t]*\[Unit\]/m.test(text))
-    return { what: 'a systemd unit without a service', instead: 'give the unit with [Service]' };
+    return {
+      what: 'a systemd unit without a [Service] section',
+      instead: 'pass the unit that has the [Service] section',
+    };
   if (/^[ \t]*(resource|module|variable|data)\s+"/m.test(text))
-    return { what: 'a file of Terraform', instead: 'give what it makes on the machine' };
+    return { what: 'a Terraform file', instead: 'pass the configuration that Terraform generates on the host' };
   if (/\bservices\.etcd\b/.test(text))
-    return { what: 'a module of NixOS', instead: 'give what `systemctl cat etcd` prints on the machine' };
-  if (isPage(text)) return { what: 'a page with examples', instead: 'save the one that you mean as a file' };
+    return { what: 'a NixOS module', instead: 'pass the output of `systemctl cat etcd` on the host' };
+  if (isPage(text)) return { what: 'a page with examples', instead: 'save the relevant example as a separate file' };
   if (/-----BEGIN /.test(text)) return { what: 'a certificate or a key' };
   const parsed = parseConfigYaml(text);
   const isLimit = 'fault' in parsed && parsed.fault.isLimit;
-  return isLimit ? { what: 'YAML whose aliases make it too large', instead: 'write out what they stand for' } : null;
+  return isLimit ? { what: 'YAML whose aliases make it too large', instead: 'expand the aliases' } : null;
 }

@@ -10,8 +10,8 @@ export function readKubeadm(document: YamlPart, all: readonly YamlPart[]): Readi
   if (found === null) return null;
   const { configuration, format, what } = found;
   if (!configuration.at('etcd', 'external').isMissing()) {
-    const instead = "give that etcd's own configuration";
-    return { starts: [], kind: { what: 'a configuration of kubeadm whose etcd runs elsewhere', instead } };
+    const instead = 'pass the configuration of the external etcd';
+    return { starts: [], kind: { what: 'a kubeadm configuration with an external etcd', instead } };
   }
   const local = configuration.at('etcd', 'local');
   const own = all.find((each) => each.text('kind') === 'InitConfiguration') ?? document;
@@ -62,7 +62,7 @@ function ofOtherVersion(configuration: YamlPart): readonly Placed[] {
   const wantsList = version >= 'v1beta4';
   if (given.value.isList() === wantsList) return [];
   const wanted = wantsList ? 'a list of `name` and `value`' : 'a map';
-  return [{ ...given.key, text: `extraArgs: kubeadm stops here, because ${version} wants ${wanted}` }];
+  return [{ ...given.key, text: `extraArgs: kubeadm fails here, because ${version} requires ${wanted}` }];
 }
 
 /** `extraArgs` stood directly below `etcd` in v1alpha1. */
@@ -72,7 +72,10 @@ function misplaced(configuration: YamlPart): readonly Placed[] {
     .at('etcd')
     .entries()
     .filter(({ key }) => key.text !== 'local');
-  return unknown.map(({ key }) => ({ ...key, text: `${key.text}: kubeadm knows only local and external below etcd` }));
+  return unknown.map(({ key }) => ({
+    ...key,
+    text: `${key.text}: kubeadm accepts only local and external under etcd`,
+  }));
 }
 
 const localKeys = /^(image(Repository|Tag)?|dataDir|extra(Args|Envs)|(server|peer)CertSANs)$/;
@@ -97,7 +100,7 @@ function clusterConfigurationIn(document: YamlPart) {
     return { configuration: document, format: "kubeadm's ClusterConfiguration", what: null };
   }
   if (document.text('apiVersion')?.startsWith('kind.x-k8s.io/') === true) {
-    return { configuration: patchOfKind(document), format: 'a cluster of kind', what: null };
+    return { configuration: patchOfKind(document), format: 'a kind cluster configuration', what: null };
   }
   const path = clusterApiPaths[kind];
   if (path === undefined) return null;

@@ -27,7 +27,7 @@ const rancher: Reader = (document) => {
     .filter(({ key }) => /^etcd[-_]?(extra[-_]?)?args?$/i.test(key.text) && key.text !== 'etcd-arg')
     .map(({ key }) => ({ ...key, text: text.parsing.misspelledKey({ key: key.text, expected: 'etcd-arg' }) }));
   const start = rancherArgs(document);
-  return { format: 'a configuration of k3s or rke2', ...start, dropped: [...(start.dropped ?? []), ...dropped] };
+  return { format: 'a k3s or rke2 configuration', ...start, dropped: [...(start.dropped ?? []), ...dropped] };
 };
 
 /** The same settings in a cluster that Rancher makes. */
@@ -136,7 +136,7 @@ function talosStart(extraArgs: readonly Variable[], image: string | null): Found
     .filter(({ name }) => managedByTalos.test(name))
     .map(({ name, file, line }) => ({ file, line, text: `Talos sets ${name} itself, and rejects it in extraArgs` }));
   return {
-    format: "Talos' machine configuration",
+    format: 'a Talos machine configuration',
     args: flagsOf(extraArgs),
     version: tagOf(image),
     partOf: 'Talos',
@@ -177,7 +177,7 @@ const operator: Reader = (document) => {
     variables: ['pod', 'podTemplate'].flatMap((key) => spec.at(key, 'etcdEnv').namedValues()),
     version: spec.text('version'),
     ofKubernetes: false,
-    partOf: 'the operator that starts it',
+    partOf: 'the operator that starts etcd',
   };
 };
 
@@ -191,7 +191,7 @@ const coreos: Reader = (document) => {
   if (!settings.some((each) => /^(listen|advertise|initial)-/.test(each.name))) return null;
   const dropIns = filesInYaml(document).filter(({ path }) => /\/etcd[\w-]*\.service\.d\//.test(path));
   return {
-    format: "CoreOS' configuration of a machine",
+    format: 'a CoreOS machine configuration',
     variables: merged(
       settings.map((each) => ({ ...each, name: variableOf(each.name) })),
       ...dropIns.map(({ text }) => variablesOf(unitLines(text, document.file).lines)),

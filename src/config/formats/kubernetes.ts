@@ -51,7 +51,7 @@ export function readPods(objects: readonly YamlPart[], isDraft: boolean): Readin
       ];
     }),
   );
-  return { starts, kind: { what: `a Kubernetes ${first.kind} that names no etcd`, instead: giveItsScript } };
+  return { starts, kind: { what: `a Kubernetes ${first.kind} with no etcd container`, instead: giveItsScript } };
 }
 
 function namesOf(
@@ -95,7 +95,7 @@ function startOf(mounted: Mounted): (Pick<Start, 'file' | 'partOf'> & { readonly
       variables: [...hostname(mounted), ...known.variables],
       mounts: mountsOf(mounted),
       ...mountPoints(mounted),
-      whyMissing: 'it is in no ConfigMap of this file',
+      whyMissing: 'no ConfigMap in this file contains it',
     },
   };
 }

@@ -39,7 +39,7 @@ interface Seen extends Variable {
 }
 
 /** The format of such a file, which may start no etcd. */
-export const plainSight = 'a file with settings of etcd';
+export const plainSight = 'a file with etcd settings';
 
 export function startsInPlainSight(text: string, file: string): readonly Start[] {
   const version = /\betcd[\w-]*:v?(\d+\.\d+\.\d+)/.exec(text)?.[1] ?? null;
@@ -51,7 +51,7 @@ export function startsInPlainSight(text: string, file: string): readonly Start[]
     format: plainSight,
     file,
     version,
-    partOf: 'what reads them',
+    partOf: 'the file that loads these settings',
     noProgram,
     dropped: settings
       .filter(isSpaced)

@@ -70,7 +70,7 @@ export function expandedIn<T extends Placed>(word: T, { variables, isWhole }: Om
   if (unexpanded !== null) return { ...word, text, final: unexpanded };
   const isFinal = isWhole && unset.length > 0 && !hasBlank(filled(() => ''));
   return isFinal
-    ? { ...word, text, final: `etcd gets $(${unset[0]}) as it is written, because the container has no such variable` }
+    ? { ...word, text, final: `etcd receives $(${unset[0]}) unexpanded, because the container has no such variable` }
     : { ...word, text };
 }
 

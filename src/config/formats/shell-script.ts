@@ -42,7 +42,7 @@ export function readScript(text: string, path: string): Reading {
     : [...lonelyVariables(text, path), ...unexportedVariables(text, path), ...lonelyFlags(commands)];
   return {
     starts: [{ format, file: path, commands, dropped }],
-    kind: { what: 'a script without a start of etcd' },
+    kind: { what: 'a script that does not start etcd' },
   };
 }
 
@@ -54,7 +54,7 @@ function isUpstart(text: string): boolean {
 function lonelyVariables(text: string, file: string): readonly Placed[] {
   const before = linesBefore(text);
   return [...text.matchAll(/^[ \t]*env(?:[ \t]+\w+=[^\s\\]*)*[ \t]+ETCD_\w+=[^\s\\]*[ \t]*$/gm)].map((found) => ({
-    text: `${found[0].trim()} sets nothing for the lines after it: write export instead of env`,
+    text: `${found[0].trim()} has no effect on the following lines: use export instead of env`,
     file,
     line: before(found.index) + 1,
   }));
@@ -80,7 +80,7 @@ function lonelyFlags(commands: readonly Command[]): readonly Placed[] {
   const lines = commands.flatMap(({ words }) => (/^--?[a-z]/.test(words[0]?.text ?? '') ? [words] : []));
   const [first] = lines.flat();
   const text = lines.flatMap((words) => words.map((word) => word.text)).join(' ');
-  const why = 'the shell takes it for another command, because the line above does not end in a backslash';
+  const why = 'the shell runs this line as a separate command, because the previous line does not end in a backslash';
   return first === undefined ? [] : [{ ...first, text: `${withoutValues(text)}: ${why}` }];
 }
 
@@ -126,7 +126,7 @@ export function readSupervisor(text: string, path: string): Reading {
     return { words: wordsIn(command), variables: assignmentsIn(environment) };
   });
   const format = "supervisord's configuration";
-  return { starts: [{ format, file: path, commands }], kind: { what: `${format} without a start of etcd` } };
+  return { starts: [{ format, file: path, commands }], kind: { what: `${format} that does not start etcd` } };
 }
 
 /** `A="1",B="2"`. */
@@ -144,5 +144,10 @@ export function isFlags(text: string): boolean {
 
 export function flagsStart(text: string, path: string): Start {
   const words = wordsIn({ text: text.replace(/^[ \t]*#.*$/gm, ''), file: path, line: 1 });
-  return { format: 'a file of flags', file: path, args: words, partOf: 'what starts etcd with them' };
+  return {
+    format: 'a file of flags',
+    file: path,
+    args: words,
+    partOf: 'the command that starts etcd with these flags',
+  };
 }

@@ -53,17 +53,17 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
     words: commandWords(command, specifiers, { variables, isAll, isEmptied: isAll && isInstalled, isFinal, left }),
     variables,
   }));
-  const unit = isDropIn || typed.length === 0 ? 'the unit that it completes' : null;
+  const unit = isDropIn || typed.length === 0 ? 'the main unit file' : null;
   const hasScript = commands.some(({ words }) => words.some((word) => isScriptFile(word.text)));
   const setsEtcd = variables.some(({ name }) => name.startsWith('ETCD_'));
   const start = {
-    format: unit === null ? 'a systemd unit' : 'a part of a systemd unit',
+    format: unit === null ? 'a systemd unit' : 'a partial systemd unit',
     file: path,
     commands,
     isOne: true,
     args: optionsIn(variables),
     variables,
-    otherwise: setsEtcd ? (unit ?? (hasScript ? 'the script that it starts' : undefined)) : undefined,
+    otherwise: setsEtcd ? (unit ?? (hasScript ? 'the script that the unit runs' : undefined)) : undefined,
     partOf: unit,
     unit: unitService(lines),
     noProgram: isFinal ? await missingProgram(given.at(-1), isInstalled ? others : null) : null,
@@ -80,9 +80,9 @@ export async function readUnit(text: string, path: string, others: OtherFiles): 
   return {
     starts: [start],
     kind: {
-      what: 'a systemd unit that starts another program, or sets nothing for etcd',
+      what: 'a systemd unit that starts another program or has no etcd settings',
       instead: typed.some(({ text }) => /\bk3s\b|\brke2\b/.test(text))
-        ? 'give the file that k3s and rke2 make for etcd: /var/lib/rancher/<k3s or rke2>/server/db/etcd/config'
+        ? 'pass the etcd configuration that k3s and rke2 generate: /var/lib/rancher/<k3s or rke2>/server/db/etcd/config'
         : hasScript
           ? giveItsScript
           : undefined,
@@ -254,7 +254,7 @@ function expanded(
     if (value !== undefined) return wordsIn(value);
     const isValue = /^--?[\w-]+$/.test(before?.text ?? '');
     if (isValue && !isAll) return [word];
-    const text = `${before?.text} ${word.text}: nothing sets ${alone}, so systemd leaves it out, and the next word is taken instead`;
+    const text = `${before?.text} ${word.text}: ${alone} is not set, so systemd drops it and the next argument becomes the flag's value`;
     if (isValue) left.push({ ...word, text });
     return [];
   }
@@ -266,9 +266,9 @@ function expanded(
   const bare = isFinal ? /\$(?:[A-Za-z_]\w*|\([^)]*\)?)/.exec(plain)?.[0] : undefined;
   if (bare === undefined || hasBlank(text.replace(/\$(\w+|\([^)]*\)?)/g, ''))) return [{ ...word, text }];
   const why = bare.startsWith('$(')
-    ? 'systemd runs no shell'
-    : `within a word systemd fills in \${${bare.slice(1)}} alone`;
-  return [{ ...word, text, final: `etcd gets ${bare} as it is written, because ${why}` }];
+    ? 'systemd does not run a shell'
+    : `inside an argument, systemd expands only the form \${${bare.slice(1)}}`;
+  return [{ ...word, text, final: `etcd receives ${bare} unexpanded, because ${why}` }];
 }
 
 /** systemd.exec(5), "Environment variables in spawned processes". */
@@ -328,8 +328,8 @@ export async function readQuadlet(text: string, path: string, others: OtherFiles
   };
   const lost = lostAssignments(all('Environment'));
   return {
-    starts: [{ format: 'a quadlet of podman', file: path, container, dropped: [...dropped, ...lost] }],
-    kind: { what: 'a quadlet of podman with another program' },
+    starts: [{ format: 'a Podman quadlet', file: path, container, dropped: [...dropped, ...lost] }],
+    kind: { what: 'a Podman quadlet that runs another program' },
   };
 }
 

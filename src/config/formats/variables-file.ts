@@ -30,7 +30,7 @@ export async function variablesStart(text: string, path: string, others: OtherFi
     isVariables: true,
     args: optionsIn(variables),
     variables,
-    partOf: isScript ? 'the script that reads it' : 'the unit that reads it',
+    partOf: isScript ? 'the script that reads this file' : 'the unit that reads this file',
     dropped: isScript ? [] : dropped,
     ...(reader === null && { exported: { text: 'export', file: path, line: linesBefore(text)(first) + 1 } }),
   };

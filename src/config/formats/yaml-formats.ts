@@ -19,7 +19,7 @@ export async function* readYaml(text: string, path: string, others: OtherFiles):
   const placed = { text, file: path, line: 1 };
   const { parts, faults } = parseYaml(placed);
   const objects = parts.flatMap(objectsIn);
-  const unread = faults.map(({ text: why, line }) => `${path}: the document with line ${line} is broken YAML (${why})`);
+  const unread = faults.map(({ text: why, line }) => `${path}: the document at line ${line} is invalid YAML (${why})`);
   const all = await readDocuments(parts, objects, others);
   yield { starts: all.flatMap(({ starts = [] }) => starts), unread };
   yield { starts: startsInConfigMaps(objects), unread };
@@ -28,7 +28,7 @@ export async function* readYaml(text: string, path: string, others: OtherFiles):
   yield kind === null && isEtcdFile(text) ? { starts: [ofEtcdFile(placed)] } : { kind };
   const filled = kind === template || kind === chartTemplate ? filledTemplate(text) : text;
   if (filled !== text) {
-    const partOf = /\btoYaml\b|\binclude\b.*\b(args|env)/i.test(text) ? 'the values that fill it in' : null;
+    const partOf = /\btoYaml\b|\binclude\b.*\b(args|env)/i.test(text) ? "the chart's values" : null;
     for await (const reading of readYaml(filled, path, others))
       yield {
         ...reading,
@@ -70,7 +70,7 @@ function startsInConfigMaps(objects: readonly YamlPart[]): readonly Start[] {
     const files = texts.filter(({ text }) => isEtcdFile(text)).map(ofEtcdFile);
     const ofKubeadm = texts.flatMap(yamlParts).flatMap((part, _, all) => readKubeadm(part, all)?.starts ?? []);
     const hasVariables = data.some(({ name }) => /^ETCD_(LISTEN|ADVERTISE|INITIAL|DATA|NAME|AUTO|QUOTA)/.test(name));
-    const partOf = 'the pod that reads them';
+    const partOf = 'the pod that reads these variables';
     const ofVariables = { format: 'ETCD_* variables', file: map.file, variables: data, isVariables: true, partOf };
     return [...files, ...ofKubeadm, ...(hasVariables ? [ofVariables] : [])].map((start) => ({ ...start, what }));
   });

@@ -3,12 +3,12 @@ import type { Kind, Placed } from '../launch.ts';
 import { filledLine } from '../text/templates.ts';
 import type { YamlPart } from '../text/yaml-part.ts';
 
-const byHelm = 'with `helm template`, and give what that prints';
-export const template: Kind = { what: 'a template', instead: 'give the file that is made from it' };
+const byHelm = 'with `helm template`, and pass the output';
+export const template: Kind = { what: 'a template', instead: 'pass the file that is generated from it' };
 export const chartTemplate: Kind = { what: "a Helm chart's template", instead: `render it ${byHelm}` };
 export const nomadJob: Kind = {
   what: 'a Nomad job',
-  instead: 'save the command that it makes as a script, such as `etcd --name a`, and give that',
+  instead: "save the job's etcd command as a script, such as `etcd --name a`, and pass the script",
 };
 
 /** Null for a text that can be read. */
@@ -20,10 +20,10 @@ export function kindOfText(text: string, [fault]: readonly Placed[]): Kind | nul
   const isBroken = fault !== undefined && (isObject || /^services:/m.test(text));
   if ((isObject || isBroken) && /\{\{|\{%/.test(text)) return template;
   if (fault !== undefined && text.search(filledLine) !== -1) return template;
-  if (isBroken) return { what: `broken YAML in line ${fault.line} (${fault.text})`, instead: 'correct that line' };
+  if (isBroken) return { what: `invalid YAML at line ${fault.line} (${fault.text})`, instead: 'correct that line' };
   if (!/\betcd-manager\b/.test(text)) return null;
-  const instead = 'give what `kops get cluster -o yaml` prints, which has the settings of etcd';
-  return { what: "a pod of kops' etcd-manager", instead };
+  const instead = 'pass the output of `kops get cluster -o yaml`, which contains the etcd settings';
+  return { what: 'a kops etcd-manager pod', instead };
 }
 
 /** Null for a file that may be etcd's own. */
@@ -33,8 +33,8 @@ export function kindOfDocuments(documents: readonly YamlPart[]): Kind | null {
   return kinds.find((kind) => kind !== service) ?? kinds[0] ?? null;
 }
 
-const service: Kind = { what: 'a Kubernetes Service', instead: 'give the pod that it leads to' };
-const ofAnsible = 'give the unit or the configuration that it makes on the machine';
+const service: Kind = { what: 'a Kubernetes Service', instead: 'pass the manifest of the etcd pod' };
+const ofAnsible = 'pass the unit or configuration file that it generates on the host';
 
 const ofTasks =
   /^(when|register|notify|become|with_items|loop|block|(import|include)_tasks|set_fact|ansible\..*|community\..*)$/;
@@ -61,22 +61,22 @@ function kindOf(document: YamlPart): Kind | null {
   const kind = document.text('kind');
   if (document.text('apiVersion')?.startsWith('kubeadm.k8s.io/') === true) {
     const what = `kubeadm's ${kind ?? 'configuration'}`;
-    return { what, instead: 'what it sets for etcd is in its ClusterConfiguration' };
+    return { what, instead: "pass kubeadm's ClusterConfiguration, which contains the etcd settings" };
   }
   if (has('Job')) return nomadJob;
   const keys = document.entries().map(({ key }) => key.text);
   // Keys of etcd's own file have dashes.
   if (keys.some((key) => /^etcd_[a-z_]+$/.test(key)) && !keys.some((key) => key.includes('-'))) {
     return {
-      what: 'variables of Ansible',
-      instead: 'give the unit or the configuration that they make on the machine',
+      what: 'a file of Ansible variables',
+      instead: 'pass the unit or configuration file that Ansible generates on the host',
     };
   }
   if (kind !== null && (has('apiVersion') || has('spec'))) {
     return kind === 'Service' ? service : { what: `a Kubernetes ${kind}`, instead: insteadOf.get(kind) };
   }
-  if (ofK3s.some((key) => has(key))) return { what: 'a configuration of k3s or rke2 without settings of etcd' };
-  if (has('phases') || has('arrival')) return { what: 'a workload of `bench run`' };
+  if (ofK3s.some((key) => has(key))) return { what: 'a k3s or rke2 configuration without etcd settings' };
+  if (has('phases') || has('arrival')) return { what: 'a workload file for `bench run`' };
   if (has('scrape_configs')) return { what: "Prometheus' configuration" };
   if (document.at('groups').isList()) return { what: "Prometheus' rules" };
   const isChart = has('image', 'replicaCount') || has('image', 'persistence');
@@ -87,6 +87,6 @@ function kindOf(document: YamlPart): Kind | null {
 const ofK3s = ['write-kubeconfig-mode', 'write-kubeconfig', 'tls-san', 'cluster-cidr', 'kubelet-arg', 'node-label'];
 
 const insteadOf: ReadonlyMap<string, string> = new Map([
-  ['ConfigMap', 'give it together with the pod that reads it, in one file'],
-  ['Application', `render the chart that it names ${byHelm}`],
+  ['ConfigMap', 'pass it in one file together with the pod that reads it'],
+  ['Application', `render the chart that it refers to ${byHelm}`],
 ]);

@@ -66,7 +66,7 @@ function wordsOf(parts: readonly (string | null | undefined)[]): string | null {
 
 function lineOf({ args = [], variables = [] }: Partial<Launch>, count: number): string | null {
   const line = (args[0] ?? variables[0])?.line;
-  return count > 1 && line ? `the etcd in line ${line}` : null;
+  return count > 1 && line ? `the etcd at line ${line}` : null;
 }
 
 /** Each is read and parsed. Units have one or two. */
@@ -128,7 +128,7 @@ async function directlyIn(container: Container, { others, unread }: Around): Pro
   const found = etcdIn(container);
   if (found === null) return ofRancher({ words: wordsOfK3s(container), variables: [] });
   const { defaultConfigFile, ...started } = found;
-  const { mounts = [], whyMissing = 'no folder of this machine holds it' } = container;
+  const { mounts = [], whyMissing = 'it is not in any directory mounted from this host' } = container;
   const named = namedFile(started);
   const path = named ?? defaultConfigFile;
   if (named !== null && sourceOf(named, mounts) === null) unread.push({ file: named, why: whyMissing });

@@ -38,7 +38,7 @@ export function configLines({ text, file, line: firstLine }: Placed): ConfigLine
   if ('fault' in parsed) return broken(parsed.fault.message, parsed.fault.line);
   const { root, document } = parsed;
   if (root === null || root === undefined) return { lines: [], assignments: [], fault: null };
-  if (!isMap(root)) return broken(isVariables ? notAMap : 'it is no list of settings', 1);
+  if (!isMap(root)) return broken(isVariables ? notAMap : 'it is not a map of settings', 1);
   const lines = fileEntries(root).map(({ path, key, value }) => ({
     key,
     value: typeof value === 'string' ? restored(value) : value,

@@ -13,7 +13,7 @@ export function rancherStart(words: readonly Placed[]): RancherStart {
     args: words.filter(isSetting).map((word) => ({ ...word, text: `--${word.text.replace(/^-+/, '')}` })),
     dropped: words
       .filter((word) => !isSetting(word))
-      .map((word) => ({ ...word, text: `${word.text} has no value: k3s and rke2 take no notice of it` })),
+      .map((word) => ({ ...word, text: `${word.text} has no value, so k3s and rke2 ignore it` })),
     added: addedByK3s,
     writesFile: true,
     ofKubernetes: true,

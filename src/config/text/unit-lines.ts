@@ -73,9 +73,10 @@ function endsInBackslash(line: string): boolean {
 }
 
 function whyDropped(before = ''): string {
-  if (/\\\s+$/.test(before)) return 'a space after the backslash of the line above ends the command there';
-  if (before.endsWith('\\\\')) return 'the line above ends in two backslashes, and goes on only after one';
-  return 'systemd ignores it, because the line above does not end in a backslash';
+  if (/\\\s+$/.test(before)) return 'the command ends at the previous line, which has a space after its backslash';
+  if (before.endsWith('\\\\'))
+    return 'the previous line ends in two backslashes, but a line continuation needs exactly one';
+  return 'systemd ignores this line, because the previous line does not end in a backslash';
 }
 
 /** `Environment=--name a`, and `Environment=ETCD_OPTS=--name a` without quotes: only NAME=value sets something. */
@@ -85,8 +86,8 @@ export function lostAssignments(values: readonly Placed[]): readonly Placed[] {
     const lost = words.find((word) => /^(-|ETCD_\w*$)/.test(word));
     if (lost === undefined) return [];
     const [, flag, rest] = /^--?([a-z][\w-]*)[ =](.*)$/.exec(value.text.trim()) ?? [];
-    const instead = flag === undefined ? 'put quotes around NAME=value' : `write ${variableOf(flag)}=${rest}`;
-    return [{ ...value, text: `${lost} in Environment= sets nothing: ${instead}` }];
+    const instead = flag === undefined ? 'put quotes around NAME=value' : `use ${variableOf(flag)}=${rest}`;
+    return [{ ...value, text: `${lost} in Environment= has no effect: ${instead}` }];
   });
 }
 

@@ -44,10 +44,10 @@ function references(variables: readonly Variable[]): readonly Dropped[] {
 }
 
 function whyDropped(name: string | undefined): string {
-  if (name === undefined) return 'it has no =';
-  if (name.startsWith('export ')) return 'systemd drops lines with export';
-  if (/^[\w-]+$/.test(name) && name.includes('-')) return 'a name of a variable has _ instead of -';
-  return `"${name}" is no name of a variable`;
+  if (name === undefined) return 'the line has no =';
+  if (name.startsWith('export ')) return 'systemd ignores lines that start with export';
+  if (/^[\w-]+$/.test(name) && name.includes('-')) return 'variable names use _ instead of -';
+  return `"${name}" is not a valid variable name`;
 }
 
 /** Quotes count at the start of a value and after another quoted part; spaces around the parts do not. */

@@ -131,7 +131,7 @@ export function amongFiles(files: readonly WrittenFile[]): OtherFiles {
   return {
     read: (path, unread) => {
       const found = files.findLast((file) => file.path === path);
-      if (found === undefined) unread?.push({ file: path, why: 'it is written elsewhere' });
+      if (found === undefined) unread?.push({ file: path, why: 'the file is created elsewhere' });
       return Promise.resolve(found?.text ?? null);
     },
     match: (pattern) => {

@@ -48,7 +48,8 @@ export class LoadWatchers {
   async finish(acknowledged: Settled['acknowledged']): Promise<WatchReport> {
     this.#post({ kind: 'finish', acknowledged });
     const message = await this.#next();
-    if (message.kind !== 'finished') throw new Error(`the watchers answered ${message.kind} at the end`);
+    if (message.kind !== 'finished')
+      throw new Error(`the watcher thread sent the unexpected message ${message.kind} at the end of the load`);
     return message.report;
   }
 
@@ -76,7 +77,7 @@ export class LoadWatchers {
         done();
         reject(error);
       };
-      const onExit = (code: number): void => onError(new Error(`the watchers' thread ended with code ${code}`));
+      const onExit = (code: number): void => onError(new Error(`the watcher thread exited with code ${code}`));
       const done = (): void => {
         this.#worker.off('message', onMessage);
         this.#worker.off('error', onError);

@@ -125,7 +125,7 @@ export class WatchHost implements StreamHost {
       if (this.#refusal !== null) throw new StatusError(Code.PermissionDenied, this.#refusal);
       if (nowMs() <= endMs) continue;
       const why = [...this.#resumed.values()].map(({ words }) => `: ${words}`).at(-1) ?? '';
-      throw new StatusError(Code.DeadlineExceeded, `${watchers - this.#watching} watches did not begin${why}`);
+      throw new StatusError(Code.DeadlineExceeded, `${watchers - this.#watching} watches could not be created${why}`);
     }
   }
 

@@ -189,7 +189,7 @@ export class WatchStream implements StreamHandler {
     this.#restUntilUs = nowUs + restUs;
     if (!this.channel.ready || this.#host.members === 1) return;
     this.#avoidUntilUs = nowUs + elsewhereUs;
-    this.channel.prefer((this.#place + 1) % this.#host.members, 'its watches were ended');
+    this.channel.prefer((this.#place + 1) % this.#host.members, 'the member canceled its watches');
   }
 }
 
