@@ -79,12 +79,12 @@ describe('a database of which', () => {
     {
       what: 'the first page was lost',
       spoil: (bytes) => pageOf(bytes, 0).fill(0),
-      damage: /^one of its first two pages/,
+      damage: /^one of its two meta pages/,
     },
     {
       what: 'a page is at the place of another',
       spoil: (bytes) => pageOf(bytes, 20).copy(pageOf(bytes, 21)),
-      damage: /^page 21 is another one$/,
+      damage: /^page 21 has the wrong page id$/,
     },
     { what: 'a page in use is free', spoil: (bytes) => free(bytes, 20), damage: /^page 20 is used twice$/ },
     { what: 'a free page does not exist', spoil: (bytes) => free(bytes, 9_999), damage: /^page 9999 does not exist$/ },
@@ -101,7 +101,7 @@ describe('a database of which', () => {
     {
       what: 'a record ends outside its page',
       spoil: (bytes) => pageOf(bytes, 20).writeUInt32LE(5_000, 16 + 12),
-      damage: /^page 20 has a record that ends outside$/,
+      damage: /^page 20 has a record that extends past the end of the page$/,
     },
     {
       what: 'a page has fewer records',
@@ -116,7 +116,7 @@ describe('a database of which', () => {
     {
       what: 'the end of a value was lost',
       spoil: (bytes) => pageOf(bytes, 20).fill(0, keyAt(bytes, 20, 1) + 17, keyAt(bytes, 20, 1) + 40),
-      damage: /^the record of revision \d+ is damaged$/,
+      damage: /^the record of revision \d+ is corrupt$/,
     },
   ])('$what', async ({ spoil, damage }) => {
     const bytes = database(puts(2, 2_000));
@@ -145,5 +145,5 @@ it('that is a loop ends', async () => {
     const isBranch = pageOf(bytes, page).readUInt16LE(8) === 1;
     if (isBranch) pageOf(bytes, page).writeBigUInt64LE(BigInt(page), 16 + 8); // its first child is itself
   }
-  expect((await walked(bytes)).damage).toMatch(/leads back to itself$/);
+  expect((await walked(bytes)).damage).toMatch(/is part of a cycle$/);
 });

@@ -13,7 +13,7 @@ it('a good backup that is too large to unpack is unread, not damaged', async () 
   const file = await open(join(folder, 'large.db.gz'));
   try {
     const seen = await unpackedDatabase(file, packed, 1024 ** 2);
-    expect(seen).toMatchObject({ value: null, missing: 'it has more than 1 MiB when unpacked' });
+    expect(seen).toMatchObject({ value: null, missing: 'it is larger than 1 MiB when decompressed' });
     const whole = await unpackedDatabase(file, packed, 4 * 1024 ** 2);
     expect(whole.value).toHaveLength(3 * 1024 ** 2);
   } finally {

@@ -44,13 +44,13 @@ it('takes a password with a lone %, as people type it', async () => {
 });
 
 it.each(['me:hush@h:9090', 'ftp://me:hush@h', 'http://me:hu@sh@h:99999'])('shows no password of %s', (url) => {
-  expect(() => new Prometheus(url)).toThrow(/^--prometheus (\w+:\/\/)?…@h(:\d+)? is no URL$/);
+  expect(() => new Prometheus(url)).toThrow(/^--prometheus (\w+:\/\/)?…@h(:\d+)? is not a URL$/);
 });
 
 it.each([
-  ['/login', 'HTTP 200 and a page that is no answer of a Prometheus'],
-  ['/graph', 'HTTP 404 and a page that is no answer of a Prometheus'],
-  ['/odd', 'HTTP 200 and a page that is no answer of a Prometheus'],
+  ['/login', 'HTTP 200, and the body is not a Prometheus API response'],
+  ['/graph', 'HTTP 404, and the body is not a Prometheus API response'],
+  ['/odd', 'HTTP 200, and the body is not a Prometheus API response'],
   ['/grafana', 'HTTP 401, Unauthorized'],
   ['/mimir', 'HTTP 422, the query time range exceeds the limit'],
 ])('says why %s does not answer', async (path, why) => {

@@ -66,8 +66,8 @@ describe('a compose file', () => {
       {
         variables: [{ name: 'ETCD_A' }],
         dropped: [
-          { line: 5, text: 'ETCD_NAME sets nothing: in a list it is NAME=value' },
-          { line: 6, text: 'ETCD_INITIAL_CLUSTER sets nothing: in a list it is NAME=value' },
+          { line: 5, text: 'ETCD_NAME has no effect: list entries must have the form NAME=value' },
+          { line: 6, text: 'ETCD_INITIAL_CLUSTER has no effect: list entries must have the form NAME=value' },
         ],
       },
     ]);

@@ -27,7 +27,7 @@ describe("etcd's own configuration", () => {
 it('names the flags that a script loses', async () => {
   const text = 'etcd --name a \\\n  --data-dir /d\n  --pre-vote \\\n  --debug\n';
   expect(await launchesOf('run.sh', text)).toMatchObject([
-    { dropped: [{ line: 3, text: expect.stringMatching(/^--pre-vote --debug: the shell takes it/) as string }] },
+    { dropped: [{ line: 3, text: expect.stringMatching(/^--pre-vote --debug: the shell runs this line/) as string }] },
   ]);
 });
 
@@ -234,7 +234,7 @@ describe('what starts etcd', () => {
     const [launch] = await launchesOf('kv.service', '[Service]\nExecStart=/bin/etcd —name “a b”\n');
     expect(launch?.args.map(({ text }) => text)).toEqual(['--name', 'a b']);
     expect(launch?.dropped).toMatchObject([{ line: 2 }, { line: 2 }]);
-    expect(launch?.dropped[0]?.text).toContain('it has curly quotes');
+    expect(launch?.dropped[0]?.text).toContain('contains curly quotes');
   });
 
   it.each([
@@ -244,10 +244,10 @@ describe('what starts etcd', () => {
       '[Service]\nExecStart=/usr/bin/etcdctl snapshot save /b',
       'it is a systemd unit that starts another program',
     ],
-    ['a.container', '[Container]\nImage=nginx', 'it is a quadlet of podman with another program'],
-    ['a.sh', 'etcdctl member list', 'it is a script without a start of etcd'],
+    ['a.container', '[Container]\nImage=nginx', 'it is a Podman quadlet that runs another program'],
+    ['a.sh', 'etcdctl member list', 'it is a script that does not start etcd'],
     ['ca.pem', '-----BEGIN CERTIFICATE-----\nMII', 'it is a certificate or a key'],
-    ['kv.nix', '{ services.etcd = { enable = true; }; }', 'it is a module of NixOS'],
+    ['kv.nix', '{ services.etcd = { enable = true; }; }', 'it is a NixOS module'],
     ['README.md', '# etcd\n```yaml\nname: a\n```\n', 'it is a page with examples'],
     ['deep.yaml', `a: 1\nb: ${'['.repeat(5000)}`, 'deep.yaml, line 2, is nested too deeply'],
     ['deep.sh', 'etcd --name '.concat('$('.repeat(5000)), 'deep.sh, line 1, is nested too deeply'],
@@ -256,31 +256,27 @@ describe('what starts etcd', () => {
       `data-dir: /d\na: &a [1,1,1,1,1,1]\n${'bcdef'.replace(/./g, (to) => `${to}: &${to} [${`*${before(to)},`.repeat(6)}]\n`)}`,
       'it is YAML whose aliases make it too large',
     ],
-    ['k3s.yaml', 'data-dir: /d\nwrite-kubeconfig-mode: 600\n', 'it is a configuration of k3s or rke2'],
+    ['k3s.yaml', 'data-dir: /d\nwrite-kubeconfig-mode: 600\n', 'it is a k3s or rke2 configuration'],
     [
       'kv.nomad',
       'job "kv" {\n  group "kv" {\n    task "kv" { config { args = ["--name", "a"] } }\n  }\n}\n',
       'it is a Nomad job',
     ],
     ['kv.json', '{"Job": {"ID": "kv"}}', 'it is a Nomad job'],
-    ['kv.plist', '<plist><dict><string>/bin/etcd</string></dict></plist>', "it is a file of macOS' launchd"],
-    ['kv.bat', '@echo off\r\netcd.exe --name a\r\n', 'it is a script of Windows'],
+    ['kv.plist', '<plist><dict><string>/bin/etcd</string></dict></plist>', 'it is a macOS launchd file'],
+    ['kv.bat', '@echo off\r\netcd.exe --name a\r\n', 'it is a Windows script'],
     ['main.yml', '- name: start\n  systemd: { name: etcd }\n', 'it is a list of Ansible tasks'],
     ['main.yml', '- shell: "etcd --name {{ a }}"\n  when: a\n', 'it is a list of Ansible tasks'],
-    ['all.yml', 'etcd_data_dir: /d\netcd_version: 3.5.1\n', 'it is variables of Ansible'],
-    ['a.txt', 'hello there', 'a.txt is no configuration of etcd'],
-    ['a.yaml', 'name: a\ninstall: |\n  ETCD_VER=3.5.0\n  curl $ETCD_VER\n', 'a.yaml is no configuration of etcd'],
+    ['all.yml', 'etcd_data_dir: /d\netcd_version: 3.5.1\n', 'it is a file of Ansible variables'],
+    ['a.txt', 'hello there', 'a.txt is not an etcd configuration'],
+    ['a.yaml', 'name: a\ninstall: |\n  ETCD_VER=3.5.0\n  curl $ETCD_VER\n', 'a.yaml is not an etcd configuration'],
     ['a.yaml', '- hosts: kv\n  tasks: [{ name: "{{ a }}" }]', 'it is an Ansible playbook'],
     ['a.yaml', 'services:\n{{if a}}  kv: {}\n{{end}}', 'it is a template'],
-    [
-      'a.yaml',
-      'services: { kv: { image: my-kv, command: /start } }',
-      'it is a compose file whose services name no etcd',
-    ],
+    ['a.yaml', 'services: { kv: { image: my-kv, command: /start } }', 'it is a compose file with no etcd service'],
     [
       'a.yaml',
       'kind: Service\napiVersion: v1\n---\nkind: Pod\nspec: { containers: [{ image: kv }] }',
-      'it is a Kubernetes Pod that names no etcd',
+      'it is a Kubernetes Pod with no etcd container',
     ],
   ])('is not in %s, and the message names its kind', async (path, text, message) => {
     await expect(launchesOf(path, text)).rejects.toMatchObject({

@@ -27,7 +27,7 @@ describe('a pod template', () => {
     const [launch] = await launchesIn(
       `{ kind: Pod, spec: { containers: [${container}] } }\n---\nkind: Pod\n  spec: a\n`,
     );
-    expect(launch!.unread).toEqual([expect.stringMatching(/^a.yaml: the document with line [34] is broken YAML/)]);
+    expect(launch!.unread).toEqual([expect.stringMatching(/^a.yaml: the document at line [34] is invalid YAML/)]);
   });
 
   it('may go round in circles', async () => {
@@ -156,7 +156,7 @@ spec:
     const [launch] = await launchesIn(pod('configMap: { name: settings }'));
     expect(launch).toMatchObject({
       configFile: null,
-      unread: ['/etc/etcd/etcd.yaml: it is in no ConfigMap of this file'],
+      unread: ['/etc/etcd/etcd.yaml: no ConfigMap in this file contains it'],
     });
   });
 });
@@ -220,12 +220,12 @@ describe('a ConfigMap by itself', () => {
     const text = 'kind: ConfigMap\nmetadata: { name: db }\ndata:\n  ETCD_INITIAL_CLUSTER_STATE: new\n';
     const [launch] = await launchesIn(text);
     expect(wordsOf(launch!)).toEqual(['4: ETCD_INITIAL_CLUSTER_STATE=new']);
-    expect(launch!.partOf).toBe('the pod that reads them');
+    expect(launch!.partOf).toBe('the pod that reads these variables');
   });
 });
 
 it.each([
-  { text: 'apiVersion: v1\nkind: Service\n', kind: /^a Kubernetes Service: give the pod/ },
+  { text: 'apiVersion: v1\nkind: Service\n', kind: /^a Kubernetes Service: pass the manifest of the etcd pod/ },
   {
     text: 'apiVersion: v1\nkind: Pod\n{{- if .Values.a }}\n{{- end }}\n',
     kind: /^a Helm chart's template: .*helm template/,
@@ -233,10 +233,10 @@ it.each([
   { text: 'kind: Pod\n{% if a %}\nspec: b\n{% endif %}\n', kind: /^a template:/ },
   {
     text: 'kind: Pod\nspec:\n  containers:\n  - name: a\n   image: b\n',
-    kind: /^broken YAML in line [45] \(.+\): correct/,
+    kind: /^invalid YAML at line [45] \(.+\): correct/,
   },
   { text: 'image: { tag: v3 }\nreplicaCount: 3\n', kind: /^a Helm chart's values/ },
-  { text: 'name: s\nphases: []\n', kind: /^a workload of `bench run`/ },
+  { text: 'name: s\nphases: []\n', kind: /^a workload file for `bench run`/ },
 ])('$text is named', async ({ text, kind }) => {
   expect(await kindOf(text)).toMatch(kind);
 });

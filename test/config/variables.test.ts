@@ -28,10 +28,10 @@ describe('a file of variables', () => {
   ])('%j sets %j', (text, value) => expect(valuesOf(text)).toMatchObject({ ETCD_NAME: value }));
 
   it.each([
-    ['export ETCD_NAME=a', 'export ETCD_NAME=a: systemd drops lines with export'],
-    ['ETCD-NAME=a', 'ETCD-NAME=a: a name of a variable has _ instead of -'],
-    ['1_NAME=a', '1_NAME=a: "1_NAME" is no name of a variable'],
-    ['--name a', '--name a: it has no ='],
+    ['export ETCD_NAME=a', 'export ETCD_NAME=a: systemd ignores lines that start with export'],
+    ['ETCD-NAME=a', 'ETCD-NAME=a: variable names use _ instead of -'],
+    ['1_NAME=a', '1_NAME=a: "1_NAME" is not a valid variable name'],
+    ['--name a', '--name a: the line has no ='],
   ])('%j sets nothing', (text, reason) => {
     const { variables, dropped } = variablesIn(`# comment\n\n; another\n${text}\nETCD_DATA_DIR=/d`, 'etcd.conf');
     expect(variables).toEqual([{ name: 'ETCD_DATA_DIR', text: '/d', file: 'etcd.conf', line: 5 }]);

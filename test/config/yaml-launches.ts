@@ -12,7 +12,7 @@ export async function launchesIn(text: string, files: Files = {}): Promise<reado
 export async function kindOf(text: string): Promise<string> {
   const thrown: unknown = await launchesOf('a.yaml', text).catch((failure: unknown) => failure);
   if (!(thrown instanceof Failure)) return 'it starts one';
-  return `${thrown.message.replace('a.yaml starts no etcd: it is ', '')}: ${thrown.remedy}`;
+  return `${thrown.message.replace('a.yaml does not start etcd: it is ', '')}: ${thrown.remedy}`;
 }
 
 /** `LINE: WORD` each, with the variables of etcd as `NAME=value`. */

@@ -91,4 +91,4 @@ it('ends before a record that is just being written', async () =>
   expect(await leave(three, { cutBytes: 12 })).toEqual([2, 'PUT', 'QGET']));
 
 it('says nothing of a folder without a log', () =>
-  expect(readReplayedLog(folder, folder)).rejects.toThrow('has no log'));
+  expect(readReplayedLog(folder, folder)).rejects.toThrow('has no WAL'));

@@ -85,7 +85,7 @@ it('counts a request from the time when it was due, also beside others', async (
     const round = roundOf(load, 1);
     return Promise.resolve({ ...round, phases: round.phases.map((phase) => ({ ...phase, latency: late })) });
   };
-  const endedBy = 'other programs used 1.5 of 2 cores';
+  const endedBy = 'other processes used 1.5 of 2 cores';
   const beside = { ...quiet, disturbedBy: () => endedBy };
   const { search } = await searchRate({ workload, goal, measure, roundsOf: (round) => [round], ...beside });
   expect(search).toEqual({ goal, probes: search.probes.filter(({ holds }) => !holds), endedBy });

@@ -174,7 +174,7 @@ describe.each([
         held.length > 0 ? ['PASS', Math.max(...held)] : ['INCONCLUSIVE', null],
       );
       expect(sizing.carried ?? 0, `seed ${seed}`).toBeLessThan(Math.min(...failed));
-      if (advice.includes('at least')) expect(sizing.range, `seed ${seed}`).toContain('while other programs used');
+      if (advice.includes('at least')) expect(sizing.range, `seed ${seed}`).toContain('while other processes used');
     }
     expect(verdicts.filter((verdict) => verdict === 'PASS').length).toBeGreaterThan(90);
   });
@@ -187,7 +187,7 @@ describe.each([
     const { exitCode, sizing } = await answerOf(search, machine);
     expect([exitCode, sizing.carried, sizing.answer]).toEqual([4, null, 'unsure']);
     expect(sizing.range).toMatch(
-      /^short trials passed up to 2,\d00.*; a full run failed at [\d,]+.* while other programs used/,
+      /^short trials passed up to 2,\d00.*; a full run failed at [\d,]+.* while other processes used/,
     );
   });
 

@@ -187,7 +187,7 @@ describe('without a connection', () => {
       while (call < bed.calls.length) bed.reply(call++);
     }
     expect(bed.done).toMatchObject({ released: 30, sent: 19, completed: 19, errors: { DeadlineExceeded: 11 } });
-    const message = 'not sent in time: connection refused';
+    const message = 'not sent before the timeout: connection refused';
     expect(bed.done.failures).toMatchObject([{ endpoint: null, code: 'DeadlineExceeded', message, count: 11 }]);
   });
 

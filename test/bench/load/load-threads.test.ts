@@ -41,7 +41,7 @@ describe('a pool of threads', () => {
     pool.start();
     const [lane] = take(pool, 1).lanes;
     await lane!.end();
-    await expect(lane!.connected()).rejects.toThrow('ended with code');
+    await expect(lane!.connected()).rejects.toThrow('exited with code');
   });
 
   it('has as many lanes as the machine has room for, and at least one', () => {

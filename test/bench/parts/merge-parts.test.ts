@@ -72,11 +72,11 @@ describe('of parts that are not whole', () => {
     expect(roundOf(result).parts!.map(({ leftOut }) => leftOut)).toEqual([
       null,
       '1 of its 9 lines is missing',
-      'it has told nothing',
+      'no report was received',
     ]);
     expect(roundOf(result)).toMatchObject({
       server: { cpuUsPerOp: null },
-      cleanup: { keysLeft: null, error: 'the part that removes them has told nothing' },
+      cleanup: { keysLeft: null, error: 'no report was received from the part that deletes the keys' },
     });
   });
 
@@ -105,7 +105,7 @@ describe('of parts that are not whole', () => {
     const result = merged(second, third);
     expect(roundOf(result).server).toMatchObject({
       cpuUsPerOp: null,
-      series: [{ unavailable: 'part 1, which looks at the servers, has told nothing', samples: [] }],
+      series: [{ unavailable: 'no report was received from part 1, which collects the server metrics', samples: [] }],
     });
     expect(checkResultShape(result)).toBeNull();
   });
@@ -113,6 +113,6 @@ describe('of parts that are not whole', () => {
   it('refuses parts of different loads', () => {
     const workload = { ...second.result.workload, clients: 7 };
     const other = { ...second, result: { ...second.result, workload } };
-    expect(() => merged(first, other)).toThrow('part 2 had another load than part 1');
+    expect(() => merged(first, other)).toThrow('part 2 used a different workload or different endpoints than part 1');
   });
 });

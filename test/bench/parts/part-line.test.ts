@@ -52,18 +52,22 @@ describe('the lines of parts', () => {
     const count = second.split('\n').length - 1;
     const found = read(first + cut + third);
     expect(found.reports.map(({ part }) => part)).toEqual([1, 3]);
-    expect([...found.unreadable]).toEqual([[2, `1 of its ${count} lines is missing or damaged`]]);
+    expect([...found.unreadable]).toEqual([[2, `1 of its ${count} lines is missing or corrupt`]]);
     expect(partsIn(`${first}${cut}\n${second}`)).toEqual([1, 2]);
   });
 
   it.each([
     { what: 'nothing of a load', text: 'etcd is up\n', words: 'the log has no line that begins with "bench-part"' },
-    { what: 'cut lines only', text: each(first, (line) => line.slice(0, 1_000)), words: 'damaged or cut' },
-    { what: 'two runs', text: first + partLines({ ...reports[1]!, runId: '81bc' }), words: '7f3a (3 parts) and 81bc' },
+    { what: 'cut lines only', text: each(first, (line) => line.slice(0, 1_000)), words: 'corrupt or truncated' },
+    {
+      what: 'different runs',
+      text: first + partLines({ ...reports[1]!, runId: '81bc' }),
+      words: '7f3a (3 parts) and 81bc',
+    },
     {
       what: 'a line of a newer release',
       text: first.replace(/^bench-part \d+ \S+/, 'bench-part 99 7.1.0'),
-      words: 'from release 7.1.0',
+      words: 'written by quorumbench 7.1.0',
     },
   ])('refuse $what', ({ text, words }) => {
     expect(() => read(text)).toThrow(words);

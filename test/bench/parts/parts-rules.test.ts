@@ -7,17 +7,17 @@ const load = (more: string): string =>
 
 it.each([
   ['events: [{ at: 3s, do: kill, member: leader, for: 2s }]', 'with events'],
-  ['network: { rtt: 5ms }', 'with a network of its own'],
+  ['network: { rtt: 5ms }', 'with a simulated network'],
   ['variants: [{ members: [1, 3] }]', 'with variants'],
   ['goal: { p99: 50ms }', 'that searches for a rate'],
-  ['rounds: 3', 'of 3 rounds'],
+  ['rounds: 3', 'with 3 rounds'],
 ])('%s does not run in parts', (more, what) => {
   const experiment = parseExperiment(load(more), 'w.yaml');
-  expect(() => refuseUnfit(experiment, 2)).toThrow(`a workload ${what} does not run in parts`);
+  expect(() => refuseUnfit(experiment, 2)).toThrow(`a workload ${what} cannot be split into parts`);
 });
 
 it('gives every lane of every part a connection', () => {
   const experiment = parseExperiment(load(''), 'w.yaml');
   expect(() => refuseUnfit(experiment, 4)).not.toThrow();
-  expect(() => refuseUnfit(experiment, 5)).toThrow('5 parts need 10 connections or more, and this load has 8');
+  expect(() => refuseUnfit(experiment, 5)).toThrow('5 parts need at least 10 connections, but the workload has 8');
 });

@@ -133,8 +133,8 @@ it('says by how much a replay differs', () => {
   const cluster = { '/a/b': { keys: 20, updates: 3_000 } };
   const text = textOf(recordingOf(cluster, more));
   expect(text).toMatch(/^# requests +6 +51$/m);
-  expect(text).toContain('# A replay has 750 % more requests than the cluster had.');
-  expect(text).toContain('# A replay has 77 % fewer bytes out than the cluster had.');
+  expect(text).toContain('# A replay has 750 % more requests than the recorded traffic.');
+  expect(text).toContain('# A replay has 77 % fewer bytes out than the recorded traffic.');
   // The sums of some members are not those of the cluster.
   expect(textOf(recordingOf(cluster, { ...more, silentMembers: 2 }))).not.toContain('A replay has');
 });
@@ -162,7 +162,7 @@ it.each([
   };
   const text = textOf(recordingOf({ [row.prefix]: { keys: 500, updates: 3_000 } }, more));
   expect(parseWorkload(text, 'monday.yaml').watchers).toMatchObject({ count: 2, prevKv: row.prevKv });
-  expect(text.includes('previous values is not known')).toBe(!row.isKnown);
+  expect(text.includes('unknown whether watches request previous values')).toBe(!row.isKnown);
 });
 
 it('leaves out the events of Kubernetes first, which API servers do not watch', () => {

@@ -9,7 +9,7 @@ it.each([
     seen: 0.4,
     fullSeconds: 20,
     busy: 0.3,
-    says: 'other programs used 0.4 of 2 cores',
+    says: 'other processes used 0.4 of 2 cores',
   },
   { what: 'the same beside a free core', seen: 0.4, fullSeconds: 0, busy: 0.3, says: null },
   {
@@ -17,9 +17,9 @@ it.each([
     unseen: 1.5,
     fullSeconds: 60,
     busy: 1,
-    says: 'cannot be seen from here',
+    says: 'are not visible from here',
   },
-  { what: 'the same in bursts', unseen: 1.5, fullSeconds: 6, busy: 0.3, says: 'other programs used 0.1' },
+  { what: 'the same in bursts', unseen: 1.5, fullSeconds: 6, busy: 0.3, says: 'other processes used 0.1' },
   { what: 'bench itself', fullSeconds: 60, busy: 1, says: null },
   { what: 'a server in the next container', unseen: 1.5, fullSeconds: 60, busy: 1, sharesHost: false, says: null },
 ])('$what: $says', ({ seen = 0, unseen = 0, fullSeconds, busy, sharesHost = true, says }) => {

@@ -70,7 +70,7 @@ describe('a saved result', () => {
     { text: '{"formatVersion":"1"}', line: /no formatVersion/ },
     { text: '{"formatVersion":0}', line: /no formatVersion/ },
     { text: '{"formatVersion":1.5}', line: /no formatVersion/ },
-    { text: `{"formatVersion":${formatVersion + 1}}`, line: /reads up to/ },
+    { text: `{"formatVersion":${formatVersion + 1}}`, line: /reads only formats up to/ },
     { text: '{"formatVersion":1}', line: /tool is not an object/ },
   ])('"$text" is refused with one line', async ({ text, line }) =>
     expect(await failureOf(() => parseResult(text, 'x'))).toMatch(line),
@@ -187,7 +187,7 @@ describe('upgrades', () => {
 
   it('stop at what is newer', async () =>
     expect(await failureOf(() => upgradeDocument({ formatVersion: 4 }, 3, steps))).toBe(
-      'RESULT_VERSION 2: the result file has format 4, this release reads up to 3; use the release that wrote it, or a newer one',
+      'RESULT_VERSION 2: the result file has format 4, but this version of quorumbench reads only formats up to 3; use the quorumbench version that wrote the file, or a newer one',
     ));
 });
 
@@ -217,13 +217,13 @@ describe("a run's folder", () => {
   it('below a file cannot be made', async () => {
     await writeFile(join(folder, 'file'), '');
     expect(await failureOf(() => makeRunDirectory(join(folder, 'file/x'), 's', at))).toMatch(
-      /^OUT 2: cannot write results to .*file\/x: a part of the path is a file; choose another folder with --out$/,
+      /^OUT 2: cannot write results to .*file\/x: a component of the path is a file; choose another directory with --out$/,
     );
   });
 
   it.runIf(process.platform === 'linux')('where no folder can be made, says so and does not try for ever', async () => {
     expect(await failureOf(() => makeRunDirectory('/proc/x/y', 's', at))).toMatch(
-      /^OUT 2: cannot write results to \/proc\/x\/y: no folder can be made there; choose another folder with --out$/,
+      /^OUT 2: cannot write results to \/proc\/x\/y: a directory cannot be created there; choose another directory with --out$/,
     );
   });
 });

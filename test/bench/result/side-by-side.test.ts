@@ -95,9 +95,9 @@ describe('loads', () => {
   it.each([
     { change: { clients: 51 }, words: 'clients: 50 and 51' },
     { change: phases(() => ({ arrival })), words: 'rate: 150/s and 1,000/s' },
-    { change: { values: { kind: 'fixed', bytes: 4096 } as const }, words: 'size of values: 1 KiB and 4 KiB' },
+    { change: { values: { kind: 'fixed', bytes: 4096 } as const }, words: 'value size: 1 KiB and 4 KiB' },
   ])('with other $words are not, and the answer says what to do', ({ change, words }) => {
-    const message = `old and new cannot be compared: their loads differ (${words})`;
+    const message = `old and new cannot be compared: their workloads differ (${words})`;
     const remedy = expect.stringContaining('bench run s') as unknown;
     expect(() => both(change)).toThrow(expect.objectContaining({ message, remedy }) as Error);
   });
@@ -108,6 +108,6 @@ describe('loads', () => {
       return { ...result, workload: { ...workload, phases: [measured, { ...measured, durationMs }] } };
     };
     const runs = [10_000, 20_000].map((ms) => ({ name: String(ms), result: longer(ms) }));
-    expect(() => sideBySide(runs)).toThrow('length of a phase: 10 s and 20 s');
+    expect(() => sideBySide(runs)).toThrow('phase duration: 10 s and 20 s');
   });
 });

@@ -9,7 +9,7 @@ const members = ['a', 'b', 'c'].map((name) => join(tmpdir(), 'not-there-yet', `$
 it('refuses a load that the disk has no room for, with what is needed and what is there', async () => {
   const { bfree, bsize } = statfsSync(tmpdir());
   await expect(refuseFullDisks(members, bfree * bsize)).rejects.toThrow(
-    /^the disk of .* has [\d.,]+ \w+ left, and 3 members need at least [\d.,]+ \w+$/,
+    /^the disk of .* has [\d.,]+ \w+ free, but 3 members need at least [\d.,]+ \w+$/,
   );
   await expect(refuseFullDisks(members, 1e6)).resolves.toBeUndefined();
 });

@@ -20,9 +20,9 @@ describe('--disk', () => {
   });
 
   it.each([
-    { texts: ['FOLDER'], why: /is not NAME=DIR/ },
-    { texts: ['a=FOLDER/none'], why: /^--disk a=.*: no such file or directory$/ },
-    { texts: ['a=FOLDER', 'a=FOLDER'], why: /there is a disk called a already/ },
+    { texts: ['FOLDER'], why: /expected NAME=DIR/ },
+    { texts: ['a=FOLDER/none'], why: /^--disk a=.*: no such file or folder$/ },
+    { texts: ['a=FOLDER', 'a=FOLDER'], why: /the disk name a is already in use/ },
     { texts: ['a=FOLDER', 'b=FOLDER'], why: /^--disk b=.*: it is on the same device as a: / },
     { texts: ['a=/proc'], why: /^--disk a=\/proc: / },
   ])('$texts is refused', async ({ texts, why }) => {
@@ -32,7 +32,7 @@ describe('--disk', () => {
   it('takes no file for a folder', async () => {
     const file = join(folder, 'file');
     await writeFile(file, '');
-    await expect(readDisks([`a=${file}`])).rejects.toThrow('it is no folder');
+    await expect(readDisks([`a=${file}`])).rejects.toThrow('not a directory');
     await rm(file);
   });
 });

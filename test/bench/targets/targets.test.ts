@@ -110,7 +110,7 @@ describe('choice', () => {
     { targets: ['embedded@/a'], endpoints: [], line: /--target "embedded@\/a" is unknown/ },
     { targets: ['etcd:3:3'], endpoints: [], line: /--target "etcd:3:3" is unknown/ },
     ...['etcd:0', 'embedded:4', 'embedded:99'].map((text) => {
-      return { targets: [text], endpoints: [], line: `--target "${text}": a cluster has 3, 5, 7 or 9 members` };
+      return { targets: [text], endpoints: [], line: `--target "${text}": a cluster must have 3, 5, 7 or 9 members` };
     }),
     { targets: ['Etcd'], endpoints: [], line: /--target "Etcd" is unknown/ },
     { targets: Array.from({ length: 17 }, () => 'etcd'), endpoints: [], line: /at most 16/ },
@@ -121,9 +121,9 @@ describe('choice', () => {
   it.each([
     { targets: [], endpoints: [], outcome: 'embedded:3' },
     { targets: ['etcd:5'], endpoints: [], outcome: 'etcd:5' },
-    { targets: ['etcd@/a'], endpoints: [], outcome: 'write --target etcd:3@/a' },
-    { targets: ['etcd:1'], endpoints: [], outcome: 'write --target etcd:3' },
-    { targets: [], endpoints: [parseEndpoints('a:1')], outcome: 'write --target etcd:3 in place of --endpoints' },
+    { targets: ['etcd@/a'], endpoints: [], outcome: 'use --target etcd:3@/a' },
+    { targets: ['etcd:1'], endpoints: [], outcome: 'use --target etcd:3' },
+    { targets: [], endpoints: [parseEndpoints('a:1')], outcome: 'use --target etcd:3 instead of --endpoints' },
   ])('for a drill, $targets $endpoints is or means $outcome', ({ targets, endpoints, outcome }) => {
     const choice = { targets, clusters: endpoints, variants: [], isDrill: true, random: () => 0 };
     const said = (): string => {
