@@ -54,7 +54,7 @@ describe('--contents', () => {
   });
 
   it('says how to finish a partial read, even in a healthy cluster', () => {
-    const partial = found({ ...read, keys: 90_000, stopped: 'the time was up' });
+    const partial = found({ ...read, keys: 90_000, stopped: 'the time limit was reached' });
     expect(clusterContents({ ...healthy, contents: partial })!.remedy).toContain('--contents=10m');
   });
 });

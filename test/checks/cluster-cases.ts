@@ -278,7 +278,7 @@ export const clusterCases: readonly ClusterCase[] = [
     says: { members: 'fail', 'quorum-margin': 'fail', leader: 'fail' },
     evidence: {
       ...withAway(1, 2),
-      alarms: unseen('without a leader they cannot be listed'),
+      alarms: unseen('alarms cannot be listed without a leader'),
       members: withAway(1, 2).members.map((each, i) =>
         i === 0 ? { ...each, ...newStatus({ leaderId: null }) } : each,
       ),
@@ -318,7 +318,7 @@ export const clusterCases: readonly ClusterCase[] = [
       contents: found({
         keys: 950_000,
         keysSeen: 720_000,
-        stopped: 'the time was up',
+        stopped: 'the time limit was reached',
         prefixes: [
           { prefix: '/registry/events', isKind: true, keys: 610_000, revisions: 610_000, bytes: 1_150 * mib },
           { prefix: '/registry/leases', isKind: true, keys: 900, revisions: 90_000, bytes: 40 * mib },
@@ -536,7 +536,9 @@ export const clusterCases: readonly ClusterCase[] = [
     what: 'certificates are for servers only',
     says: { certificates: 'warn' },
     evidence: withAll(({ certificates: [of] }) => ({
-      certificates: [{ ...of!, refusal: 'its certificate is for servers only, and it connects as a client' }],
+      certificates: [
+        { ...of!, refusal: 'its certificate allows only server authentication, but it connects as a client' },
+      ],
     })),
   },
   {
@@ -555,7 +557,11 @@ export const clusterCases: readonly ClusterCase[] = [
     says: { 'backup-age': 'warn', 'backup-integrity': 'fail' },
     evidence: {
       ...healthy,
-      backup: found({ ...backup, savedAt: '2026-04-29T06:00:00.000Z', damage: 'it ends after 80 MiB of 290 MiB' }),
+      backup: found({
+        ...backup,
+        savedAt: '2026-04-29T06:00:00.000Z',
+        damage: 'the file is truncated: it has 80 MiB of 290 MiB',
+      }),
     },
   },
   {
@@ -590,7 +596,7 @@ export const clusterCases: readonly ClusterCase[] = [
         ...backup,
         file: '/backup/etcd.db.zst',
         packing: 'zstd',
-        unread: 'bench cannot read that',
+        unread: 'this compression format is not supported',
         revision: null,
         memberIds: null,
         peerUrls: null,
@@ -600,7 +606,7 @@ export const clusterCases: readonly ClusterCase[] = [
   {
     what: 'nobody saves a backup',
     says: { 'backup-age': 'fail' },
-    evidence: { ...healthy, backup: unseen('/backup holds no snapshot (*.db)') },
+    evidence: { ...healthy, backup: unseen('/backup contains no snapshot (*.db)') },
   },
   {
     what: 'nights are bad and the quota ends soon',
@@ -630,7 +636,7 @@ export const clusterCases: readonly ClusterCase[] = [
       ...healthy,
       history: {
         ...quietWeek,
-        failed: { prometheus: 'http://prom:9090 cannot be asked: HTTP 401, Unauthorized' },
+        failed: { prometheus: 'http://prom:9090 cannot be queried: HTTP 401, Unauthorized' },
         faults: { prometheus: 'login' },
       },
     },

@@ -29,7 +29,9 @@ describe('a configuration', () => {
     '[1, 2',
     'kind: ClusterConfiguration\netcd: { external: { endpoints: [https://10.0.0.5:2379] } }',
   ])('is none of %j', async (text) => {
-    await expect(verdictOn(text, 'x.yaml')).rejects.toThrow(/^x.yaml (is no configuration of|starts no) etcd/);
+    await expect(verdictOn(text, 'x.yaml')).rejects.toThrow(
+      /^x.yaml (is not an etcd configuration|does not start etcd)/,
+    );
   });
 
   it.each([

@@ -51,7 +51,11 @@ export function clusterOf(
     };
     if (!is(name, 'up', 'moved', 'cutOff', 'learner')) {
       const why = unseen(
-        is(name, 'down', 'learnerDown') ? 'connection refused' : isStarted ? 'timed out' : 'it never joined',
+        is(name, 'down', 'learnerDown')
+          ? 'connection refused'
+          : isStarted
+            ? 'timed out'
+            : 'the member never joined the cluster',
       );
       const takesConnections = isStarted ? is(name, 'hangs', 'noFiles') : null;
       return { ...common, takesConnections, status: why, later: null, metrics: why, hash: why, clockAheadMs: why };

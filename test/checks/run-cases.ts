@@ -111,7 +111,7 @@ function partsLess(...why: readonly string[]): Partial<RoundResult> {
   });
   return { parts };
 }
-const silent = 'it has told nothing';
+const silent = 'no report was received';
 const threeMissing = partsLess(silent, 'it was interrupted', silent);
 
 export const verdictCases: readonly { what: string; changes: Changes; verdict: VerdictWord }[] = [

@@ -82,7 +82,7 @@ describe('a bundle of format 5', () => {
   it('is rejected if a scrape is corrupt', () => {
     const members = healthy.members.map((member) => ({ ...member, scrapes: [{ atMs: 0, text: 'no sample' }] }));
     const json = JSON.stringify({ benchCheck: 5, kind: 'cluster', evidence: { ...healthy, members }, host: null });
-    expect(() => readBundle(evidence(json), 'x')).toThrow('x is damaged');
+    expect(() => readBundle(evidence(json), 'x')).toThrow('x is corrupt');
   });
 });
 
@@ -153,17 +153,17 @@ ExecStart=/opt/etcd-v3.6.1/etcd --discovery-token planted --discovery-endpoints 
   });
 
   it.each([
-    { what: 'nothing', bytes: Buffer.alloc(0), words: 'x is no bundle of bench check' },
-    { what: 'a text', bytes: Buffer.from('{}'), words: 'x is no bundle of bench check' },
+    { what: 'nothing', bytes: Buffer.alloc(0), words: 'x is not a bench check bundle' },
+    { what: 'a text', bytes: Buffer.from('{}'), words: 'x is not a bench check bundle' },
     {
       what: 'another archive',
       bytes: gzipSync(writeTar(new Map([['a', '']]), new Date(0))),
-      words: 'x is no bundle of bench check',
+      words: 'x is not a bench check bundle',
     },
-    { what: 'half a bundle', bytes: evidence('{}').subarray(0, 90), words: 'x is damaged' },
+    { what: 'half a bundle', bytes: evidence('{}').subarray(0, 90), words: 'x is corrupt' },
     { what: 'a bomb', bytes: gzipSync(Buffer.alloc(257 * 1024 * 1024)), words: 'x is too large' },
-    { what: 'another release', bytes: evidence('{"benchCheck":9}'), words: 'x was written by another release' },
-    { what: 'no evidence', bytes: evidence('{"benchCheck":3,"kind":"cluster","evidence":{}}'), words: 'x is damaged' },
-    { what: 'another kind', bytes: evidence('{"benchCheck":3,"kind":"x","evidence":{}}'), words: 'x is damaged' },
+    { what: 'another release', bytes: evidence('{"benchCheck":9}'), words: 'x was written by another version' },
+    { what: 'no evidence', bytes: evidence('{"benchCheck":3,"kind":"cluster","evidence":{}}'), words: 'x is corrupt' },
+    { what: 'another kind', bytes: evidence('{"benchCheck":3,"kind":"x","evidence":{}}'), words: 'x is corrupt' },
   ])('is none of $what', ({ bytes, words }) => expect(() => readBundle(bytes, 'x')).toThrow(words));
 });

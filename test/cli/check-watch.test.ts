@@ -67,9 +67,11 @@ it('tells what only the looks show, without a whole check each time', async () =
   };
   const calm: Answer = { ...healthy, findings: [{ id: 'wal-fsync-latency', isOver: true } as Finding] };
   // The first look leads to a check, and so does the one that has news.
-  await watched([healthy, healthy, slowDisk], /B is slow, since \S+\n\S+ {2}Over after .*: b is slow\n\S+ {2}Healthy/, [
-    ...[healthy, healthy, slowDisk, slowDisk, slowDisk, calm],
-  ]);
+  await watched(
+    [healthy, healthy, slowDisk],
+    /B is slow, since \S+\n\S+ {2}Resolved after .*: b is slow\n\S+ {2}Healthy/,
+    [...[healthy, healthy, slowDisk, slowDisk, slowDisk, calm]],
+  );
 });
 
 it('does not tell what a check saw while something happened', () =>
@@ -84,5 +86,5 @@ it('tells what happened while the first check ran', () =>
 it('calls nothing over while nobody answers', () =>
   watched(
     [ailing, new Failure('UNREACHABLE', 'cannot reach b'), healthy],
-    /B is down\n\S+ {2}Cannot reach b\n\S+ {2}The cluster answers again\n\S+ {2}B is back\n/,
+    /B is down\n\S+ {2}Cannot reach b\n\S+ {2}The cluster is reachable again\n\S+ {2}B is back\n/,
   ));

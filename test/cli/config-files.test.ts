@@ -165,7 +165,12 @@ describe('a folder', () => {
 });
 
 it.each([
-  ['#!/bin/bash\r\netcd --name a\r\n', ['#!/bin/bash ends like a line of Windows']],
+  [
+    '#!/bin/bash\r\netcd --name a\r\n',
+    [
+      '#!/bin/bash has a Windows line ending (CRLF), so Linux cannot find the interpreter and the script does not start',
+    ],
+  ],
   ['#!/bin/bash\netcd --name a\n', []],
   ['etcd --name a\r\n', []],
 ])('names line ends with which Linux starts no script: %j', async (text, said) => {

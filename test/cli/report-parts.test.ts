@@ -16,7 +16,7 @@ it('makes a result of a log, which is read again as any other', async () => {
     const out = join(folder.path, 'results');
     const ended = await start(['report', log, '--out', out]).ended;
     expect(ended).toMatchObject({ code: 0, stderr: '' });
-    expect(ended.stdout).toContain('33 % of the load is missing: part 2 (it has told nothing)');
+    expect(ended.stdout).toContain('33 % of the load is missing: part 2 (no report was received)');
     const run = await onlyRun(out);
     expect((await readResult(run)).rounds[0]!.phases[1]).toMatchObject({ completed: 266 });
     expect((await start(['report', run]).ended).stdout).toBe(ended.stdout);

@@ -45,10 +45,10 @@ describe('bench run --manifest', () => {
     { flags: { endpoints: [endpoints, '10.0.1.5:2379'] }, words: '--manifest supports only one cluster' },
     { flags: { endpoints, rounds: '3' }, words: '--rounds cannot be used with --manifest' },
     { flags: { endpoints, parts: '0' }, words: '--parts "0" is not a whole number' },
-    { flags: { endpoints, parts: '51' }, words: '51 parts need 102 connections' },
-    { flags: { endpoints, prefix: '/registry' }, words: 'belongs to Kubernetes' },
+    { flags: { endpoints, parts: '51' }, words: '51 parts need at least 102 connections' },
+    { flags: { endpoints, prefix: '/registry' }, words: 'is used by Kubernetes' },
     { flags: { endpoints, set: 'clients=none' }, words: '--set clients=none' },
-    { flags: { endpoints }, workload: 'leader-loss', words: 'does not run in parts' },
+    { flags: { endpoints }, workload: 'leader-loss', words: 'cannot be split into parts' },
   ])('finds a mistake before pods start: $words', async ({ flags, workload, words }) => {
     await expect(jobFor(flags, workload)).rejects.toThrow(words);
   });

@@ -74,12 +74,12 @@ describe('a node that dies', () => {
     );
     for (const pid of serversBelow(results.path)) process.kill(pid, 'SIGKILL');
     const ended = await run.ended;
-    expect(ended.stdout).toMatch(/^FAIL .*The server ended with signal SIGKILL/s);
+    expect(ended.stdout).toMatch(/^FAIL .*The server exited with signal SIGKILL/s);
     expect(ended.code).toBe(1);
     expect(ended.stdout).toContain('Because the server was killed by an external signal.\n');
     const [round] = (await readResult(await onlyRun(results.path))).rounds;
     expect(round!.faults).toMatchObject([{ kind: 'killed', log: 'embedded-round-1.log' }]);
-    expect(round!.earlyEnd).toEqual({ reason: 'server-ended', words: 'the server ended with signal SIGKILL' });
+    expect(round!.earlyEnd).toEqual({ reason: 'server-ended', words: 'the server exited with signal SIGKILL' });
     // A load that is not told goes on until its connections have been lost for 10 s.
     expect(round!.phases.reduce((sum, phase) => sum + phase.scheduledMs, 0)).toBeLessThan(10_000);
     expect(serversBelow(results.path)).toEqual([]);

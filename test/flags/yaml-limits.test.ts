@@ -15,7 +15,7 @@ it.each([
   expect(excessIn(text)).toEqual({ line, what });
   expect(parseConfigYaml(text)).toMatchObject({ fault: { line, isLimit: true } });
   await expect(launchesIn(text, 'etcd.yaml', amongFiles([]))).rejects.toThrow(
-    `etcd.yaml, line ${line}: ${what} are not read`,
+    `etcd.yaml, line ${line}: ${what} are not supported`,
   );
 });
 

@@ -54,7 +54,7 @@ it('has a row for each part of a load', () => {
   const [, table = ''] = /Parts of the load([\s\S]*?)<\/table>/.exec(page) ?? [];
   const cells = [...table.matchAll(/<td[^>]*>([^<]*)<\/td>/g)].map(([, cell]) => cell!.trim());
   expect(cells.filter((_, i) => i % 6 === 1)).toEqual(['host-1', 'host-2', '']);
-  expect(cells.slice(-4)).toEqual(['–', '–', '–', 'it has told nothing']);
+  expect(cells.slice(-4)).toEqual(['–', '–', '–', 'no report was received']);
   expect(pageOf('pass')).not.toContain('Parts of the load');
 });
 

@@ -21,7 +21,7 @@ describe('--disk', () => {
 
   it.each([
     { texts: ['FOLDER'], why: /expected NAME=DIR/ },
-    { texts: ['a=FOLDER/none'], why: /^--disk a=.*: no such file or folder$/ },
+    { texts: ['a=FOLDER/none'], why: /^--disk a=.*: no such file or directory$/ },
     { texts: ['a=FOLDER', 'a=FOLDER'], why: /the disk name a is already in use/ },
     { texts: ['a=FOLDER', 'b=FOLDER'], why: /^--disk b=.*: it is on the same device as a: / },
     { texts: ['a=/proc'], why: /^--disk a=\/proc: / },

@@ -40,7 +40,7 @@ it.each([10, 1_000, 5_000])('%d nodes have one list and one compaction, and fit 
 it("never compacts somebody's own cluster", () => {
   const whole = at(1_000);
   expect(() => checkGuards({ ...guards, workload: whole.workload, disposable: false })).toThrow(
-    'this workload compacts',
+    'this workload runs compactions',
   );
   const { workload, leftOut } = withoutCompaction(whole);
   checkGuards({ ...guards, workload, disposable: false });

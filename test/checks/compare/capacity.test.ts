@@ -38,7 +38,7 @@ it.each([
 });
 
 it('gives no rate when other programs decided it, and says who', () => {
-  const endedBy = 'other programs used 1.5 of 2 cores (cc1plus 1.4)';
+  const endedBy = 'other processes used 1.5 of 2 cores (cc1plus 1.4)';
   const { verdict, recommendation, targets, next } = documentOf(searched({ probes: [probe(900, false)], endedBy }));
   expect(verdict).toBe('INCONCLUSIVE');
   expect(recommendation?.advice).toMatch(/^No result: no full run passed/);
@@ -47,7 +47,7 @@ it('gives no rate when other programs decided it, and says who', () => {
 });
 
 it('calls a rate that held beside other programs a lower limit, and says who they are', () => {
-  const atLeastBecause = 'other programs used 1.5 of 2 cores (cc1plus 1.4)';
+  const atLeastBecause = 'other processes used 1.5 of 2 cores (cc1plus 1.4)';
   const probes = [probe(900, false), { ...probe(400, true), confirms: true as const }];
   const { recommendation } = documentOf(searched({ probes, atLeastBecause }));
   expect(recommendation?.advice).toContain(' sustains at least ');
@@ -56,7 +56,7 @@ it('calls a rate that held beside other programs a lower limit, and says who the
 });
 
 it('has no answer for a saved search in which only a try held', () => {
-  const atLeastBecause = 'other programs used 1.5 of 2 cores (cc1plus 1.4)';
+  const atLeastBecause = 'other processes used 1.5 of 2 cores (cc1plus 1.4)';
   const probes = [probe(100, true), { ...probe(70, false), confirms: true as const }];
   const { verdict, recommendation } = documentOf(searched({ probes, atLeastBecause }));
   expect(verdict).toBe('INCONCLUSIVE');
@@ -74,7 +74,7 @@ it('is no PASS when bench itself was late beside others', () => {
   const judged = (search: Partial<RunResult['search']>): string =>
     documentOf(run({ ...changes, run: { search: { goal, probes, ...search } } })).verdict;
   expect(judged({})).toBe('INVALID');
-  expect(judged({ atLeastBecause: 'other programs used 1.5 of 2 cores' })).toBe('INVALID');
+  expect(judged({ atLeastBecause: 'other processes used 1.5 of 2 cores' })).toBe('INVALID');
 });
 
 it('warns of other programs although the machine was not full', () => {
@@ -84,7 +84,7 @@ it('warns of other programs although the machine was not full', () => {
     .targets[0]!;
   expect(findings.find(({ id }) => id === 'other-programs')).toMatchObject({
     status: 'warn',
-    evidence: 'other programs used 1.25 of 2 cores (cc1plus 1.2)',
+    evidence: 'other processes used 1.25 of 2 cores (cc1plus 1.2)',
   });
 });
 

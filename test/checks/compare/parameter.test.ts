@@ -49,7 +49,7 @@ it.each([
 });
 
 const whole = { confirms: true } as const;
-const othersTook = 'other programs used 1 of 2 cores';
+const othersTook = 'other processes used 1 of 2 cores';
 
 it.each([
   {

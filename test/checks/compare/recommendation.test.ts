@@ -145,7 +145,7 @@ it('names other programs first, but not the neighbour that a variant is about', 
     return recommended({ ...result, rounds });
   };
   expect(busyDuring(alone!).details[0]).toMatch(
-    /other programs used 3.5 of .*: repeat this run on an otherwise idle host/,
+    /other processes used 3.5 of .*: repeat this run on an otherwise idle host/,
   );
   expect(busyDuring(beside!).details.join()).not.toContain('idle host');
 });

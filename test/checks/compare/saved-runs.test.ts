@@ -165,7 +165,7 @@ describe('saved searches', () => {
 
   it('are not worse because others ended the second one early', () => {
     const least = searchedNodes(1_000);
-    const search = { ...least.search!, atLeastBecause: 'other programs used 1 of 2 cores' };
+    const search = { ...least.search!, atLeastBecause: 'other processes used 1 of 2 cores' };
     const runs = [searchedNodes(2_000), { ...least, search }] as const;
     expect(judgeRun(compared(...runs, 0.1)).exitCode).toBe(4);
     const { meaning, facts } = judgeRun(compared(...runs));

@@ -65,7 +65,7 @@ describe('timeouts', () => {
     const { verdict, recommendation } = documentOf({ ...run, rounds });
     expect(verdict).toBe('INCONCLUSIVE');
     expect(recommendation!.details[0]).toMatch(
-      /^a variant may pass on an otherwise idle host: other programs used 1\.5 of /,
+      /^a variant may pass on an otherwise idle host: other processes used 1\.5 of /,
     );
   });
 

@@ -30,8 +30,8 @@ describe('kubeadm', () => {
   });
 
   it.each([
-    { version: 'v1beta4', args: '{ log-level: warn }', wanted: /v1beta4 wants a list/ },
-    { version: 'v1beta3', args: '[{ name: log-level, value: warn }]', wanted: /v1beta3 wants a map/ },
+    { version: 'v1beta4', args: '{ log-level: warn }', wanted: /v1beta4 requires a list/ },
+    { version: 'v1beta3', args: '[{ name: log-level, value: warn }]', wanted: /v1beta3 requires a map/ },
   ])('stops at the extraArgs of another version: $version', async ({ version, args, wanted }) => {
     const type = `kind: ClusterConfiguration\napiVersion: kubeadm.k8s.io/${version}\n`;
     const [launch] = await launchesIn(`${type}etcd:\n  local:\n    extraArgs: ${args}\n`);
@@ -65,14 +65,14 @@ describe('kubeadm', () => {
   it('takes no notice of what is not below local', async () => {
     const [launch] = await launchesIn(`${kubeadm.replace('etcd: {', 'etcd: { extraArgs: { log-level: warn },')}`);
     expect(launch!.dropped).toMatchObject([
-      { line: 3, text: expect.stringMatching(/^extraArgs: kubeadm knows/) as string },
+      { line: 3, text: expect.stringMatching(/^extraArgs: kubeadm accepts/) as string },
     ]);
   });
 
   it('may have no etcd of its own', async () => {
     const text = 'kind: ClusterConfiguration\netcd: { external: { endpoints: [https://10.0.0.1:2379] } }\n';
     expect(await launchesIn(text)).toEqual([]);
-    expect(await kindOf(text)).toMatch(/etcd runs elsewhere: give that etcd's own configuration/);
+    expect(await kindOf(text)).toMatch(/with an external etcd: pass the configuration of the external etcd/);
   });
 
   const inner = kubeadm.replaceAll(/^/gm, '      ').trimEnd();
@@ -175,7 +175,7 @@ describe('k3s and rke2', () => {
     'have no etcd that is told of: k3s %s',
     async (words) => {
       await expect(launchesOf('kv.service', `[Service]\nExecStart=/bin/k3s ${words}\n`)).rejects.toThrow(
-        'starts no etcd',
+        'does not start etcd',
       );
     },
   );

@@ -48,7 +48,7 @@ const kept: readonly Kept[] = [
     what: 'Kubernetes does not',
     path: 'kv.yaml',
     text: pods(`[etcd, --name=$(HOSTNAME), ${retention}]`),
-    says: { 'ignored-settings': 'kv.yaml:4: --name: etcd gets $(HOSTNAME) as it is written' },
+    says: { 'ignored-settings': 'kv.yaml:4: --name: etcd receives $(HOSTNAME) unexpanded' },
   },
   {
     what: 'nothing sets a name in a unit',
@@ -60,7 +60,7 @@ const kept: readonly Kept[] = [
     says: {
       'initial-cluster': 'couldn\'t find local name "--data-dir"',
       start: 'kv.service:2: /d: etcd expects a value after --name',
-      'ignored-settings': 'nothing sets host, so systemd leaves it out',
+      'ignored-settings': 'host is not set, so systemd drops it',
     },
   },
   {
@@ -73,20 +73,20 @@ const kept: readonly Kept[] = [
     what: 'flags are no variables',
     path: 'kv.container',
     text: '[Container]\nNetwork=host\nVolume=kv:/var/lib/etcd\nImage=quay.io/coreos/etcd:v3.5.21\nEnvironment=--name a\nEnvironment=ETCD_AUTO_COMPACTION_RETENTION=1\n',
-    says: { 'ignored-settings': 'kv.container:5: --name in Environment= sets nothing: write ETCD_NAME=a' },
+    says: { 'ignored-settings': 'kv.container:5: --name in Environment= has no effect: use ETCD_NAME=a' },
   },
   {
     what: 'a value with spaces has no quotes',
     path: 'kv.service',
     text: unit(`Environment=OPTS=${retention} --name a`, 'ExecStart=/bin/etcd $OPTS'),
-    says: { 'ignored-settings': '--name in Environment= sets nothing: put quotes around NAME=value' },
+    says: { 'ignored-settings': '--name in Environment= has no effect: put quotes around NAME=value' },
   },
   {
     what: 'env alone ends before etcd starts',
     path: 'kv.sh',
     text: `env ETCD_NAME=a\netcd ${retention}\n`,
     says: {
-      'ignored-settings': 'kv.sh:1: env ETCD_NAME=a sets nothing for the lines after it: write export instead of env',
+      'ignored-settings': 'kv.sh:1: env ETCD_NAME=a has no effect on the following lines: use export instead of env',
     },
   },
   {
@@ -157,14 +157,14 @@ const kept: readonly Kept[] = [
     text: unit('EnvironmentFile=/etc/kv', `ExecStart=/bin/etcd --name $(hostname) --data-dir /d/$host ${retention}`),
     says: {
       'named-files': '/etc/kv',
-      'ignored-settings': 'etcd gets $(hostname) as it is written, because systemd runs no shell',
+      'ignored-settings': 'etcd receives $(hostname) unexpanded, because systemd does not run a shell',
     },
   },
   {
     what: 'a command has several words where no shell reads it',
     path: 'kv.service',
     text: unit(`ExecStart=/bin/etcd --name $(hostname -s) ${retention}`),
-    says: { 'known-flags': 'command substitution', 'ignored-settings': 'systemd runs no shell' },
+    says: { 'known-flags': 'command substitution', 'ignored-settings': 'systemd does not run a shell' },
   },
   {
     what: 'a shell reads the unit that it writes',
@@ -342,7 +342,7 @@ describe('a configuration where', () => {
     const text = '[Container]\nImage=quay.io/coreos/etcd:v3.5.21\nEnvironment=--name a\nEnvironment=--data-dir /d\n';
     const { causes, findings } = await verdictOn(text, 'kv.container');
     expect(causes[0]!.id).toBe('ignored-settings');
-    expect(findings.find(({ id }) => id === 'ignored-settings')!.evidence.match(/sets nothing/g)).toHaveLength(2);
+    expect(findings.find(({ id }) => id === 'ignored-settings')!.evidence.match(/has no effect/g)).toHaveLength(2);
   });
 
   it("upstart's env sets variables for its job", async () => {

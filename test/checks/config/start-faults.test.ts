@@ -128,7 +128,7 @@ describe('nothing stops etcd', () => {
     { words: '--election-timeout=$(ELECTION) --heartbeat-interval=500' },
     { words: '--listen-client-urls=http://10.0.0.5:2379 $ETCD_OPTS' },
     { words: '--$(FLAG)=1' },
-    { variables: { ETCD_LISTEN_CLIENT_URLS: 'https://10.0.0.5:2379' }, partOf: 'the unit that reads it' },
+    { variables: { ETCD_LISTEN_CLIENT_URLS: 'https://10.0.0.5:2379' }, partOf: 'the unit that reads this file' },
     // Host names may be the same machine.
     { words: '--name=a --initial-cluster=a=http://a.lan:2380 --initial-advertise-peer-urls=http://10.0.0.5:2380' },
   ])('with %j', (given) => {
@@ -136,7 +136,7 @@ describe('nothing stops etcd', () => {
   });
 
   it('but what is wrong in a part stays wrong', () => {
-    const given = { variables: { ETCD_ELECTION_TIMEOUT: '10s' }, partOf: 'the unit that reads it' };
+    const given = { variables: { ETCD_ELECTION_TIMEOUT: '10s' }, partOf: 'the unit that reads this file' };
     expect(faultsOf(given)).toMatchObject([{ names: ['election-timeout'], releases: all }]);
   });
 });

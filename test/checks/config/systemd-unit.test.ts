@@ -78,7 +78,7 @@ describe('a systemd unit', () => {
   });
 
   it('asks for a script that is not here', async () => {
-    const remedy = expect.stringContaining('give the script that it runs') as string;
+    const remedy = expect.stringContaining('pass the script that it runs') as string;
     await expect(launchesOf('kv.service', unit('ExecStart=/opt/start-kv'))).rejects.toMatchObject({ remedy });
   });
 
@@ -112,12 +112,12 @@ describe('a systemd unit', () => {
       {
         file: 'kv.service',
         line: 6,
-        text: '--data-dir --debug: a space after the backslash of the line above ends the command there',
+        text: '--data-dir --debug: the command ends at the previous line, which has a space after its backslash',
       },
       {
         file: 'kv.service',
         line: 9,
-        text: '--x: systemd ignores it, because the line above does not end in a backslash',
+        text: '--x: systemd ignores this line, because the previous line does not end in a backslash',
       },
     ]);
   });
@@ -125,7 +125,9 @@ describe('a systemd unit', () => {
   it('tells once of a command whose lines end as in the script that wrote it', async () => {
     const text = unit('ExecStart=/usr/bin/etcd \\\\', '  --name a \\\\', '  --data-dir /d');
     expect((await launchesOf('kv.service', text))[0]?.dropped).toMatchObject([
-      { text: '--name --data-dir: the line above ends in two backslashes, and goes on only after one' },
+      {
+        text: '--name --data-dir: the previous line ends in two backslashes, but a line continuation needs exactly one',
+      },
     ]);
   });
 
@@ -145,7 +147,7 @@ describe('a systemd unit', () => {
   it('may be a part', async () => {
     const text = '[Service]\nEnvironment=ETCD_A=1';
     expect(await launchesOf('/etc/systemd/system/kv.service.d/a.conf', text)).toMatchObject([
-      { format: 'a part of a systemd unit', partOf: 'the unit that it completes' },
+      { format: 'a partial systemd unit', partOf: 'the main unit file' },
     ]);
   });
 

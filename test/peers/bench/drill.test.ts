@@ -65,7 +65,7 @@ it.each(['etcd:3', 'embedded:3'])(
 it('an event that waits in vain for a stable cluster is named', async () => {
   const { stdout } = await drill('embedded:3', 1, '{after: stable, do: kill, member: leader, for: 1s}').ended;
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /the drill hit an error while killing the leader: the cluster was not stable before the load ended/i,
+    /the drill hit an error while killing the leader: the cluster did not stabilize before the load finished/i,
   );
 });
 

@@ -43,7 +43,7 @@ goal: { p99: 5s, probe: 500ms }
     const { code, stdout, stderr } = await start(typed, { input }).ended;
     expect([code, stdout.replace(/\s+/g, ' ')], stderr).toEqual([
       4,
-      expect.stringContaining('--max-bytes was used up'),
+      expect.stringContaining('--max-bytes was exhausted'),
     ]);
     const answer = await fetch(`${etcd.url}/v3/kv/range`, { method: 'POST', body: '{"key": "AA=="}' });
     const { header } = (await answer.json()) as { header: { revision: string } };
@@ -100,7 +100,7 @@ it('a load that throws is a failure of ours, which ends the run', async () => {
     const events = { log: { info: () => {}, warn: () => {} }, onProgress: () => {}, onCleanup: () => {} };
     const signals = { stop: new AbortController().signal, abandon: new AbortController().signal };
     const { rounds, failure } = await runExperiment(spec, events, signals);
-    const words = 'the load generator broke: x is not a function';
+    const words = 'the load generator crashed: x is not a function';
     expect(rounds.map(({ earlyEnd }) => earlyEnd)).toEqual([{ reason: 'generator-broke', words }]);
     expect(failure).toMatchObject({ target: etcd.url, round: 0, words, exitCode: 3 });
   } finally {

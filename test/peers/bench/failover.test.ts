@@ -151,7 +151,7 @@ it('a load of the leader follows it', async () => {
   await restart(victim);
   expect(phase.members[victim]!.completed[0]).toBeGreaterThan(0);
   expect(phase.connections).toContainEqual(
-    expect.objectContaining({ endpoint: members[next]!.url, kind: 'moved', words: 'it leads now' }),
+    expect.objectContaining({ endpoint: members[next]!.url, kind: 'moved', words: 'the member is now the leader' }),
   );
 });
 
@@ -179,7 +179,7 @@ it('a run begins with a member down, and says so', async () => {
   try {
     const endpoints = members.map(({ url }) => url).join(',');
     const run = await bench('run', 's', '--endpoints', endpoints, '--out', out.path, '--duration', '1s');
-    expect(run.stderr).toContain(`${members[victim]!.url} is away (connection refused)`);
+    expect(run.stderr).toContain(`${members[victim]!.url} is unreachable (connection refused)`);
     expect(run.stdout).toMatch(/error-rate +0,/);
   } finally {
     await restart(victim);

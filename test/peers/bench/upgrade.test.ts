@@ -143,20 +143,24 @@ describe('copies of members that 3.5.1 has promoted', () => {
   it('are refused while an etcd holds them', () => {
     expect(whileRunning).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('a running etcd holds it') as string,
+      stderr: expect.stringContaining('a running etcd is using it') as string,
     });
   });
 
   it('are refused if a majority is of an earlier moment', async () => {
     const data = { ...plan.data, infra1: older('infra1'), infra2: older('infra2') };
-    expect(await refusal({ data })).toMatch(/of different moments.*infra1 lacks \d+ of the entries that infra3 has/);
+    expect(await refusal({ data })).toMatch(
+      /taken at different times.*infra1 lacks \d+ of the entries that infra3 has/,
+    );
   });
 
   it('are refused if they are not each member once, or would be written to', async () => {
     const { infra1 = '', infra2 = '' } = plan.data;
     expect(await refusal({ data: { infra1, infra2 } })).toContain('the cluster also has 1 member at http://127.0.0.1:');
-    expect(await refusal({ data: { infra1, again: older('infra1') } })).toContain('are of the same member');
-    expect(await refusal({ out: join(infra1, 'results') })).toContain('the results would be written into it');
+    expect(await refusal({ data: { infra1, again: older('infra1') } })).toContain('belong to the same member');
+    expect(await refusal({ out: join(infra1, 'results') })).toContain(
+      'the results would be written into this directory',
+    );
     expect(await refusal({ data: { infra1: cluster.folder } })).toContain('it has no member/snap/db');
   });
 
@@ -164,7 +168,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     expect(await refusal({}, { ...process.env, PATH: cluster.folder })).toMatch(
       /needs a network namespace.*no unshare/,
     );
-    expect(await refusal({}, { ...process.env, BENCH_LEFT_NAMESPACES: 'a,b' })).toContain('this is no new namespace');
+    expect(await refusal({}, { ...process.env, BENCH_LEFT_NAMESPACES: 'a,b' })).toContain('is not in a new namespace');
   });
 });
 
@@ -173,7 +177,7 @@ it.each([
   { words: ['leader-loss', '--to=etcd'], says: '"do: kill" cannot be used in an upgrade' },
   { words: ['s', '--data=a=b'], says: '--data applies only to an upgrade rehearsal' },
   { words: ['s', '--to=etcd', '--endpoints=127.0.0.1:1'], says: '--to applies only to servers that bench starts' },
-  { words: ['upgrade', `--to=${process.execPath}`], says: 'names no release of etcd 3' },
+  { words: ['upgrade', `--to=${process.execPath}`], says: 'does not contain an etcd 3 version' },
   { words: ['upgrade', `--target=etcd@${etcd35.etcd}`, '--to=etcd'], says: 'is 3.4.23, which is older than 3.5.1' },
 ])('bench run $words is refused', async ({ words, says }) => {
   const { code, stderr } = await bench('run', ...words, `--out=${await newFolder()}`);

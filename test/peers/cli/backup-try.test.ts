@@ -130,19 +130,19 @@ it.concurrent(
     const cut = written('cut.db', readFileSync(snapshot).subarray(0, 40_000));
     expect(await tried([cut], { TMPDIR })).toMatchObject({
       verdict: 'FAIL',
-      told: 'skip: no test restore: it is damaged',
+      told: 'skip: no test restore: the backup is corrupt',
     });
 
     const other = await startEtcd();
     const ofOther = await tried([snapshot, '--endpoints', other.url], { TMPDIR }).finally(() => other.stop());
-    expect(ofOther.told).toBe('skip: no test restore: it is of another cluster');
+    expect(ofOther.told).toBe('skip: no test restore: the backup belongs to another cluster');
 
     const sparse = written('sparse.db', readFileSync(snapshot).subarray(0, -32));
     const { blocks, bsize } = statfsSync(temporary);
     truncateSync(sparse, blocks * bsize);
     const { verdict, told } = await tried([sparse], { TMPDIR });
     expect(`${verdict} ${told}`).toMatch(
-      /^INCONCLUSIVE .* the disk of .* left; the try needs .* for the etcd that runs here$/,
+      /^INCONCLUSIVE .* the disk of .* free; the test restore needs .* for the etcd on this host$/,
     );
     expect(statSync(TMPDIR).mtimeMs).toBe(before);
   },
@@ -167,7 +167,7 @@ it.concurrent('is tried by the nightly unit on Sundays, and by the weekly CronJo
 it('takes bench node where there is no etcd, and a packed copy without a sha256', async () => {
   const packed = written('copy.db.gz', gzipSync(readFileSync(snapshot).subarray(0, -32)));
   expect((await tried([packed], { PATH: folder })).told).toMatch(
-    /^pass: .* with bench node: 12 keys, .* no etcd in PATH$/,
+    /^pass: .* with bench node: 12 keys, .* etcd was not found in PATH$/,
   );
 });
 
@@ -194,7 +194,7 @@ it('does not blame the backup for an etcd that never starts', async () => {
   const broken = `[ $1 = --version ] && exec ${realEtcd} --version; echo "no such machine"; exit 1`;
   expect(await tried([snapshot], pathWith({ etcd: broken }))).toMatchObject({
     verdict: 'INCONCLUSIVE',
-    told: expect.stringMatching(/does not work here, even without the backup: .*no such machine$/) as string,
+    told: expect.stringMatching(/does not work on this host, even without the backup: .*no such machine$/) as string,
   });
 });
 

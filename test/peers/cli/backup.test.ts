@@ -67,10 +67,10 @@ it('says what fills it, and asks no cluster', async () => {
 });
 
 it.each<readonly [string, (file: string) => Promise<void>, RegExp]>([
-  ['is cut short', (file) => truncate(file, 40_000), /it ends after 39\.1 KiB of \d+ KiB$/],
-  ['is empty', (file) => truncate(file, 0), /it is empty$/],
-  ['has one byte changed', changeByte, /its sha256 does not fit/],
-  ['is something else', (file) => writeFile(file, 'x'.repeat(9_000)), /no database$/],
+  ['is cut short', (file) => truncate(file, 40_000), /the file is truncated: it has 39\.1 KiB of \d+ KiB$/],
+  ['is empty', (file) => truncate(file, 0), /the file is empty$/],
+  ['has one byte changed', changeByte, /its SHA-256 checksum does not match/],
+  ['is something else', (file) => writeFile(file, 'x'.repeat(9_000)), /not an etcd database$/],
 ])('fails one that %s', async (_, damage, words) => {
   const file = join(folder, 'damaged');
   await copyFile(snapshot, file);
@@ -91,9 +91,13 @@ it.each<readonly [string, string, Partial<BackupEvidence>]>([
   ['gzip', 'gzip -c first.db > a.gz', { unread: null, revision: 52 }],
   ['gzip', 'tar czf a.tgz first.db', { unread: null, revision: 52 }],
   ['zip', 'zip -q a.zip first.db', { unread: null, revision: 52 }],
-  ['gzip', 'gzip -c first.db | head -c 2000 > cut.gz', { damage: 'its gzip data are damaged: unexpected end of file' }],
-  ['zstd', 'zstd -q first.db -o a.zst', { unread: 'bench cannot read that' }],
-  ['openssl', 'openssl enc -aes-256-cbc -pbkdf2 -k x -in first.db -out a.enc', { unread: 'bench cannot read that' }],
+  ['gzip', 'gzip -c first.db | head -c 2000 > cut.gz', { damage: 'its gzip data is corrupt: unexpected end of file' }],
+  ['zstd', 'zstd -q first.db -o a.zst', { unread: 'this compression format is not supported' }],
+  [
+    'openssl',
+    'openssl enc -aes-256-cbc -pbkdf2 -k x -in first.db -out a.enc',
+    { unread: 'this compression format is not supported' },
+  ],
 ])('knows a backup that is packed with %s: %s', async (packing, command, known) => {
   const inside = await mkdtemp(join(folder, 'packed-'));
   await copyFile(snapshot, join(inside, 'first.db'));
@@ -118,7 +122,7 @@ it('knows the members of releases 3.4 and 3.5, and a backup of etcd v2', async (
   expect((await checked(file, '--endpoints', etcd.url))['revision']).toBe(
     `warn: ${file} is from another cluster: none of its members (${newer.peerUrl}) belongs to this cluster`,
   );
-  expect((await gatherBackup(`${folder}/v2`)).value?.damage).toMatch(/as a backup of etcd v2$/);
+  expect((await gatherBackup(`${folder}/v2`)).value?.damage).toMatch(/looks like an etcd v2 backup$/);
   await Promise.all([rm(file), rm(`${folder}/v2`, { recursive: true })]);
 });
 
@@ -143,7 +147,7 @@ it('takes the newest of a folder with other files, and of the folders in it', as
 it('misses one in a folder without any', async () => {
   const empty = await mkdtemp(join(folder, 'empty-'));
   await writeFile(join(empty, 'notes.txt'), 'none yet');
-  expect((await checked(empty))['age']).toBe(`fail: ${empty} holds no snapshot (*.db)`);
+  expect((await checked(empty))['age']).toBe(`fail: ${empty} contains no snapshot (*.db)`);
 });
 
 describe('--upgrade-to without a cluster', () => {

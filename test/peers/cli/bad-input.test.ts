@@ -97,7 +97,7 @@ describe('a target', () => {
   it('that speaks no TLS', () =>
     expectLine([s, '--endpoints', etcd.url.replace('http:', 'https:')], 6, /cannot reach https:/));
   it('that is not installed', () =>
-    expectLine([s, '--target', 'etcd'], 6, /no etcd in PATH.*etcd-server/, {
+    expectLine([s, '--target', 'etcd'], 6, /etcd was not found in PATH.*etcd-server/, {
       env: { ...process.env, PATH: join(folder, 'nothing') },
     }));
   it('whose binary is not there', () =>
@@ -113,25 +113,25 @@ describe('a refusal to do harm', () => {
     await expectLine(
       [s, '--endpoints', etcd.url, '--prefix', '/mine'],
       2,
-      /"\/mine" is not empty: it holds "\/mine\/app"/,
+      /"\/mine" is not empty: it contains "\/mine\/app"/,
     );
     expect(etcdctl(etcd, 'get', '', '--from-key', '--keys-only')).toBe('/mine/app\n\n');
   });
   it("somebody's prefix", () =>
-    expectLine([s, '--endpoints', etcd.url, '--prefix', '/registry/x'], 2, /belongs to Kubernetes/));
+    expectLine([s, '--endpoints', etcd.url, '--prefix', '/registry/x'], 2, /is used by Kubernetes/));
   it('the root', () => expectLine([s, '--endpoints', etcd.url, '--prefix', '/'], 2, /--prefix "\/"/));
   it('an endless load', () => expectLine([putMax, '--endpoints', etcd.url], 2, /closed loop.*--max-bytes/));
   it('more than the quota holds', () =>
     expectLine(
       [s, '--endpoints', etcd.url, '--duration', '24h'],
       2,
-      /writes .* GiB, .* quota has room for (2|1\.\d) GiB/,
+      /would write .* GiB, but only (2|1\.\d) GiB of the target's quota is free/,
     ));
   it('endpoints of two clusters', async () => {
     const other = await startEtcd();
     try {
       const line = new RegExp(
-        `${etcd.url} and ${other.url} belong to different clusters; give --endpoints of one cluster`,
+        `${etcd.url} and ${other.url} belong to different clusters; list the members of only one cluster in --endpoints`,
       );
       await expectLine([s, '--endpoints', `${etcd.url},${other.url}`, '--duration', '1s'], 2, line);
     } finally {
@@ -152,7 +152,7 @@ describe('a refusal to do harm', () => {
     ];
     const learner = await startEtcd({ args: [...where, ...joins] });
     try {
-      const line = new RegExp(`${client} is a learner, which takes no writes; leave it out of --endpoints`);
+      const line = new RegExp(`${client} is a learner and does not accept writes; remove it from --endpoints`);
       await expectLine([s, '--endpoints', `${voter.url},${client}`, '--duration', '1s'], 2, line);
     } finally {
       await learner.stop();
@@ -165,7 +165,7 @@ describe('a refusal to do harm', () => {
       const alarm = { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' };
       await fetch(`${full.url}/v3/maintenance/alarm`, { method: 'POST', body: JSON.stringify(alarm) });
       expect(etcdctl(full, 'alarm', 'list')).toContain('NOSPACE');
-      await expectLine([s, '--endpoints', full.url], 2, /has raised the alarm NOSPACE/);
+      await expectLine([s, '--endpoints', full.url], 2, /has an active alarm: NOSPACE/);
     } finally {
       await full.stop();
     }
@@ -190,7 +190,7 @@ describe('an output folder', () => {
     await expectLine(
       [s, '--endpoints', etcd.url, '--out', join(file, 'results')],
       2,
-      /cannot write results to .*: a part of the path is a file/,
+      /cannot write results to .*: a component of the path is a file/,
     );
   });
 });

@@ -277,7 +277,7 @@ it('refuses in one line, and writes nothing: damaged, of another cluster, too la
   const [damaged, bytes] = [join(folder, 'damaged.db'), readFileSync(file)];
   writeFileSync(damaged, bytes.subarray(0, bytes.length / 2));
   const cases = [
-    { site: small, from: damaged, words: 'damaged.db is corrupt: it ends after' },
+    { site: small, from: damaged, words: 'damaged.db is corrupt: the file is truncated' },
     { site: large, from: file, words: 'small.db is from another cluster' },
     { site: small, from: file, words: 'it would not fit the quota' },
   ];

@@ -114,7 +114,7 @@ it('a certificate is for servers only, and has a name that Go does not look for'
     expect(causes[0]!.explains).toEqual(['certificates']);
     expect(evidence).toMatch(/Go clients reject .* infra0 lacks the subject alternative name localhost/);
     expect(evidence).toContain(
-      'HTTP API does not work on infra0, infra1 and infra2: its certificate is for servers only',
+      'HTTP API does not work on infra0, infra1 and infra2: its certificate allows only server authentication',
     );
   } finally {
     await Promise.all(members.map((member) => member.stop()));

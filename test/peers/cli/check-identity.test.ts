@@ -113,8 +113,8 @@ describe('members that all have the same URL of localhost', () => {
     const { members: seen } = await gather([local[0]!.url]);
     expect(seen.map(({ status }) => status.missing)).toEqual([
       null,
-      expect.stringMatching(/^infra0 answers at its URL http:\/\/localhost:/) as unknown,
-      expect.stringMatching(/^infra0 answers at its URL http:\/\/localhost:/) as unknown,
+      expect.stringMatching(/^infra0 responds at the member's URL http:\/\/localhost:/) as unknown,
+      expect.stringMatching(/^infra0 responds at the member's URL http:\/\/localhost:/) as unknown,
     ]);
   });
 

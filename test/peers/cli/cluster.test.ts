@@ -155,7 +155,7 @@ it('does not restore for etcd 3.7 with the etcdctl of 3.4, whose new members cal
   const newer = join(folder.path, 'etcd');
   writeFileSync(newer, '#!/bin/sh\necho "etcd Version: 3.7.1"\n', { mode: 0o755 });
   const { code, stderr } = await start(['cluster', `--etcd=${newer}`, '--from', backup]).ended;
-  expect(stderr).toContain('there is no etcdutl in PATH that restores backups for etcd 3.7');
+  expect(stderr).toContain('no etcdutl in PATH can restore snapshots for etcd 3.7');
   expect(code).toBe(2);
   await folder.remove();
 });

@@ -130,7 +130,7 @@ describe('a member whose database has', () => {
       what: 'keys out of order',
       flag: PageFlag.leaf,
       spoil: (page) => page.fill(0, revisionAt(page, 1), revisionAt(page, 1) + 8),
-      why: /keys that are not in order/,
+      why: /keys that are out of order/,
     },
   ])('$what is rejected by check and fix, as a file and as a data directory', async ({ flag, spoil, why }) => {
     const server = await startEtcd({ binary: etcd37.etcd });

@@ -172,6 +172,6 @@ it('a Prometheus that is away leaves the verdict on the cluster', async () => {
   expect(of('leader')?.status).toBe('pass');
   expect(of('prometheus')).toMatchObject({
     status: 'warn',
-    evidence: expect.stringContaining('cannot be asked: connect ECONNREFUSED') as unknown,
+    evidence: expect.stringContaining('cannot be queried: connect ECONNREFUSED') as unknown,
   });
 });

@@ -104,7 +104,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     await leaveKubeadm();
     const text = await said('check --endpoints local', 'etcd', kubeadm);
     expect(text).toMatch(
-      /^Using https:\/\/127\.0\.0\.1:2379 with client certificate \S+healthcheck-client\.crt \(source: the etcd that runs here\)\n/,
+      /^Using https:\/\/127\.0\.0\.1:2379 with client certificate \S+healthcheck-client\.crt \(source: the etcd process on this host\)\n/,
     );
     expect(text).toMatch(/: 1 member of etcd 3\.7\.1, default leads/);
   });
@@ -203,7 +203,7 @@ listen-client-urls: https://127.0.0.1:2379\nname: node-1\n`,
     });
     const flags = secure(`${tls}/server-ca.crt`, `${tls}/server-client.crt`, `${tls}/server-client.key`);
     const text = await said('check --endpoints local', 'k3s-server', flags);
-    expect(text).toMatch(/with client certificate \S+\/client\.crt \(source: the etcd of k3s\)\n/);
+    expect(text).toMatch(/with client certificate \S+\/client\.crt \(source: the k3s etcd configuration\)\n/);
     expect(text).toContain('1 member of etcd 3.7.1');
   });
 
@@ -223,7 +223,7 @@ export ETCDCTL_KEY="${inPods}/secrets/etcd-all-certs/etcd-peer-node1.key"\n`,
     const [ca, own] = ['configmaps/etcd-all-bundles/server-ca-bundle', 'secrets/etcd-all-certs/etcd-serving-node1'];
     const flags = secure(`${certificates}/${ca}.crt`, `${certificates}/${own}.crt`, `${certificates}/${own}.key`);
     const text = await said('ctl put a b --endpoints local', 'hidden', flags);
-    expect(text).toBe('Using https://127.0.0.1:2379 (source: the etcd of OpenShift)\nOK\n');
+    expect(text).toBe('Using https://127.0.0.1:2379 (source: the OpenShift etcd configuration)\nOK\n');
   });
 
   it('knows the CPUs of an etcd that does not tell them', async () => {
@@ -234,6 +234,6 @@ export ETCDCTL_KEY="${inPods}/secrets/etcd-all-certs/etcd-peer-node1.key"\n`,
   });
 
   it('says so where there is none', async () => {
-    expect(await said('check --endpoints local', '')).toMatch(/^bench: --endpoints local finds no etcd here/);
+    expect(await said('check --endpoints local', '')).toMatch(/^bench: --endpoints local found no etcd member/);
   });
 });

@@ -66,7 +66,7 @@ it('a run whose files find no room gives its verdict all the same, and says what
   expect(stdout).toMatch(/^MEASURED /);
   expect(stdout).not.toContain('report:');
   const words = `cannot write ${join(folder, 'result.json')}: no space left on device (also not written: verdict.json, report.html)`;
-  expect(linesOf(stderr).at(-1)).toBe(`bench: ${words}; make room there`);
+  expect(linesOf(stderr).at(-1)).toBe(`bench: ${words}; free up space on that disk`);
 });
 
 it('so does a check, with the code of its verdict, and a device stays one', async () => {
@@ -75,7 +75,7 @@ it('so does a check, with the code of its verdict, and a device stays one', asyn
   const { code, stdout, stderr } = await bench('check', '--log', log, '--html', '/dev/full');
   expect({ code, lines: linesOf(stderr) }).toEqual({
     code: 4,
-    lines: ['bench: cannot write /dev/full: no space left on device; make room there'],
+    lines: ['bench: cannot write /dev/full: no space left on device; free up space on that disk'],
   });
   expect(stdout).toBe('No etcd log lines found in 1 line of input.\n');
   expect(statSync('/dev/full').isCharacterDevice()).toBe(true);

@@ -91,7 +91,7 @@ it('says which part was killed, came late, or was slow, and leaves no key', asyn
     expect(await late).toMatchObject({
       code: 2,
       stdout: '',
-      stderr: expect.stringContaining('part 2 comes too late') as string,
+      stderr: expect.stringContaining('part 2 joined too late') as string,
     });
     const ended = await Promise.all(parts.map((part) => part.ended));
     expect(ended.map(({ code }) => code)).toEqual([0, null, 0, 0]);

@@ -104,7 +104,7 @@ describe('bench run --endpoints', () => {
     'stops at full speed: etcd $release.version, $bytes bytes',
     async ({ release, bytes }) => {
       await startCluster(release);
-      const oneRound = /^the load ended early: .* raise --quota-backend-bytes/;
+      const oneRound = /^the load stopped early: .* raise --quota-backend-bytes/;
       await expectStopped(run(bytes, `phases: [${closed}]`, '--rounds', '2'), oneRound);
       expect(await dbSize()).toBeGreaterThan(0.15 * quota);
     },

@@ -258,7 +258,7 @@ it.concurrent.for([
   );
   const { watchers, phases } = parseWorkload(text, 'monday.yaml');
   // On a busy machine the looks may not tell. Then the file says so.
-  const isKnown = turns > 0 || !text.includes('previous values is not known');
+  const isKnown = turns > 0 || !text.includes('unknown whether watches request previous values');
   expect(watchers, text).toMatchObject({ count: watches, prevKv: isKnown && load.prevKv });
   expect(text).not.toContain('A replay has');
   const countRate = sum(phases[0]!.mix, (entry) => (entry.op === 'range' && entry.only === 'count' ? entry.weight : 0));

@@ -144,7 +144,7 @@ describe('--target etcd', () => {
     );
     expect(ended.code).toBe(6);
     expect(linesOf(ended.stderr)).toEqual([
-      expect.stringMatching(/^bench: etcd did not start: exit code 7; see its log/),
+      expect.stringMatching(/^bench: etcd did not start: exit code 7; see the server log/),
     ]);
     const run = await onlyRun(results);
     const words = 'etcd did not start: exit code 7';
@@ -215,8 +215,8 @@ describe('--target etcd', () => {
     );
     for (const pid of serversBelow(results)) process.kill(pid, 'SIGKILL');
     const ended = await run.ended;
-    expect(ended.stdout).toMatch(/^FAIL .*The server ended with signal SIGKILL/s);
-    expect(ended.stderr).toContain('the load ended early: the server ended with signal SIGKILL\n');
+    expect(ended.stdout).toMatch(/^FAIL .*The server exited with signal SIGKILL/s);
+    expect(ended.stderr).toContain('the load stopped early: the server exited with signal SIGKILL\n');
     expect(ended.code).toBe(1);
   });
 
@@ -242,7 +242,11 @@ describe('--target etcd', () => {
 
 describe('bench report', () => {
   it.each([
-    { what: 'newer', text: '{"formatVersion":999}', line: /has format 999, this release reads up to \d+/ },
+    {
+      what: 'newer',
+      text: '{"formatVersion":999}',
+      line: /has format 999, but this version of quorumbench reads only formats up to \d+/,
+    },
     { what: 'cut', text: '{"formatVersion":1,', line: /is not JSON/ },
     { what: 'empty', text: '{}', line: /no formatVersion/ },
     { what: 'changed', text: '{"formatVersion":1,"tool":{"name":"x"}}', line: /tool\.version is not a string/ },
@@ -320,9 +324,9 @@ describe('--endpoints', () => {
     expect(puts).toBeGreaterThan(1_000);
     expect(result.rounds[0]!.earlyEnd).toEqual({
       reason: 'bound-used-up',
-      words: expect.stringMatching(/^--max-bytes was used up in the warm-up "warm-up"; raise it/) as unknown,
+      words: expect.stringMatching(/^--max-bytes was exhausted in the warm-up "warm-up"; raise the limit/) as unknown,
     });
-    const cause = expect.stringMatching(/nothing was measured: --max-bytes was used up in the warm-up/) as unknown;
+    const cause = expect.stringMatching(/nothing was measured: --max-bytes was exhausted in the warm-up/) as unknown;
     expect(JSON.parse(ended.stdout)).toMatchObject({ verdict: 'INCONCLUSIVE', cause });
     const verdict = await readFile(join(await onlyRun(out.path), 'verdict.json'), 'utf8');
     expect(JSON.parse(verdict)).toMatchObject({ next: null }); // the same again would end the same way
@@ -333,7 +337,7 @@ describe('--endpoints', () => {
     const bounds = ['--max-bytes', '20MB', ...noWarmUp];
     const ended = await bench('run', workload('put-max'), '--endpoints', etcd.url, ...bounds, '--out', out.path);
     expect(ended.stdout).toMatch(/^MEASURED/);
-    expect(ended.stderr).toContain('the load ended early: --max-bytes was used up in phase "load"\n');
+    expect(ended.stderr).toContain('the load stopped early: --max-bytes was exhausted in phase "load"\n');
   });
 
   it('agrees over both transports', async () => {

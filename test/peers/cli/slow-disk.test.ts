@@ -93,7 +93,7 @@ it.each(['busy', 'idle'])('--every tells when it began and when it is over, in a
   await mend();
   await told(/Healthy/);
   expect(linesOf(text)).toHaveLength(4);
-  expect(linesOf(text)[2]).toMatch(new RegExp(`Over after [\\dms. ]+: .* on ${slow.name}`));
+  expect(linesOf(text)[2]).toMatch(new RegExp(`Resolved after [\\dms. ]+: .* on ${slow.name}`));
   watch.child.kill('SIGINT');
   expect((await watch.ended).code).toBe(0);
 });

@@ -76,11 +76,14 @@ it('goes on while nobody answers, and needs a cluster', async () => {
   await Promise.all(members.map((member) => member.stop(true)));
   await vi.waitFor(() => expect(lines().join('\n')).toMatch(/Cannot reach/), patient);
   members = await Promise.all(members.map((member) => member.restart()));
-  await vi.waitFor(() => expect(lines().join('\n')).toMatch(/The cluster answers again/), patient);
+  await vi.waitFor(() => expect(lines().join('\n')).toMatch(/The cluster is reachable again/), patient);
   run.child.kill('SIGINT');
   await run.ended;
   const refused = await start(['check', '--every', '1s']).ended;
-  expect([refused.code, refused.stderr]).toEqual([2, 'bench: --every needs --endpoints; name the cluster\n']);
+  expect([refused.code, refused.stderr]).toEqual([
+    2,
+    "bench: --every needs --endpoints; pass the cluster's client URLs in --endpoints\n",
+  ]);
 });
 
 it('costs a member less than 30 ms of CPU for a look, and writes nothing', async () => {
@@ -142,7 +145,7 @@ it('tells each change once', { timeout: 300_000 }, async () => {
   await told(/^The certificate of .*client\.crt expires on .* in 4 days$/);
   await alert('alertname="BenchCheckCause",cause="certificates"');
   await renew('client', 300);
-  await told(/^Over: the certificate of .*client\.crt expires/, /^Healthy: 3 members of etcd 3\.4\.23, \w+ leads$/);
+  await told(/^Resolved: the certificate of .*client\.crt expires/, /^Healthy: 3 members of etcd 3\.4\.23, \w+ leads$/);
 
   const i = members.findIndex(({ name }) => text.lines().at(-1)!.includes(`${name} leads`));
   const leader = members[i]!;
