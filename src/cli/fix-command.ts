@@ -111,7 +111,7 @@ function confirmationsIn(flags: TypedFlags): readonly string[] {
 }
 
 /** Throws a Failure, and shows no plan, if a precondition is already known to be false. */
-function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): void {
+export function show({ words, steps, notes }: Procedure, evidence: ClusterEvidence): void {
   const unmet = unmetPreconditions(evidence, steps);
   const blocker = unmet.find((each) => each.state === 'blocks');
   if (blocker !== undefined) throw blocked(blocker);
