@@ -29,7 +29,7 @@ leader-loss:
   source: result
   paragraphs: 2
 gate:
-  command: bench run put-max --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd --fail-if-worse 10% --within 2m
+  command: bench run put-max --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd --fail-if-worse 10% --within 4m
   source: result
 
 check-host:
