@@ -7,7 +7,7 @@ import { type Host, localHost } from '../../src/collect/host.ts';
 import { cgroupsOf, ownerOf } from '../../src/collect/resources/cgroups.ts';
 import { meterCpu, scheduling } from '../../src/collect/resources/cpu.ts';
 import { deviceId, meterDisk } from '../../src/collect/resources/disk-time.ts';
-import { processOf } from '../../src/collect/resources/member-process.ts';
+import { processesOf, processOf } from '../../src/collect/resources/member-process.ts';
 import { meterMemory } from '../../src/collect/resources/memory.ts';
 import type { Meter, Target } from '../../src/collect/resources/meter.ts';
 import { type ProcessSample, ratesBetween } from '../../src/collect/resources/neighbours.ts';
@@ -276,6 +276,22 @@ it.each([
   const etcd = { pid: 7, name: 'etcd', files: { database: '', log: '', sockets: new Set(['42']) } };
   const found = await processOf(host, { startedAtSeconds: null, peerUrls: [url], isClusterHere }, [etcd]);
   expect(found?.pid ?? null).toBe(pid);
+});
+
+it('does not assign a local process to a remote member that started in the same clock tick', async () => {
+  const host = hostWith({
+    '/proc/stat': 'btime 1000\n',
+    '/proc/7/stat': `7 (etcd) S${' 0'.repeat(18)} 250${' 0'.repeat(30)}`,
+    '/proc/7/environ': 'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://etcd-1:2380\0',
+  });
+  const etcds = [{ pid: 7, name: 'etcd', files: null }];
+  const marks = (name: string) => ({
+    startedAtSeconds: 1002.5,
+    peerUrls: [`https://${name}:2380`],
+    isClusterHere: true,
+  });
+  expect(await processesOf(host, [marks('etcd-2')], etcds)).toEqual(etcds);
+  expect(await processesOf(host, [marks('etcd-2'), marks('etcd-1')], etcds)).toEqual([null, etcds[0]]);
 });
 
 it('finds the files that use the space or the inodes', async () => {

@@ -12,6 +12,21 @@ export interface MemberMarks {
   readonly isClusterHere: boolean;
 }
 
+/** Members on different hosts can start in the same clock tick. A process that fits several is assigned by its peer URL alone. */
+export async function processesOf(
+  host: Host,
+  members: readonly MemberMarks[],
+  etcds: readonly LocalEtcd[],
+): Promise<(LocalEtcd | null)[]> {
+  const found = await Promise.all(members.map((marks) => processOf(host, marks, etcds)));
+  return Promise.all(
+    found.map(async (etcd, i) => {
+      const isShared = etcd !== null && found.indexOf(etcd) !== found.lastIndexOf(etcd);
+      return isShared ? processOf(host, { ...members[i]!, startedAtSeconds: null }, [etcd]) : etcd;
+    }),
+  );
+}
+
 /** Null unless exactly one process fits. */
 export async function processOf(
   host: Host,

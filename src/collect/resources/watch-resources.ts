@@ -8,7 +8,7 @@ import { cgroupsOf, ownerOf } from './cgroups.ts';
 import { meterCpu } from './cpu.ts';
 import { descriptorsOf } from './descriptors.ts';
 import { meterDisk } from './disk-time.ts';
-import { processOf } from './member-process.ts';
+import { processesOf } from './member-process.ts';
 import { meterMemory } from './memory.ts';
 import { neighboursAmong, type ProcessSample, ratesBetween, sampleProcesses } from './neighbours.ts';
 import { killsBeforeStart } from './oom-kills.ts';
@@ -32,11 +32,12 @@ export async function watchMembers(
 ): Promise<(members: readonly MemberEvidence[]) => Promise<readonly MemberEvidence[]>> {
   const etcds = await localEtcds(options.host);
   const isClusterHere = known.some(({ places }) => places.some(({ endpoint }) => isHere(endpoint)));
-  const processes = known.map(({ page, listed }) => {
-    const startedAtSeconds = page.value?.value('process_start_time_seconds') ?? null;
-    return processOf(options.host, { startedAtSeconds, peerUrls: listed.peerURLs, isClusterHere }, etcds);
-  });
-  const finish = await watch(await Promise.all(processes), options);
+  const marks = known.map(({ page, listed }) => ({
+    startedAtSeconds: page.value?.value('process_start_time_seconds') ?? null,
+    peerUrls: listed.peerURLs,
+    isClusterHere,
+  }));
+  const finish = await watch(await processesOf(options.host, marks, etcds), options);
   return async (members) => {
     const all = await finish();
     return members.map((member, i) => (all[i] ? { ...member, resources: all[i] } : member));
