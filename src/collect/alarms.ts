@@ -6,7 +6,7 @@ import { sleep } from '../base/clock.ts';
 import { activeAlarms } from '../client/control.ts';
 import type { AlarmEvidence } from './cluster-evidence.ts';
 import { found, type Seen } from './seen.ts';
-import { type Answer, failed, hex, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
+import { type Answer, failed, hex, isTimeout, type Place, type ServerCalls, type ServerIds } from './server-calls.ts';
 
 /** One slow sync happens by chance. */
 const requests = 3;
@@ -29,7 +29,7 @@ export async function askForAlarms(
     });
     return found(alarms.map(({ memberId, name }) => ({ memberId: hex(memberId), name })));
   } catch (thrown) {
-    return failed(thrown);
+    return isTimeout(thrown) ? { ...failed(thrown), code: 'timeout' } : failed(thrown);
   }
 }
 

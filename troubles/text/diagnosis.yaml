@@ -37,7 +37,7 @@ unchecked:
     remedy: 'The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL in each member''s --listen-metrics-urls or --listen-client-http-urls. If that is a loopback URL, run "bench check --endpoints local" on the member''s host, or pass --prometheus URL to check the disks and the quota over the last week.'
   alarms:
     area: alarms
-    remedy: 'The alarm list could not be read ({why}). If authentication is enabled, pass --user root.'
+    remedy: 'The alarm list could not be read ({why}). {isTimeout|Repeat the check when the cluster responds faster|If authentication is enabled, pass --user root}.'
   hashes:
     area: data consistency
     remedy: 'The hashes of the members were not compared ({why}). Comparing them takes --hash for a large database, and --user root if authentication is enabled.'
@@ -164,7 +164,7 @@ logs:
   stillStopped: 'there was no leader until the logs end, and writes stopped for {isAtLeast|at least|about} {ms}'
 
 run:
-  because: '{isFirst|because|and because} {cause}'
+  because: '{isFirst|cause|additional cause}: {cause}'
   explains: 'this explains {parts}'
   all: { failed: all failed requests, late: the whole delay, missing: the whole shortfall }
   some:
@@ -180,4 +180,4 @@ run:
   smallCall: fastest probe request
   cpuUse: CPU use
   usual: '{figure}, as at other times'
-  small: '{figure}, too little to explain it'
+  small: '{figure}, elevated but too small to account for the delay'

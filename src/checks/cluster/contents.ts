@@ -136,8 +136,9 @@ export function fillingWords({ words, prefixes: [largest] }: CheckContents): str
   return text.contents.filledBy({ kind: largest.prefix.split('/').at(-1)!, largest: words });
 }
 
+/** More than half, as in `describeSample`, so that the remedy fits the headline. */
 function isMostlyHistory({ keys, revisions }: PrefixEvidence): boolean {
-  return revisions >= 10 * keys;
+  return revisions > 2 * keys;
 }
 
 function remedyFor(largest: PrefixEvidence): string {

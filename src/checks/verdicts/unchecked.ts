@@ -18,8 +18,10 @@ export function uncheckedAreas({ members, alarms }: ClusterEvidence, findings: r
     const area = metrics.area({ members: blind.length === started.length ? null : blind });
     areas.push({ area, remedy: metrics.remedy({ why: blind[0]!.metrics.missing! }) });
   }
-  if (alarms.missing !== null)
-    areas.push({ area: text.unchecked.alarms.area, remedy: text.unchecked.alarms.remedy({ why: alarms.missing }) });
+  if (alarms.missing !== null) {
+    const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });
+    areas.push({ area: text.unchecked.alarms.area, remedy });
+  }
   const voters = started.filter(({ isLearner }) => !isLearner);
   const why = voters.find(
     ({ hash, status }) => hash.missing !== null && hash.code !== 'not-wanted' && status.missing === null,

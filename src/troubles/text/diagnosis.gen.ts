@@ -40,7 +40,7 @@ export const text = {
     },
     "alarms": {
       "area": "alarms",
-      "remedy": template<'why', never>("The alarm list could not be read ({why}). If authentication is enabled, pass --user root."),
+      "remedy": template<'why' | 'isTimeout', never>("The alarm list could not be read ({why}). {isTimeout|Repeat the check when the cluster responds faster|If authentication is enabled, pass --user root}."),
     },
     "hashes": {
       "area": "data consistency",
@@ -172,7 +172,7 @@ export const text = {
     "stillStopped": template<'isAtLeast' | 'ms', never>("there was no leader until the logs end, and writes stopped for {isAtLeast|at least|about} {ms}"),
   },
   "run": {
-    "because": template<'isFirst' | 'cause', never>("{isFirst|because|and because} {cause}"),
+    "because": template<'isFirst' | 'cause', never>("{isFirst|cause|additional cause}: {cause}"),
     "explains": template<'parts', never>("this explains {parts}"),
     "all": {
       "failed": "all failed requests",
@@ -193,6 +193,6 @@ export const text = {
     "smallCall": "fastest probe request",
     "cpuUse": "CPU use",
     "usual": template<'figure', never>("{figure}, as at other times"),
-    "small": template<'figure', never>("{figure}, too little to explain it"),
+    "small": template<'figure', never>("{figure}, elevated but too small to account for the delay"),
   },
 };
