@@ -177,7 +177,7 @@ function tableLines(table: Table, all: boolean): readonly string[] {
 /** Tables with columns that may be left out fit a terminal of this width. */
 const widthMax = 80;
 /** From here on a name is shortened before a figure is left out. */
-const nameLengthMax = 26;
+const nameLengthMax = 28;
 
 function fittingLines(table: Table): readonly string[] {
   const { columns, rows, minor: [first, ...minor] = [] } = table;

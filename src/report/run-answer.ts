@@ -22,7 +22,7 @@ export function wholeAnswerOf(input: ReportInput): Answer {
   const { result, verdict: answer, summaries } = input;
   const { recommendation, targets } = answer;
   const load = parameterWords(result);
-  const where = unique(targets.flatMap((target) => target.where)).join(', ');
+  const where = unique(targets.flatMap((target) => target.where)).join('; ');
   const causes = recommendation === null && targets.length === 1 ? targets[0]!.causes : [];
   const isNamed = targets.length > 1;
   const blocks: readonly Block[] =
@@ -38,7 +38,11 @@ export function wholeAnswerOf(input: ReportInput): Answer {
   return {
     ...answer,
     causes: causes.map((cause) => ({ ...cause, words: '' })), // the facts have told them
-    notes: [...answer.notes, ...(load === null ? [] : [`with ${load}`]), ...(where === '' ? [] : [where])],
+    notes: [
+      ...answer.notes,
+      ...(load === null ? [] : [`with ${load}`]),
+      ...(where === '' ? [] : [`test setup: ${where}`]),
+    ],
     blocks: [...answer.blocks, ...blocks],
   };
 }

@@ -469,7 +469,7 @@ expects:
   onlyFlags: only flags; a boolean flag takes its value after "="
   noSubstitution: no command substitution, because no shell runs this command
   knownFlag: a known flag[, such as --{meant}]
-  removed: no --{name}, which was removed after {lastIn}
+  removed: --{name} to be omitted, because the flag was removed after {lastIn}
   successor: '{successor} instead'
   newerVersion: a newer version for --{name}
   nested: nested settings under this key

@@ -66,14 +66,14 @@ parts:
   others: '{count} others'
   distributed: load in {count} parts from {hosts} hosts
   serverAmongThem: the server on one of them
-  sameHost: server and generator on the same host
+  sameHost: server and load generator on the same host
 
 thresholds:
   source: the workload
   rate:
     title: Rate over {limitPerSec}
     threshold: 'over {limitPerSec} (minRate[: {percent} % of the offered rate])'
-    summary: rate {measured}, must exceed {limitPerSec}
+    summary: throughput was {measured}, but must exceed {limitPerSec}
     why: A server below this throughput falls behind, and its clients wait longer and longer.
     remedy: Find the server's bottleneck, or lower the rate.
   errors:
@@ -81,15 +81,15 @@ thresholds:
     none: No request failed
     threshold: up to {limitShare} (maxErrors)
     thresholdNone: none (maxErrors)
-    summary: '{failed}, up to {limitShare} allowed{isDefault| without maxErrors|}'
-    summaryNone: '{failed}, none allowed'
+    summary: '{failed}, and the limit is {limitShare}{isDefault| (the default of maxErrors)|}'
+    summaryNone: '{failed}, and the workload allows no errors'
     noFailure: no request failed
     why: The client has to retry every failed read or write.
     remedy: See the "errors" check for the reasons.
   latency:
     title: '{name} up to {limitMs}'
     threshold: up to {limitMs} ({field})
-    summary: '{name} {measured}, limit {limitMs}'
+    summary: '{name} was {measured}, but the limit is {limitMs}'
     tooFew: 'unknown: {count} {count|sample|samples}, needs {needed}'
     why: Clients wait this long for a response.
     whyEvents: Controllers and caches work with stale data for this long.

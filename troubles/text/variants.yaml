@@ -71,9 +71,9 @@ timeouts:
   variables: 'as environment variables: {variables}'
   kubeadm: 'for kubeadm, etcd.local.extraArgs: {extraArgs}'
   sameValues: set the same values on all members
-  confidence: '{calmMs} without an election only shows that there is less than one election per {perMs}'
+  confidence: 'a test of {calmMs} cannot rule out rare elections: it only shows that they occur less than once per {perMs}'
   longerGap: 'with {variant}, one gap between heartbeats lasted {gapMs}: a timeout of {timeoutMs} would have triggered an election'
-  etcdGuidance: 'etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten'
+  etcdGuidance: 'etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten round trips'
   clientMatters: 'failover time also depends on the client: bench switches to the next member when its connection is lost, or silent for 3.5 s'
   chart:
     failover: write outage after a leader failure

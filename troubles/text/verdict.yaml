@@ -34,11 +34,11 @@ several:
 allFailed: no target sustains this workload
 noTarget: no target was measured
 notes:
-  reliablePass: 'this PASS is valid despite the warnings: the conditions they report can only slow a server down'
+  reliablePass: 'the run passed despite the warnings, whose causes could only have made the result worse'
   etcdMayFail: 'etcd itself may still fail: it needs more CPU than the built-in server'
   notEtcd: this run did not test etcd, which needs more CPU than the built-in server
   testEtcd: add --target etcd to test etcd
-because: 'because {cause}'
+because: 'cause: {cause}'
 during: 'while {condition}'
 interrupted:
   by: 'interrupted by {signal}'
@@ -51,15 +51,15 @@ cleanup:
 incomplete:
   serverExited: '{reason} during the load'
   nothingMeasured: 'nothing was measured[: {reason}]'
-  loadEnded: 'the load ended early: {reason}'
-  roundsEnded: '{count} of {rounds} rounds ended early: {reason}'
+  loadEnded: 'the load stopped early: {reason}'
+  roundsEnded: '{count} of {rounds} rounds stopped early: {reason}'
   roundsRan: '{rounds} of {roundsAsked} rounds ran[: {reason}]'
   drillError: 'the drill hit an error while {doing}: {error}'
   tokenExpired: the auth token of --user expired during the load, or a server restart invalidated it
 search:
   aborted: the search was aborted
   abortedRemedy: Stop the other processes on this host, then repeat the search.
-  endedEarly: 'the search ended early: {reason}'
+  endedEarly: 'the search stopped early: {reason}'
   onlyTrialsPassed: short trials passed, but no full run did
 thresholds:
   oneMet: 'the threshold is met: {metrics}'
@@ -69,7 +69,7 @@ thresholds:
   eventLatency: 'event p99 {p99Ms}'
   littleHeadroom: 'little headroom: {threshold}'
   onlyRateMet: 'throughput met its threshold ({achievedPerSec}), but {fact}'
-  excused: '{threshold}, but the load generator or its host may be the cause'
+  excused: '{threshold} (the load generator or its host may be the cause)'
   withoutDelay: "{evidence}[; {withoutDelay} without the generator's delay]"
 blame:
   sentLate: 'requests were sent {lateness}, so the target may not be at fault'

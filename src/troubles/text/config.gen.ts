@@ -461,7 +461,7 @@ export const text = {
     "onlyFlags": "only flags; a boolean flag takes its value after \"=\"",
     "noSubstitution": "no command substitution, because no shell runs this command",
     "knownFlag": template<never, 'meant'>("a known flag[, such as --{meant}]"),
-    "removed": template<'name' | 'lastIn', never>("no --{name}, which was removed after {lastIn}"),
+    "removed": template<'name' | 'lastIn', never>("--{name} to be omitted, because the flag was removed after {lastIn}"),
     "successor": template<'successor', never>("{successor} instead"),
     "newerVersion": template<'name', never>("a newer version for --{name}"),
     "nested": "nested settings under this key",

@@ -83,9 +83,9 @@ export const text = {
     "variables": template<'variables', never>("as environment variables: {variables}"),
     "kubeadm": template<'extraArgs', never>("for kubeadm, etcd.local.extraArgs: {extraArgs}"),
     "sameValues": "set the same values on all members",
-    "confidence": template<'calmMs' | 'perMs', never>("{calmMs} without an election only shows that there is less than one election per {perMs}"),
+    "confidence": template<'calmMs' | 'perMs', never>("a test of {calmMs} cannot rule out rare elections: it only shows that they occur less than once per {perMs}"),
     "longerGap": template<'variant' | 'gapMs' | 'timeoutMs', never>("with {variant}, one gap between heartbeats lasted {gapMs}: a timeout of {timeoutMs} would have triggered an election"),
-    "etcdGuidance": template<never, 'roundTripMs'>("etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten"),
+    "etcdGuidance": template<never, 'roundTripMs'>("etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten round trips"),
     "clientMatters": "failover time also depends on the client: bench switches to the next member when its connection is lost, or silent for 3.5 s",
     "chart": {
       "failover": "write outage after a leader failure",

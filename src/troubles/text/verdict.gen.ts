@@ -39,12 +39,12 @@ export const text = {
   "allFailed": "no target sustains this workload",
   "noTarget": "no target was measured",
   "notes": {
-    "reliablePass": "this PASS is valid despite the warnings: the conditions they report can only slow a server down",
+    "reliablePass": "the run passed despite the warnings, whose causes could only have made the result worse",
     "etcdMayFail": "etcd itself may still fail: it needs more CPU than the built-in server",
     "notEtcd": "this run did not test etcd, which needs more CPU than the built-in server",
     "testEtcd": "add --target etcd to test etcd",
   },
-  "because": template<'cause', never>("because {cause}"),
+  "because": template<'cause', never>("cause: {cause}"),
   "during": template<'condition', never>("while {condition}"),
   "interrupted": {
     "by": template<'signal', never>("interrupted by {signal}"),
@@ -59,8 +59,8 @@ export const text = {
   "incomplete": {
     "serverExited": template<'reason', never>("{reason} during the load"),
     "nothingMeasured": template<never, 'reason'>("nothing was measured[: {reason}]"),
-    "loadEnded": template<'reason', never>("the load ended early: {reason}"),
-    "roundsEnded": template<'count' | 'rounds' | 'reason', never>("{count} of {rounds} rounds ended early: {reason}"),
+    "loadEnded": template<'reason', never>("the load stopped early: {reason}"),
+    "roundsEnded": template<'count' | 'rounds' | 'reason', never>("{count} of {rounds} rounds stopped early: {reason}"),
     "roundsRan": template<'rounds' | 'roundsAsked', 'reason'>("{rounds} of {roundsAsked} rounds ran[: {reason}]"),
     "drillError": template<'doing' | 'error', never>("the drill hit an error while {doing}: {error}"),
     "tokenExpired": "the auth token of --user expired during the load, or a server restart invalidated it",
@@ -68,7 +68,7 @@ export const text = {
   "search": {
     "aborted": "the search was aborted",
     "abortedRemedy": "Stop the other processes on this host, then repeat the search.",
-    "endedEarly": template<'reason', never>("the search ended early: {reason}"),
+    "endedEarly": template<'reason', never>("the search stopped early: {reason}"),
     "onlyTrialsPassed": "short trials passed, but no full run did",
   },
   "thresholds": {
@@ -79,7 +79,7 @@ export const text = {
     "eventLatency": template<'p99Ms', never>("event p99 {p99Ms}"),
     "littleHeadroom": template<'threshold', never>("little headroom: {threshold}"),
     "onlyRateMet": template<'achievedPerSec' | 'fact', never>("throughput met its threshold ({achievedPerSec}), but {fact}"),
-    "excused": template<'threshold', never>("{threshold}, but the load generator or its host may be the cause"),
+    "excused": template<'threshold', never>("{threshold} (the load generator or its host may be the cause)"),
     "withoutDelay": template<'evidence', 'withoutDelay'>("{evidence}[; {withoutDelay} without the generator's delay]"),
   },
   "blame": {

@@ -42,7 +42,7 @@ it('gives no rate when other programs decided it, and says who', () => {
   const { verdict, recommendation, targets, next } = documentOf(searched({ probes: [probe(900, false)], endedBy }));
   expect(verdict).toBe('INCONCLUSIVE');
   expect(recommendation?.advice).toMatch(/^No result: no full run passed/);
-  expect(targets[0]!.parts).toMatchObject({ what: 'the search was aborted', why: `because ${endedBy}` });
+  expect(targets[0]!.parts).toMatchObject({ what: 'the search was aborted', why: `cause: ${endedBy}` });
   expect(next).not.toContain('--duration');
 });
 

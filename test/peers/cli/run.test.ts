@@ -31,7 +31,7 @@ describe('--target etcd', () => {
     const load = ['--duration', '3s', ...noWarmUp];
     const ended = await bench('run', workload('s'), '--target', 'etcd', ...load, '--out', out.path);
     const [verdict] = /^[A-Z]+/.exec(ended.stdout)!;
-    expect(ended.stdout).toMatch(/^[A-Z]+  [^:].*\bData on\s+\S+/s);
+    expect(ended.stdout).toMatch(/^[A-Z]+  [^:].*\bTest setup: data on\s+\S+/s);
     expect(ended.stdout).toContain('etcdctl check perf would have printed');
     expect(ended.code).toBe(judged.get(verdict));
     expect(ended.stderr).toContain('--quota-backend-bytes=8589934592');
