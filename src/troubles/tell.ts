@@ -1,5 +1,5 @@
 /** The only place that says in words what is wrong, and what to do. The words themselves are in the files of `troubles`. */
-import { formatBytes, formatList, formatNumber, formatShare } from '../base/figures.ts';
+import { formatBytes, formatList, formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
 import type { Rule } from './rule.ts';
 import { type TroubleId, troubles } from './table.gen.ts';
 
@@ -54,7 +54,8 @@ export function withLimits(text: string, limits: Rule['limits'] = {}): string {
 }
 
 function formatOf(limit: string): (value: number) => string {
-  if (/Share|Fraction/.test(limit)) return formatShare;
+  if (/^share|Share|Fraction/.test(limit)) return formatShare;
+  if (limit.startsWith('perSec')) return formatPerSecond;
   return limit.includes('Bytes') ? formatBytes : formatNumber;
 }
 
