@@ -7,7 +7,7 @@ explains:
 rule:
   title: The connection tracking table has free entries
   threshold: less than {usedShareMax} in use, or no dropped packets
-  warns: "on a member's host: the table is {usedShareMax} full, and packets were dropped"
+  warns: When run on a member's host, the check warns if the kernel's connection tracking table is at least {usedShareMax} full and packets were dropped.
   limits: { usedShareMax: 0.95 }
   effect: slow
 examples: []

@@ -24,7 +24,7 @@ explains:
 rule:
   title: No CPU limit throttles etcd
   threshold: throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case
-  warns: a local member is throttled in {throttledShareMin} of scheduler periods and slow, or was in {totalShareMax} since its start
+  warns: The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods, or in {throttledShareMin} while the member is slow. It also warns if the member was throttled in more than {totalShareMax} of all periods since it started.
   limits:
     throttledShareMin: 0.25
     severeShareMin: 0.7

@@ -6,5 +6,6 @@ effect: ends
 rule:
   title: The data directory has the files that etcd is using
   threshold: the open database and WAL of a local member are in its data directory
+  warns: The check fails if the database or WAL of a member running on this host was deleted, moved or replaced, so that the data directory no longer has the files in use.
   effect: thin-margin
 examples: []

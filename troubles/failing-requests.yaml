@@ -29,7 +29,7 @@ caused-by:
 rule:
   title: Requests complete
   threshold: less than {shareMin} of the calls of each gRPC method fail, and none hang
-  warns: '{shareMin} of the calls of a gRPC method or of Raft proposals fail, requests hang, or health probes fail'
+  warns: The check warns if at least {shareMin} of the calls of one gRPC method, or of Raft proposals, fail. It also warns if requests hang or health probes fail.
   limits:
     countMin: 5
     shareMin: 0.05

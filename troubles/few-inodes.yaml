@@ -5,4 +5,5 @@ effect: later
 rule:
   title: The disks of members have free inodes
   threshold: 2 % of the inodes free; fewer than 8 fails
+  warns: The check warns if less than 2 % of the inodes are free on the disk of a member on this host. It fails if fewer than 8 inodes are free.
 examples: []

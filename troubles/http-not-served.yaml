@@ -7,6 +7,6 @@ caused-by:
 rule:
   title: Members respond on every protocol
   threshold: /version, /readyz, /health and the JSON gateway respond, if gRPC does
-  warns: an HTTP endpoint hangs or fails twice while gRPC responds
+  warns: The check warns if a member responds to gRPC requests, but one of its HTTP endpoints hangs or fails twice. The endpoints are `/version`, `/readyz`, `/health` and the JSON gateway.
   effect: slow
 examples: []

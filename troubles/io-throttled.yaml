@@ -22,5 +22,6 @@ explains:
 rule:
   title: No I/O limit throttles etcd
   threshold: '{usedShareMin} of a cgroup I/O limit in use, while the member is slow'
+  warns: The check warns if a member on this host is slow and uses at least {usedShareMin} of a cgroup I/O limit.
   limits: { usedShareMin: 0.5 }
 examples: []

@@ -10,6 +10,7 @@ caused-by:
 rule:
   title: No large range reads slow down a member
   threshold: '{countMin} slow reads of {responseBytesMin} under one prefix in the server log, while requests are slow'
+  warns: The check warns if requests are slow and a server log shows at least {countMin} slow range reads under one prefix, each with a response of {responseBytesMin} or more.
   limits:
     countMin: 3
     responseBytesMin: 1048576 # 1 MiB

@@ -7,6 +7,7 @@ explains:
 rule:
   title: No long-running read makes a database grow
   threshold: an open snapshot or read transaction, with {factorMin} times the other members' size in use, and {excessBytesMin} more
+  warns: The check warns if a member has an open snapshot or read transaction, and its database has grown as a result. The member's size in use must be at least {factorMin} times that of the other members, and {excessBytesMin} larger.
   limits:
     factorMin: 1.5
     excessBytesMin: 33554432 # 32 MiB

@@ -22,7 +22,7 @@ explains:
 rule:
   title: The links between members have enough bandwidth
   threshold: data waits less than {delayMs} ms for the link
-  warns: a large request, or the send queue to a peer, takes {delayMs} ms to transmit
+  warns: The check warns if a large request, or the data queued for a peer, takes {delayMs} ms or longer to transmit.
   limits: { delayMs: 200 }
   effect: slow
 examples: []

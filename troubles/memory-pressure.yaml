@@ -36,6 +36,7 @@ caused-by:
 rule:
   title: Members have enough memory
   threshold: '{usedShareMax} of the memory limit, a recent OOM kill, or {faultsMin} major page faults per second while memory is short'
+  warns: The check warns if a member on this host uses {usedShareMax} of its memory limit, was recently OOM-killed, or has {faultsMin} or more major page faults per second while memory is short.
   limits:
     usedShareMax: 0.9
     faultsMin: 20

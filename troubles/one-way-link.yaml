@@ -7,7 +7,7 @@ explains:
 rule:
   title: Links to the leader work in both directions
   threshold: etcd_network_active_peers at both ends of each link, once both members have run for 10 s
-  warns: one end of a link to the leader has no connection in two consecutive scrapes, while the other end has one
+  warns: The check warns if the connection between the leader and a follower works in only one direction in two consecutive scrapes.
   limits:
     uptimeSecondsMin: 10
 examples: []

@@ -21,5 +21,6 @@ explains:
 rule:
   title: No other process saturates the disk of a member
   threshold: a disk that is {busyShareMin} busy with the I/O of other processes, or gets their heavy bursts, while fsyncs are slow
+  warns: The check warns if a member's fsyncs are slow while other processes keep its disk at least {busyShareMin} busy, or write to that disk in heavy bursts.
   limits: { busyShareMin: 0.6 }
 examples: []

@@ -32,7 +32,7 @@ explains:
 rule:
   title: The network loses no packets
   threshold: less than {lossShareMin} of TCP segments retransmitted
-  warns: '{lossShareMin} of the TCP segments to a peer port are retransmitted'
+  warns: The check warns if at least {lossShareMin} of the TCP segments sent to a peer port are retransmitted.
   limits: { lossShareMin: 0.03, retransmitsMin: 3 }
   effect: slow
 examples: []

@@ -32,6 +32,6 @@ explains:
 rule:
   title: Large packets reach every member
   threshold: a {largeBytes} request gets a response, if a small one does
-  warns: requests above some size never get a response
+  warns: The check warns if a member responds to small requests but not to large ones ({largeBytes}), which suggests that the MTU is too large for the network path. It fails if Raft traffic between members is blocked in the same way.
   limits: { largeBytes: 32768 }
 examples: []

@@ -24,7 +24,7 @@ caused-by:
 rule:
   title: Members deliver their Raft messages
   threshold: fewer than {countMin} failed messages on each link, and no failed snapshot
-  warns: '{countMin} Raft messages or a snapshot between two running members fail during the check'
+  warns: The check warns if at least {countMin} Raft messages, or one snapshot transfer, fail between two running members during the check.
   limits: { countMin: 5 }
   source: own; etcd_network_peer_sent_failures_total
   effect: slow

@@ -7,5 +7,5 @@ explains:
 rule:
   title: Peer ports accept new connections
   threshold: each running member at its peer URL, unless this host reaches no peer port and runs no member
-  warns: the peer URL of a running member does not resolve, refuses connections, or times out
+  warns: The check warns if the peer URL of a running member does not resolve, refuses connections, or times out.
 examples: []

@@ -5,7 +5,7 @@ effect: none
 rule:
   title: etcd accepts reads, lease requests and logins
   threshold: less than {shareMin} of the calls of each gRPC method are rejected with one status code
-  warns: '{shareMin} of the calls of a gRPC method, or {perSecMin}, are rejected with one status code'
+  warns: The check warns if etcd rejects at least {shareMin} of the calls of one gRPC method with the same status code. It also warns if such rejections reach a rate of {perSecMin}.
   limits:
     # During the check.
     countMin: 5

@@ -10,6 +10,7 @@ caused-by:
 rule:
   title: Requests are applied within 100 ms
   threshold: '{countMin} slow applies during the check'
+  warns: The check warns if at least {countMin} requests take longer than 100 ms to apply on one member during the check.
   limits: { countMin: 10 }
   source: etcd FAQ, "apply entries took too long"
   effect: slow

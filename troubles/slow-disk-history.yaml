@@ -5,6 +5,7 @@ effect: later
 rule:
   title: The WAL fsync p99 since the start is below {p99Ms} ms
   threshold: a p99 of {p99Ms} ms over at least {countMin} fsyncs since the start
+  warns: The check warns if a member's p99 WAL fsync latency since it started is above {p99Ms} ms, measured over at least {countMin} fsyncs.
   limits:
     p99Ms: cluster.wal-fsync-latency.alertMs
     countMin: 1000

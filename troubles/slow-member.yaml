@@ -11,7 +11,7 @@ caused-by:
 rule:
   title: Members respond as quickly as the network allows
   threshold: fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link
-  warns: '{stallsMin} of 40 trivial requests take {stallMs} ms on a fast link, and none at another member'
+  warns: The check warns if at least {stallsMin} of 40 trivial requests to one member take {stallMs} ms or longer, although the network is fast and another member has no such delays.
   limits: { stallsMin: 5, stallMs: 60 }
   effect: slow
 examples: []

@@ -9,7 +9,7 @@ explains:
 rule:
   title: The network between members is fast
   threshold: a round trip of {roundTripMsMax} ms, without the time that etcd takes
-  warns: the network itself adds {roundTripMsMax} ms between members
+  warns: The check warns if the network round-trip time between members, excluding etcd's processing time, is above {roundTripMsMax} ms.
   limits: { roundTripMsMax: cluster.round-trip.roundTripMsMax }
   source: etcd tuning guide
   effect: slow

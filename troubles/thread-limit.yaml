@@ -5,6 +5,7 @@ effect: ends
 rule:
   title: Members can create threads
   threshold: '{usedShareMax} of the pids limit of a cgroup'
+  warns: The check warns if a member on this host has reached {usedShareMax} of its cgroup's limit on processes and threads (`pids.max`).
   limits: { usedShareMax: 0.9 }
 log:
   only-at-end: true

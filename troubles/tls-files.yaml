@@ -5,5 +5,6 @@ effect: away
 rule:
   title: The local member can load its certificates and keys
   threshold: the files exist, are readable for its user, and form pairs
+  warns: The check fails if a certificate or key file of a member running on this host is missing or is not readable by the member's user, or if a key does not match its certificate.
   effect: thin-margin
 examples: []

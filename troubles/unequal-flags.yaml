@@ -6,6 +6,7 @@ effect: later
 rule:
   title: Members agree on timeouts, request limits and authentication
   threshold: equal limits, token type and compaction; every election timeout at least {ratioMin} times every heartbeat interval
+  warns: The check warns if members run with different request limits, authentication token types or compaction settings. It also warns if one member's election timeout is less than {ratioMin} times another member's heartbeat interval.
   limits: { ratioMin: 5 }
   source: etcd tuning guide
 examples: []

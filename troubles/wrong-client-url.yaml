@@ -5,5 +5,5 @@ effect: later
 rule:
   title: Advertised client URLs work
   threshold: each accepts connections, if the member responds at another URL
-  warns: a member responds, but not at a client URL that it advertises
+  warns: The check warns if a member responds at one URL, but not at a client URL that it advertises.
 examples: []

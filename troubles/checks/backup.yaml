@@ -3,7 +3,7 @@
 backup-age:
   title: There is a recent backup
   threshold: '{hoursWarn} hours; fails after {daysFail} days'
-  warns: older than {hoursWarn} hours; fails after {daysFail} days, or without a backup
+  warns: The check warns if the newest backup is older than {hoursWarn} hours. It fails if the backup is older than {daysFail} days, or if there is no backup.
   limits:
     hoursWarn: 24
     daysFail: 7
@@ -13,20 +13,20 @@ backup-age:
 backup-integrity:
   title: The newest backup is intact
   threshold: its sha256 matches, all pages are intact, no revision is missing, and it has keys
-  warns: truncated, modified, without a sha256 or keys, or with corrupt pages
+  warns: The check fails if the newest backup is truncated, modified or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.
   source: etcd, disaster recovery
   trouble: damaged-backup
 
 backup-revision:
   title: The backup is from this cluster
   threshold: a member in common, and not ahead of the cluster
-  warns: from another cluster, or ahead of this one
+  warns: The check warns if the backup is from another cluster, or has a higher revision than the running cluster.
   trouble: other-backup
 
 backup-restore:
   title: The newest backup restores
   threshold: a server starts from it without an alarm, and returns every key in the file
-  warns: 'with `--try`: etcd rejects it, keys differ, an alarm is raised, or the test restore cannot run'
+  warns: With `--try`, the check fails if etcd rejects the backup, or if the restored keys differ from those in the file. It warns if the restored server raises an alarm, or if the test restore cannot run.
   source: etcd, disaster recovery
   why: Otherwise an unusable backup goes unnoticed until the cluster is lost.
   remedy: Save a snapshot from another member and test that. Keep the earlier backups.

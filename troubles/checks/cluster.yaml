@@ -3,20 +3,20 @@
 members:
   title: Every member is running and responds
   threshold: all members, and all endpoints on the command line
-  warns: a member or a given endpoint does not respond
+  warns: The check fails if a member, or an endpoint on the command line, does not respond. It only warns if the member is a learner, or may be unreachable only from this host.
   trouble: member-silent
 
 quorum-margin:
   title: The cluster tolerates a member failure
   threshold: more healthy voting members than the quorum
-  warns: one more failure stops writes
+  warns: The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. It only warns for a healthy cluster of one or two voting members.
   source: Raft
   trouble: thin-margin
 
 leader:
   title: All members follow one leader
   threshold: one leader, the same for all
-  warns: there is no leader, or members disagree
+  warns: The check fails if the cluster has no leader, or if the members disagree about which member is the leader.
   source: Raft
   trouble: no-leader
   why: A member without a leader accepts no writes, and its serializable reads may be stale.
@@ -25,48 +25,48 @@ leader:
 outsiders:
   title: Every server that responds belongs to this cluster
   threshold: one cluster, with one member list
-  warns: a removed member, or a server of another cluster, responds
+  warns: The check fails if an endpoint is served by a removed member, or by a member of another cluster.
   trouble: other-cluster
   why: Clients that reach that server read different data, and their writes never reach the cluster.
 
 peer-connections:
   title: Members can connect to each other
   threshold: each at its peer URL in the member list
-  warns: members cannot connect to a peer URL in the member list
+  warns: The check warns if members cannot connect to a peer URL in the member list. It fails if the cluster also has no leader, or cannot tolerate another member failure.
   source: etcd, runtime reconfiguration
   trouble: peer-url
 
 peer-links:
   title: Followers are connected to each other
   threshold: every pair, in two samples
-  warns: two followers are not connected to each other
+  warns: The check warns if two followers are not connected to each other in two consecutive samples.
   source: own; etcd_network_active_peers
   trouble: followers-apart
 
 first-snapshot:
   title: New members have received their first snapshot
   threshold: no member is waiting for its first snapshot
-  warns: a new member is waiting for its snapshot, or the transfer keeps failing
+  warns: The check warns if a new member is still waiting for its first snapshot from the leader. It fails if the transfer keeps failing, or if the cluster cannot accept writes in the meantime.
   source: Raft; etcd, "failed to send database snapshot"
   trouble: first-snapshot
 
 reads:
   title: Every member serves reads
   threshold: a linearizable and a serializable read on each member, within 2 s, or 8 s on retry
-  warns: a member responds to status requests, but not to reads
+  warns: The check fails if a member responds to status requests, but does not serve a linearizable or a serializable read.
   trouble: failed-reads
 
 alarms:
   title: No alarm is raised
   threshold: none
-  warns: any
+  warns: The check fails if etcd has raised an alarm, such as NOSPACE or CORRUPT.
   source: etcd, maintenance guide
   why: While NOSPACE is raised, etcd rejects every put. While CORRUPT is raised, it rejects every write, and reads may return wrong data.
 
 corruption:
   title: All members have the same data
   threshold: equal hashes at one revision
-  warns: members have different data at one revision
+  warns: The check fails if the members' key-value hashes differ at the same revision, which means that the members have different data.
   source: etcd, data corruption
   trouble: unequal-data
   effect: wrong-data
@@ -75,7 +75,7 @@ corruption:
 quota-used:
   title: The database is well below its quota
   threshold: '{quotaShareWarn} of the quota; {quotaShareFail} fails'
-  warns: '{quotaShareWarn} of the quota; {quotaShareFail} fails'
+  warns: The check warns if a member's database file has reached {quotaShareWarn} of its quota. It fails at {quotaShareFail}.
   limits:
     quotaShareWarn: 0.8
     quotaShareFail: 0.95
@@ -85,7 +85,7 @@ quota-used:
 fragmentation:
   title: The database file is mostly in use
   threshold: less than half is free space, in files above {fragmentedBytesMin}
-  warns: half of a database file above {fragmentedBytesMin} is free space
+  warns: The check warns if a member's database file is larger than {fragmentedBytesMin} and at least half of the file is free space.
   limits:
     fragmentedBytesMin: 104857600 # 100 MiB
   source: etcd-mixin (etcdDatabaseHighFragmentationRatio)
@@ -94,7 +94,7 @@ fragmentation:
 history-kept:
   title: Old revisions are compacted
   threshold: compacted at least once in {keptRevisionsMin} revisions
-  warns: '{keptRevisionsMin} revisions without any compaction'
+  warns: The check warns if {keptRevisionsMin} revisions or more have accumulated without any compaction.
   limits:
     # Less history is not worth a compaction.
     keptRevisionsMin: 100000
@@ -103,7 +103,7 @@ history-kept:
 refusals:
   title: etcd accepts client writes
   threshold: less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons
-  warns: '{invalidShareMin} of writes are rejected as invalid, or {otherShareMin} for other reasons'
+  warns: The check warns if etcd rejects at least {invalidShareMin} of writes as invalid, {busyShareMin} because too many requests are pending, or {otherShareMin} for other reasons.
   limits:
     invalidShareMin: 0.05
     otherShareMin: 0.2
@@ -116,6 +116,7 @@ refusals:
 connections:
   title: Members can accept more connections
   threshold: '{connectionShareWarn} of the connections that etcd can accept'
+  warns: The check warns if a member uses {connectionShareWarn} of the file descriptors that are available for connections. It fails if none are left.
   limits:
     connectionShareWarn: 0.8
   source: etcd, "80% of the file descriptor limit is used"
@@ -125,7 +126,7 @@ connections:
 logins:
   title: Clients authenticate once, not for each request
   threshold: one login per {requestsPerLoginMax} requests
-  warns: at least one login per {requestsPerLoginMax} requests
+  warns: The check warns if clients authenticate frequently, with at least one login for every {requestsPerLoginMax} requests.
   limits:
     requestsPerLoginMax: 10
   source: own; etcd hashes passwords with bcrypt
@@ -135,7 +136,7 @@ logins:
 watchers:
   title: Clients cancel unused watches
   threshold: '{watchersMin} watches or more, and more per stream than there are keys'
-  warns: more watches per stream than there are keys
+  warns: The check warns if a member has at least {watchersMin} watches, and the number of watches per gRPC stream exceeds the number of keys. This suggests that clients do not cancel their watches.
   limits:
     # Kubernetes has a few thousand, at most one per kind and API server.
     watchersMin: 1000
@@ -144,7 +145,7 @@ watchers:
 slow-watchers:
   title: Clients read their watches
   threshold: fewer than {eventsMin} events pending for a slow watcher, in three samples
-  warns: '{eventsMin} events stay pending for a slow watcher for several seconds'
+  warns: The check warns if at least {eventsMin} events stay pending for several seconds because a client reads its watch too slowly.
   limits:
     # etcd queues 128 responses for a client, and then counts its watches as slow.
     eventsMin: 100
@@ -154,7 +155,7 @@ slow-watchers:
 leases:
   title: Clients renew or revoke their leases
   threshold: '{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}'
-  warns: many more leases than clients, and more than there are keys or {leasesMany}
+  warns: The check warns if there are at least {leasesMin} leases and more than {leasesPerClient} per client connection. The number of leases must also exceed either the number of keys or {leasesMany}.
   limits:
     # Kubernetes has a few hundred: it uses one for up to 1,000 events.
     leasesMin: 1000
@@ -166,7 +167,7 @@ leases:
 bulk-reads:
   title: Clients avoid large range reads
   threshold: '{bulkBytesMin}/s, excluding watches, backups and single keys'
-  warns: clients read {bulkBytesMin}/s, excluding watches, backups and single keys
+  warns: The check warns if clients read {bulkBytesMin} per second or more from a member. Watches, backups and reads of single keys are not counted.
   limits:
     # About the size of one list of all pods in a large Kubernetes cluster.
     bulkBytesMin: 10485760 # 10 MiB
@@ -178,7 +179,7 @@ bulk-reads:
 cpu:
   title: Members have CPU headroom
   threshold: '{cpuShareMax} of the CPUs available to etcd, during the check'
-  warns: etcd uses {cpuShareMax} of its CPUs, or of its CPU limit if checked on its host
+  warns: The check warns if etcd uses at least {cpuShareMax} of its CPUs during the check. When run on a member's host, the check also takes the member's CPU limit into account.
   limits:
     cpuShareMax: 0.8
   trouble: cpu
@@ -189,7 +190,7 @@ cpu:
 wal-fsync-latency:
   title: A WAL fsync takes under {ms} ms
   threshold: a mean of {ms} ms during the check
-  warns: a mean above {ms} ms during the check
+  warns: The check warns if a member's mean WAL fsync latency during the check is above {ms} ms.
   limits:
     # For clusters, their last week, hosts and runs. --profile chooses another one for the first three.
     ms: 10
@@ -202,7 +203,7 @@ wal-fsync-latency:
 backend-commit-latency:
   title: A backend commit takes under {ms} ms
   threshold: a mean of {ms} ms during the check
-  warns: a mean above {ms} ms during the check
+  warns: The check warns if a member's mean backend commit latency during the check is above {ms} ms.
   limits:
     ms: 25
     alertMs: 250
@@ -213,7 +214,7 @@ backend-commit-latency:
 elections:
   title: Leader changes are rare
   threshold: '{perHour} changes an hour'
-  warns: more than {perHour} leader changes an hour
+  warns: The check warns if a member has seen more than {perHour} unplanned leader changes per hour, on average since the member started.
   limits:
     perHour: 3
   trouble: elections
@@ -222,14 +223,14 @@ elections:
 member-behind:
   title: No member lags behind the leader
   threshold: less than a minute of writes behind the leader
-  warns: more than a minute of writes behind the leader
+  warns: The check warns if a member lags behind the leader by more than one minute's worth of writes.
   trouble: member-behind
   remedy: Check the member's disk latency, CPU and network path to the leader. Run "bench check --endpoints local" on its host, and "bench check --log FILE" on its server log.
 
 round-trip:
   title: Peer round trips are fast and stable
   threshold: '{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip'
-  warns: '{roundTripMsMax} ms between members, or unstable'
+  warns: The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns if the p99 is above 50 ms and more than {unstableFactor} times the usual round-trip time.
   limits:
     roundTripMsMax: 50
     # If the p99 is above this multiple of the usual round trip, some are much longer than the timeouts allow for.
@@ -241,7 +242,7 @@ round-trip:
 clocks:
   title: The members' clocks agree
   threshold: '{secondsMax} s'
-  warns: '{secondsMax} s apart'
+  warns: The check warns if the clocks of two members differ by more than {secondsMax} s.
   limits:
     secondsMax: 1
   source: etcd, "the clock difference against peer is too high"
@@ -250,7 +251,7 @@ clocks:
 certificates:
   title: Certificates are valid, with the required names and key usages
   threshold: '{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require'
-  warns: expires within {daysWarn} days; {daysFail} fails; or peers, Go clients or etcd itself reject it
+  warns: The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject it. It fails if a certificate expires within {daysFail} days, or if peers reject it.
   limits:
     daysWarn: 30
     daysFail: 7
@@ -260,7 +261,7 @@ certificates:
 object-size:
   title: Every object fits into a request
   threshold: '{requestShareWarn} of {requestBytesMax}, the default of --max-request-bytes'
-  warns: 'with `--contents`: {requestShareWarn} of the {requestBytesMax} request size limit'
+  warns: With `--contents`, the check warns if a stored object has reached {requestShareWarn} of etcd's default request size limit, which is {requestBytesMax}.
   limits:
     # etcd's default for --max-request-bytes. Key, value and some bytes more have to fit.
     requestBytesMax: 1572864 # 1.5 MiB
@@ -271,13 +272,13 @@ object-size:
 heavy-writer:
   title: No single writer overloads the cluster
   threshold: half of all writes or bytes, while disks are slow or the quota is filling
-  warns: 'with `--traffic` or a follow-up: half of all writes, while disks are slow or the quota is filling'
+  warns: The check warns if one writer accounts for at least half of all writes or written bytes, while disks are slow or the quota is filling up. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.
   trouble: heavy-writer
 
 heavy-client:
   title: No single client overloads a member
   threshold: half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch
-  warns: 'with `--traffic` or a follow-up: one client reads the most, has {connectionsMany} connections, or does not read its watch'
+  warns: The check warns if one client causes at least half of a member's excessive reads or connections, has {connectionsMany} connections or more, or does not read its watch. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.
   limits:
     # An API server has a few hundred, one for each kind.
     connectionsMany: 1000
@@ -287,13 +288,13 @@ heavy-client:
 membership:
   title: No membership change or upgrade is unfinished
   threshold: an odd number of voting members, no learner, no unstarted member, one version
-  warns: an even number of voting members, a learner, two versions, 0.0.0.0 advertised to clients
+  warns: The check warns if the cluster has a learner, an unstarted member, or an even number of voting members above two. It also reports members that run different versions or advertise `0.0.0.0` to clients.
   source: etcd FAQ, "Why an odd number of cluster members?"
   why: An unstarted member raises the quorum without voting, and a forgotten learner adds no fault tolerance.
 
 downgrade:
   title: No downgrade is left unfinished
   threshold: no downgrade is enabled
-  warns: a downgrade is enabled but not finished
+  warns: The check warns if a downgrade was enabled but not finished. It fails if a member still runs etcd 3.5, because that member could not restart.
   source: etcd, downgrade guides
   trouble: downgrade-left

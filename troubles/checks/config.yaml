@@ -3,14 +3,14 @@
 start:
   title: etcd accepts every value
   threshold: the values valid in its version, or in all versions if the file names none
-  warns: a value that etcd rejects, a stray argument, a missing binary, or a WAL on a mount point; the checks below report their own settings
+  warns: The check reports a problem if etcd would not start because of an invalid value, a stray argument, a missing binary, or a WAL directory that is a mount point. Settings that have their own check are reported by that check.
   source: etcd's startup validation
   why: etcd does not start, and reports the error only in its server log.
 
 dangerous-flags:
   title: No flag puts the data at risk
   threshold: no --force-new-cluster, no --unsafe-no-fsync, --strict-reconfig-check enabled
-  warns: '`--force-new-cluster`, `--unsafe-no-fsync`, `--strict-reconfig-check=false`'
+  warns: The check reports a problem if `--force-new-cluster`, `--unsafe-no-fsync` or `--strict-reconfig-check=false` is set.
   source: etcd's configuration guide
   why: 'These flags are for emergencies and tests: the next restart can remove members or lose acknowledged writes.'
   remedy: Remove these settings.
@@ -18,21 +18,21 @@ dangerous-flags:
 data-volume:
   title: The data outlives the container
   threshold: '--data-dir on a volume other than an emptyDir'
-  warns: a container's data directory or WAL is not on a volume, or is on an emptyDir
+  warns: The check reports a problem if a container's data directory or WAL is not on a volume, or is on an `emptyDir` volume.
   source: Docker's and Kubernetes' guides to volumes
   why: The data is deleted whenever the container is recreated, such as after an image or configuration change. The member then starts empty.
 
 set-twice:
   title: No setting is both a flag and an environment variable
   threshold: each setting in one place
-  warns: a setting is both a flag and an environment variable
+  warns: The check reports a problem if the same setting is given both as a flag and as an environment variable.
   source: etcd 3.4's upgrade guide
   why: etcd does not start.
 
 named-files:
   title: Referenced files are readable
   threshold: all of them
-  warns: a referenced file cannot be read
+  warns: The check reports a problem if a file that the configuration refers to cannot be read.
   source: systemd.exec(5)
   why: The settings in these files were not checked, and the service does not start if a required file is missing.
   remedy: Run the check as root, or on the host that has the files.
@@ -40,28 +40,28 @@ named-files:
 listen-urls:
   title: etcd can listen on its URLs
   threshold: IP addresses instead of hostnames, a certificate for https, and --advertise-client-urls
-  warns: a URL that etcd rejects, `https` without a certificate, only localhost in a container, or one node's address on all nodes
+  warns: The check reports a problem if etcd would reject a listen URL, or an `https` URL has no certificate. It also reports a container that listens only on localhost, and one node's address used on all nodes.
   source: etcd's configuration guide
   why: etcd does not start, or directs clients to localhost.
 
 initial-cluster:
   title: The member is listed in --initial-cluster
   threshold: its name is listed with its advertised peer URLs, and no other name or URL is repeated
-  warns: the member or its peer URL is not listed, another member is listed twice, or replicas have no list
+  warns: The check reports a problem if `--initial-cluster` lacks this member's name or peer URL, or lists another member twice. It also reports replicas that have no `--initial-cluster`.
   source: etcd's clustering guide
   why: etcd does not start, or treats two members as one.
 
 pod-order:
   title: Readiness probes do not deadlock the bootstrap
   threshold: 'podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a quorum'
-  warns: a pod needs a quorum to become ready, while the other pods wait for it
+  warns: The check reports a problem if a pod needs a quorum to become ready, while Kubernetes waits for that pod before it starts or resolves the other pods.
   source: Kubernetes' guide to StatefulSets
   why: The same deadlock prevents recovery after all members were down.
 
 election-ratio:
   title: The election timeout outlasts a short stall
   threshold: '{electionMs} ms (the default) or ten heartbeats; etcd rejects fewer than five'
-  warns: an election timeout below both {electionMs} ms and ten heartbeats; etcd requires five
+  warns: The check reports a problem if the election timeout is shorter than both {electionMs} ms and ten heartbeat intervals. With fewer than five heartbeat intervals, etcd does not start.
   # The default. A longer one needs no ten heartbeats: OpenShift has five of 500 ms for slow machines.
   limits: { electionMs: 1000 }
   source: etcd's tuning guide
@@ -70,21 +70,21 @@ election-ratio:
 open-ports:
   title: Exposed ports require a client certificate
   threshold: TLS and client certificates on every port that other hosts can reach
-  warns: an exposed port has no TLS, or requires no client certificate
+  warns: The check reports a problem if a port that other hosts can reach does not use TLS, or does not require a client certificate.
   source: etcd's transport security guide
   why: Anyone who can reach the port can read and change all data, including every Kubernetes Secret.
 
 advertised-urls:
   title: The advertised URLs are reachable
   threshold: no 0.0.0.0, no localhost in a cluster, and peer URLs that the member listens on
-  warns: '`0.0.0.0`, `localhost` in a cluster, or an address that the member does not listen on'
+  warns: The check reports a problem if a member advertises `0.0.0.0`, an address that it does not listen on, or `localhost` in a multi-member cluster.
   source: etcd's clustering guide
   why: Clients and peers get these URLs from the member list and connect to them.
 
 sizes:
   title: The quota and the snapshot count are within etcd's limits
   threshold: a quota of at most {quotaGiB} GiB, and a Raft snapshot at least every {entries} entries
-  warns: a quota above {quotaGiB} GiB or disabled, requests above {requestMiB} MiB, or more than {entries} entries between Raft snapshots
+  warns: The check reports a problem if the quota is disabled or above {quotaGiB} GiB, the request size limit is above {requestMiB} MiB, or `--snapshot-count` is above {entries}.
   limits: { quotaGiB: 8, requestMiB: 10, entries: 100000 }
   source: etcd's system limits and tuning guide
   why: A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory, and a large request delays heartbeats.
@@ -92,7 +92,7 @@ sizes:
 auto-compaction:
   title: Old revisions are compacted
   threshold: '--auto-compaction-retention of at most {hours} hours, or at least {revisions} revisions'
-  warns: no auto-compaction outside Kubernetes, or hours and revisions mixed up
+  warns: The check reports a problem if auto-compaction is disabled and etcd does not serve Kubernetes. It also reports a retention above {hours} hours or below {revisions} revisions, which suggests that the units were mixed up.
   # A periodic retention without a unit is in hours: 1000 is six weeks, and was meant as revisions. Fewer revisions were meant as hours.
   limits: { hours: 168, revisions: 100 }
   source: etcd's maintenance guide
@@ -101,21 +101,21 @@ auto-compaction:
 known-flags:
   title: This etcd version and the next recognize every setting
   threshold: no unknown or removed flag
-  warns: an unknown flag, environment variable or configuration key, or one that a later version removes
+  warns: The check reports a problem if etcd does not recognize a flag, an environment variable or a configuration key, or if a later version removes that setting.
   source: etcd's upgrade guides
   why: etcd does not start with an unknown flag, and ignores unknown environment variables and configuration keys.
 
 ignored-settings:
   title: Every setting takes effect
   threshold: no line that systemd ignores, and no flag or variable alongside a configuration file
-  warns: a line without effect, a setting given twice, an unset or unexpanded variable, or a flag or variable alongside a configuration file
+  warns: The check reports a problem if a line has no effect, a setting is given twice, or a variable is unset or not expanded. It also reports flags and environment variables that etcd ignores because a configuration file is used.
   source: systemd.exec(5); etcd's configuration guide
   why: The setting appears to be applied, but etcd does not use it.
 
 one-cluster:
   title: The members can form one cluster
   threshold: the same --initial-cluster and --initial-cluster-token, and reachable peer URLs
-  warns: members have different lists or tokens, or none accepts peer connections
+  warns: The check reports a problem if members have different values for `--initial-cluster` or `--initial-cluster-token`, or if no member accepts peer connections.
   source: etcd's clustering guide
   why: Members with different bootstrap settings form separate clusters and reject each other.
   remedy: Use the same values on all members.
@@ -123,7 +123,7 @@ one-cluster:
 same-settings:
   title: The members have the same timeouts, quota and version
   threshold: no difference
-  warns: members differ in timeouts, quota or version
+  warns: The check reports a problem if members are configured with different timeouts, quotas or etcd versions.
   source: etcd's tuning guide; own
   why: The member with the shortest timeout triggers elections, and the one with the smallest quota stops all writes.
   remedy: Use the same values on all members.
@@ -131,14 +131,14 @@ same-settings:
 distinct-members:
   title: The members in one file can run side by side
   threshold: distinct names, host ports and data directories, and a common network
-  warns: two members share a name, a host port or a data directory, have no common network, or all want to join
+  warns: The check reports a problem if two members in one file share a name, a host port or a data directory, or have no network in common. It also reports a file in which every member is set to join an existing cluster.
   source: etcd's clustering guide
   why: The affected members cannot start or join, so the cluster has no quorum or no fault tolerance.
 
 valid-file:
   title: The file is valid
   threshold: valid YAML that Kubernetes or Talos accepts
-  warns: invalid YAML, or a manifest that Kubernetes or Talos rejects
+  warns: The check reports a problem if the file is not valid YAML, or is a manifest that Kubernetes or Talos would reject.
   source: the YAML specification; Kubernetes' API validation; Talos' configuration reference
   why: The file is rejected, so etcd does not start with it. For a static pod, only the kubelet's log has the error.
   remedy: Correct the file, and check it again.
@@ -146,28 +146,28 @@ valid-file:
 image:
   title: The image can run the command
   threshold: no shell in a distroless image, and an authentication setting for Bitnami's image
-  warns: a shell command in a distroless image, or Bitnami's image without an authentication setting
+  warns: The check reports a problem if a container runs a shell command in a distroless image, which has no shell. It also reports Bitnami's image without an authentication setting.
   source: etcd's changelog; Bitnami's README
   why: The container exits before etcd starts.
 
 listeners:
   title: The listeners match the advertised URLs and forwarded ports
   threshold: a listener for each advertised address, port and scheme, and no port used twice
-  warns: a port used twice, a host's address in a container, or an advertised URL, forwarded port or client endpoint without a listener
+  warns: The check reports a problem if a port is used twice, or a container listens on an address of its host. It also reports an advertised URL, forwarded port or client endpoint on which etcd does not listen.
   source: etcd's configuration guide
   why: Clients and peers can connect only to an address, port and scheme that etcd listens on.
 
 peer-urls:
   title: The peer URLs lead to the other members
   threshold: the same scheme, peer ports, and names that Kubernetes or Compose resolve
-  warns: a peer URL with a client port, another scheme or a name without DNS record; replicas that all have one name or all join
+  warns: The check reports a problem if a peer URL has a client port, the wrong scheme, or a hostname without a DNS record. It also reports replicas that all have the same name, or are all set to join an existing cluster.
   source: etcd's clustering guide; Kubernetes' guide to DNS for pods
   why: A cluster elects a leader only when a quorum of its members can reach each other.
 
 probes:
   title: The probes can pass
   threshold: an address, port, scheme and path that etcd serves, and a liveness probe that tolerates {toleranceSec} s of failures
-  warns: a probe that can never pass, or a liveness probe that tolerates less than {toleranceSec} s, or {quorumToleranceSec} s without a quorum
+  warns: The check reports a problem if a probe can never succeed, or a liveness probe restarts etcd after less than {toleranceSec} s of failures. For a liveness probe that needs a quorum, the minimum is {quorumToleranceSec} s.
   # kubeadm's liveness probe needed a quorum for years, and tolerates 80 s.
   limits: { toleranceSec: 15, quorumToleranceSec: 60 }
   source: Kubernetes' guide to probes; etcd's monitoring guide
@@ -176,28 +176,28 @@ probes:
 paths:
   title: etcd can read its TLS files and write its data
   threshold: mounted TLS files, and a writable data directory on a local disk
-  warns: a TLS file that is not mounted; a data directory that is read-only, shared, temporary or on NFS
+  warns: The check reports a problem if a TLS file is not mounted in the container, or if the data directory is read-only, shared, temporary or on NFS.
   source: Docker's and Kubernetes' guides to volumes; systemd.exec(5)
   why: etcd needs its TLS files at startup, and exclusive, durable storage for its data.
 
 volume-owner:
   title: etcd's user can write to the data volume
   threshold: an fsGroup for a pod that does not run as root, and no bind mount for Bitnami's image
-  warns: a non-root container with a volume that root owns by default
+  warns: The check reports a problem if a container runs as a non-root user, while its data volume is owned by root by default.
   source: Kubernetes' guide to security contexts; Bitnami's README
   why: Unless the owner was changed, etcd exits with "permission denied".
 
 tls-settings:
   title: The TLS settings agree
   threshold: https URLs for a certificate, a CA to verify with, and no key in place of a certificate
-  warns: a certificate with only `http` URLs, verification without a CA, or a swapped key and certificate
+  warns: The check reports a problem if a certificate is configured but all URLs use `http`, certificate verification is enabled without a CA, or the key and the certificate are swapped.
   source: etcd's transport security guide
   why: TLS connections to this member fail.
 
 service-unit:
   title: systemd keeps etcd running
   threshold: a Type= that fits the command, no watchdog, and a start timeout of at least {startSec} s
-  warns: a `Type=` that does not fit the command, `WatchdogSec=`, or a start timeout below {startSec} s
+  warns: The check reports a problem if the systemd unit has a `Type=` that does not match its command, sets `WatchdogSec=`, or has a start timeout below {startSec} s.
   limits: { startSec: 30 }
   source: systemd.service(5)
   why: systemd then stops a working etcd, or reports the wrong state.
@@ -205,7 +205,7 @@ service-unit:
 resource-limits:
   title: The resource limits leave etcd enough headroom
   threshold: at least {cpuMillis}m CPU, {memoryMiB} MiB of memory and {descriptors} file descriptors; memory and a volume no smaller than the quota
-  warns: less than {cpuMillis}m CPU, {memoryMiB} MiB of memory or {descriptors} file descriptors; memory or a volume below the configured quota
+  warns: The check reports a problem if etcd is limited to less than {cpuMillis}m CPU, {memoryMiB} MiB of memory or {descriptors} file descriptors. It also reports a memory limit or a volume that is smaller than the configured quota.
   # An idle etcd has a resident set of 25 to 34 MiB. Two WAL segments and the preallocated next one take 192 MB.
   limits: { cpuMillis: 250, idleMiB: 32, memoryMiB: 256, descriptors: 2048, volumeMiB: 256 }
   source: etcd's hardware recommendations; own
@@ -214,7 +214,7 @@ resource-limits:
 value-units:
   title: The values are plausible in etcd's units
   threshold: a quota of at least {quotaMiB} MiB, requests of {requestKiB} KiB, heartbeats of {heartbeatMs} ms, and {entries} entries between Raft snapshots
-  warns: a quota below {quotaMiB} MiB, a request limit below {requestKiB} KiB, heartbeats below {heartbeatMs} ms, or fewer than {entries} entries between Raft snapshots
+  warns: The check reports a problem if a value is so small that it was probably meant in a larger unit. This applies to a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a heartbeat interval below {heartbeatMs} ms, and a `--snapshot-count` below {entries}.
   limits: { quotaMiB: 64, requestKiB: 64, heartbeatMs: 10, entries: 100 }
   source: etcd's configuration guide
   why: etcd accepts the value, but it was probably meant in a larger unit.
@@ -222,10 +222,7 @@ value-units:
 unusual-values:
   title: No timeout or limit is far from its default
   threshold: heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default
-  warns: >-
-    heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below
-    {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention
-    below a minute, keepalives below {keepaliveMs} ms, backend commits over {batchMs} ms apart, or no member to join
+  warns: 'The check reports a problem if a setting is far from its default: a heartbeat interval above {heartbeatMs} ms, an election timeout above {electionMs} ms, a backend commit interval above {batchMs} ms, a keepalive below {keepaliveMs} ms, or a compaction retention below one minute. It also reports a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a limit below {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, and a joining member with no other member to join.'
   # k3s and RKE use 500 and 5000 ms, and guides for Patroni up to 1000 and 10000 ms.
   limits:
     {
@@ -244,6 +241,6 @@ unusual-values:
 cluster-size:
   title: The cluster does not have exactly two members
   threshold: one member, or at least three
-  warns: a new cluster of two members
+  warns: The check reports a problem if a new cluster is configured with exactly two members, and so cannot tolerate the failure of either.
   source: etcd FAQ, "What is failure tolerance?"
   why: A quorum of two members is two, so writes stop whenever either member is down.

@@ -3,7 +3,7 @@
 directory-majority:
   title: A quorum of members can start
   threshold: more than half of the voting members, with every committed entry
-  warns: fewer than a quorum can start, or the directories are older copies
+  warns: The check warns if fewer than a quorum of members can start from the given data directories, or if some directories are outdated copies.
   source: Raft
   trouble: no-majority
   effect: no-writes
@@ -15,7 +15,7 @@ directory-majority:
 directory-history:
   title: The directories share one history
   threshold: one cluster, and the newest WAL has every entry that the others have committed
-  warns: from two clusters, or with conflicting committed entries
+  warns: The check warns if the data directories are from different clusters, or contain conflicting committed Raft entries.
   source: Raft
   trouble: unequal-clusters
   effect: wrong-data
@@ -25,7 +25,7 @@ directory-history:
 directory-whole:
   title: etcd can start from each directory
   threshold: the WAL checksums match, the database pages are intact, and the two are consistent
-  warns: a WAL or database is corrupt or missing; fails if no database is usable
+  warns: The check warns if the WAL or the database in a data directory is corrupt or missing. It fails if no directory has a usable database.
   trouble: broken-data
   effect: thin-margin
   why: etcd does not start from this directory, or starts with data missing.

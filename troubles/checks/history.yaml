@@ -3,7 +3,7 @@
 worst-hour-disk:
   title: The disks were fast in every hour of the week
   threshold: p99 of {fsyncMs} ms for a WAL fsync, {commitMs} ms for a backend commit
-  warns: a p99 above the limits of `wal-fsync-latency` and `backend-commit-latency`, in any hour
+  warns: The check warns if, in any hour of the last week, the p99 latency was above {fsyncMs} ms for WAL fsyncs or above {commitMs} ms for backend commits.
   limits:
     fsyncMs: cluster.wal-fsync-latency.ms
     commitMs: cluster.backend-commit-latency.ms
@@ -15,7 +15,7 @@ worst-hour-disk:
 worst-hour-elections:
   title: No hour of the week had many elections
   threshold: '{perHour} leader changes'
-  warns: more than {perHour} leader changes in an hour
+  warns: The check warns if the leader changed more than {perHour} times in any hour of the last week.
   limits:
     perHour: cluster.elections.perHour
   trouble: elections
@@ -24,7 +24,7 @@ worst-hour-elections:
 quota-forecast:
   title: The database will not reach its quota soon
   threshold: "{daysMin} days at last week's growth rate"
-  warns: full within {daysMin} days, at one member's growth rate over a day or more, ignoring jumps
+  warns: The check warns if a member's database will reach its quota within {daysMin} days at its recent growth rate. The rate is measured over at least one day, and excludes sudden jumps in size.
   limits:
     daysMin: 30
   trouble: quota-near
@@ -34,7 +34,7 @@ quota-forecast:
 revision-fall:
   title: The revision never went back
   threshold: for most members, in the last week
-  warns: most members had newer data before, as when an old backup was restored
+  warns: The check warns if the revision of most members decreased during the last week, as happens when an old backup is restored.
   source: etcd, disaster recovery
   trouble: revision-fall
   effect: wrong-data
@@ -42,5 +42,5 @@ revision-fall:
 prometheus:
   title: Prometheus has this cluster's metrics for the last week
   threshold: it responds, and scrapes the members
-  warns: it does not respond, or does not scrape the members
+  warns: The check warns if the Prometheus server does not respond, or does not scrape the members of this cluster.
   why: The last week cannot be checked. Alerts from that Prometheus do not cover this cluster either.

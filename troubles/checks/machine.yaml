@@ -3,7 +3,7 @@
 load:
   title: The host sustains the load
   threshold: 90 % of the rate, no put above 500 ms, no error
-  warns: less than 90 % of the rate, a put above 500 ms, or an error; fails
+  warns: The check fails if the host sustains less than 90 % of the workload's rate, a put takes longer than 500 ms, or a request fails.
   source: etcdctl check perf
   why: A host that cannot sustain the load while idle will not sustain it next to other workloads.
   remedy: Use a faster host, or check for a smaller load.
@@ -13,7 +13,7 @@ load:
 cpu-steal:
   title: CPU steal is low
   threshold: '{stealFractionMax} steal'
-  warns: other virtual machines take more than {stealFractionMax} of the CPU
+  warns: The check warns if CPU steal, the CPU time lost to other virtual machines, is above {stealFractionMax}.
   limits:
     stealFractionMax: 0.02
   why: etcd stalls while other virtual machines use the CPU, regardless of its configuration, and so does this measurement.
@@ -22,7 +22,7 @@ cpu-steal:
 longest-sync:
   title: The disk has no long stalls
   threshold: no fsync above {syncMsMax} ms
-  warns: one fsync takes longer than {syncMsMax} ms; fails
+  warns: The check fails if a single fsync takes longer than {syncMsMax} ms.
   limits:
     # Half of etcd's default election timeout.
     syncMsMax: 500
@@ -34,7 +34,7 @@ longest-sync:
 storage:
   title: The directory is on a local disk
   threshold: no tmpfs, no overlay, no network file system
-  warns: a container's writable layer, or a network file system
+  warns: The check warns if the tested directory is on a network file system, or in a container's writable layer.
   source: etcd's hardware guide
   why: Data on tmpfs is lost at a reboot, and data in a container is deleted with it. On a network file system, fsync is too slow.
   remedy: Use a local disk.
@@ -42,7 +42,7 @@ storage:
 steady-disk:
   title: Disk performance is consistent
   threshold: three windows within a factor of {steadyFactor}, if one is too slow
-  warns: too slow in one window, and {steadyFactor} times as fast in another
+  warns: The check warns if the disk is too slow in one of three measurement windows, but more than {steadyFactor} times as fast in another.
   limits:
     # The slowest and the fastest window may differ by this factor.
     steadyFactor: 3
@@ -51,7 +51,7 @@ steady-disk:
 sync-latency:
   title: An fsync takes under {ms} ms
   threshold: p99 of {ms} ms
-  warns: a p99 above {ms} ms
+  warns: The check warns if the p99 fsync latency is above {ms} ms.
   limits:
     ms: cluster.wal-fsync-latency.ms
   source: etcd FAQ, "failed to send out heartbeat on time"
@@ -61,7 +61,7 @@ sync-latency:
 sync-rate:
   title: The disk completes enough fsyncs
   threshold: 50 per second for s and m, 500 for l and xl
-  warns: fewer than 50 fsyncs per second; 500 for `l` and `xl`
+  warns: The check warns if the disk completes fewer than 50 fsyncs per second for workload `s` or `m`, or fewer than 500 for `l` or `xl`.
   source: etcd's hardware guide
   trouble: slow-disk
   why: Writes queue up while they wait for the WAL.
@@ -70,7 +70,7 @@ sync-rate:
 other-writers:
   title: The disk is dedicated to etcd
   threshold: other processes write under {otherBytesMax} per second
-  warns: other processes write more than {otherBytesMax} per second to the disk
+  warns: The check warns if other processes write more than {otherBytesMax} per second to the tested disk.
   limits:
     # Normal system logs write much less.
     otherBytesMax: 5242880 # 5 MiB
@@ -80,14 +80,14 @@ other-writers:
 io-priority:
   title: etcd has at least the default I/O priority
   threshold: not the idle class, and no priority lower than the default of 4
-  warns: a local etcd has a low I/O priority
+  warns: The check warns if an etcd process on this host has a lower I/O priority than the default, or is in the idle I/O class.
   source: etcd's tuning guide
   trouble: io-priority
 
 free-space:
   title: The disk has enough free space
   threshold: '{freeBytesMin} free, and never less than {segmentBytes}'
-  warns: less than {freeBytesMin} free; {segmentBytes} fails
+  warns: The check warns if the disk has less than {freeBytesMin} of free space. It fails below {segmentBytes}, the size of one WAL segment.
   limits:
     # Three times the default quota of 2 GiB: for the database, for its copy during a defragmentation, and for a snapshot.
     freeBytesMin: 6442450944 # 6 GiB
@@ -99,14 +99,14 @@ free-space:
 cores:
   title: There are enough cores
   threshold: 2 for s, 4 for m, 8 for l, 16 for xl
-  warns: fewer than 2, 4, 8 or 16
+  warns: 'The check warns if the host has fewer CPU cores than recommended: 2 for workload `s`, 4 for `m`, 8 for `l` and 16 for `xl`.'
   source: etcd's hardware guide
   why: Heartbeats and requests wait for a core when many clients are active at once.
 
 cpu-quota:
   title: No CPU limit throttles etcd
   threshold: no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods
-  warns: a CPU limit is too low, or throttles etcd
+  warns: The check warns if a CPU limit is below the recommended number of cores, or throttles etcd in more than {heldBackShareMax} of scheduler periods.
   limits:
     heldBackShareMax: 0.05
   trouble: cpu-quota
@@ -114,14 +114,14 @@ cpu-quota:
 memory:
   title: There is enough memory
   threshold: 8 GB for s, 16 for m, 32 for l, 64 for xl
-  warns: less than 8, 16, 32 or 64 GB
+  warns: 'The check warns if the host has less memory than recommended: 8 GB for workload `s`, 16 GB for `m`, 32 GB for `l` and 64 GB for `xl`.'
   source: etcd's hardware guide
   why: etcd memory-maps its database. If the database does not fit in memory, reads wait for the disk.
 
 swap:
   title: Swap is disabled
   threshold: none
-  warns: any
+  warns: The check warns if swap is enabled on the host.
   source: own; Kubernetes also requires it
   why: A member whose memory was swapped out responds late and loses leadership.
   remedy: Run swapoff -a, and remove the swap entry from /etc/fstab.
@@ -129,7 +129,7 @@ swap:
 file-limit:
   title: The open file limit is high enough
   threshold: '{openFilesMin}'
-  warns: the open file limit is below {openFilesMin}
+  warns: The check warns if the open file limit of the shell that runs `bench` is below {openFilesMin}.
   limits:
     openFilesMin: 10000
   why: Each client connection uses a file descriptor. At the limit, etcd cannot accept new connections.
