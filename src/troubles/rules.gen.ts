@@ -8,7 +8,7 @@ export const backupRules = {
     "remedy": "Take a backup now, and schedule one every few hours, stored on another host.",
     "title": "There is a recent backup",
     "threshold": "{hoursWarn} hours; fails after {daysFail} days",
-    "warns": "older than {hoursWarn} hours; fails after {daysFail} days, or without a backup",
+    "warns": "The check warns if the newest backup is older than {hoursWarn} hours. It fails if the backup is older than {daysFail} days, or if there is no backup.",
     "limits": {
       "hoursWarn": 24,
       "daysFail": 7
@@ -22,7 +22,7 @@ export const backupRules = {
     "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "title": "The newest backup is intact",
     "threshold": "its sha256 matches, all pages are intact, no revision is missing, and it has keys",
-    "warns": "truncated, modified, without a sha256 or keys, or with corrupt pages",
+    "warns": "The check fails if the newest backup is truncated, modified or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.",
     "source": "etcd, disaster recovery",
     "trouble": "damaged-backup"
   },
@@ -32,7 +32,7 @@ export const backupRules = {
     "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.",
     "title": "The backup is from this cluster",
     "threshold": "a member in common, and not ahead of the cluster",
-    "warns": "from another cluster, or ahead of this one",
+    "warns": "The check warns if the backup is from another cluster, or has a higher revision than the running cluster.",
     "trouble": "other-backup"
   },
   "backup-restore": {
@@ -41,7 +41,7 @@ export const backupRules = {
     "remedy": "Save a snapshot from another member and test that. Keep the earlier backups.",
     "title": "The newest backup restores",
     "threshold": "a server starts from it without an alarm, and returns every key in the file",
-    "warns": "with `--try`: etcd rejects it, keys differ, an alarm is raised, or the test restore cannot run",
+    "warns": "With `--try`, the check fails if etcd rejects the backup, or if the restored keys differ from those in the file. It warns if the restored server raises an alarm, or if the test restore cannot run.",
     "source": "etcd, disaster recovery",
     "remedies": {
       "noSpace": "Free space in the cluster, disarm the alarm, and save a new backup. If you restore this backup, do the same on the restored cluster.",
@@ -57,7 +57,7 @@ export const clusterRules = {
     "remedy": "Check whether etcd is running on that host, then check the network and the firewall in front of it.",
     "title": "Every member is running and responds",
     "threshold": "all members, and all endpoints on the command line",
-    "warns": "a member or a given endpoint does not respond",
+    "warns": "The check fails if a member, or an endpoint on the command line, does not respond. It only warns if the member is a learner, or may be unreachable only from this host.",
     "trouble": "member-silent"
   },
   "quorum-margin": {
@@ -66,7 +66,7 @@ export const clusterRules = {
     "remedy": "Bring back the members that are down. Run three or five members.",
     "title": "The cluster tolerates a member failure",
     "threshold": "more healthy voting members than the quorum",
-    "warns": "one more failure stops writes",
+    "warns": "The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. It only warns for a healthy cluster of one or two voting members.",
     "source": "Raft",
     "trouble": "thin-margin"
   },
@@ -76,7 +76,7 @@ export const clusterRules = {
     "remedy": "Check that the members can reach each other on their peer ports. To see which connections fail, run \"bench check --log FILE\" on their server logs.",
     "title": "All members follow one leader",
     "threshold": "one leader, the same for all",
-    "warns": "there is no leader, or members disagree",
+    "warns": "The check fails if the cluster has no leader, or if the members disagree about which member is the leader.",
     "source": "Raft",
     "trouble": "no-leader"
   },
@@ -86,7 +86,7 @@ export const clusterRules = {
     "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
     "title": "Every server that responds belongs to this cluster",
     "threshold": "one cluster, with one member list",
-    "warns": "a removed member, or a server of another cluster, responds",
+    "warns": "The check fails if an endpoint is served by a removed member, or by a member of another cluster.",
     "trouble": "other-cluster"
   },
   "peer-connections": {
@@ -95,7 +95,7 @@ export const clusterRules = {
     "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "title": "Members can connect to each other",
     "threshold": "each at its peer URL in the member list",
-    "warns": "members cannot connect to a peer URL in the member list",
+    "warns": "The check warns if members cannot connect to a peer URL in the member list. It fails if the cluster also has no leader, or cannot tolerate another member failure.",
     "source": "etcd, runtime reconfiguration",
     "trouble": "peer-url"
   },
@@ -105,7 +105,7 @@ export const clusterRules = {
     "remedy": "Check the firewall rules and routes between the two followers, on the peer port and in both directions. Do not restart the leader until this is fixed.",
     "title": "Followers are connected to each other",
     "threshold": "every pair, in two samples",
-    "warns": "two followers are not connected to each other",
+    "warns": "The check warns if two followers are not connected to each other in two consecutive samples.",
     "source": "own; etcd_network_active_peers",
     "trouble": "followers-apart"
   },
@@ -115,7 +115,7 @@ export const clusterRules = {
     "remedy": "Wait, and do not restart any other member in the meantime. The new member logs \"saved database snapshot\" when the transfer is complete.",
     "title": "New members have received their first snapshot",
     "threshold": "no member is waiting for its first snapshot",
-    "warns": "a new member is waiting for its snapshot, or the transfer keeps failing",
+    "warns": "The check warns if a new member is still waiting for its first snapshot from the leader. It fails if the transfer keeps failing, or if the cluster cannot accept writes in the meantime.",
     "source": "Raft; etcd, \"failed to send database snapshot\"",
     "trouble": "first-snapshot"
   },
@@ -125,7 +125,7 @@ export const clusterRules = {
     "remedy": "Check the log of that member for the error that its clients receive.",
     "title": "Every member serves reads",
     "threshold": "a linearizable and a serializable read on each member, within 2 s, or 8 s on retry",
-    "warns": "a member responds to status requests, but not to reads",
+    "warns": "The check fails if a member responds to status requests, but does not serve a linearizable or a serializable read.",
     "trouble": "failed-reads"
   },
   "alarms": {
@@ -133,7 +133,7 @@ export const clusterRules = {
     "why": "While NOSPACE is raised, etcd rejects every put. While CORRUPT is raised, it rejects every write, and reads may return wrong data.",
     "title": "No alarm is raised",
     "threshold": "none",
-    "warns": "any",
+    "warns": "The check fails if etcd has raised an alarm, such as NOSPACE or CORRUPT.",
     "source": "etcd, maintenance guide"
   },
   "corruption": {
@@ -142,7 +142,7 @@ export const clusterRules = {
     "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "title": "All members have the same data",
     "threshold": "equal hashes at one revision",
-    "warns": "members have different data at one revision",
+    "warns": "The check fails if the members' key-value hashes differ at the same revision, which means that the members have different data.",
     "source": "etcd, data corruption",
     "trouble": "unequal-data",
     "effect": "wrong-data"
@@ -153,7 +153,7 @@ export const clusterRules = {
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "title": "The database is well below its quota",
     "threshold": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
-    "warns": "{quotaShareWarn} of the quota; {quotaShareFail} fails",
+    "warns": "The check warns if a member's database file has reached {quotaShareWarn} of its quota. It fails at {quotaShareFail}.",
     "limits": {
       "quotaShareWarn": 0.8,
       "quotaShareFail": 0.95
@@ -167,7 +167,7 @@ export const clusterRules = {
     "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
     "title": "The database file is mostly in use",
     "threshold": "less than half is free space, in files above {fragmentedBytesMin}",
-    "warns": "half of a database file above {fragmentedBytesMin} is free space",
+    "warns": "The check warns if a member's database file is larger than {fragmentedBytesMin} and at least half of the file is free space.",
     "limits": {
       "fragmentedBytesMin": 104857600
     },
@@ -180,7 +180,7 @@ export const clusterRules = {
     "remedy": "Compact now, and enable automatic compaction (--auto-compaction-retention=1h). Kubernetes compacts every 5 minutes by itself.",
     "title": "Old revisions are compacted",
     "threshold": "compacted at least once in {keptRevisionsMin} revisions",
-    "warns": "{keptRevisionsMin} revisions without any compaction",
+    "warns": "The check warns if {keptRevisionsMin} revisions or more have accumulated without any compaction.",
     "limits": {
       "keptRevisionsMin": 100000
     },
@@ -192,7 +192,7 @@ export const clusterRules = {
     "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
     "title": "etcd accepts client writes",
     "threshold": "less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons",
-    "warns": "{invalidShareMin} of writes are rejected as invalid, or {otherShareMin} for other reasons",
+    "warns": "The check warns if etcd rejects at least {invalidShareMin} of writes as invalid, {busyShareMin} because too many requests are pending, or {otherShareMin} for other reasons.",
     "limits": {
       "invalidShareMin": 0.05,
       "otherShareMin": 0.2,
@@ -208,6 +208,7 @@ export const clusterRules = {
     "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "title": "Members can accept more connections",
     "threshold": "{connectionShareWarn} of the connections that etcd can accept",
+    "warns": "The check warns if a member uses {connectionShareWarn} of the file descriptors that are available for connections. It fails if none are left.",
     "limits": {
       "connectionShareWarn": 0.8
     },
@@ -220,7 +221,7 @@ export const clusterRules = {
     "remedy": "Make each client authenticate once and reuse its connection and token. For scripts that run etcdctl for each request, use client certificates (--client-cert-auth) instead of passwords.",
     "title": "Clients authenticate once, not for each request",
     "threshold": "one login per {requestsPerLoginMax} requests",
-    "warns": "at least one login per {requestsPerLoginMax} requests",
+    "warns": "The check warns if clients authenticate frequently, with at least one login for every {requestsPerLoginMax} requests.",
     "limits": {
       "requestsPerLoginMax": 10
     },
@@ -234,7 +235,7 @@ export const clusterRules = {
     "remedy": "Restart the clients one at a time: etcd_debugging_mvcc_watcher_total drops when you restart the leaking one. Fix that client to cancel a watch before it opens a replacement.",
     "title": "Clients cancel unused watches",
     "threshold": "{watchersMin} watches or more, and more per stream than there are keys",
-    "warns": "more watches per stream than there are keys",
+    "warns": "The check warns if a member has at least {watchersMin} watches, and the number of watches per gRPC stream exceeds the number of keys. This suggests that clients do not cancel their watches.",
     "limits": {
       "watchersMin": 1000
     },
@@ -246,7 +247,7 @@ export const clusterRules = {
     "remedy": "Identify the client with \"bench check --endpoints local --traffic\" on that member's host, and restart it. If it falls behind again, give it more CPU or a faster network, or have it watch fewer keys.",
     "title": "Clients read their watches",
     "threshold": "fewer than {eventsMin} events pending for a slow watcher, in three samples",
-    "warns": "{eventsMin} events stay pending for a slow watcher for several seconds",
+    "warns": "The check warns if at least {eventsMin} events stay pending for several seconds because a client reads its watch too slowly.",
     "limits": {
       "eventsMin": 100
     },
@@ -259,7 +260,7 @@ export const clusterRules = {
     "remedy": "Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "title": "Clients renew or revoke their leases",
     "threshold": "{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}",
-    "warns": "many more leases than clients, and more than there are keys or {leasesMany}",
+    "warns": "The check warns if there are at least {leasesMin} leases and more than {leasesPerClient} per client connection. The number of leases must also exceed either the number of keys or {leasesMany}.",
     "limits": {
       "leasesMin": 1000,
       "leasesMany": 20000,
@@ -273,7 +274,7 @@ export const clusterRules = {
     "remedy": "Find the client that repeatedly lists a whole prefix: the server log shows the prefix and response size in \"apply request took too long\" or \"read-only range request\". Make it list once and then watch, or paginate its reads (--limit).",
     "title": "Clients avoid large range reads",
     "threshold": "{bulkBytesMin}/s, excluding watches, backups and single keys",
-    "warns": "clients read {bulkBytesMin}/s, excluding watches, backups and single keys",
+    "warns": "The check warns if clients read {bulkBytesMin} per second or more from a member. Watches, backups and reads of single keys are not counted.",
     "limits": {
       "bulkBytesMin": 10485760
     },
@@ -286,7 +287,7 @@ export const clusterRules = {
     "remedy": "Find the source of the load: large lists, logins and new connections cost the most, and --traffic shows who writes. Alternatively, give etcd more cores.",
     "title": "Members have CPU headroom",
     "threshold": "{cpuShareMax} of the CPUs available to etcd, during the check",
-    "warns": "etcd uses {cpuShareMax} of its CPUs, or of its CPU limit if checked on its host",
+    "warns": "The check warns if etcd uses at least {cpuShareMax} of its CPUs during the check. When run on a member's host, the check also takes the member's CPU limit into account.",
     "limits": {
       "cpuShareMax": 0.8
     },
@@ -299,7 +300,7 @@ export const clusterRules = {
     "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "A WAL fsync takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
-    "warns": "a mean above {ms} ms during the check",
+    "warns": "The check warns if a member's mean WAL fsync latency during the check is above {ms} ms.",
     "limits": {
       "ms": 10,
       "alertMs": 100
@@ -314,7 +315,7 @@ export const clusterRules = {
     "remedy": "Move the data directory to a faster, dedicated disk.",
     "title": "A backend commit takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
-    "warns": "a mean above {ms} ms during the check",
+    "warns": "The check warns if a member's mean backend commit latency during the check is above {ms} ms.",
     "limits": {
       "ms": 25,
       "alertMs": 250
@@ -329,7 +330,7 @@ export const clusterRules = {
     "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "title": "Leader changes are rare",
     "threshold": "{perHour} changes an hour",
-    "warns": "more than {perHour} leader changes an hour",
+    "warns": "The check warns if a member has seen more than {perHour} unplanned leader changes per hour, on average since the member started.",
     "limits": {
       "perHour": 3
     },
@@ -342,7 +343,7 @@ export const clusterRules = {
     "remedy": "Check the member's disk latency, CPU and network path to the leader. Run \"bench check --endpoints local\" on its host, and \"bench check --log FILE\" on its server log.",
     "title": "No member lags behind the leader",
     "threshold": "less than a minute of writes behind the leader",
-    "warns": "more than a minute of writes behind the leader",
+    "warns": "The check warns if a member lags behind the leader by more than one minute's worth of writes.",
     "trouble": "member-behind"
   },
   "round-trip": {
@@ -351,7 +352,7 @@ export const clusterRules = {
     "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
     "title": "Peer round trips are fast and stable",
     "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip",
-    "warns": "{roundTripMsMax} ms between members, or unstable",
+    "warns": "The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns if the p99 is above 50 ms and more than {unstableFactor} times the usual round-trip time.",
     "limits": {
       "roundTripMsMax": 50,
       "unstableFactor": 5
@@ -366,7 +367,7 @@ export const clusterRules = {
     "remedy": "Synchronize all members with the same NTP servers (chrony, systemd-timesyncd).",
     "title": "The members' clocks agree",
     "threshold": "{secondsMax} s",
-    "warns": "{secondsMax} s apart",
+    "warns": "The check warns if the clocks of two members differ by more than {secondsMax} s.",
     "limits": {
       "secondsMax": 1
     },
@@ -379,7 +380,7 @@ export const clusterRules = {
     "remedy": "Replace the certificate with one that the other members accept. \"bench check --endpoints ...\" checks the certificates of all members.",
     "title": "Certificates are valid, with the required names and key usages",
     "threshold": "{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require",
-    "warns": "expires within {daysWarn} days; {daysFail} fails; or peers, Go clients or etcd itself reject it",
+    "warns": "The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject it. It fails if a certificate expires within {daysFail} days, or if peers reject it.",
     "limits": {
       "daysWarn": 30,
       "daysFail": 7
@@ -392,7 +393,7 @@ export const clusterRules = {
     "remedy": "Split the object, or move its data to another store. Raising --max-request-bytes on every member is only a stopgap, because large requests delay all others.",
     "title": "Every object fits into a request",
     "threshold": "{requestShareWarn} of {requestBytesMax}, the default of --max-request-bytes",
-    "warns": "with `--contents`: {requestShareWarn} of the {requestBytesMax} request size limit",
+    "warns": "With `--contents`, the check warns if a stored object has reached {requestShareWarn} of etcd's default request size limit, which is {requestBytesMax}.",
     "limits": {
       "requestBytesMax": 1572864,
       "requestShareWarn": 0.8
@@ -406,7 +407,7 @@ export const clusterRules = {
     "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "No single writer overloads the cluster",
     "threshold": "half of all writes or bytes, while disks are slow or the quota is filling",
-    "warns": "with `--traffic` or a follow-up: half of all writes, while disks are slow or the quota is filling",
+    "warns": "The check warns if one writer accounts for at least half of all writes or written bytes, while disks are slow or the quota is filling up. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.",
     "trouble": "heavy-writer"
   },
   "heavy-client": {
@@ -415,7 +416,7 @@ export const clusterRules = {
     "remedy": "Change the client to list once and then watch, and to reuse one connection for all requests.",
     "title": "No single client overloads a member",
     "threshold": "half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch",
-    "warns": "with `--traffic` or a follow-up: one client reads the most, has {connectionsMany} connections, or does not read its watch",
+    "warns": "The check warns if one client causes at least half of a member's excessive reads or connections, has {connectionsMany} connections or more, or does not read its watch. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.",
     "limits": {
       "connectionsMany": 1000
     },
@@ -427,7 +428,7 @@ export const clusterRules = {
     "why": "An unstarted member raises the quorum without voting, and a forgotten learner adds no fault tolerance.",
     "title": "No membership change or upgrade is unfinished",
     "threshold": "an odd number of voting members, no learner, no unstarted member, one version",
-    "warns": "an even number of voting members, a learner, two versions, 0.0.0.0 advertised to clients",
+    "warns": "The check warns if the cluster has a learner, an unstarted member, or an even number of voting members above two. It also reports members that run different versions or advertise `0.0.0.0` to clients.",
     "source": "etcd FAQ, \"Why an odd number of cluster members?\""
   },
   "downgrade": {
@@ -436,7 +437,7 @@ export const clusterRules = {
     "remedy": "Finish the downgrade, one member at a time. If no downgrade is intended, cancel it before you restart any member: \"bench check --endpoints ...\" prints the command.",
     "title": "No downgrade is left unfinished",
     "threshold": "no downgrade is enabled",
-    "warns": "a downgrade is enabled but not finished",
+    "warns": "The check warns if a downgrade was enabled but not finished. It fails if a member still runs etcd 3.5, because that member could not restart.",
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   },
@@ -447,7 +448,7 @@ export const clusterRules = {
     "trouble": "conntrack-full",
     "title": "The connection tracking table has free entries",
     "threshold": "less than {usedShareMax} in use, or no dropped packets",
-    "warns": "on a member's host: the table is {usedShareMax} full, and packets were dropped",
+    "warns": "When run on a member's host, the check warns if the kernel's connection tracking table is at least {usedShareMax} full and packets were dropped.",
     "limits": {
       "usedShareMax": 0.95
     },
@@ -460,6 +461,7 @@ export const clusterRules = {
     "trouble": "cpu-contention",
     "title": "Members get a CPU when they need one",
     "threshold": "a slow member waits for a CPU for {waitShareMin} of its runnable time and {delayMsMin} ms per time slice, or steal time is {stealShareMin}",
+    "warns": "The check warns if a slow member on this host waits for a CPU for at least {waitShareMin} of its runnable time, and for {delayMsMin} ms per time slice. It also warns if CPU steal reaches {stealShareMin} while the member is slow.",
     "limits": {
       "waitShareMin": 0.9,
       "delayMsMin": 4,
@@ -473,7 +475,7 @@ export const clusterRules = {
     "trouble": "cpu-quota",
     "title": "No CPU limit throttles etcd",
     "threshold": "throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case",
-    "warns": "a local member is throttled in {throttledShareMin} of scheduler periods and slow, or was in {totalShareMax} since its start",
+    "warns": "The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods, or in {throttledShareMin} while the member is slow. It also warns if the member was throttled in more than {totalShareMax} of all periods since it started.",
     "limits": {
       "throttledShareMin": 0.25,
       "severeShareMin": 0.7,
@@ -487,6 +489,7 @@ export const clusterRules = {
     "trouble": "detached-data",
     "title": "The data directory has the files that etcd is using",
     "threshold": "the open database and WAL of a local member are in its data directory",
+    "warns": "The check fails if the database or WAL of a member running on this host was deleted, moved or replaced, so that the data directory no longer has the files in use.",
     "effect": "thin-margin"
   },
   "failing-requests": {
@@ -496,7 +499,7 @@ export const clusterRules = {
     "trouble": "failing-requests",
     "title": "Requests complete",
     "threshold": "less than {shareMin} of the calls of each gRPC method fail, and none hang",
-    "warns": "{shareMin} of the calls of a gRPC method or of Raft proposals fail, requests hang, or health probes fail",
+    "warns": "The check warns if at least {shareMin} of the calls of one gRPC method, or of Raft proposals, fail. It also warns if requests hang or health probes fail.",
     "limits": {
       "countMin": 5,
       "shareMin": 0.05,
@@ -515,7 +518,8 @@ export const clusterRules = {
     "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
     "trouble": "few-inodes",
     "title": "The disks of members have free inodes",
-    "threshold": "2 % of the inodes free; fewer than 8 fails"
+    "threshold": "2 % of the inodes free; fewer than 8 fails",
+    "warns": "The check warns if less than 2 % of the inodes are free on the disk of a member on this host. It fails if fewer than 8 inodes are free."
   },
   "http-not-served": {
     "id": "http-not-served",
@@ -524,7 +528,7 @@ export const clusterRules = {
     "trouble": "http-not-served",
     "title": "Members respond on every protocol",
     "threshold": "/version, /readyz, /health and the JSON gateway respond, if gRPC does",
-    "warns": "an HTTP endpoint hangs or fails twice while gRPC responds",
+    "warns": "The check warns if a member responds to gRPC requests, but one of its HTTP endpoints hangs or fails twice. The endpoints are `/version`, `/readyz`, `/health` and the JSON gateway.",
     "effect": "slow"
   },
   "io-throttled": {
@@ -534,6 +538,7 @@ export const clusterRules = {
     "trouble": "io-throttled",
     "title": "No I/O limit throttles etcd",
     "threshold": "{usedShareMin} of a cgroup I/O limit in use, while the member is slow",
+    "warns": "The check warns if a member on this host is slow and uses at least {usedShareMin} of a cgroup I/O limit.",
     "limits": {
       "usedShareMin": 0.5
     }
@@ -545,6 +550,7 @@ export const clusterRules = {
     "trouble": "large-reads",
     "title": "No large range reads slow down a member",
     "threshold": "{countMin} slow reads of {responseBytesMin} under one prefix in the server log, while requests are slow",
+    "warns": "The check warns if requests are slow and a server log shows at least {countMin} slow range reads under one prefix, each with a response of {responseBytesMin} or more.",
     "limits": {
       "countMin": 3,
       "responseBytesMin": 1048576
@@ -559,6 +565,7 @@ export const clusterRules = {
     "trouble": "long-read",
     "title": "No long-running read makes a database grow",
     "threshold": "an open snapshot or read transaction, with {factorMin} times the other members' size in use, and {excessBytesMin} more",
+    "warns": "The check warns if a member has an open snapshot or read transaction, and its database has grown as a result. The member's size in use must be at least {factorMin} times that of the other members, and {excessBytesMin} larger.",
     "limits": {
       "factorMin": 1.5,
       "excessBytesMin": 33554432
@@ -573,7 +580,7 @@ export const clusterRules = {
     "trouble": "low-bandwidth",
     "title": "The links between members have enough bandwidth",
     "threshold": "data waits less than {delayMs} ms for the link",
-    "warns": "a large request, or the send queue to a peer, takes {delayMs} ms to transmit",
+    "warns": "The check warns if a large request, or the data queued for a peer, takes {delayMs} ms or longer to transmit.",
     "limits": {
       "delayMs": 200
     },
@@ -586,6 +593,7 @@ export const clusterRules = {
     "trouble": "memory-pressure",
     "title": "Members have enough memory",
     "threshold": "{usedShareMax} of the memory limit, a recent OOM kill, or {faultsMin} major page faults per second while memory is short",
+    "warns": "The check warns if a member on this host uses {usedShareMax} of its memory limit, was recently OOM-killed, or has {faultsMin} or more major page faults per second while memory is short.",
     "limits": {
       "usedShareMax": 0.9,
       "faultsMin": 20,
@@ -599,7 +607,7 @@ export const clusterRules = {
     "trouble": "one-way-link",
     "title": "Links to the leader work in both directions",
     "threshold": "etcd_network_active_peers at both ends of each link, once both members have run for 10 s",
-    "warns": "one end of a link to the leader has no connection in two consecutive scrapes, while the other end has one",
+    "warns": "The check warns if the connection between the leader and a follower works in only one direction in two consecutive scrapes.",
     "limits": {
       "uptimeSecondsMin": 10
     }
@@ -611,6 +619,7 @@ export const clusterRules = {
     "trouble": "other-writers",
     "title": "No other process saturates the disk of a member",
     "threshold": "a disk that is {busyShareMin} busy with the I/O of other processes, or gets their heavy bursts, while fsyncs are slow",
+    "warns": "The check warns if a member's fsyncs are slow while other processes keep its disk at least {busyShareMin} busy, or write to that disk in heavy bursts.",
     "limits": {
       "busyShareMin": 0.6
     }
@@ -622,7 +631,7 @@ export const clusterRules = {
     "trouble": "packet-loss",
     "title": "The network loses no packets",
     "threshold": "less than {lossShareMin} of TCP segments retransmitted",
-    "warns": "{lossShareMin} of the TCP segments to a peer port are retransmitted",
+    "warns": "The check warns if at least {lossShareMin} of the TCP segments sent to a peer port are retransmitted.",
     "limits": {
       "lossShareMin": 0.03,
       "retransmitsMin": 3
@@ -636,7 +645,7 @@ export const clusterRules = {
     "trouble": "path-mtu",
     "title": "Large packets reach every member",
     "threshold": "a {largeBytes} request gets a response, if a small one does",
-    "warns": "requests above some size never get a response",
+    "warns": "The check warns if a member responds to small requests but not to large ones ({largeBytes}), which suggests that the MTU is too large for the network path. It fails if Raft traffic between members is blocked in the same way.",
     "limits": {
       "largeBytes": 32768
     }
@@ -648,7 +657,7 @@ export const clusterRules = {
     "trouble": "peer-errors",
     "title": "Members deliver their Raft messages",
     "threshold": "fewer than {countMin} failed messages on each link, and no failed snapshot",
-    "warns": "{countMin} Raft messages or a snapshot between two running members fail during the check",
+    "warns": "The check warns if at least {countMin} Raft messages, or one snapshot transfer, fail between two running members during the check.",
     "limits": {
       "countMin": 5
     },
@@ -663,7 +672,7 @@ export const clusterRules = {
     "trouble": "peer-port-unreachable",
     "title": "Peer ports accept new connections",
     "threshold": "each running member at its peer URL, unless this host reaches no peer port and runs no member",
-    "warns": "the peer URL of a running member does not resolve, refuses connections, or times out"
+    "warns": "The check warns if the peer URL of a running member does not resolve, refuses connections, or times out."
   },
   "rejected-requests": {
     "id": "rejected-requests",
@@ -672,7 +681,7 @@ export const clusterRules = {
     "trouble": "rejected-requests",
     "title": "etcd accepts reads, lease requests and logins",
     "threshold": "less than {shareMin} of the calls of each gRPC method are rejected with one status code",
-    "warns": "{shareMin} of the calls of a gRPC method, or {perSecMin}, are rejected with one status code",
+    "warns": "The check warns if etcd rejects at least {shareMin} of the calls of one gRPC method with the same status code. It also warns if such rejections reach a rate of {perSecMin}.",
     "limits": {
       "countMin": 5,
       "shareMin": 0.2,
@@ -690,6 +699,7 @@ export const clusterRules = {
     "trouble": "separate-cluster",
     "title": "The local member is in the same cluster as its configured peers",
     "threshold": "no peer that --initial-cluster names and the member list lacks has another cluster ID",
+    "warns": "The check fails if a member on this host runs as a separate cluster, while peers named in its `--initial-cluster` belong to a cluster with another ID.",
     "effect": "wrong-data"
   },
   "slow-applies": {
@@ -699,6 +709,7 @@ export const clusterRules = {
     "trouble": "slow-applies",
     "title": "Requests are applied within 100 ms",
     "threshold": "{countMin} slow applies during the check",
+    "warns": "The check warns if at least {countMin} requests take longer than 100 ms to apply on one member during the check.",
     "limits": {
       "countMin": 10
     },
@@ -713,6 +724,7 @@ export const clusterRules = {
     "trouble": "slow-disk-history",
     "title": "The WAL fsync p99 since the start is below {p99Ms} ms",
     "threshold": "a p99 of {p99Ms} ms over at least {countMin} fsyncs since the start",
+    "warns": "The check warns if a member's p99 WAL fsync latency since it started is above {p99Ms} ms, measured over at least {countMin} fsyncs.",
     "limits": {
       "p99Ms": 100,
       "countMin": 1000
@@ -728,7 +740,7 @@ export const clusterRules = {
     "trouble": "slow-member",
     "title": "Members respond as quickly as the network allows",
     "threshold": "fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link",
-    "warns": "{stallsMin} of 40 trivial requests take {stallMs} ms on a fast link, and none at another member",
+    "warns": "The check warns if at least {stallsMin} of 40 trivial requests to one member take {stallMs} ms or longer, although the network is fast and another member has no such delays.",
     "limits": {
       "stallsMin": 5,
       "stallMs": 60
@@ -742,7 +754,7 @@ export const clusterRules = {
     "trouble": "slow-network",
     "title": "The network between members is fast",
     "threshold": "a round trip of {roundTripMsMax} ms, without the time that etcd takes",
-    "warns": "the network itself adds {roundTripMsMax} ms between members",
+    "warns": "The check warns if the network round-trip time between members, excluding etcd's processing time, is above {roundTripMsMax} ms.",
     "limits": {
       "roundTripMsMax": 50
     },
@@ -756,6 +768,7 @@ export const clusterRules = {
     "trouble": "thread-limit",
     "title": "Members can create threads",
     "threshold": "{usedShareMax} of the pids limit of a cgroup",
+    "warns": "The check warns if a member on this host has reached {usedShareMax} of its cgroup's limit on processes and threads (`pids.max`).",
     "limits": {
       "usedShareMax": 0.9
     }
@@ -767,6 +780,7 @@ export const clusterRules = {
     "trouble": "tls-files",
     "title": "The local member can load its certificates and keys",
     "threshold": "the files exist, are readable for its user, and form pairs",
+    "warns": "The check fails if a certificate or key file of a member running on this host is missing or is not readable by the member's user, or if a key does not match its certificate.",
     "effect": "thin-margin"
   },
   "unequal-flags": {
@@ -776,6 +790,7 @@ export const clusterRules = {
     "trouble": "unequal-flags",
     "title": "Members agree on timeouts, request limits and authentication",
     "threshold": "equal limits, token type and compaction; every election timeout at least {ratioMin} times every heartbeat interval",
+    "warns": "The check warns if members run with different request limits, authentication token types or compaction settings. It also warns if one member's election timeout is less than {ratioMin} times another member's heartbeat interval.",
     "limits": {
       "ratioMin": 5
     },
@@ -788,7 +803,7 @@ export const clusterRules = {
     "trouble": "wrong-client-url",
     "title": "Advertised client URLs work",
     "threshold": "each accepts connections, if the member responds at another URL",
-    "warns": "a member responds, but not at a client URL that it advertises"
+    "warns": "The check warns if a member responds at one URL, but not at a client URL that it advertises."
   }
 } as const satisfies Record<string, Rule>;
 
@@ -798,7 +813,7 @@ export const configRules = {
     "why": "etcd does not start, and reports the error only in its server log.",
     "title": "etcd accepts every value",
     "threshold": "the values valid in its version, or in all versions if the file names none",
-    "warns": "a value that etcd rejects, a stray argument, a missing binary, or a WAL on a mount point; the checks below report their own settings",
+    "warns": "The check reports a problem if etcd would not start because of an invalid value, a stray argument, a missing binary, or a WAL directory that is a mount point. Settings that have their own check are reported by that check.",
     "source": "etcd's startup validation"
   },
   "dangerous-flags": {
@@ -807,7 +822,7 @@ export const configRules = {
     "remedy": "Remove these settings.",
     "title": "No flag puts the data at risk",
     "threshold": "no --force-new-cluster, no --unsafe-no-fsync, --strict-reconfig-check enabled",
-    "warns": "`--force-new-cluster`, `--unsafe-no-fsync`, `--strict-reconfig-check=false`",
+    "warns": "The check reports a problem if `--force-new-cluster`, `--unsafe-no-fsync` or `--strict-reconfig-check=false` is set.",
     "source": "etcd's configuration guide"
   },
   "data-volume": {
@@ -815,7 +830,7 @@ export const configRules = {
     "why": "The data is deleted whenever the container is recreated, such as after an image or configuration change. The member then starts empty.",
     "title": "The data outlives the container",
     "threshold": "--data-dir on a volume other than an emptyDir",
-    "warns": "a container's data directory or WAL is not on a volume, or is on an emptyDir",
+    "warns": "The check reports a problem if a container's data directory or WAL is not on a volume, or is on an `emptyDir` volume.",
     "source": "Docker's and Kubernetes' guides to volumes"
   },
   "set-twice": {
@@ -823,7 +838,7 @@ export const configRules = {
     "why": "etcd does not start.",
     "title": "No setting is both a flag and an environment variable",
     "threshold": "each setting in one place",
-    "warns": "a setting is both a flag and an environment variable",
+    "warns": "The check reports a problem if the same setting is given both as a flag and as an environment variable.",
     "source": "etcd 3.4's upgrade guide"
   },
   "named-files": {
@@ -832,7 +847,7 @@ export const configRules = {
     "remedy": "Run the check as root, or on the host that has the files.",
     "title": "Referenced files are readable",
     "threshold": "all of them",
-    "warns": "a referenced file cannot be read",
+    "warns": "The check reports a problem if a file that the configuration refers to cannot be read.",
     "source": "systemd.exec(5)"
   },
   "listen-urls": {
@@ -840,7 +855,7 @@ export const configRules = {
     "why": "etcd does not start, or directs clients to localhost.",
     "title": "etcd can listen on its URLs",
     "threshold": "IP addresses instead of hostnames, a certificate for https, and --advertise-client-urls",
-    "warns": "a URL that etcd rejects, `https` without a certificate, only localhost in a container, or one node's address on all nodes",
+    "warns": "The check reports a problem if etcd would reject a listen URL, or an `https` URL has no certificate. It also reports a container that listens only on localhost, and one node's address used on all nodes.",
     "source": "etcd's configuration guide"
   },
   "initial-cluster": {
@@ -848,7 +863,7 @@ export const configRules = {
     "why": "etcd does not start, or treats two members as one.",
     "title": "The member is listed in --initial-cluster",
     "threshold": "its name is listed with its advertised peer URLs, and no other name or URL is repeated",
-    "warns": "the member or its peer URL is not listed, another member is listed twice, or replicas have no list",
+    "warns": "The check reports a problem if `--initial-cluster` lacks this member's name or peer URL, or lists another member twice. It also reports replicas that have no `--initial-cluster`.",
     "source": "etcd's clustering guide"
   },
   "pod-order": {
@@ -856,7 +871,7 @@ export const configRules = {
     "why": "The same deadlock prevents recovery after all members were down.",
     "title": "Readiness probes do not deadlock the bootstrap",
     "threshold": "podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a quorum",
-    "warns": "a pod needs a quorum to become ready, while the other pods wait for it",
+    "warns": "The check reports a problem if a pod needs a quorum to become ready, while Kubernetes waits for that pod before it starts or resolves the other pods.",
     "source": "Kubernetes' guide to StatefulSets"
   },
   "election-ratio": {
@@ -864,7 +879,7 @@ export const configRules = {
     "why": "A disk, network or CPU stall of that length triggers an election, during which writes stop.",
     "title": "The election timeout outlasts a short stall",
     "threshold": "{electionMs} ms (the default) or ten heartbeats; etcd rejects fewer than five",
-    "warns": "an election timeout below both {electionMs} ms and ten heartbeats; etcd requires five",
+    "warns": "The check reports a problem if the election timeout is shorter than both {electionMs} ms and ten heartbeat intervals. With fewer than five heartbeat intervals, etcd does not start.",
     "limits": {
       "electionMs": 1000
     },
@@ -875,7 +890,7 @@ export const configRules = {
     "why": "Anyone who can reach the port can read and change all data, including every Kubernetes Secret.",
     "title": "Exposed ports require a client certificate",
     "threshold": "TLS and client certificates on every port that other hosts can reach",
-    "warns": "an exposed port has no TLS, or requires no client certificate",
+    "warns": "The check reports a problem if a port that other hosts can reach does not use TLS, or does not require a client certificate.",
     "source": "etcd's transport security guide"
   },
   "advertised-urls": {
@@ -883,7 +898,7 @@ export const configRules = {
     "why": "Clients and peers get these URLs from the member list and connect to them.",
     "title": "The advertised URLs are reachable",
     "threshold": "no 0.0.0.0, no localhost in a cluster, and peer URLs that the member listens on",
-    "warns": "`0.0.0.0`, `localhost` in a cluster, or an address that the member does not listen on",
+    "warns": "The check reports a problem if a member advertises `0.0.0.0`, an address that it does not listen on, or `localhost` in a multi-member cluster.",
     "source": "etcd's clustering guide"
   },
   "sizes": {
@@ -891,7 +906,7 @@ export const configRules = {
     "why": "A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory, and a large request delays heartbeats.",
     "title": "The quota and the snapshot count are within etcd's limits",
     "threshold": "a quota of at most {quotaGiB} GiB, and a Raft snapshot at least every {entries} entries",
-    "warns": "a quota above {quotaGiB} GiB or disabled, requests above {requestMiB} MiB, or more than {entries} entries between Raft snapshots",
+    "warns": "The check reports a problem if the quota is disabled or above {quotaGiB} GiB, the request size limit is above {requestMiB} MiB, or `--snapshot-count` is above {entries}.",
     "limits": {
       "quotaGiB": 8,
       "requestMiB": 10,
@@ -904,7 +919,7 @@ export const configRules = {
     "why": "Without compaction etcd keeps every revision of every key, and rejects writes once it reaches its quota.",
     "title": "Old revisions are compacted",
     "threshold": "--auto-compaction-retention of at most {hours} hours, or at least {revisions} revisions",
-    "warns": "no auto-compaction outside Kubernetes, or hours and revisions mixed up",
+    "warns": "The check reports a problem if auto-compaction is disabled and etcd does not serve Kubernetes. It also reports a retention above {hours} hours or below {revisions} revisions, which suggests that the units were mixed up.",
     "limits": {
       "hours": 168,
       "revisions": 100
@@ -916,7 +931,7 @@ export const configRules = {
     "why": "etcd does not start with an unknown flag, and ignores unknown environment variables and configuration keys.",
     "title": "This etcd version and the next recognize every setting",
     "threshold": "no unknown or removed flag",
-    "warns": "an unknown flag, environment variable or configuration key, or one that a later version removes",
+    "warns": "The check reports a problem if etcd does not recognize a flag, an environment variable or a configuration key, or if a later version removes that setting.",
     "source": "etcd's upgrade guides"
   },
   "ignored-settings": {
@@ -924,7 +939,7 @@ export const configRules = {
     "why": "The setting appears to be applied, but etcd does not use it.",
     "title": "Every setting takes effect",
     "threshold": "no line that systemd ignores, and no flag or variable alongside a configuration file",
-    "warns": "a line without effect, a setting given twice, an unset or unexpanded variable, or a flag or variable alongside a configuration file",
+    "warns": "The check reports a problem if a line has no effect, a setting is given twice, or a variable is unset or not expanded. It also reports flags and environment variables that etcd ignores because a configuration file is used.",
     "source": "systemd.exec(5); etcd's configuration guide"
   },
   "one-cluster": {
@@ -933,7 +948,7 @@ export const configRules = {
     "remedy": "Use the same values on all members.",
     "title": "The members can form one cluster",
     "threshold": "the same --initial-cluster and --initial-cluster-token, and reachable peer URLs",
-    "warns": "members have different lists or tokens, or none accepts peer connections",
+    "warns": "The check reports a problem if members have different values for `--initial-cluster` or `--initial-cluster-token`, or if no member accepts peer connections.",
     "source": "etcd's clustering guide"
   },
   "same-settings": {
@@ -942,7 +957,7 @@ export const configRules = {
     "remedy": "Use the same values on all members.",
     "title": "The members have the same timeouts, quota and version",
     "threshold": "no difference",
-    "warns": "members differ in timeouts, quota or version",
+    "warns": "The check reports a problem if members are configured with different timeouts, quotas or etcd versions.",
     "source": "etcd's tuning guide; own"
   },
   "distinct-members": {
@@ -950,7 +965,7 @@ export const configRules = {
     "why": "The affected members cannot start or join, so the cluster has no quorum or no fault tolerance.",
     "title": "The members in one file can run side by side",
     "threshold": "distinct names, host ports and data directories, and a common network",
-    "warns": "two members share a name, a host port or a data directory, have no common network, or all want to join",
+    "warns": "The check reports a problem if two members in one file share a name, a host port or a data directory, or have no network in common. It also reports a file in which every member is set to join an existing cluster.",
     "source": "etcd's clustering guide"
   },
   "valid-file": {
@@ -959,7 +974,7 @@ export const configRules = {
     "remedy": "Correct the file, and check it again.",
     "title": "The file is valid",
     "threshold": "valid YAML that Kubernetes or Talos accepts",
-    "warns": "invalid YAML, or a manifest that Kubernetes or Talos rejects",
+    "warns": "The check reports a problem if the file is not valid YAML, or is a manifest that Kubernetes or Talos would reject.",
     "source": "the YAML specification; Kubernetes' API validation; Talos' configuration reference"
   },
   "image": {
@@ -967,7 +982,7 @@ export const configRules = {
     "why": "The container exits before etcd starts.",
     "title": "The image can run the command",
     "threshold": "no shell in a distroless image, and an authentication setting for Bitnami's image",
-    "warns": "a shell command in a distroless image, or Bitnami's image without an authentication setting",
+    "warns": "The check reports a problem if a container runs a shell command in a distroless image, which has no shell. It also reports Bitnami's image without an authentication setting.",
     "source": "etcd's changelog; Bitnami's README"
   },
   "listeners": {
@@ -975,7 +990,7 @@ export const configRules = {
     "why": "Clients and peers can connect only to an address, port and scheme that etcd listens on.",
     "title": "The listeners match the advertised URLs and forwarded ports",
     "threshold": "a listener for each advertised address, port and scheme, and no port used twice",
-    "warns": "a port used twice, a host's address in a container, or an advertised URL, forwarded port or client endpoint without a listener",
+    "warns": "The check reports a problem if a port is used twice, or a container listens on an address of its host. It also reports an advertised URL, forwarded port or client endpoint on which etcd does not listen.",
     "source": "etcd's configuration guide"
   },
   "peer-urls": {
@@ -983,7 +998,7 @@ export const configRules = {
     "why": "A cluster elects a leader only when a quorum of its members can reach each other.",
     "title": "The peer URLs lead to the other members",
     "threshold": "the same scheme, peer ports, and names that Kubernetes or Compose resolve",
-    "warns": "a peer URL with a client port, another scheme or a name without DNS record; replicas that all have one name or all join",
+    "warns": "The check reports a problem if a peer URL has a client port, the wrong scheme, or a hostname without a DNS record. It also reports replicas that all have the same name, or are all set to join an existing cluster.",
     "source": "etcd's clustering guide; Kubernetes' guide to DNS for pods"
   },
   "probes": {
@@ -991,7 +1006,7 @@ export const configRules = {
     "why": "A failing probe takes a working member out of service.",
     "title": "The probes can pass",
     "threshold": "an address, port, scheme and path that etcd serves, and a liveness probe that tolerates {toleranceSec} s of failures",
-    "warns": "a probe that can never pass, or a liveness probe that tolerates less than {toleranceSec} s, or {quorumToleranceSec} s without a quorum",
+    "warns": "The check reports a problem if a probe can never succeed, or a liveness probe restarts etcd after less than {toleranceSec} s of failures. For a liveness probe that needs a quorum, the minimum is {quorumToleranceSec} s.",
     "limits": {
       "toleranceSec": 15,
       "quorumToleranceSec": 60
@@ -1003,7 +1018,7 @@ export const configRules = {
     "why": "etcd needs its TLS files at startup, and exclusive, durable storage for its data.",
     "title": "etcd can read its TLS files and write its data",
     "threshold": "mounted TLS files, and a writable data directory on a local disk",
-    "warns": "a TLS file that is not mounted; a data directory that is read-only, shared, temporary or on NFS",
+    "warns": "The check reports a problem if a TLS file is not mounted in the container, or if the data directory is read-only, shared, temporary or on NFS.",
     "source": "Docker's and Kubernetes' guides to volumes; systemd.exec(5)"
   },
   "volume-owner": {
@@ -1011,7 +1026,7 @@ export const configRules = {
     "why": "Unless the owner was changed, etcd exits with \"permission denied\".",
     "title": "etcd's user can write to the data volume",
     "threshold": "an fsGroup for a pod that does not run as root, and no bind mount for Bitnami's image",
-    "warns": "a non-root container with a volume that root owns by default",
+    "warns": "The check reports a problem if a container runs as a non-root user, while its data volume is owned by root by default.",
     "source": "Kubernetes' guide to security contexts; Bitnami's README"
   },
   "tls-settings": {
@@ -1019,7 +1034,7 @@ export const configRules = {
     "why": "TLS connections to this member fail.",
     "title": "The TLS settings agree",
     "threshold": "https URLs for a certificate, a CA to verify with, and no key in place of a certificate",
-    "warns": "a certificate with only `http` URLs, verification without a CA, or a swapped key and certificate",
+    "warns": "The check reports a problem if a certificate is configured but all URLs use `http`, certificate verification is enabled without a CA, or the key and the certificate are swapped.",
     "source": "etcd's transport security guide"
   },
   "service-unit": {
@@ -1027,7 +1042,7 @@ export const configRules = {
     "why": "systemd then stops a working etcd, or reports the wrong state.",
     "title": "systemd keeps etcd running",
     "threshold": "a Type= that fits the command, no watchdog, and a start timeout of at least {startSec} s",
-    "warns": "a `Type=` that does not fit the command, `WatchdogSec=`, or a start timeout below {startSec} s",
+    "warns": "The check reports a problem if the systemd unit has a `Type=` that does not match its command, sets `WatchdogSec=`, or has a start timeout below {startSec} s.",
     "limits": {
       "startSec": 30
     },
@@ -1038,7 +1053,7 @@ export const configRules = {
     "why": "A member that reaches a limit is throttled, is OOM-killed or stops serving, and the cluster may lose its leader.",
     "title": "The resource limits leave etcd enough headroom",
     "threshold": "at least {cpuMillis}m CPU, {memoryMiB} MiB of memory and {descriptors} file descriptors; memory and a volume no smaller than the quota",
-    "warns": "less than {cpuMillis}m CPU, {memoryMiB} MiB of memory or {descriptors} file descriptors; memory or a volume below the configured quota",
+    "warns": "The check reports a problem if etcd is limited to less than {cpuMillis}m CPU, {memoryMiB} MiB of memory or {descriptors} file descriptors. It also reports a memory limit or a volume that is smaller than the configured quota.",
     "limits": {
       "cpuMillis": 250,
       "idleMiB": 32,
@@ -1053,7 +1068,7 @@ export const configRules = {
     "why": "etcd accepts the value, but it was probably meant in a larger unit.",
     "title": "The values are plausible in etcd's units",
     "threshold": "a quota of at least {quotaMiB} MiB, requests of {requestKiB} KiB, heartbeats of {heartbeatMs} ms, and {entries} entries between Raft snapshots",
-    "warns": "a quota below {quotaMiB} MiB, a request limit below {requestKiB} KiB, heartbeats below {heartbeatMs} ms, or fewer than {entries} entries between Raft snapshots",
+    "warns": "The check reports a problem if a value is so small that it was probably meant in a larger unit. This applies to a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a heartbeat interval below {heartbeatMs} ms, and a `--snapshot-count` below {entries}.",
     "limits": {
       "quotaMiB": 64,
       "requestKiB": 64,
@@ -1067,7 +1082,7 @@ export const configRules = {
     "why": "etcd accepts the value, and its effect shows only later, under load or after a failure.",
     "title": "No timeout or limit is far from its default",
     "threshold": "heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default",
-    "warns": "heartbeats above {heartbeatMs} ms, an election timeout above {electionMs} ms, a quota below {quotaMiB} MiB, requests below {requestKiB} KiB, fewer than {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, a retention below a minute, keepalives below {keepaliveMs} ms, backend commits over {batchMs} ms apart, or no member to join",
+    "warns": "The check reports a problem if a setting is far from its default: a heartbeat interval above {heartbeatMs} ms, an election timeout above {electionMs} ms, a backend commit interval above {batchMs} ms, a keepalive below {keepaliveMs} ms, or a compaction retention below one minute. It also reports a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a limit below {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, and a joining member with no other member to join.",
     "limits": {
       "heartbeatMs": 1000,
       "electionMs": 10000,
@@ -1085,7 +1100,7 @@ export const configRules = {
     "why": "A quorum of two members is two, so writes stop whenever either member is down.",
     "title": "The cluster does not have exactly two members",
     "threshold": "one member, or at least three",
-    "warns": "a new cluster of two members",
+    "warns": "The check reports a problem if a new cluster is configured with exactly two members, and so cannot tolerate the failure of either.",
     "source": "etcd FAQ, \"What is failure tolerance?\""
   }
 } as const satisfies Record<string, Rule>;
@@ -1097,7 +1112,7 @@ export const directoriesRules = {
     "remedy": "If a quorum of members still has its data, start them, and do nothing else. Otherwise run \"bench fix restore\" with all the directories.",
     "title": "A quorum of members can start",
     "threshold": "more than half of the voting members, with every committed entry",
-    "warns": "fewer than a quorum can start, or the directories are older copies",
+    "warns": "The check warns if fewer than a quorum of members can start from the given data directories, or if some directories are outdated copies.",
     "source": "Raft",
     "trouble": "no-majority",
     "remedies": {
@@ -1111,7 +1126,7 @@ export const directoriesRules = {
     "remedy": "Keep all directories, and do not start them together. Find out which one your clients used last, and leave out the others.",
     "title": "The directories share one history",
     "threshold": "one cluster, and the newest WAL has every entry that the others have committed",
-    "warns": "from two clusters, or with conflicting committed entries",
+    "warns": "The check warns if the data directories are from different clusters, or contain conflicting committed Raft entries.",
     "source": "Raft",
     "trouble": "unequal-clusters",
     "effect": "wrong-data"
@@ -1122,7 +1137,7 @@ export const directoriesRules = {
     "remedy": "Keep the directory unchanged. Its intact parts are still taken into account.",
     "title": "etcd can start from each directory",
     "threshold": "the WAL checksums match, the database pages are intact, and the two are consistent",
-    "warns": "a WAL or database is corrupt or missing; fails if no database is usable",
+    "warns": "The check warns if the WAL or the database in a data directory is corrupt or missing. It fails if no directory has a usable database.",
     "trouble": "broken-data",
     "remedies": {
       "replace": "Leave this member stopped, and keep its data. Once the others are running, rebuild it with \"bench fix replace\".",
@@ -1139,7 +1154,7 @@ export const historyRules = {
     "remedy": "Find what else ran on that host in that hour, and move it.",
     "title": "The disks were fast in every hour of the week",
     "threshold": "p99 of {fsyncMs} ms for a WAL fsync, {commitMs} ms for a backend commit",
-    "warns": "a p99 above the limits of `wal-fsync-latency` and `backend-commit-latency`, in any hour",
+    "warns": "The check warns if, in any hour of the last week, the p99 latency was above {fsyncMs} ms for WAL fsyncs or above {commitMs} ms for backend commits.",
     "limits": {
       "fsyncMs": 10,
       "commitMs": 25
@@ -1153,7 +1168,7 @@ export const historyRules = {
     "remedy": "Check disk and network latency in that hour.",
     "title": "No hour of the week had many elections",
     "threshold": "{perHour} leader changes",
-    "warns": "more than {perHour} leader changes in an hour",
+    "warns": "The check warns if the leader changed more than {perHour} times in any hour of the last week.",
     "limits": {
       "perHour": 3
     },
@@ -1165,7 +1180,7 @@ export const historyRules = {
     "remedy": "Find which keys are growing with the command below, compact more often, or raise the quota.",
     "title": "The database will not reach its quota soon",
     "threshold": "{daysMin} days at last week's growth rate",
-    "warns": "full within {daysMin} days, at one member's growth rate over a day or more, ignoring jumps",
+    "warns": "The check warns if a member's database will reach its quota within {daysMin} days at its recent growth rate. The rate is measured over at least one day, and excludes sudden jumps in size.",
     "limits": {
       "daysMin": 30
     },
@@ -1177,7 +1192,7 @@ export const historyRules = {
     "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "title": "The revision never went back",
     "threshold": "for most members, in the last week",
-    "warns": "most members had newer data before, as when an old backup was restored",
+    "warns": "The check warns if the revision of most members decreased during the last week, as happens when an old backup is restored.",
     "source": "etcd, disaster recovery",
     "trouble": "revision-fall",
     "effect": "wrong-data"
@@ -1187,7 +1202,7 @@ export const historyRules = {
     "why": "The last week cannot be checked. Alerts from that Prometheus do not cover this cluster either.",
     "title": "Prometheus has this cluster's metrics for the last week",
     "threshold": "it responds, and scrapes the members",
-    "warns": "it does not respond, or does not scrape the members"
+    "warns": "The check warns if the Prometheus server does not respond, or does not scrape the members of this cluster."
   }
 } as const satisfies Record<string, Rule>;
 
@@ -1198,7 +1213,7 @@ export const machineRules = {
     "remedy": "Use a faster host, or check for a smaller load.",
     "title": "The host sustains the load",
     "threshold": "90 % of the rate, no put above 500 ms, no error",
-    "warns": "less than 90 % of the rate, a put above 500 ms, or an error; fails",
+    "warns": "The check fails if the host sustains less than 90 % of the workload's rate, a put takes longer than 500 ms, or a request fails.",
     "source": "etcdctl check perf",
     "remedies": {
       "untested": "To check the running etcd without a load, use --endpoints local. To test the host anyway, add --yes, and run it off-peak."
@@ -1210,7 +1225,7 @@ export const machineRules = {
     "remedy": "Use dedicated CPUs, or repeat the check at a quieter time.",
     "title": "CPU steal is low",
     "threshold": "{stealFractionMax} steal",
-    "warns": "other virtual machines take more than {stealFractionMax} of the CPU",
+    "warns": "The check warns if CPU steal, the CPU time lost to other virtual machines, is above {stealFractionMax}.",
     "limits": {
       "stealFractionMax": 0.02
     }
@@ -1221,7 +1236,7 @@ export const machineRules = {
     "remedy": "Use a local SSD that nothing else writes to.",
     "title": "The disk has no long stalls",
     "threshold": "no fsync above {syncMsMax} ms",
-    "warns": "one fsync takes longer than {syncMsMax} ms; fails",
+    "warns": "The check fails if a single fsync takes longer than {syncMsMax} ms.",
     "limits": {
       "syncMsMax": 500
     },
@@ -1234,7 +1249,7 @@ export const machineRules = {
     "remedy": "Use a local disk.",
     "title": "The directory is on a local disk",
     "threshold": "no tmpfs, no overlay, no network file system",
-    "warns": "a container's writable layer, or a network file system",
+    "warns": "The check warns if the tested directory is on a network file system, or in a container's writable layer.",
     "source": "etcd's hardware guide"
   },
   "steady-disk": {
@@ -1242,7 +1257,7 @@ export const machineRules = {
     "why": "Another process uses the disk, or its burst credits ran out. The next measurement may give the opposite result.",
     "title": "Disk performance is consistent",
     "threshold": "three windows within a factor of {steadyFactor}, if one is too slow",
-    "warns": "too slow in one window, and {steadyFactor} times as fast in another",
+    "warns": "The check warns if the disk is too slow in one of three measurement windows, but more than {steadyFactor} times as fast in another.",
     "limits": {
       "steadyFactor": 3
     }
@@ -1253,7 +1268,7 @@ export const machineRules = {
     "remedy": "Use a faster SSD.",
     "title": "An fsync takes under {ms} ms",
     "threshold": "p99 of {ms} ms",
-    "warns": "a p99 above {ms} ms",
+    "warns": "The check warns if the p99 fsync latency is above {ms} ms.",
     "limits": {
       "ms": 10
     },
@@ -1266,7 +1281,7 @@ export const machineRules = {
     "remedy": "Use a faster SSD.",
     "title": "The disk completes enough fsyncs",
     "threshold": "50 per second for s and m, 500 for l and xl",
-    "warns": "fewer than 50 fsyncs per second; 500 for `l` and `xl`",
+    "warns": "The check warns if the disk completes fewer than 50 fsyncs per second for workload `s` or `m`, or fewer than 500 for `l` or `xl`.",
     "source": "etcd's hardware guide",
     "trouble": "slow-disk"
   },
@@ -1276,7 +1291,7 @@ export const machineRules = {
     "remedy": "Give etcd a dedicated disk, or move the other writers to another disk.",
     "title": "The disk is dedicated to etcd",
     "threshold": "other processes write under {otherBytesMax} per second",
-    "warns": "other processes write more than {otherBytesMax} per second to the disk",
+    "warns": "The check warns if other processes write more than {otherBytesMax} per second to the tested disk.",
     "limits": {
       "otherBytesMax": 5242880
     },
@@ -1289,7 +1304,7 @@ export const machineRules = {
     "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "title": "etcd has at least the default I/O priority",
     "threshold": "not the idle class, and no priority lower than the default of 4",
-    "warns": "a local etcd has a low I/O priority",
+    "warns": "The check warns if an etcd process on this host has a lower I/O priority than the default, or is in the idle I/O class.",
     "source": "etcd's tuning guide",
     "trouble": "io-priority"
   },
@@ -1299,7 +1314,7 @@ export const machineRules = {
     "remedy": "Free disk space, or enlarge the volume.",
     "title": "The disk has enough free space",
     "threshold": "{freeBytesMin} free, and never less than {segmentBytes}",
-    "warns": "less than {freeBytesMin} free; {segmentBytes} fails",
+    "warns": "The check warns if the disk has less than {freeBytesMin} of free space. It fails below {segmentBytes}, the size of one WAL segment.",
     "limits": {
       "freeBytesMin": 6442450944,
       "segmentBytes": 67108864
@@ -1312,7 +1327,7 @@ export const machineRules = {
     "why": "Heartbeats and requests wait for a core when many clients are active at once.",
     "title": "There are enough cores",
     "threshold": "2 for s, 4 for m, 8 for l, 16 for xl",
-    "warns": "fewer than 2, 4, 8 or 16",
+    "warns": "The check warns if the host has fewer CPU cores than recommended: 2 for workload `s`, 4 for `m`, 8 for `l` and 16 for `xl`.",
     "source": "etcd's hardware guide"
   },
   "cpu-quota": {
@@ -1321,7 +1336,7 @@ export const machineRules = {
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "title": "No CPU limit throttles etcd",
     "threshold": "no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods",
-    "warns": "a CPU limit is too low, or throttles etcd",
+    "warns": "The check warns if a CPU limit is below the recommended number of cores, or throttles etcd in more than {heldBackShareMax} of scheduler periods.",
     "limits": {
       "heldBackShareMax": 0.05
     },
@@ -1332,7 +1347,7 @@ export const machineRules = {
     "why": "etcd memory-maps its database. If the database does not fit in memory, reads wait for the disk.",
     "title": "There is enough memory",
     "threshold": "8 GB for s, 16 for m, 32 for l, 64 for xl",
-    "warns": "less than 8, 16, 32 or 64 GB",
+    "warns": "The check warns if the host has less memory than recommended: 8 GB for workload `s`, 16 GB for `m`, 32 GB for `l` and 64 GB for `xl`.",
     "source": "etcd's hardware guide"
   },
   "swap": {
@@ -1341,7 +1356,7 @@ export const machineRules = {
     "remedy": "Run swapoff -a, and remove the swap entry from /etc/fstab.",
     "title": "Swap is disabled",
     "threshold": "none",
-    "warns": "any",
+    "warns": "The check warns if swap is enabled on the host.",
     "source": "own; Kubernetes also requires it"
   },
   "file-limit": {
@@ -1350,7 +1365,7 @@ export const machineRules = {
     "remedy": "Set LimitNOFILE=65536 in etcd's systemd unit. This check reads the limit of your shell; the unit may set a different one.",
     "title": "The open file limit is high enough",
     "threshold": "{openFilesMin}",
-    "warns": "the open file limit is below {openFilesMin}",
+    "warns": "The check warns if the open file limit of the shell that runs `bench` is below {openFilesMin}.",
     "limits": {
       "openFilesMin": 10000
     }
@@ -1591,7 +1606,7 @@ export const upgradeRules = {
     "why": "etcd does not support skipping a minor version, and only recent patch versions prepare the data for the next one.",
     "title": "The members can be upgraded to this version in one step",
     "threshold": "one minor version at a time, from a recent patch version",
-    "warns": "a minor version is skipped, a member is too old for the step, or the target has a known bug",
+    "warns": "The check fails if the upgrade skips a minor version, is a downgrade, or needs a newer patch version first. It warns if a newer patch version is only recommended, or if the target version has a known bug.",
     "source": "etcd's upgrade guides"
   },
   "stored-members": {
@@ -1599,7 +1614,7 @@ export const upgradeRules = {
     "why": "etcd 3.6 reads the member list from the database. It does not start with two stored learners, counts removed members again, and dials outdated peer URLs after a later restart, which leaves the cluster without a leader.",
     "title": "The stored member list matches the live one",
     "threshold": "the same ids, learners and peer URLs",
-    "warns": "the database's members, learners or peer URLs differ from the live member list",
+    "warns": "The check reports a problem if the members, learners or peer URLs stored in a database differ from the live member list.",
     "source": "etcd issues 19557 and 20967"
   },
   "replayed-log": {
@@ -1607,7 +1622,7 @@ export const upgradeRules = {
     "why": "At startup a member replays its WAL from the last Raft snapshot, and panics on an entry that it does not support.",
     "title": "The target version can replay the WAL",
     "threshold": "no unsupported v2 API request since the last Raft snapshot",
-    "warns": "the WAL has a v2 API request since the last Raft snapshot that crashes the target version",
+    "warns": "The check fails if the WAL contains a v2 API request, written after the last Raft snapshot, that would crash the target version at startup.",
     "source": "etcd issue 20809; own"
   },
   "v2-keys": {
@@ -1616,7 +1631,7 @@ export const upgradeRules = {
     "remedy": "Find out which client wrote the keys, and migrate what is needed to the v3 API: no backup contains them. Then delete them through a 3.5 member with --enable-v2, and have each member write a Raft snapshot.",
     "title": "No v2 keys are left",
     "threshold": "none in the Raft snapshot",
-    "warns": "the Raft snapshot has v2 keys, users or roles",
+    "warns": "The check reports a problem if a member's Raft snapshot still contains keys, users or roles of the v2 API.",
     "source": "etcd's upgrade guide for 3.6",
     "trouble": "old-keys"
   },
@@ -1626,7 +1641,7 @@ export const upgradeRules = {
     "remedy": "Change these settings on each member when you replace its binary, and keep the old configuration for a rollback. A distribution updates the settings that it manages.",
     "title": "The target version accepts the configuration",
     "threshold": "no flag that it rejects, and no environment variable or configuration key that it ignores",
-    "warns": "the target version rejects a flag, or ignores an environment variable or configuration key",
+    "warns": "The check fails if the target version would reject a flag. It warns if the target version would ignore an environment variable or a configuration key.",
     "source": "etcd's upgrade guides"
   },
   "upgrade-users": {
@@ -1635,7 +1650,7 @@ export const upgradeRules = {
     "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "title": "No password can be lost between 3.4 and 3.5",
     "threshold": "no users",
-    "warns": "the cluster has users, and a member runs 3.4",
+    "warns": "The check warns if the cluster has users and a member runs etcd 3.4, because passwords can be lost during the upgrade to 3.5.",
     "source": "etcd's upgrade guide for 3.5, which rules out a rolling upgrade with authentication enabled; own",
     "trouble": "lost-passwords"
   },
@@ -1645,7 +1660,7 @@ export const upgradeRules = {
     "remedy": "Save a snapshot just before the upgrade. \"bench fix upgrade\" does this for you.",
     "title": "A backup was saved just before the upgrade",
     "threshold": "{minutes} minutes",
-    "warns": "the backup in `--backup` is older than {minutes} minutes",
+    "warns": "The check warns if the backup given with `--backup` is missing or older than {minutes} minutes.",
     "limits": {
       "minutes": 60
     }
