@@ -132,7 +132,7 @@ function urlFaults(values: FlagValues): readonly ValueFault[] {
   return [
     ...listening.flatMap((name) => {
       const fault = bindFault(values.urls(name));
-      return faultIf(fault !== null, [name], fault ?? '', 'an IP address of this machine, 0.0.0.0 or localhost');
+      return faultIf(fault !== null, [name], fault ?? '', 'an IP address of this host, 0.0.0.0 or localhost');
     }),
     ...advertised.flatMap((name) => {
       const fault = hostFaultOf(values.urls(name));
@@ -166,13 +166,13 @@ function bootstrapFaults(values: FlagValues, release: Release): readonly ValueFa
       given.length > 1,
       given,
       `multiple discovery or bootstrap flags are set. Choose one of ${choices}`,
-      'one of them',
+      'only one of these flags',
     ),
     ...faultIf(
       (values.text('discovery-token') === '') !== (values.list('discovery-endpoints').length === 0),
       ['discovery-token', 'discovery-endpoints'],
       'both --discovery-token and --discovery-endpoints must be set',
-      'both or none',
+      'both flags, or neither',
     ),
   ];
 }
@@ -208,7 +208,7 @@ function advertiseFaults(values: FlagValues): readonly ValueFault[] {
     values.isSet(listen) && !values.isSet(advertise) && values.text('proxy') === 'off' && !fallsBack,
     [advertise, listen, 'proxy'],
     `--${advertise} is required when --${listen} is set explicitly`,
-    `--${advertise} beside --${listen}`,
+    `--${advertise} together with --${listen}`,
   ).map((fault) => ({ ...fault, byPresence: true }));
 }
 
@@ -271,7 +271,7 @@ function tlsVersionFaults(values: FlagValues): readonly ValueFault[] {
       lowest === 'TLS1.3' && highest === 'TLS1.2',
       ['tls-min-version', 'tls-max-version'],
       `min version (${lowest}) is greater than max version (${highest})`,
-      'the lowest version first',
+      'a minimum version that is not above the maximum',
     ),
     ...faultIf(
       lowest === 'TLS1.3' && values.list('cipher-suites').length > 0,
