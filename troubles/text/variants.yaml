@@ -34,7 +34,7 @@ size:
 disk:
   description: 'disk {name}: {directory}, {fileSystem} on {device} ({options})'
   wal:
-    better: 'Move the WAL to disk {disk}: {result}'
+    better: 'Move the WAL to disk {disk}, which gives {result}'
     worse: 'Keep the WAL with the data: a WAL on disk {disk} gives {result}'
     unclear: 'The effect of a WAL on disk {disk} is unclear: {result}. Use more --rounds'
     same: 'A WAL on disk {disk} makes no relevant difference: {result}'

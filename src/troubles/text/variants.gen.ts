@@ -41,7 +41,7 @@ export const text = {
   "disk": {
     "description": template<'name' | 'directory' | 'fileSystem' | 'device' | 'options', never>("disk {name}: {directory}, {fileSystem} on {device} ({options})"),
     "wal": {
-      "better": template<'disk' | 'result', never>("Move the WAL to disk {disk}: {result}"),
+      "better": template<'disk' | 'result', never>("Move the WAL to disk {disk}, which gives {result}"),
       "worse": template<'disk' | 'result', never>("Keep the WAL with the data: a WAL on disk {disk} gives {result}"),
       "unclear": template<'disk' | 'result', never>("The effect of a WAL on disk {disk} is unclear: {result}. Use more --rounds"),
       "same": template<'disk' | 'result', never>("A WAL on disk {disk} makes no relevant difference: {result}"),

@@ -3,7 +3,7 @@
 prepare_scene() {
   case $1 in
     disk-placement)
-      mount -t tmpfs none /mnt
+      on_host mount -t tmpfs none /mnt
       mount_disk fast
       mount_disk slow
       limit_writes /mnt/slow 100
@@ -57,7 +57,6 @@ start_cluster() {
   local i
   for i in 0 1 2; do ip address add 10.0.0.$((5 + i))/32 dev lo; done
   start_member 0 /var/lib/etcd on_host "$@" 2>/var/log/etcd.log &
-  sleep 0.5 # bench matches members to processes by their start time
   for i in 1 2; do start_member $i "$scratch/infra$i" env "$@" 2>/dev/null & done
   local endpoints=10.0.0.5:2379,10.0.0.6:2379,10.0.0.7:2379
   until etcdctl --endpoints $endpoints endpoint health >/dev/null 2>&1; do sleep 0.3; done
@@ -84,16 +83,16 @@ limit_cpu() {
 }
 
 mount_disk() {
-  mkdir "/mnt/$1"
+  on_host mkdir "/mnt/$1"
   truncate --size=3G "$scratch/$1.image"
   mkfs.ext4 -q -E lazy_itable_init=0,lazy_journal_init=0 "$scratch/$1.image"
-  mount -o loop "$scratch/$1.image" "/mnt/$1"
+  on_host mount -o loop "$scratch/$1.image" "/mnt/$1"
 }
 
 # Limits the disk under a directory to this many writes per second.
 limit_writes() {
   local limits=/sys/fs/cgroup/blkio/blkio.throttle.write_iops_device device
-  device=$(findmnt --noheadings --output MAJ:MIN "$1" | tr -d ' ')
+  device=$(on_host findmnt --noheadings --output MAJ:MIN "$1" | tr -d ' ')
   undo "echo $device 0 >$limits"
   echo "$device $2" >$limits
 }
