@@ -25,7 +25,7 @@ const fixSubcommands: readonly HelpTopic[] = [
       ['bench fix space --endpoints https://10.0.0.5:2379', 'Show the plan, and ask before applying it'],
       ['bench fix space --endpoints local --yes', "Repair the cluster of this host's etcd without asking"],
     ],
-    pages: ['full-quota.md', 'fix.md'],
+    pages: ['docs/full-quota.md', 'docs/fix.md'],
   },
   {
     name: 'defrag',
@@ -37,7 +37,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     ],
     flags: fixSubcommandFlags.defrag,
     examples: [['bench fix defrag --endpoints https://10.0.0.5:2379', 'Show the plan, and ask before applying it']],
-    pages: ['full-quota.md', 'fix.md'],
+    pages: ['docs/full-quota.md', 'docs/fix.md'],
   },
   {
     name: 'replace',
@@ -55,7 +55,7 @@ const fixSubcommands: readonly HelpTopic[] = [
         'Replace infra2, and give it a new peer URL',
       ],
     ],
-    pages: ['replace-member.md', 'fix.md'],
+    pages: ['docs/replace-member.md', 'docs/fix.md'],
   },
   {
     name: 'restore',
@@ -70,7 +70,7 @@ const fixSubcommands: readonly HelpTopic[] = [
       ['bench fix restore backup.db', 'Print the steps to restore a snapshot'],
       ['bench fix restore copies/infra0 copies/infra2', 'Recover from quorum loss with two remaining data directories'],
     ],
-    pages: ['restore.md', 'fix.md'],
+    pages: ['docs/restore.md', 'docs/fix.md'],
   },
   {
     name: 'bring-back',
@@ -91,7 +91,7 @@ const fixSubcommands: readonly HelpTopic[] = [
         'Restore the keys that existed under a prefix at revision 4200',
       ],
     ],
-    pages: ['bring-back.md', 'fix.md'],
+    pages: ['docs/bring-back.md', 'docs/fix.md'],
   },
   {
     name: 'upgrade',
@@ -103,7 +103,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     ],
     flags: fixSubcommandFlags.upgrade,
     examples: [['bench fix upgrade --to 3.6.14 --endpoints https://10.0.0.5:2379', 'Upgrade a cluster to etcd 3.6.14']],
-    pages: ['upgrade.md', 'fix.md'],
+    pages: ['docs/upgrade.md', 'docs/fix.md'],
   },
 ];
 
@@ -128,7 +128,7 @@ export const commands: readonly Command[] = [
       ['bench run upgrade --target etcd@/opt/old/etcd --to /opt/new/etcd', 'Rehearse an upgrade and its rollback'],
       ['bench run my-load.yaml', 'Run your own workload file'],
     ],
-    pages: ['benchmark-host.md', 'benchmark-cluster.md', 'workloads.md', 'run.md'],
+    pages: ['docs/benchmark-host.md', 'docs/benchmark-cluster.md', 'docs/workloads.md', 'docs/run.md'],
     run: async (typed, interrupts) => (await import('./run-start.ts')).startRun(typed, interrupts),
   },
   {
@@ -152,7 +152,7 @@ export const commands: readonly Command[] = [
       ['bench check --backup backup.db --try', 'Verify a snapshot with a test restore'],
       ['bench check out.tgz', 'View a support bundle that was written with --bundle'],
     ],
-    pages: ['check.md', 'benchmark-host.md', 'logs.md', 'configuration.md', 'backups.md'],
+    pages: ['docs/check.md', 'docs/benchmark-host.md', 'docs/logs.md', 'docs/configuration.md', 'docs/backups.md'],
     run: async (typed, interrupts) => (await import('./check-command.ts')).checkCommand(typed, interrupts),
   },
   {
@@ -168,7 +168,7 @@ export const commands: readonly Command[] = [
       ["bench explain 'etcdserver: mvcc: database space exceeded'", 'Explain an error message'],
       ['bench explain data-locked', 'Look up a problem or check by the ID that "bench check --json" prints'],
     ],
-    pages: ['troubles.md'],
+    pages: ['docs/troubles.md'],
     run: async (typed) => (await import('./explain-command.ts')).explainCommand(typed),
   },
   {
@@ -181,7 +181,7 @@ export const commands: readonly Command[] = [
     flags: fixFlags,
     subcommands: fixSubcommands,
     examples: [],
-    pages: ['fix.md'],
+    pages: ['docs/fix.md'],
     run: async (typed, interrupts) => (await import('./fix-command.ts')).fixCommand(typed, interrupts),
   },
   {
@@ -196,7 +196,7 @@ export const commands: readonly Command[] = [
       ['bench record monday.yaml --endpoints https://10.0.0.5:2379 --duration 10m', 'Record ten minutes of traffic'],
       ['bench run monday.yaml --target etcd:3 --set speed=3', 'Replay the recording at three times the rate'],
     ],
-    pages: ['record.md'],
+    pages: ['docs/record.md'],
     run: async (typed, interrupts) => (await import('./record-command.ts')).recordCommand(typed, interrupts),
   },
   {
@@ -213,7 +213,7 @@ export const commands: readonly Command[] = [
       ['bench report results/', 'Show the history of all saved runs on one page'],
       ['bench report parts.log', 'Merge the output of several load generators (- reads standard input)'],
     ],
-    pages: ['compare.md', 'parts.md'],
+    pages: ['docs/compare.md', 'docs/parts.md'],
     run: async (typed) => (await import('./report-command.ts')).reportCommand(typed),
   },
   {
@@ -229,7 +229,7 @@ export const commands: readonly Command[] = [
       ['bench cluster --members 5 --dir drill', 'Start five members of the built-in server, and keep their data'],
       ['bench cluster -- --election-timeout=500', 'Pass an etcd flag to every member'],
     ],
-    pages: ['cluster.md'],
+    pages: ['docs/cluster.md'],
     run: async (typed, interrupts) => (await import('./cluster-command.ts')).clusterCommand(typed, interrupts),
   },
   {
@@ -240,7 +240,7 @@ export const commands: readonly Command[] = [
     flags: [],
     parsesItself: true,
     examples: [['bench node --name infra0 --data-dir infra0.etcd', 'Start a single-member cluster']],
-    pages: ['node.md', 'node-cluster.md'],
+    pages: ['docs/node.md', 'docs/node-cluster.md'],
     run: async ({ words }, interrupts) => (await import('./node-command.ts')).nodeCommand(words.slice(1), interrupts),
   },
   {
@@ -251,7 +251,7 @@ export const commands: readonly Command[] = [
     flags: [],
     parsesItself: true,
     examples: [['bench ctl get --prefix /registry/pods --keys-only', 'List the keys under a prefix']],
-    pages: ['ctl.md'],
+    pages: ['docs/ctl.md'],
     run: async ({ words }, interrupts) => (await import('./ctl-command.ts')).ctlCommand('bench ctl', words, interrupts),
   },
   {
@@ -274,7 +274,7 @@ export const commands: readonly Command[] = [
     flags: [],
     parsesItself: true,
     examples: [['bench grpc-proxy start --endpoints 10.0.0.5:2379', 'Accept clients on 127.0.0.1:23790']],
-    pages: ['grpc-proxy.md'],
+    pages: ['docs/grpc-proxy.md'],
     run: async ({ words }, interrupts) =>
       (await import('./grpc-proxy-command.ts')).grpcProxyCommand(words.slice(1), interrupts),
   },

@@ -157,7 +157,7 @@ export interface HelpTopic {
   /** Selected by the first positional argument. */
   readonly subcommands?: readonly HelpTopic[];
   readonly examples: readonly Example[];
-  /** File names in docs/. */
+  /** Paths of manual pages. */
   readonly pages: readonly string[];
 }
 

@@ -50,7 +50,7 @@ export async function commandHelp(topic: HelpTopic, width = terminalWidth()): Pr
           wrapText('', `Run "bench ${name} <subcommand> --help" for the flags and examples of a subcommand.`, width),
         ]),
     section('Examples', exampleLines(examples, width)),
-    pages.length === 0 ? [] : wrapText('Documentation: ', pages.map((page) => `docs/${page}`).join(', '), width),
+    pages.length === 0 ? [] : wrapText('Documentation: ', pages.join(', '), width),
   ]);
 }
 

@@ -64,7 +64,7 @@ describe('a PASS with little room', () => {
   const withLimits = (thresholds: Thresholds) => ({ ...result, workload: { ...result.workload, thresholds } });
 
   it.each([
-    { thresholds: { maxP99Ms: 8 }, words: 'p99 7.63 ms, limit 8 ms' },
+    { thresholds: { maxP99Ms: 8 }, words: 'p99 was 7.63 ms, against a limit of 8 ms' },
     { thresholds: { minRatePerSec: 140 }, words: null },
     { thresholds: { minRateFraction: 0.99 }, words: null },
     { thresholds: { maxP99Ms: 9 }, words: null },
@@ -91,6 +91,8 @@ describe('a PASS with little room', () => {
   it('is said of the highest rate that keeps a goal', () => {
     const search = { goal: { p99Ms: 8, errorFraction: 0, probeMs: 1 }, probes: [] };
     const { recommendation } = reportOf({ ...withLimits({ maxP99Ms: 8 }), search }).verdict;
-    expect(recommendation!.details[0]).toBe('little headroom (p99 7.63 ms, limit 8 ms): plan for half of this rate');
+    expect(recommendation!.details[0]).toBe(
+      'little headroom (p99 was 7.63 ms, against a limit of 8 ms): plan for half of this rate',
+    );
   });
 });

@@ -47,7 +47,7 @@ describe('the verdict', () => {
     {
       shares: true,
       storage: { directory: '/d', fileSystem: 'xfs', device: '/dev/sdb' },
-      where: 'data on xfs (/dev/sdb), server and generator on the same host',
+      where: 'data on xfs (/dev/sdb), server and load generator on the same host',
     },
     {
       shares: false,

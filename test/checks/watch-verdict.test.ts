@@ -86,7 +86,7 @@ describe('a limit for the latency of events', () => {
   it('fails when the server is late', () => {
     const { verdict, cause } = judge({}, { latency: slow, prompt: slow }, limit);
     expect(verdict).toBe('FAIL');
-    expect(cause).toMatch(/^event p99 900 ms, limit 200 ms/);
+    expect(cause).toMatch(/^event p99 was 900 ms, against a limit of 200 ms/);
   });
 
   it.each([

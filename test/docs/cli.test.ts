@@ -1,4 +1,5 @@
 /** Generates docs/cli.md from the declarations that `--help` shows. */
+import { basename } from 'node:path';
 import { it } from 'vitest';
 import { groupBy } from '../../src/base/group-by.ts';
 import { commands } from '../../src/cli/commands.ts';
@@ -24,7 +25,7 @@ function topicBlocks(heading: string, topic: HelpTopic): readonly string[] {
     fenced('text', `bench ${usage}`),
     ...(subcommands === undefined ? flagTables(flags) : [indexTable(`bench ${name}`, subcommands)]),
     ...(examples.length === 0 ? [] : ['**Examples**', fenced('sh', exampleText)]),
-    ...(pages.length === 0 ? [] : [`See ${pages.map((page) => `[${page}](${page})`).join(', ')}.`]),
+    ...(pages.length === 0 ? [] : [`See ${pages.map((page) => `[${basename(page)}](${basename(page)})`).join(', ')}.`]),
   ];
 }
 

@@ -63,11 +63,11 @@ it.each([
   'bench gateway start --endpoint h:1',
   'etcdctl snapshot safe backup.db',
   'npm run tests',
-  'node test/micro/missing.mjs',
+  'node no-such-script.mjs',
   'kubeclt get pods',
 ])('would reject "%s"', async (text) => {
   const [program = '', ...args] = text.split(' ');
-  expect(await errorsIn([{ page: 'a.md', text, isInline: false, program, args }])).toHaveLength(1);
+  expect(await errorsIn([{ page: 'README.md', text, isInline: false, program, args }])).toHaveLength(1);
 });
 
 describe('pasted into a shell', () => {

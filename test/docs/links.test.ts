@@ -63,7 +63,7 @@ it('uses every screenshot', () => {
 });
 
 it.each(['check', 'install', 'parts', 'troubles', 'upgrade'])(
-  'keeps docs/%s.md, which released versions print',
+  'keeps the page %s, which released versions print',
   (name) => {
     expect(pages.map(({ path }) => path)).toContain(`docs/${name}.md`);
   },

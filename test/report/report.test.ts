@@ -121,7 +121,7 @@ describe('the page', () => {
   });
 });
 
-describe('a round that ended early', () => {
+describe('a round that stopped early', () => {
   const cut = { reason: 'bound-used-up', words: '--max-bytes was used up in phase "measure"' } as const;
   const endedBy = (result: RunResult, ends: readonly (EarlyEnd | null)[]): ReportInput =>
     reportOf({ ...result, rounds: result.rounds.map((round, at) => ({ ...round, earlyEnd: ends[at] ?? null })) });
@@ -132,27 +132,27 @@ describe('a round that ended early', () => {
   };
   /** The lines about it on a terminal that is wide enough. */
   const textOf = (result: RunResult, ends: readonly (EarlyEnd | null)[]): readonly string[] =>
-    renderText(endedBy(result, ends), { width: 1000 }).match(/\S.* ended early: .*/g) ?? [];
+    renderText(endedBy(result, ends), { width: 1000 }).match(/\S.* stopped early: .*/g) ?? [];
 
   it('is told beside the verdict, with the reason', () => {
-    expect(verdictOf(sampleResult('pass'), [cut])).toContain(`The load ended early: ${cut.words}.`);
-    expect(verdictOf(sampleResult('pass'), [null])).not.toContain('ended early');
-    expect(textOf(sampleResult('pass'), [cut])).toEqual([`The load ended early: ${cut.words}.`]);
+    expect(verdictOf(sampleResult('pass'), [cut])).toContain(`The load stopped early: ${cut.words}.`);
+    expect(verdictOf(sampleResult('pass'), [null])).not.toContain('stopped early');
+    expect(textOf(sampleResult('pass'), [cut])).toEqual([`The load stopped early: ${cut.words}.`]);
     expect(textOf(sampleResult('pass'), [null])).toEqual([]);
   });
 
   it('is counted under its target', () => {
     const other = { ...cut, words: 'another bound was used up in phase "measure"' };
     const told = verdictOf(sampleResult('two-targets'), [cut, null, null, other, cut]);
-    const [first, second, third] = told.split('ended early');
+    const [first, second, third] = told.split('stopped early');
     expect(first).toMatch(/2 of 3 rounds $/);
     expect(second).toContain(`: ${cut.words}.`);
     expect(second).toMatch(/1 of 3 rounds $/);
     expect(third).toContain(`: ${other.words}.`);
     expect(textOf(sampleResult('two-targets'), [cut, cut, null, other, cut])).toEqual([
-      `2 of 3 rounds ended early: ${cut.words}.`,
-      `1 of 3 rounds ended early: ${other.words}.`,
-      `1 of 3 rounds ended early: ${cut.words}.`,
+      `2 of 3 rounds stopped early: ${cut.words}.`,
+      `1 of 3 rounds stopped early: ${other.words}.`,
+      `1 of 3 rounds stopped early: ${cut.words}.`,
     ]);
   });
 
@@ -163,7 +163,7 @@ describe('a round that ended early', () => {
     expect(verdictOf(unmeasured, [cut]).split(cut.words)).toHaveLength(2);
     expect(textOf(unmeasured, [cut])).toEqual([]);
     const stopped = { reason: 'interrupted', words: 'interrupted' } as const;
-    expect(verdictOf({ ...result, interrupted: 'SIGINT' }, [stopped])).not.toContain('ended early');
+    expect(verdictOf({ ...result, interrupted: 'SIGINT' }, [stopped])).not.toContain('stopped early');
     expect(textOf({ ...result, interrupted: 'SIGINT' }, [stopped])).toEqual([]);
   });
 });

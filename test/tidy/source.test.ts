@@ -105,7 +105,8 @@ describe('what text points to', () => {
     const missing = (path: string) =>
       matches(path, page).filter(
         (name) =>
-          !name.startsWith('grpc/doc/') && !existsSync(join(root, name)) && !existsSync(join(dirname(path), name)),
+          !name.startsWith('grpc/doc/') &&
+          ![root, dirname(path), join(root, 'docs')].some((base) => existsSync(join(base, name))),
       );
     expect(files.flatMap((path) => missing(path).map((name) => `${relative(root, path)}: ${name}`))).toEqual([]);
   });

@@ -73,7 +73,7 @@ thresholds:
   rate:
     title: Rate over {limitPerSec}
     threshold: 'over {limitPerSec} (minRate[: {percent} % of the offered rate])'
-    summary: throughput was {measured}, but must exceed {limitPerSec}
+    summary: throughput was {measured}, against a minimum of {limitPerSec}
     why: A server below this throughput falls behind, and its clients wait longer and longer.
     remedy: Find the server's bottleneck, or lower the rate.
   errors:
@@ -89,7 +89,7 @@ thresholds:
   latency:
     title: '{name} up to {limitMs}'
     threshold: up to {limitMs} ({field})
-    summary: '{name} was {measured}, but the limit is {limitMs}'
+    summary: '{name} was {measured}, against a limit of {limitMs}'
     tooFew: 'unknown: {count} {count|sample|samples}, needs {needed}'
     why: Clients wait this long for a response.
     whyEvents: Controllers and caches work with stale data for this long.

@@ -75,7 +75,7 @@ export const text = {
     "rate": {
       "title": template<'limitPerSec', never>("Rate over {limitPerSec}"),
       "threshold": template<'limitPerSec', 'percent'>("over {limitPerSec} (minRate[: {percent} % of the offered rate])"),
-      "summary": template<'measured' | 'limitPerSec', never>("throughput was {measured}, but must exceed {limitPerSec}"),
+      "summary": template<'measured' | 'limitPerSec', never>("throughput was {measured}, against a minimum of {limitPerSec}"),
       "why": "A server below this throughput falls behind, and its clients wait longer and longer.",
       "remedy": "Find the server's bottleneck, or lower the rate.",
     },
@@ -93,7 +93,7 @@ export const text = {
     "latency": {
       "title": template<'name' | 'limitMs', never>("{name} up to {limitMs}"),
       "threshold": template<'limitMs' | 'field', never>("up to {limitMs} ({field})"),
-      "summary": template<'name' | 'measured' | 'limitMs', never>("{name} was {measured}, but the limit is {limitMs}"),
+      "summary": template<'name' | 'measured' | 'limitMs', never>("{name} was {measured}, against a limit of {limitMs}"),
       "tooFew": template<'count' | 'needed', never>("unknown: {count} {count|sample|samples}, needs {needed}"),
       "why": "Clients wait this long for a response.",
       "whyEvents": "Controllers and caches work with stale data for this long.",

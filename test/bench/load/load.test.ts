@@ -218,7 +218,7 @@ describe('a load ends early', () => {
     const closed = phaseOf({ arrival: { model: 'closed' }, durationMs: 5000 });
     const bound = { bytes: perPut * 100 + 1, name: quotaBound };
     const { outcome, keys } = await send(workloadOf([closed, phaseOf({})]), { bound });
-    const words = `${quotaBound} (113 KiB) was used up in phase "p"; shorten the load, or raise --quota-backend-bytes`;
+    const words = `${quotaBound} (113 KiB) was exhausted in phase "p"; shorten the load, or raise --quota-backend-bytes`;
     expect(outcome.earlyEnd).toEqual({ reason: 'quota-used-up', words });
     expect(outcome.phases).toHaveLength(1);
     expect(keys.size).toBe(100);

@@ -78,7 +78,9 @@ describe('the recommendation', () => {
   it('of disks says whether a WAL apart is worth it, and names the disks', () => {
     const apart = { data: disk('a'), wal: disk('b') };
     const better = recommended(compared({ data: disk('a') }, apart));
-    expect(better.advice).toMatch(/^Move the WAL to disk b: [\d.]+ times the throughput \([\d.]+ to [\d.]+\), p99 /);
+    expect(better.advice).toMatch(
+      /^Move the WAL to disk b, which gives [\d.]+ times the throughput \([\d.]+ to [\d.]+\), p99 /,
+    );
     expect(better.details).toContain('disk b: /b, xfs on /dev/b (rw)');
     expect(better.details.join()).toContain('bench explain slow-disk');
     expect(recommended(compared(apart, { data: disk('a') })).details.join()).not.toContain('bench explain');

@@ -27,7 +27,7 @@ describe.skipIf(disks.refusal !== '')(title, () => {
   const two = 'variants=[{members: 1, data: 1}, {members: 1, data: 1, wal: 2}]';
 
   it.each([
-    { order: ['slow', 'fast'], said: /Move the WAL to disk fast: [\d.]+ times the throughput / },
+    { order: ['slow', 'fast'], said: /Move the WAL to disk fast, which gives [\d.]+ times the throughput / },
     { order: ['fast', 'slow'], said: /Keep the WAL with the data: a WAL on disk slow gives 0\./ },
   ])('the faster wins, whichever comes first: $order', { timeout: 300_000 }, async ({ order, said }) => {
     const named = order.flatMap((name) => ['--disk', `${name}=${name === 'slow' ? slow : fast}`]);
