@@ -1,5 +1,5 @@
 told: a thread of etcd is blocked in the kernel
-why: etcd makes no progress while it waits for a stalled disk, a frozen file system, or the reader of its log.
+why: etcd makes no progress while it waits for a stalled disk, a frozen file system, or a process that has stopped reading its log output.
 remedy: Run "ps -L -o stat,wchan:32 -p PID" to see what the threads wait for, and check "dmesg" for I/O errors and hung tasks.
 effect: away
 explains:

@@ -1,5 +1,5 @@
 told: the listener closed immediately, usually because --cipher-suites lacks a cipher suite that HTTP/2 requires
-why: HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.
+why: HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without such a cipher suite, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.
 check: Run "bench check --config FILE", or look for --cipher-suites in the etcd configuration.
 remedy: Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites (TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 for an ECDSA key), or omit the flag.
 effect: ends

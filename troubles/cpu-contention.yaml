@@ -32,7 +32,7 @@ explains:
 rule:
   title: Members get a CPU when they need one
   threshold: 'a slow member waits for a CPU for {waitShareMin} of its runnable time and {delayMsMin} ms per time slice, or steal time is {stealShareMin}'
-  warns: The check warns if a slow member on this host waits for a CPU for at least {waitShareMin} of its runnable time, and for {delayMsMin} ms per time slice. It also warns if CPU steal reaches {stealShareMin} while the member is slow.
+  warns: The check warns if a slow member on this host spends at least {waitShareMin} of its runnable time waiting for a CPU, and the wait reaches {delayMsMin} ms per time slice. It also warns if CPU steal reaches {stealShareMin} while the member is slow.
   limits:
     waitShareMin: 0.9
     # On a host that is merely busy, a thread that wakes up waits for about a millisecond.

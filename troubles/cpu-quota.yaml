@@ -24,7 +24,7 @@ explains:
 rule:
   title: No CPU limit throttles etcd
   threshold: throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case
-  warns: The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods, or in {throttledShareMin} while the member is slow. It also warns if the member was throttled in more than {totalShareMax} of all periods since it started.
+  warns: The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods. If the member is slow, the threshold is {throttledShareMin}. The check also warns if the member was throttled in more than {totalShareMax} of all periods since it started.
   limits:
     throttledShareMin: 0.25
     severeShareMin: 0.7

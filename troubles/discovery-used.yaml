@@ -1,6 +1,6 @@
 told: the discovery token has already been used, and the data directory contains no member
 why: A discovery token bootstraps one cluster, once. The discovery service has already registered this member.
-remedy: If the member has run before, find its old data directory and start it with that. For a new cluster, use a new token.
+remedy: If the member has run before, find its old data directory and start the member with that directory. For a new cluster, use a new token.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,6 +1,6 @@
 told: the URL {what} has an empty host, usually because a variable was unset when the configuration was written
 why: A template or shell replaces an unset variable with nothing.
-remedy: Put this member's IP address into the URL. Check the other listen and advertise URLs, and the list of initial members, for the same gap.
+remedy: Put this member's IP address into the URL. Check the other listen and advertise URLs, and the list of initial members, for a missing address too.
 effect: does-not-start
 log:
   only-at-end: true

@@ -1,5 +1,5 @@
 told: an internal consistency check failed, because of an etcd bug or a corrupt file
-why: etcd exits on an inconsistent internal state before that state can reach the data.
+why: When etcd detects an inconsistent internal state, it exits so that the inconsistency does not reach the stored data.
 remedy: Save this log and restart etcd, which usually recovers. If it exits with the same error again, copy {its-data}, and start the latest patch version of the same minor version. Delete nothing. Search the etcd issue tracker for the message.
 effect: ends
 log:

@@ -1,6 +1,6 @@
 told: client requests fail or hang inside etcd
-why: A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.
-remedy: Check the member's server log, CPU and disk; "bench check --endpoints local" on its host includes them. If etcd is fast, check whether the client's timeout is too short.
+why: A request waits for the leader, for a quorum of members to write to disk, and for earlier requests to be applied. The request fails if these waits exceed its timeout.
+remedy: 'Check the member''s server log, CPU and disk: run "bench check --endpoints local" on its host. If etcd is fast, check whether the client''s timeout is too short.'
 effect: slow
 symptom: true
 caused-by:

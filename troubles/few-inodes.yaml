@@ -1,5 +1,5 @@
 told: the disk is running out of inodes
-why: Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although "df -h" shows free space.
+why: Without a free inode, etcd cannot create its next WAL segment or snapshot. etcd then exits, although "df -h" shows free space.
 remedy: Run "du -x --inodes" on that file system to find the directory with many small files, and move them elsewhere.
 effect: later
 rule:

@@ -1,6 +1,6 @@
 told: etcd does not authenticate clients of the HTTP gateway by the Common Name of their certificate
-why: The gateway connects to etcd with the server's own certificate, so etcd ignores that Common Name.
-remedy: Authenticate with a user name and password and a client certificate without a Common Name, or use gRPC.
+why: The gateway connects to etcd with the server's own certificate, so etcd ignores the Common Name in the client's certificate.
+remedy: Authenticate with a user name and password, and use a client certificate that has no Common Name. Alternatively, use gRPC.
 effect: none
 log:
   tells:

@@ -1,6 +1,6 @@
 told: a member serves gRPC, but its HTTP endpoints hang or fail
-why: Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.
-remedy: Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.
+why: Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. These clients fail, although etcdctl, which uses gRPC, still works.
+remedy: Look for gateway errors in the member's log, and check any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls. For health checks, set --listen-metrics-urls.
 effect: away
 caused-by:
   member: [few-descriptors, cpu, cpu-quota, certificate, path-mtu, packet-loss, low-bandwidth]

@@ -1,5 +1,5 @@
 told: a client requested more data in one range read than gRPC can send
-why: etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, this is an unpaginated list of a resource with too many or too large objects.
+why: etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, the cause is an unpaginated list request for a resource whose objects are too numerous or too large.
 remedy: Find the largest key prefixes with "bench check --endpoints ... --contents". Delete the objects that you do not need, and make the client paginate (--limit).
 effect: slow
 log:

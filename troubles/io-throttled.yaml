@@ -1,5 +1,5 @@
 told: a cgroup limit throttles the disk I/O of etcd
-why: Each WAL fsync waits until the limit allows its writes, however fast the disk is.
+why: Each WAL fsync waits until the cgroup I/O limit allows its writes, however fast the disk is.
 remedy: Raise or remove the limit (io.max, or blkio.throttle.* in cgroup v1).
 effect: slow
 observed-by: [io-throttled]

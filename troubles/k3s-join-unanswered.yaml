@@ -1,5 +1,5 @@
 told: 'k3s could not join the existing servers: their etcd did not respond on port 2379, which suggests a firewall'
-why: A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. An etcd cluster without a leader does not respond either.
+why: A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. The request also gets no response if the etcd cluster has no leader.
 check: Run "nc -zv ADDRESS 2379" from this host to the first server, and test port 2380 in both directions.
 remedy: Open ports 2379 and 2380 between all servers, in both directions. If they are open, check the k3s log on the first server for the same time period.
 effect: does-not-start

@@ -1,6 +1,6 @@
 told: another k3s server is joining at the same time, and etcd adds only one at a time
 why: A new member is a learner until it has caught up, and the cluster allows only one learner.
-remedy: 'Wait: systemd restarts k3s, which joins once the other server has finished. Only if that server is permanently gone, and "etcdctl member list" shows it as a learner, remove it with "etcdctl member remove ID".'
+remedy: 'Wait: systemd restarts k3s, which joins once the other server has finished. Remove the other server ("etcdctl member remove ID") only if it is permanently gone and "etcdctl member list" shows it as a learner.'
 effect: does-not-start
 log:
   outside:

@@ -1,6 +1,6 @@
 told: etcd sent heartbeats late, or stalled briefly
 why: A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.
-remedy: 'Check what else was running at that time, and check the disk: "bench check" measures both.'
+remedy: 'Check what else was running at that time, and check the disk: "bench check" on that host measures the CPU and the disk.'
 effect: slow
 symptom: true
 log:

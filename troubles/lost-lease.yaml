@@ -1,6 +1,6 @@
 told: some keys have lost their lease and will never expire
-why: Their lease no longer existed when the member loaded its data.
-remedy: Clients that refresh their keys will attach a new lease. Find the remaining keys by name before anything relies on them.
+why: The lease of these keys no longer existed when the member loaded its data.
+remedy: Clients that refresh their keys will attach a new lease. Look up the other affected keys by name, before an application relies on a key that should have expired.
 effect: later
 log:
   tells:

@@ -1,6 +1,6 @@
 told: the member's --name {what} is not in --initial-cluster
-why: A member looks up its own URLs in that list by name. A member without data cannot start without them.
-remedy: 'Use the same name in both flags: --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is "default".'
+why: A member looks up its own URLs in --initial-cluster by name. A member that has no data yet needs these URLs to start.
+remedy: 'Use the same name in --name and --initial-cluster. --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is "default".'
 effect: does-not-start
 log:
   only-at-end: true

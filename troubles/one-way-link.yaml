@@ -1,5 +1,5 @@
 told: a member cannot connect to a peer, although that peer connects to it
-why: Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.
+why: Raft messages still flow over the connections that are opened in the working direction, but more slowly. Snapshots cannot be sent in the blocked direction. If two members both have this problem, they cannot reach each other.
 remedy: On the member that cannot connect, run "bench check --endpoints local". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.
 effect: later
 explains:

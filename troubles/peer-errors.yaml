@@ -1,6 +1,6 @@
 told: Raft messages or snapshots between two running members fail
-why: The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.
-remedy: Run "bench check --log FILE" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them ("ping", "iperf3").
+why: The connection between the two members breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.
+remedy: Run "bench check --log FILE" on the server logs of both members to find the error. Measure packet loss and bandwidth between them ("ping", "iperf3").
 effect: slow
 symptom: true
 caused-by:

@@ -1,5 +1,5 @@
 told: a member's peer port accepts no new connections
-why: The member still replicates over connections that are already open, or that it opens itself. But it cannot receive a snapshot, and two such members cannot reach each other.
+why: The member still replicates over connections that are already open, or that it opens itself. But the member cannot receive a snapshot. If two members both have this problem, they cannot reach each other.
 remedy: Compare the peer URL in "etcdctl member list" with --listen-peer-urls on that member. If they match, check the DNS record, the route and the firewall from each of the other members ("nc -zv HOST 2380").
 effect: later
 explains:

@@ -1,5 +1,5 @@
 told: etcd dials an http:// URL, but the other side expects TLS
-why: The member list keeps its http:// peer URLs when TLS is enabled later, until they are updated.
+why: Enabling TLS on an existing cluster does not change the http:// peer URLs in the member list.
 remedy: Compare "etcdctl member list" with the --listen-peer-urls of each member, and correct the scheme with "etcdctl member update".
 effect: away
 log:

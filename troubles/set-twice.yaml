@@ -1,5 +1,5 @@
 told: an option is set both as a flag and as the environment variable {what}
-why: etcd rejects an option that is set both ways, even if the values are equal.
+why: etcd rejects an option that is set both as a flag and as an environment variable, even if the values are equal.
 check: '"systemctl cat etcd" shows the flags. The variables are in Environment=, or in the file that EnvironmentFile= points to.'
 remedy: Remove either the flag or the variable, and start etcd again. "bench check --config FILE" lists all options that are set twice.
 effect: does-not-start

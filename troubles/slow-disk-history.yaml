@@ -1,6 +1,6 @@
 told: its WAL fsyncs were slow at some time since it started
-why: The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.
-remedy: 'Find out when the disk is slow: pass --prometheus URL for the worst hour of the last week, or watch with --every 30s. Then look for backups and other jobs that run at that time.'
+why: The disk was slower in the past than during this check. Such slow fsyncs delay every write, and can cause an election.
+remedy: 'Find out when the disk is slow: pass --prometheus URL to "bench check" to see the worst hour of the last week, or repeat the check with --every 30s. Then look for backups and other jobs that run at that time.'
 effect: later
 rule:
   title: The WAL fsync p99 since the start is below {p99Ms} ms

@@ -2,7 +2,7 @@ told: WAL fsyncs to disk are slow
 says: the disk of {who} took up to {time} for a WAL fsync
 why: Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.
 check: '"bench check" on that host measures the disk.'
-remedy: 'Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. {move-wal}'
+remedy: 'Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. {move-wal}'
 # test/peers/checks/move-wal.test.ts runs these commands.
 procedure:
   title: Move the WAL of an existing member to a dedicated disk

@@ -1,6 +1,6 @@
 told: a member is slow to respond, although the network is fast
-why: The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.
-remedy: Check the member's CPU use and limit, competing processes and swapping; "bench check --endpoints local" on its host includes them. Do not raise the timeouts.
+why: The check sends trivial requests that need neither the disk nor the leader, and the member's kernel acknowledges them at once. So the delay is in the etcd process, which usually waits for a CPU or for memory.
+remedy: 'Check the member''s CPU use and limit, competing processes and swapping: run "bench check --endpoints local" on its host. Do not raise the timeouts.'
 effect: slow
 symptom: true
 explains:

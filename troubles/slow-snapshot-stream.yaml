@@ -1,5 +1,5 @@
 told: a snapshot of the database has been streaming for a long time, to a slow backup client or peer
-why: The transfer holds a read transaction open. Until it ends, freed pages are not reused, and defragmentation or growth of the database file blocks requests.
+why: The transfer holds a read transaction open. Until the transfer ends, etcd cannot reuse freed pages. If the database file is defragmented or has to grow during that time, requests are blocked.
 remedy: Find the backup job or member that receives the snapshot. Write backups to a fast local disk and upload them afterwards, and stop a transfer that is stuck.
 effect: slow
 explains:

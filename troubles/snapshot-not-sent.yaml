@@ -1,6 +1,6 @@
 told: a snapshot transfer to a lagging member failed
 why: The connection was lost, or the receiving member ran out of disk space. The leader retries.
-remedy: 'Check the log of the receiving member, its free disk space (it needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.'
+remedy: 'Check the log of the receiving member, its free disk space (the member needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.'
 effect: away
 observed-by: [first-snapshot]
 log:

@@ -1,6 +1,6 @@
 told: Talos has not started etcd, because the node is waiting to join a cluster or to be bootstrapped
-why: A control plane node joins the etcd of the others. The first node of a new cluster has none to join.
-remedy: 'For a new cluster, run "talosctl bootstrap" once, on one node. Never do that in an existing cluster: check that this node reaches the control plane endpoint and port 2379 of the others.'
+why: A control plane node joins the etcd cluster of the other control plane nodes. The first node of a new cluster has no etcd cluster to join.
+remedy: 'For a new cluster, run "talosctl bootstrap" once, on one node. Never run that command in an existing cluster. Instead, check that this node can reach the control plane endpoint, and port 2379 on the other control plane nodes.'
 effect: does-not-start
 error:
   - etcd is waiting to join the cluster

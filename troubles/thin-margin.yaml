@@ -1,5 +1,5 @@
 told: the cluster loses quorum if one more member fails
-why: Every write needs a majority of the voting members, including those that are down or were never started.
+why: Every write needs a majority of all voting members. Members that are down or were never started still count toward the total.
 remedy: Bring back the members that are down. Run three or five members.
 effect: later
 caused-by:

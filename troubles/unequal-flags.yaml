@@ -1,5 +1,5 @@
 told: members run with different values of a flag that must be the same on all
-why: etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.
+why: etcd does not compare flags between members. If the flags differ, a request may succeed or fail depending on which member serves it, or on which member is the leader.
 check: 'Compare the command lines: "curl URL/debug/vars" on the client URL of each member shows "cmdline".'
 remedy: Set the same value on all members, and restart the changed members one at a time.
 effect: later

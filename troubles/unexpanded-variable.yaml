@@ -1,5 +1,5 @@
 told: the configuration contains the unexpanded variable {what}
-why: etcd does not expand variables. Neither does an EnvironmentFile of systemd, and Kubernetes expands only $(NAME) of variables that the container defines.
+why: etcd does not expand variables. systemd does not expand them in an EnvironmentFile either. Kubernetes expands only the form $(NAME), and only for variables that the container defines.
 remedy: Replace the variable with its value, or define it where the command line is expanded.
 effect: does-not-start
 log:

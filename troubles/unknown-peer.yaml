@@ -1,5 +1,5 @@
 told: a peer that is not in this member's member list keeps connecting
-why: This member has not yet applied the addition of that peer, or the peer was bootstrapped with another member ID, for example after it lost its data or its peer URL changed.
+why: This member may not yet have applied the membership change that added the peer. Alternatively, the peer was bootstrapped with another member ID, for example after it lost its data or its peer URL changed.
 remedy: Compare "etcdctl member list" on each member with the ID in the log line. For a few seconds after a member is added, these lines are normal.
 effect: none
 log:

@@ -5,36 +5,36 @@
 its-data: its data directory and, if it has one, its --wal-dir
 
 # The order matters: a member that starts empty while it can still vote can lose acknowledged writes for the whole cluster.
-replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl member remove ID". (3) Then move its data away. (4) Run "etcdctl member add". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. "bench fix replace" guides you through these steps.'
+replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl member remove ID". (3) Then move its data away. (4) Run "etcdctl member add". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. "bench fix replace" guides you through these steps.'
 
 # A member of a cluster with several members.
-replace: 'Check that the other members have a quorum and the data ("bench check --endpoints ..."). Only then replace this member: {replace-steps}'
+replace: 'Check that the other members have a quorum, and that they still store the cluster''s data ("bench check --endpoints ..."). Only then replace this member: {replace-steps}'
 
 # The only member. An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
 restore: 'Stop the member, and copy {its-data}. Delete nothing. {restore-if-intact}'
 
-restore-if-intact: 'Verify its database with "bench check --backup DATA-DIR/member/snap/db". If that is intact and newer than your latest backup, run "bench fix restore DATA-DIR", which prints the steps to recover from it. Otherwise restore the backup ("bench fix restore FILE").'
+restore-if-intact: 'Verify the member''s database with "bench check --backup DATA-DIR/member/snap/db". If the database is intact and newer than your latest backup, run "bench fix restore DATA-DIR", which prints the steps to recover from it. Otherwise restore the backup ("bench fix restore FILE").'
 
 # The only member, when member/snap/db is known to be corrupt or missing.
-restore-backup: 'Stop the member, and copy {its-data}. Delete nothing. Its database is unusable, so restore your latest backup: "bench fix restore FILE".'
+restore-backup: 'Stop the member, and copy {its-data}. Delete nothing. The member''s database is unusable, so restore your latest backup: "bench fix restore FILE".'
 
 replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is permanently lost, run "bench fix restore" on a copy of each data directory, or on a backup.'
 
 # For logs that do not show whether there are other members.
-replace-or-restore: '{replace-if-quorum} If it is the only member: {restore-if-intact}'
+replace-or-restore: '{replace-if-quorum} In a single-member cluster, do this instead: {restore-if-intact}'
 
-replace-or-restore-backup: '{replace-if-quorum} If it is the only member, keep a copy of its data, and restore your latest backup: "bench fix restore FILE".'
+replace-or-restore-backup: '{replace-if-quorum} In a single-member cluster, keep a copy of the member''s data, and restore your latest backup: "bench fix restore FILE".'
 
-join: To rejoin the member, first check that the other members have a quorum and the data ("bench check --endpoints ..."). (1) Stop the member, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.
+join: To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ..."). (1) Stop the member, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
 
 # Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
 defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.'
 
 # For a full quota when the size in use is close to it. That size includes history that has not been compacted.
-shrink-data: 'Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with "bench check --endpoints ... --contents", delete the keys that you do not need, and stop their writer. Then run "bench fix space", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run "etcdctl alarm disarm".'
+shrink-data: 'Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with "bench check --endpoints ... --contents", delete the keys that you do not need, and stop the client that writes them. Then run "bench fix space", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run "etcdctl alarm disarm".'
 
 # etcd 3.4.23, 3.5.1 and 3.7.1 leave the partial copy behind, so the disk stays full.
-free-disk: 'Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run "bench check --endpoints ..." for the next step.'
+free-disk: 'Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until the disk has room for a copy of the data in use. Then run "bench check --endpoints ..." for the next step.'
 
 move-wal: 'Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.'
 
@@ -56,6 +56,6 @@ look-at-certificates: '"bench check --endpoints ..." checks the certificates of 
 
 look-for-pause: Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.
 
-fewer-connections: 'Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.'
+fewer-connections: 'Run "ss -tnp" on the member''s host to find the client that holds many connections. A client needs only one connection, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.'
 
 find-slowness: 'Check the logs of all members for the same time period. Run "bench check --endpoints ..." to distinguish the usual causes: a slow disk, CPU starvation and packet loss. "bench check" on a member''s host tests its disk.'
