@@ -1,5 +1,6 @@
 /** The tables of a run's answer. Charts come from the result. */
-import { formatNumber } from '../base/figures.ts';
+import { formatList, formatNumber } from '../base/figures.ts';
+import { groupBy } from '../base/group-by.ts';
 import type { Answer, Block, Table } from '../checks/answer.ts';
 import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
 import type { ReportInput } from './report-input.ts';
@@ -22,7 +23,6 @@ export function wholeAnswerOf(input: ReportInput): Answer {
   const { result, verdict: answer, summaries } = input;
   const { recommendation, targets } = answer;
   const load = parameterWords(result);
-  const where = unique(targets.flatMap((target) => target.where)).join('; ');
   const causes = recommendation === null && targets.length === 1 ? targets[0]!.causes : [];
   const isNamed = targets.length > 1;
   const blocks: readonly Block[] =
@@ -38,13 +38,18 @@ export function wholeAnswerOf(input: ReportInput): Answer {
   return {
     ...answer,
     causes: causes.map((cause) => ({ ...cause, words: '' })), // the facts have told them
-    notes: [
-      ...answer.notes,
-      ...(load === null ? [] : [`with ${load}`]),
-      ...(where === '' ? [] : [`test setup: ${where}`]),
-    ],
+    notes: [...answer.notes, ...(load === null ? [] : [`with ${load}`]), ...setupNotes(targets)],
     blocks: [...answer.blocks, ...blocks],
   };
+}
+
+/** One note for each distinct setup. A note names its targets only if the setups differ. */
+function setupNotes(targets: readonly TargetVerdict[]): readonly string[] {
+  const setups = groupBy(targets, ({ where }) => where.join('; '));
+  return [...setups].flatMap(([setup, group]) => {
+    const of = setups.size === 1 ? '' : ` for ${formatList(group.map(({ label }) => `"${label}"`))}`;
+    return setup === '' ? [] : `test setup${of}: ${setup}`;
+  });
 }
 
 export function stageTables({ verdict }: ReportInput): readonly Table[] {

@@ -4,7 +4,7 @@ import type { Rule } from './rule.ts';
 export const backupRules = {
   "backup-age": {
     "id": "backup-age",
-    "why": "If a majority of the members is permanently lost, so is everything written since the last backup.",
+    "why": "If a majority of the members is permanently lost, you also lose everything written since the last backup.",
     "remedy": "Take a backup now, and schedule one every few hours, stored on another host.",
     "title": "There is a recent backup",
     "threshold": "{hoursWarn} hours; fails after {daysFail} days",
@@ -18,7 +18,7 @@ export const backupRules = {
   },
   "backup-integrity": {
     "id": "backup-integrity",
-    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. It does restore one with corrupt pages, and keys are then missing.",
+    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. However, etcd does restore a snapshot with corrupt database pages, and keys are then missing.",
     "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "title": "The newest backup is intact",
     "threshold": "its sha256 matches, all pages are intact, no revision is missing, and it has keys",
@@ -29,7 +29,7 @@ export const backupRules = {
   "backup-revision": {
     "id": "backup-revision",
     "why": "Restoring this backup would load the data of another cluster.",
-    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.",
+    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, the backup is merely an old one of this cluster.",
     "title": "The backup is from this cluster",
     "threshold": "a member in common, and not ahead of the cluster",
     "warns": "The check warns if the backup is from another cluster, or has a higher revision than the running cluster.",
@@ -62,7 +62,7 @@ export const clusterRules = {
   },
   "quorum-margin": {
     "id": "quorum-margin",
-    "why": "Every write needs a majority of the voting members, including those that are down or were never started.",
+    "why": "Every write needs a majority of all voting members. Members that are down or were never started still count toward the total.",
     "remedy": "Bring back the members that are down. Run three or five members.",
     "title": "The cluster tolerates a member failure",
     "threshold": "more healthy voting members than the quorum",
@@ -83,7 +83,7 @@ export const clusterRules = {
   "outsiders": {
     "id": "outsiders",
     "why": "Clients that reach that server read different data, and their writes never reach the cluster.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "title": "Every server that responds belongs to this cluster",
     "threshold": "one cluster, with one member list",
     "warns": "The check fails if an endpoint is served by a removed member, or by a member of another cluster.",
@@ -91,7 +91,7 @@ export const clusterRules = {
   },
   "peer-connections": {
     "id": "peer-connections",
-    "why": "Two members that both accept no peer connections cannot reach each other, and depend on a third member.",
+    "why": "If two members are both unreachable at their peer URLs, they cannot connect to each other, and can communicate only with a third member.",
     "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "title": "Members can connect to each other",
     "threshold": "each at its peer URL in the member list",
@@ -139,7 +139,7 @@ export const clusterRules = {
   "corruption": {
     "id": "corruption",
     "why": "Clients read different data from different members, and the difference never heals by itself.",
-    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
+    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If a majority of the members have the same hash and one member differs, copy that member's data and replace that member, even if the alarm names another one. \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "title": "All members have the same data",
     "threshold": "equal hashes at one revision",
     "warns": "The check fails if the members' key-value hashes differ at the same revision, which means that the members have different data.",
@@ -205,7 +205,7 @@ export const clusterRules = {
   "connections": {
     "id": "connections",
     "why": "Each connection uses a file descriptor. When none is left, new clients and health checks hang.",
-    "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
+    "remedy": "Run \"ss -tnp\" on the member's host to find the client that holds many connections. A client needs only one connection, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "title": "Members can accept more connections",
     "threshold": "{connectionShareWarn} of the connections that etcd can accept",
     "warns": "The check warns if a member uses {connectionShareWarn} of the file descriptors that are available for connections. It fails if none are left.",
@@ -256,8 +256,8 @@ export const clusterRules = {
   },
   "leases": {
     "id": "leases",
-    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. Their keys remain until then.",
-    "remedy": "Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
+    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. The keys of an expired lease remain until it is revoked.",
+    "remedy": "Find the client that grants new leases instead of renewing one: \"etcdctl lease list\" lists the leases, and \"etcdctl lease timetolive ID --keys\" lists the keys of a lease. A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "title": "Clients renew or revoke their leases",
     "threshold": "{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}",
     "warns": "The check warns if there are at least {leasesMin} leases and more than {leasesPerClient} per client connection. The number of leases must also exceed either the number of keys or {leasesMany}.",
@@ -297,7 +297,7 @@ export const clusterRules = {
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
     "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
-    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
+    "remedy": "Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "A WAL fsync takes under {ms} ms",
     "threshold": "a mean of {ms} ms during the check",
     "warns": "The check warns if a member's mean WAL fsync latency during the check is above {ms} ms.",
@@ -348,8 +348,8 @@ export const clusterRules = {
   },
   "round-trip": {
     "id": "round-trip",
-    "why": "Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
-    "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
+    "why": "Every write waits for a round trip to a quorum. With the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
+    "remedy": "Run \"ping\" between the hosts. If ping is as slow as the round trips that etcd reports, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If ping is fast, check both members for CPU starvation or throttling.",
     "title": "Peer round trips are fast and stable",
     "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip",
     "warns": "The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns if the p99 is above 50 ms and more than {unstableFactor} times the usual round-trip time.",
@@ -389,7 +389,7 @@ export const clusterRules = {
   },
   "object-size": {
     "id": "object-size",
-    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so the object can then no longer be updated.",
+    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so an object that grows past the limit can no longer be updated.",
     "remedy": "Split the object, or move its data to another store. Raising --max-request-bytes on every member is only a stopgap, because large requests delay all others.",
     "title": "Every object fits into a request",
     "threshold": "{requestShareWarn} of {requestBytesMax}, the default of --max-request-bytes",
@@ -461,7 +461,7 @@ export const clusterRules = {
     "trouble": "cpu-contention",
     "title": "Members get a CPU when they need one",
     "threshold": "a slow member waits for a CPU for {waitShareMin} of its runnable time and {delayMsMin} ms per time slice, or steal time is {stealShareMin}",
-    "warns": "The check warns if a slow member on this host waits for a CPU for at least {waitShareMin} of its runnable time, and for {delayMsMin} ms per time slice. It also warns if CPU steal reaches {stealShareMin} while the member is slow.",
+    "warns": "The check warns if a slow member on this host spends at least {waitShareMin} of its runnable time waiting for a CPU, and the wait reaches {delayMsMin} ms per time slice. It also warns if CPU steal reaches {stealShareMin} while the member is slow.",
     "limits": {
       "waitShareMin": 0.9,
       "delayMsMin": 4,
@@ -475,7 +475,7 @@ export const clusterRules = {
     "trouble": "cpu-quota",
     "title": "No CPU limit throttles etcd",
     "threshold": "throttling in {throttledShareMin} of scheduler periods while the member is slow, or in {severeShareMin} in any case",
-    "warns": "The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods, or in {throttledShareMin} while the member is slow. It also warns if the member was throttled in more than {totalShareMax} of all periods since it started.",
+    "warns": "The check warns if a member on this host is CPU-throttled in at least {severeShareMin} of scheduler periods. If the member is slow, the threshold is {throttledShareMin}. The check also warns if the member was throttled in more than {totalShareMax} of all periods since it started.",
     "limits": {
       "throttledShareMin": 0.25,
       "severeShareMin": 0.7,
@@ -484,8 +484,8 @@ export const clusterRules = {
   },
   "detached-data": {
     "id": "detached-data",
-    "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
-    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If it was deleted, replace the member, or restore that snapshot if it is the only one. If a restore replaced it, the restored data is used only after all members have been stopped and started from restored directories.",
+    "why": "etcd keeps using the files that it has open, so it appears healthy. If the directory is gone, etcd exits at its next snapshot or WAL rotation. After a restart, etcd has only the data that is on disk.",
+    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If the directory was deleted, replace the member; in a single-member cluster, restore the snapshot that you just saved. If a restore replaced the directory, the restored data is used only after all members have been stopped and started from restored directories.",
     "trouble": "detached-data",
     "title": "The data directory has the files that etcd is using",
     "threshold": "the open database and WAL of a local member are in its data directory",
@@ -494,8 +494,8 @@ export const clusterRules = {
   },
   "failing-requests": {
     "id": "failing-requests",
-    "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
-    "remedy": "Check the member's server log, CPU and disk; \"bench check --endpoints local\" on its host includes them. If etcd is fast, check whether the client's timeout is too short.",
+    "why": "A request waits for the leader, for a quorum of members to write to disk, and for earlier requests to be applied. The request fails if these waits exceed its timeout.",
+    "remedy": "Check the member's server log, CPU and disk: run \"bench check --endpoints local\" on its host. If etcd is fast, check whether the client's timeout is too short.",
     "trouble": "failing-requests",
     "title": "Requests complete",
     "threshold": "less than {shareMin} of the calls of each gRPC method fail, and none hang",
@@ -514,7 +514,7 @@ export const clusterRules = {
   },
   "few-inodes": {
     "id": "few-inodes",
-    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although \"df -h\" shows free space.",
+    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot. etcd then exits, although \"df -h\" shows free space.",
     "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
     "trouble": "few-inodes",
     "title": "The disks of members have free inodes",
@@ -523,8 +523,8 @@ export const clusterRules = {
   },
   "http-not-served": {
     "id": "http-not-served",
-    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.",
-    "remedy": "Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.",
+    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. These clients fail, although etcdctl, which uses gRPC, still works.",
+    "remedy": "Look for gateway errors in the member's log, and check any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls. For health checks, set --listen-metrics-urls.",
     "trouble": "http-not-served",
     "title": "Members respond on every protocol",
     "threshold": "/version, /readyz, /health and the JSON gateway respond, if gRPC does",
@@ -533,7 +533,7 @@ export const clusterRules = {
   },
   "io-throttled": {
     "id": "io-throttled",
-    "why": "Each WAL fsync waits until the limit allows its writes, however fast the disk is.",
+    "why": "Each WAL fsync waits until the cgroup I/O limit allows its writes, however fast the disk is.",
     "remedy": "Raise or remove the limit (io.max, or blkio.throttle.* in cgroup v1).",
     "trouble": "io-throttled",
     "title": "No I/O limit throttles etcd",
@@ -602,7 +602,7 @@ export const clusterRules = {
   },
   "one-way-link": {
     "id": "one-way-link",
-    "why": "Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.",
+    "why": "Raft messages still flow over the connections that are opened in the working direction, but more slowly. Snapshots cannot be sent in the blocked direction. If two members both have this problem, they cannot reach each other.",
     "remedy": "On the member that cannot connect, run \"bench check --endpoints local\". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.",
     "trouble": "one-way-link",
     "title": "Links to the leader work in both directions",
@@ -652,8 +652,8 @@ export const clusterRules = {
   },
   "peer-errors": {
     "id": "peer-errors",
-    "why": "The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
-    "remedy": "Run \"bench check --log FILE\" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
+    "why": "The connection between the two members breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
+    "remedy": "Run \"bench check --log FILE\" on the server logs of both members to find the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
     "trouble": "peer-errors",
     "title": "Members deliver their Raft messages",
     "threshold": "fewer than {countMin} failed messages on each link, and no failed snapshot",
@@ -667,7 +667,7 @@ export const clusterRules = {
   },
   "peer-port-unreachable": {
     "id": "peer-port-unreachable",
-    "why": "The member still replicates over connections that are already open, or that it opens itself. But it cannot receive a snapshot, and two such members cannot reach each other.",
+    "why": "The member still replicates over connections that are already open, or that it opens itself. But the member cannot receive a snapshot. If two members both have this problem, they cannot reach each other.",
     "remedy": "Compare the peer URL in \"etcdctl member list\" with --listen-peer-urls on that member. If they match, check the DNS record, the route and the firewall from each of the other members (\"nc -zv HOST 2380\").",
     "trouble": "peer-port-unreachable",
     "title": "Peer ports accept new connections",
@@ -694,7 +694,7 @@ export const clusterRules = {
   },
   "separate-cluster": {
     "id": "separate-cluster",
-    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and serves none of theirs.",
+    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and does not receive the writes that its peers accept.",
     "remedy": "Keep clients away from this member, and save its data with \"etcdctl snapshot save\": it may have writes that the others lack. Then compare both clusters (\"etcdctl endpoint status -w json\") to decide which has the data that you need. Keep every data directory. \"bench explain other-cluster\" has the steps to rejoin a member.",
     "trouble": "separate-cluster",
     "title": "The local member is in the same cluster as its configured peers",
@@ -719,8 +719,8 @@ export const clusterRules = {
   },
   "slow-disk-history": {
     "id": "slow-disk-history",
-    "why": "The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.",
-    "remedy": "Find out when the disk is slow: pass --prometheus URL for the worst hour of the last week, or watch with --every 30s. Then look for backups and other jobs that run at that time.",
+    "why": "The disk was slower in the past than during this check. Such slow fsyncs delay every write, and can cause an election.",
+    "remedy": "Find out when the disk is slow: pass --prometheus URL to \"bench check\" to see the worst hour of the last week, or repeat the check with --every 30s. Then look for backups and other jobs that run at that time.",
     "trouble": "slow-disk-history",
     "title": "The WAL fsync p99 since the start is below {p99Ms} ms",
     "threshold": "a p99 of {p99Ms} ms over at least {countMin} fsyncs since the start",
@@ -735,8 +735,8 @@ export const clusterRules = {
   },
   "slow-member": {
     "id": "slow-member",
-    "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
-    "remedy": "Check the member's CPU use and limit, competing processes and swapping; \"bench check --endpoints local\" on its host includes them. Do not raise the timeouts.",
+    "why": "The check sends trivial requests that need neither the disk nor the leader, and the member's kernel acknowledges them at once. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
+    "remedy": "Check the member's CPU use and limit, competing processes and swapping: run \"bench check --endpoints local\" on its host. Do not raise the timeouts.",
     "trouble": "slow-member",
     "title": "Members respond as quickly as the network allows",
     "threshold": "fewer than {stallsMin} of 40 trivial requests take {stallMs} ms, on a fast link",
@@ -750,7 +750,7 @@ export const clusterRules = {
   "slow-network": {
     "id": "slow-network",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
-    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten, on all members.",
+    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
     "trouble": "slow-network",
     "title": "The network between members is fast",
     "threshold": "a round trip of {roundTripMsMax} ms, without the time that etcd takes",
@@ -775,17 +775,17 @@ export const clusterRules = {
   },
   "tls-files": {
     "id": "tls-files",
-    "why": "etcd reads both files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
+    "why": "etcd reads the certificate and key files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
     "remedy": "Restore the certificate and its key, and make them readable for the etcd user. No restart is needed.",
     "trouble": "tls-files",
     "title": "The local member can load its certificates and keys",
     "threshold": "the files exist, are readable for its user, and form pairs",
-    "warns": "The check fails if a certificate or key file of a member running on this host is missing or is not readable by the member's user, or if a key does not match its certificate.",
+    "warns": "The check fails if a certificate or key file of a member running on this host is missing or is not readable by the member's user. It also fails if a key does not match its certificate.",
     "effect": "thin-margin"
   },
   "unequal-flags": {
     "id": "unequal-flags",
-    "why": "etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.",
+    "why": "etcd does not compare flags between members. If the flags differ, a request may succeed or fail depending on which member serves it, or on which member is the leader.",
     "remedy": "Set the same value on all members, and restart the changed members one at a time.",
     "trouble": "unequal-flags",
     "title": "Members agree on timeouts, request limits and authentication",
@@ -1188,7 +1188,7 @@ export const historyRules = {
   },
   "revision-fall": {
     "id": "revision-fall",
-    "why": "Existing watchers receive no events until the old revision is reached again, so clients such as Kubernetes keep stale data in their caches.",
+    "why": "Existing watchers receive no events until the cluster reaches the revision that it had before the restore, so clients such as Kubernetes keep stale data in their caches.",
     "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "title": "The revision never went back",
     "threshold": "for most members, in the last week",
@@ -1301,7 +1301,7 @@ export const machineRules = {
   "io-priority": {
     "id": "io-priority",
     "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
-    "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
+    "remedy": "As root, raise the I/O priority of every etcd thread: \"ionice -p PID\" alone changes only one thread. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "title": "etcd has at least the default I/O priority",
     "threshold": "not the idle class, and no priority lower than the default of 4",
     "warns": "The check warns if an etcd process on this host has a lower I/O priority than the default, or is in the idle I/O class.",
@@ -1392,7 +1392,7 @@ export const runRules = {
   "wal-fsync-latency": {
     "id": "wal-fsync-latency",
     "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
-    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
+    "remedy": "Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "WAL fsync p99 is under {ms} ms",
     "threshold": "p99 under {ms} ms (etcd FAQ, \"failed to send out heartbeat on time\")",
     "limits": {
@@ -1646,7 +1646,7 @@ export const upgradeRules = {
   },
   "upgrade-users": {
     "id": "upgrade-users",
-    "why": "3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
+    "why": "etcd 3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
     "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "title": "No password can be lost between 3.4 and 3.5",
     "threshold": "no users",

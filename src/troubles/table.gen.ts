@@ -279,14 +279,14 @@ export type TroubleId =
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
   "aborted-handshakes": {
     "told": "a caller opens connections and closes them before the TLS handshake completes, as a TCP health check or a port scan does",
-    "why": "etcd logs each connection that ends without a handshake. A client whose connect timeout is too short causes the same lines.",
-    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. If it is a probe or a load balancer, the lines are harmless: check /health over HTTP on --listen-metrics-urls to avoid them.",
+    "why": "etcd logs each connection that ends without a handshake. A client whose connect timeout is too short also causes these log lines.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. If it is a probe or a load balancer, the log lines are harmless. To avoid them, have the caller request /health over HTTP on --listen-metrics-urls.",
     "effect": "none"
   },
   "address-of-one-node": {
     "told": "the kubeadm configuration gives every etcd member the address of a single node",
     "why": "etcd fails to start on the second control plane node, which has a different address.",
-    "remedy": "Remove these settings: kubeadm fills in the address of each node.",
+    "remedy": "Remove the settings with that address from the kubeadm configuration. kubeadm then fills in each node's own address.",
     "effect": "does-not-start"
   },
   "alarm-left": {
@@ -398,7 +398,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "bitnami-member-id": {
     "told": "the start script could not find this member's ID, so it cannot update or rejoin the cluster",
-    "why": "The Bitnami script reads the ID from the file member_id or from the member list. It is empty if the first start did not complete, or the member was removed when its pod stopped.",
+    "why": "The Bitnami script reads the ID from the file member_id or from the member list. The ID is empty if the first start did not complete, or the member was removed when its pod stopped.",
     "remedy": "Delete nothing yet. Run \"bench check --endpoints ...\" against the other members, which shows whether they have a quorum and still list this member.",
     "effect": "does-not-start",
     "error": [
@@ -408,7 +408,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "blocked": {
     "told": "a thread of etcd is blocked in the kernel",
-    "why": "etcd makes no progress while it waits for a stalled disk, a frozen file system, or the reader of its log.",
+    "why": "etcd makes no progress while it waits for a stalled disk, a frozen file system, or a process that has stopped reading its log output.",
     "remedy": "Run \"ps -L -o stat,wchan:32 -p PID\" to see what the threads wait for, and check \"dmesg\" for I/O errors and hung tasks.",
     "effect": "away",
     "explains": {
@@ -430,7 +430,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "broken-data": {
     "told": "etcd cannot read its data",
     "why": "A power loss, a full disk or a failing disk can corrupt the most recently written files.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its data",
     "run": {
@@ -600,7 +600,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "cipher-suites": {
     "told": "the listener closed immediately, usually because --cipher-suites lacks a cipher suite that HTTP/2 requires",
-    "why": "HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without it, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.",
+    "why": "HTTP/2 requires ECDHE with AES_128_GCM_SHA256. Without such a cipher suite, etcd starts, fails to serve, and exits with an error that does not mention cipher suites.",
     "remedy": "Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to --cipher-suites (TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 for an ECDSA key), or omit the flag.",
     "effect": "ends",
     "check": "Run \"bench check --config FILE\", or look for --cipher-suites in the etcd configuration.",
@@ -800,7 +800,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A leader that has to wait for a CPU sends its heartbeats late.",
     "remedy": "Give etcd more CPU, or move other workloads off the host. Fsyncs of a few hundred milliseconds cause the same symptoms: run \"bench check\" on that host to rule out the disk.",
     "effect": "slow",
-    "check": "\"top\" on that host shows no idle CPU or high steal time, and which processes use the CPU.",
+    "check": "\"top\" on that host shows either no idle CPU or high steal time. It also shows which processes use the CPU.",
     "says": "{who} was starved of CPU: heartbeats were [up to {time} ]late, and {syncs} WAL fsync took more than 1 s",
     "caused-by": {
       "member": [
@@ -861,7 +861,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "damaged-backup": {
     "told": "the latest backup is corrupt or incomplete",
-    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. It does restore one with corrupt pages, and keys are then missing.",
+    "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. However, etcd does restore a snapshot with corrupt database pages, and keys are then missing.",
     "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "effect": "later",
     "check": "\"bench check --backup FILE\" verifies the entire file."
@@ -869,7 +869,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-database": {
     "told": "the database file member/snap/db is corrupt, typically after a power loss or a disk failure",
     "why": "etcd validates database pages as it reads them, and exits when it finds an invalid one.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, keep a copy of the member's data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "wrong-data",
     "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
@@ -976,7 +976,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-log": {
     "told": "the WAL in member/wal is corrupt, typically after a power loss or a disk failure",
     "why": "Every WAL record has a checksum. etcd repairs a truncated final record automatically, but cannot repair corruption before it.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
@@ -1035,7 +1035,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "damaged-snapshot": {
     "told": "etcd cannot read a required snapshot in member/snap",
     "why": "A power loss, a full disk or a failing disk can corrupt the most recently written files.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1128,15 +1128,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "detached-data": {
     "told": "the data files of a running member were deleted, moved or replaced",
-    "why": "etcd keeps using the files that it has open, so it appears healthy. It exits at its next snapshot or WAL rotation if the directory is gone, and after a restart it has only what is on disk.",
-    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If it was deleted, replace the member, or restore that snapshot if it is the only one. If a restore replaced it, the restored data is used only after all members have been stopped and started from restored directories.",
+    "why": "etcd keeps using the files that it has open, so it appears healthy. If the directory is gone, etcd exits at its next snapshot or WAL rotation. After a restart, etcd has only the data that is on disk.",
+    "remedy": "Do not restart the member yet. First save its data with \"etcdctl snapshot save\". If the directory was moved, move it back. If the directory was deleted, replace the member; in a single-member cluster, restore the snapshot that you just saved. If a restore replaced the directory, the restored data is used only after all members have been stopped and started from restored directories.",
     "effect": "ends",
     "check": "\"ls -l /proc/PID/fd\" shows the open database and WAL, with \"(deleted)\" or another path."
   },
   "different-data": {
     "told": "the initial corruption check found that the member's data differs from its peers",
     "why": "With --experimental-initial-corrupt-check or the InitialCorruptCheck feature gate, etcd compares its data with its peers before serving, and refuses to start on a mismatch.",
-    "remedy": "Run \"etcdctl endpoint hashkv --cluster\" on the other members. If their hashes agree, \"bench fix replace\" gives this member their data. The logs do not show which member has the latest writes, so first copy its data directory and, if it has one, its --wal-dir, and delete nothing.",
+    "remedy": "Run \"etcdctl endpoint hashkv --cluster\" on the other members. If their hashes agree, \"bench fix replace\" rebuilds this member from their data. The logs do not show which member has the latest writes, so before you replace this member, copy its data directory and, if it has one, its --wal-dir. Delete nothing.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -1163,7 +1163,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "discovery-used": {
     "told": "the discovery token has already been used, and the data directory contains no member",
     "why": "A discovery token bootstraps one cluster, once. The discovery service has already registered this member.",
-    "remedy": "If the member has run before, find its old data directory and start it with that. For a new cluster, use a new token.",
+    "remedy": "If the member has run before, find its old data directory and start the member with that directory. For a new cluster, use a new token.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -1458,7 +1458,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "empty-host": {
     "told": "the URL {what} has an empty host, usually because a variable was unset when the configuration was written",
     "why": "A template or shell replaces an unset variable with nothing.",
-    "remedy": "Put this member's IP address into the URL. Check the other listen and advertise URLs, and the list of initial members, for the same gap.",
+    "remedy": "Put this member's IP address into the URL. Check the other listen and advertise URLs, and the list of initial members, for a missing address too.",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -1494,7 +1494,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "etcd-bug": {
     "told": "an internal consistency check failed, because of an etcd bug or a corrupt file",
-    "why": "etcd exits on an inconsistent internal state before that state can reach the data.",
+    "why": "When etcd detects an inconsistent internal state, it exits so that the inconsistency does not reach the stored data.",
     "remedy": "Save this log and restart etcd, which usually recovers. If it exits with the same error again, copy its data directory and, if it has one, its --wal-dir, and start the latest patch version of the same minor version. Delete nothing. Search the etcd issue tracker for the message.",
     "effect": "ends",
     "log": {
@@ -1752,8 +1752,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "failing-requests": {
     "told": "client requests fail or hang inside etcd",
-    "why": "A request waits for the leader, for a quorum of disks, and for the requests that are applied before it. It fails if that takes longer than its timeout.",
-    "remedy": "Check the member's server log, CPU and disk; \"bench check --endpoints local\" on its host includes them. If etcd is fast, check whether the client's timeout is too short.",
+    "why": "A request waits for the leader, for a quorum of members to write to disk, and for earlier requests to be applied. The request fails if these waits exceed its timeout.",
+    "remedy": "Check the member's server log, CPU and disk: run \"bench check --endpoints local\" on its host. If etcd is fast, check whether the client's timeout is too short.",
     "effect": "slow",
     "symptom": true,
     "caused-by": {
@@ -1782,10 +1782,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "far-apart": {
     "told": "round trips between members are slow",
-    "why": "Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
-    "remedy": "Run \"ping\" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.",
+    "why": "Every write waits for a round trip to a quorum. With the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.",
+    "remedy": "Run \"ping\" between the hosts. If ping is as slow as the round trips that etcd reports, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If ping is fast, check both members for CPU starvation or throttling.",
     "effect": "slow",
-    "check": "Run \"ping\" between the two hosts. If it is fast, one of the members is starved of CPU.",
+    "check": "Run \"ping\" between the two hosts. If ping is fast, one of the members is starved of CPU.",
     "symptom": true,
     "caused-by": {
       "cluster": [
@@ -1797,7 +1797,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "few-descriptors": {
     "told": "etcd is running out of file descriptors",
     "why": "Each connection uses a file descriptor. Near the limit, etcd stops accepting connections.",
-    "remedy": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
+    "remedy": "Run \"ss -tnp\" on the member's host to find the client that holds many connections. A client needs only one connection, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
     "effect": "later",
     "check": "\"ls /proc/PID/fd | wc -l\" is close to the limit in /proc/PID/limits.",
     "says": "{who} was running out of file descriptors, which makes new client connections and health checks hang",
@@ -1813,7 +1813,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "few-inodes": {
     "told": "the disk is running out of inodes",
-    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot and exits, although \"df -h\" shows free space.",
+    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot. etcd then exits, although \"df -h\" shows free space.",
     "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
     "effect": "later"
   },
@@ -1831,14 +1831,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "forced": {
     "told": "members were removed from the cluster because another member was started with --force-new-cluster",
-    "why": "That flag creates a new single-member cluster from one member's data. The other members are not part of it, and may have newer writes.",
-    "remedy": "Delete nothing: the removed members may have the newest writes. Stop all members, and for each one copy its data directory and, if it has one, its --wal-dir. Find out which side has the newest writes. Remove --force-new-cluster from the configuration. If the removed members have the newest writes, keep the forced member stopped, start the others with their data, and then replace the forced one.",
+    "why": "--force-new-cluster creates a new single-member cluster from one member's data. The other members are not part of it, and may have newer writes.",
+    "remedy": "Delete nothing: the removed members may have the newest writes. Stop all members, and for each one copy its data directory and, if it has one, its --wal-dir. Find out whether the removed members or the forced member (the one started with the flag) has the newest writes. Remove --force-new-cluster from the configuration. If the removed members have the newest writes, keep the forced member stopped, start the others with their data, and then replace the forced one.",
     "effect": "wrong-data",
     "says": "{who} {was} removed from the cluster: {by} was started with --force-new-cluster"
   },
   "former-members": {
     "told": "the member list stored in the database differs from the live one, and etcd 3.6 uses the stored list",
-    "why": "A restore with etcdctl 3.4, a start with --force-new-cluster, or a learner promotion on 3.5.1 to 3.5.19 updated only the list that 3.5 reads.",
+    "why": "etcd keeps two copies of the member list, and one of these operations updated only the copy that 3.5 reads: a restore with etcdctl 3.4, a start with --force-new-cluster, or a learner promotion on 3.5.1 to 3.5.19.",
     "remedy": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6. If the cluster already runs 3.6, remove each member that no longer exists with \"etcdctl member remove ID\".",
     "effect": "later",
     "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the live one."
@@ -1860,8 +1860,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "gateway-common-name": {
     "told": "etcd does not authenticate clients of the HTTP gateway by the Common Name of their certificate",
-    "why": "The gateway connects to etcd with the server's own certificate, so etcd ignores that Common Name.",
-    "remedy": "Authenticate with a user name and password and a client certificate without a Common Name, or use gRPC.",
+    "why": "The gateway connects to etcd with the server's own certificate, so etcd ignores the Common Name in the client's certificate.",
+    "remedy": "Authenticate with a user name and password, and use a client certificate that has no Common Name. Alternatively, use gRPC.",
     "effect": "none",
     "log": {
       "tells": [
@@ -1897,7 +1897,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "hidden-from-api": {
     "told": "the Kubernetes etcd does not listen on 127.0.0.1",
-    "why": "The API server on the same host connects to that address, and cannot start without it.",
+    "why": "The API server on the same host connects to etcd at 127.0.0.1, and cannot start without that connection.",
     "remedy": "Add https://127.0.0.1:2379 to the comma-separated list in --listen-client-urls.",
     "effect": "away"
   },
@@ -1921,8 +1921,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "http-not-served": {
     "told": "a member serves gRPC, but its HTTP endpoints hang or fail",
-    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. They fail while etcdctl works.",
-    "remedy": "Check the member's log for gateway errors, and any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls, and --listen-metrics-urls for health checks.",
+    "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. These clients fail, although etcdctl, which uses gRPC, still works.",
+    "remedy": "Look for gateway errors in the member's log, and check any proxy in front of its client port. To separate HTTP from gRPC traffic, set --listen-client-http-urls. For health checks, set --listen-metrics-urls.",
     "effect": "away",
     "caused-by": {
       "member": [
@@ -1938,7 +1938,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "huge-response": {
     "told": "a client requested more data in one range read than gRPC can send",
-    "why": "etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, this is an unpaginated list of a resource with too many or too large objects.",
+    "why": "etcd builds the whole response in memory, and gRPC cannot send a message of more than 2 GiB. In Kubernetes, the cause is an unpaginated list request for a resource whose objects are too numerous or too large.",
     "remedy": "Find the largest key prefixes with \"bench check --endpoints ... --contents\". Delete the objects that you do not need, and make the client paginate (--limit).",
     "effect": "slow",
     "log": {
@@ -1951,12 +1951,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "io-priority": {
     "told": "etcd runs with a low I/O priority",
     "why": "WAL writes queue behind all other disk I/O, which delays heartbeats.",
-    "remedy": "As root, raise the I/O priority of every thread: \"ionice -p PID\" alone changes only one. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
+    "remedy": "As root, raise the I/O priority of every etcd thread: \"ionice -p PID\" alone changes only one thread. In a systemd unit, set IOSchedulingClass=best-effort and IOSchedulingPriority=0.",
     "effect": "slow"
   },
   "io-throttled": {
     "told": "a cgroup limit throttles the disk I/O of etcd",
-    "why": "Each WAL fsync waits until the limit allows its writes, however fast the disk is.",
+    "why": "Each WAL fsync waits until the cgroup I/O limit allows its writes, however fast the disk is.",
     "remedy": "Raise or remove the limit (io.max, or blkio.throttle.* in cgroup v1).",
     "effect": "slow",
     "explains": {
@@ -1994,7 +1994,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "k3s-address-changed": {
     "told": "the address or name of this k3s or RKE2 server has changed, and the etcd member list still has the old one; it now expects {what}",
     "why": "A server looks for its own name and peer URL in the member list, and waits until it finds them.",
-    "remedy": "Give the node its previous IP address and hostname again, and pin the address with node-ip. Otherwise remove the node from the cluster and join it again; a single server needs \"--cluster-reset\" instead. Take a copy of its data directory first.",
+    "remedy": "Give the node its previous IP address and hostname again, and pin the address with node-ip. Otherwise, first copy the node's data directory. Then remove the node from the cluster and join it again, or use \"--cluster-reset\" if it is the only server.",
     "effect": "does-not-start",
     "error": [
       "this server is a not a member of the etcd cluster. Found …, expect: {what}",
@@ -2015,7 +2015,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "k3s-join-unanswered": {
     "told": "k3s could not join the existing servers: their etcd did not respond on port 2379, which suggests a firewall",
-    "why": "A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. An etcd cluster without a leader does not respond either.",
+    "why": "A new server fetches the member list from the existing servers and then joins, using their ports 2379 and 2380. The request also gets no response if the etcd cluster has no leader.",
     "remedy": "Open ports 2379 and 2380 between all servers, in both directions. If they are open, check the k3s log on the first server for the same time period.",
     "effect": "does-not-start",
     "check": "Run \"nc -zv ADDRESS 2379\" from this host to the first server, and test port 2380 in both directions.",
@@ -2049,7 +2049,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "k3s-token": {
     "told": "k3s or RKE2 was started with another token than the one that encrypted the bootstrap data in etcd",
-    "why": "The server token is the key of the bootstrap data, so a restored or shared datastore needs the original one.",
+    "why": "The server token is the encryption key for the bootstrap data, so a restored or shared datastore needs the original token.",
     "remedy": "Pass the original token with --token. It is in /var/lib/rancher/k3s/server/token (or rke2) on an existing server, or in its backup.",
     "effect": "does-not-start",
     "error": [
@@ -2059,7 +2059,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "k3s-turn": {
     "told": "another k3s server is joining at the same time, and etcd adds only one at a time",
     "why": "A new member is a learner until it has caught up, and the cluster allows only one learner.",
-    "remedy": "Wait: systemd restarts k3s, which joins once the other server has finished. Only if that server is permanently gone, and \"etcdctl member list\" shows it as a learner, remove it with \"etcdctl member remove ID\".",
+    "remedy": "Wait: systemd restarts k3s, which joins once the other server has finished. Remove the other server (\"etcdctl member remove ID\") only if it is permanently gone and \"etcdctl member list\" shows it as a learner.",
     "effect": "does-not-start",
     "log": {
       "outside": [
@@ -2106,7 +2106,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "known-already": {
     "told": "the data directory was empty, but the member has already been bootstrapped",
     "why": "The member tried to start as a new one, but its peers report that it has run before. With an empty data directory, it would lose writes that it has acknowledged.",
-    "remedy": "If its data or WAL directory was just changed, or a volume is not mounted, correct that: the data may still exist. If the data is lost: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
+    "remedy": "If its data or WAL directory was just changed, or a volume is not mounted, correct the path or mount the volume: the data may still exist. If the data is lost: Check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
     "check": "\"etcdctl member list\" on another member shows its name, and its data directory is empty.",
     "cause": "lost-data",
@@ -2119,7 +2119,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "large-object": {
     "told": "an object is close to the request size limit",
-    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so the object can then no longer be updated.",
+    "why": "etcd rejects a put above the limit (\"etcdserver: request is too large\"), so an object that grows past the limit can no longer be updated.",
     "remedy": "Split the object, or move its data to another store. Raising --max-request-bytes on every member is only a stopgap, because large requests delay all others.",
     "effect": "later"
   },
@@ -2190,7 +2190,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "late-heartbeats": {
     "told": "etcd sent heartbeats late, or stalled briefly",
     "why": "A slow disk, CPU starvation or a paused VM delays heartbeats. If the delay exceeds the election timeout, the followers elect a new leader.",
-    "remedy": "Check what else was running at that time, and check the disk: \"bench check\" measures both.",
+    "remedy": "Check what else was running at that time, and check the disk: \"bench check\" on that host measures the CPU and the disk.",
     "effect": "slow",
     "symptom": true,
     "log": {
@@ -2366,8 +2366,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "lost-data": {
     "told": "the member has lost writes that it had acknowledged",
-    "why": "The member's data was wiped or replaced with an older copy, while its peers still rely on what it had acknowledged. It exits because it could otherwise vote for a leader that lacks those writes.",
-    "remedy": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
+    "why": "The member's data was wiped or replaced with an older copy, while its peers still rely on what it had acknowledged. The member exits because it could otherwise vote for a leader that lacks those writes.",
+    "remedy": "Check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps.",
     "effect": "wrong-data",
     "check": "Compare the size and age of its data directory with those of the other members.",
     "says": "{who} exited because it had lost acknowledged writes: its data was wiped or replaced with an older copy",
@@ -2385,7 +2385,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "lost-heartbeats": {
     "told": "the leader was running, but its heartbeats did not reach the followers in time",
-    "why": "A follower that receives no heartbeat for one election timeout starts an election. Without --pre-vote, that ends the leader's term.",
+    "why": "A follower that receives no heartbeat for one election timeout starts an election. Without --pre-vote, the election forces the current leader to step down.",
     "remedy": "Check the network between the members with \"ping\", and check whether a member is starved of CPU. For a slow network, \"bench run timeouts\" finds suitable timeouts.",
     "effect": "no-writes",
     "says": "the followers lost contact with {who}, the leader, although it was running and sent heartbeats on time: the likely cause is network latency or packet loss",
@@ -2432,8 +2432,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "lost-lease": {
     "told": "some keys have lost their lease and will never expire",
-    "why": "Their lease no longer existed when the member loaded its data.",
-    "remedy": "Clients that refresh their keys will attach a new lease. Find the remaining keys by name before anything relies on them.",
+    "why": "The lease of these keys no longer existed when the member loaded its data.",
+    "remedy": "Clients that refresh their keys will attach a new lease. Look up the other affected keys by name, before an application relies on a key that should have expired.",
     "effect": "later",
     "log": {
       "tells": [
@@ -2444,7 +2444,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "lost-passwords": {
     "told": "authentication is enabled, and 3.4 members misread a password that is set through a 3.5 member",
-    "why": "3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
+    "why": "etcd 3.5 sends the password hash in a field that 3.4 does not know. A 3.4 member then stores a different password, and keeps it after its upgrade.",
     "remedy": "Do not add users or change passwords until all members run 3.5. If you already have, set those passwords again with \"etcdctl user passwd\" after the upgrade. etcd supports this upgrade only with authentication disabled.",
     "effect": "later"
   },
@@ -2481,8 +2481,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "many-leases": {
     "told": "clients are leaking leases",
-    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. Their keys remain until then.",
-    "remedy": "Find the client that grants new leases instead of renewing one (etcdctl lease list; lease timetolive ID --keys lists the keys of a lease). A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
+    "why": "Every leader change resets the TTL of all leases, and etcd revokes at most 1,000 expired leases per second. The keys of an expired lease remain until it is revoked.",
+    "remedy": "Find the client that grants new leases instead of renewing one: \"etcdctl lease list\" lists the leases, and \"etcdctl lease timetolive ID --keys\" lists the keys of a lease. A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "effect": "later"
   },
   "many-logins": {
@@ -2514,7 +2514,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "member-apart": {
     "told": "a member is running, but not participating in the cluster",
-    "why": "The process is not paused, but the leader receives nothing from it: the member is partitioned or blocked on its disk. With authentication enabled, or after a restart, such a member does not respond to clients either.",
+    "why": "The process is not paused, but the leader receives nothing from it: the member is partitioned or blocked on its disk. Such a member also stops responding to clients if authentication is enabled, or if the member has restarted.",
     "remedy": "Check the network and the firewall between this member and its peers, in both directions. Its log shows which peers it cannot reach. If the log shows no connection errors, check its disk.",
     "effect": "away",
     "caused-by": {
@@ -2589,7 +2589,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "member-known": {
     "told": "a member with this peer URL already exists",
     "why": "The member was already added, or the entry of a replaced member was never removed.",
-    "remedy": "Check \"etcdctl member list\". If that entry is the new member, just start it. If it belongs to an old member that no longer runs, remove it first (\"etcdctl member remove ID\").",
+    "remedy": "Check \"etcdctl member list\". If the existing entry belongs to the new member, just start that member. If the entry belongs to an old member that no longer runs, remove the entry first (\"etcdctl member remove ID\").",
     "effect": "none",
     "error": [
       "Peer URLs already exists",
@@ -2719,7 +2719,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "missing-database": {
     "told": "the database file member/snap/db is missing, although the WAL exists",
     "why": "Part of the data directory was deleted or moved.",
-    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. If it is gone, the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
+    "remedy": "Look for the file, for example on a volume that is not mounted, and put it back. If the file is gone, the member must be replaced or restored. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, keep a copy of the member's data, and restore your latest backup: \"bench fix restore FILE\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2754,8 +2754,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "name-not-listed": {
     "told": "the member's --name {what} is not in --initial-cluster",
-    "why": "A member looks up its own URLs in that list by name. A member without data cannot start without them.",
-    "remedy": "Use the same name in both flags: --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is \"default\".",
+    "why": "A member looks up its own URLs in --initial-cluster by name. A member that has no data yet needs these URLs to start.",
+    "remedy": "Use the same name in --name and --initial-cluster. --initial-cluster=NAME=PEER-URL,... needs an entry for every member, including this one. Without --name, the name is \"default\".",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -2838,7 +2838,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "no-client-served": {
     "told": "a member replicates normally, but does not respond to clients",
     "why": "When etcd runs out of file descriptors, the kernel still completes connections that etcd cannot accept. A network with very low throughput causes the same symptom.",
-    "remedy": "Compare the number of entries in /proc/PID/fd with \"open files\" in /proc/PID/limits; etcd reserves 150 descriptors for internal use. If the rest are in use, the limit (LimitNOFILE) is the cause. Otherwise, check the network and the firewall.",
+    "remedy": "Compare the number of entries in /proc/PID/fd with \"open files\" in /proc/PID/limits; etcd reserves 150 descriptors for internal use. If all other descriptors are in use, the limit (LimitNOFILE) is the cause. Otherwise, check the network and the firewall.",
     "effect": "away",
     "symptom": true,
     "caused-by": {
@@ -2936,7 +2936,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "no-majority": {
     "told": "the cluster has no quorum and cannot elect a leader",
     "why": "A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.",
-    "remedy": "Start the members that are down: writes resume once a quorum is running and connected. Only if most members have lost their data, run \"bench fix restore\", which prints the steps to recover from the remaining data directories or from a snapshot.",
+    "remedy": "Start the members that are down: writes resume once a quorum is running and connected. Run \"bench fix restore\" only if most members have lost their data. That command prints the steps to recover from the remaining data directories or from a snapshot.",
     "effect": "no-writes",
     "check": "\"etcdctl endpoint status --cluster -w table\" shows fewer than half of the members, or no leader.",
     "says": "{who} could not elect a leader without a quorum[: {away}]",
@@ -3101,7 +3101,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "no-way-between": {
     "told": "the members are running, but have no quorum because they cannot reach each other",
     "why": "A quorum is a majority of the members, running and able to reach each other. Without a quorum, the cluster accepts no writes.",
-    "remedy": "Check the network and the firewalls between the members, and that each one listens on its peer URL. Their data is intact, so do not restore from a backup.",
+    "remedy": "Check the network and the firewalls between the members. Also check that each member listens on its peer URL. The members' data is intact, so do not restore from a backup.",
     "effect": "no-writes",
     "check": "On each of these members, \"nc -vz HOST 2380\" to the others fails.",
     "says": "{who} could not elect a leader without a quorum: {apart} are running, but cannot reach each other[; {away}]",
@@ -3173,7 +3173,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "old-backup": {
     "told": "there is no recent backup",
-    "why": "If a majority of the members is permanently lost, so is everything written since the last backup.",
+    "why": "If a majority of the members is permanently lost, you also lose everything written since the last backup.",
     "remedy": "Take a backup now, and schedule one every few hours, stored on another host.",
     "effect": "later"
   },
@@ -3196,7 +3196,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "old-peer-urls": {
     "told": "the database has stale peer URLs from before a \"member update\": etcd 3.5.1 to 3.5.19 did not record the change where 3.6 reads it",
-    "why": "etcd 3.6 reads the member list from its database. After the next Raft snapshot and restart, it dials the old URLs, and the cluster has no leader.",
+    "why": "etcd 3.6 reads the member list from its database. After the next Raft snapshot and restart, each member dials the old peer URLs, which leaves the cluster without a leader.",
     "remedy": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6. If the cluster already runs 3.6, make each member also listen on its old URL, and repeat \"etcdctl member update\" for each.",
     "effect": "no-writes",
     "check": "\"bench check --endpoints ... --upgrade-to 3.6\" compares the stored list with the live one."
@@ -3268,7 +3268,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "one-way-link": {
     "told": "a member cannot connect to a peer, although that peer connects to it",
-    "why": "Raft messages still flow over the connections that the other side opens, but more slowly. Snapshots cannot be sent in the blocked direction, and two such members cannot reach each other.",
+    "why": "Raft messages still flow over the connections that are opened in the working direction, but more slowly. Snapshots cannot be sent in the blocked direction. If two members both have this problem, they cannot reach each other.",
     "remedy": "On the member that cannot connect, run \"bench check --endpoints local\". Check its outbound firewall rules, its routes, its DNS and proxy settings, and its peer certificate and CA file.",
     "effect": "later",
     "explains": {
@@ -3306,13 +3306,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "other-backup": {
     "told": "the backup is from a different cluster",
     "why": "Restoring this backup would load the data of another cluster.",
-    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, it is merely old.",
+    "remedy": "Take a backup of this cluster. If all members have been replaced since the backup was taken, the backup is merely an old one of this cluster.",
     "effect": "later"
   },
   "other-cluster": {
     "told": "a member belongs to a different cluster than its peers",
     "why": "Members communicate only with peers that have the same cluster ID. A member that starts with --initial-cluster-state=new and an empty data directory creates its own cluster.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "effect": "away",
     "check": "\"etcdctl endpoint status -w json\", with all members in --endpoints, shows the cluster_id of each.",
     "says": "{who} had a different cluster ID than its peers: it was bootstrapped as a new cluster",
@@ -3353,7 +3353,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "other-release": {
     "told": "this etcd version is incompatible with the data or the cluster: a minor version was skipped, or etcd was downgraded",
-    "why": "Each minor version reads the data of the previous one, but never that of a later one.",
+    "why": "Each minor version can read data written by the previous minor version, but never data written by a later one.",
     "remedy": "Start the previous version again: the data is intact. Upgrade all members by one minor version at a time (3.4, 3.5, 3.6). To roll back, use \"etcdctl downgrade\" (3.6 and later), or restore a backup.",
     "effect": "does-not-start",
     "log": {
@@ -3615,8 +3615,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "peer-errors": {
     "told": "Raft messages or snapshots between two running members fail",
-    "why": "The connection between them breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
-    "remedy": "Run \"bench check --log FILE\" on the server logs of both members, which have the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
+    "why": "The connection between the two members breaks, or the receiver is too slow and the send buffer fills up. Raft resends the messages, which delays commits.",
+    "remedy": "Run \"bench check --log FILE\" on the server logs of both members to find the error. Measure packet loss and bandwidth between them (\"ping\", \"iperf3\").",
     "effect": "slow",
     "symptom": true,
     "caused-by": {
@@ -3640,7 +3640,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "peer-port-unreachable": {
     "told": "a member's peer port accepts no new connections",
-    "why": "The member still replicates over connections that are already open, or that it opens itself. But it cannot receive a snapshot, and two such members cannot reach each other.",
+    "why": "The member still replicates over connections that are already open, or that it opens itself. But the member cannot receive a snapshot. If two members both have this problem, they cannot reach each other.",
     "remedy": "Compare the peer URL in \"etcdctl member list\" with --listen-peer-urls on that member. If they match, check the DNS record, the route and the firewall from each of the other members (\"nc -zv HOST 2380\").",
     "effect": "later",
     "explains": {
@@ -3711,7 +3711,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "peer-url": {
     "told": "a member is unreachable at the peer URL in the member list",
-    "why": "Two members that both accept no peer connections cannot reach each other, and depend on a third member.",
+    "why": "If two members are both unreachable at their peer URLs, they cannot connect to each other, and can communicate only with a third member.",
     "remedy": "If the member has a new address, update its peer URL now, while the cluster has a quorum. Otherwise, check the firewall and the certificate of its peer port.",
     "effect": "away",
     "check": "Compare \"etcdctl member list\" with the --listen-peer-urls of that member.",
@@ -3754,10 +3754,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "peer-without-tls": {
     "told": "a peer is listed with an https:// URL, but serves plain HTTP",
-    "why": "Members dial the peer URL in the member list, whichever scheme the peer listens with.",
+    "why": "Members connect with the scheme (http or https) of the peer URL in the member list, even if the peer listens with the other scheme.",
     "remedy": "Give that member an https:// URL in --listen-peer-urls and a peer certificate, or correct its URL with \"etcdctl member update\".",
     "effect": "away",
-    "check": "\"etcdctl member list\" shows another scheme than the --listen-peer-urls of that member.",
+    "check": "\"etcdctl member list\" shows a scheme that differs from the --listen-peer-urls of that member.",
     "says": "{who} could not reach {peer}, which is listed with an https:// peer URL but serves plain HTTP",
     "explains": {
       "member": [
@@ -3789,7 +3789,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "plain-to-tls": {
     "told": "etcd dials an http:// URL, but the other side expects TLS",
-    "why": "The member list keeps its http:// peer URLs when TLS is enabled later, until they are updated.",
+    "why": "Enabling TLS on an existing cluster does not change the http:// peer URLs in the member list.",
     "remedy": "Compare \"etcdctl member list\" with the --listen-peer-urls of each member, and correct the scheme with \"etcdctl member update\".",
     "effect": "away",
     "log": {
@@ -3947,7 +3947,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-and-started": {
     "told": "the member was restarted after it had been removed from the cluster",
     "why": "A removed member ID can never rejoin the cluster, so the peers reject the member.",
-    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "effect": "does-not-start",
     "says": "{who} was restarted after it had been removed, with its old data or with --initial-cluster-state=new",
     "cause": "removed"
@@ -3955,7 +3955,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-data": {
     "told": "the data directory was wiped or moved while etcd was running",
     "why": "etcd scans its data directory every 30 s to purge old files, and exits if the directory is gone.",
-    "remedy": "Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup (\"bench fix restore FILE\"). In a larger cluster: Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
+    "remedy": "Find out what removed the data: a /tmp cleaner, an unmounted volume, or a script. If the data still exists, put it back before you start etcd. Otherwise, restore a single-member cluster from its latest backup (\"bench fix restore FILE\"). In a larger cluster: Check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps.",
     "effect": "ends",
     "says": "{who} exited: {told}",
     "log": {
@@ -3987,7 +3987,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed-while-away": {
     "told": "the member was removed from the cluster, possibly while it was down, or was started with an old WAL directory",
     "why": "A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.",
-    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "effect": "does-not-start",
     "says": "{who} is rejected by its peers: it was removed from the cluster, possibly while it was down, or was started with an old WAL directory",
     "cause": "removed"
@@ -3995,7 +3995,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "removed": {
     "told": "the member was removed from the cluster",
     "why": "A removed member ID can never rejoin the cluster. The peers reject the member, and it exits.",
-    "remedy": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "effect": "does-not-start",
     "check": "\"etcdctl member list\" on another member does not show its ID.",
     "run": {
@@ -4019,14 +4019,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "restarted-empty": {
     "told": "etcd lost its data directory and restarted as a new, empty cluster",
     "why": "Without a WAL, etcd bootstraps a new cluster and serves it as if nothing had happened. The data directory was deleted, its volume was not mounted or is not persistent, or --data-dir changed.",
-    "remedy": "First check whether other members exist and still have the data. If they do, replace this member, and restore no backup. Otherwise, stop etcd and its clients, so that nothing acts on the empty cluster. Delete nothing. Look for the old data: an unmounted volume, or a directory that etcd used before. If it is gone, restore your latest backup with \"bench fix restore FILE\". If you reset the cluster on purpose, ignore this finding, which clears a day after the restart.",
+    "remedy": "First check whether other members exist and still have the data. If they do, replace this member, and do not restore a backup. Otherwise, stop etcd and its clients, so that nothing acts on the empty cluster. Delete nothing. Look for the old data: an unmounted volume, or a directory that etcd used before. If the old data is gone, restore your latest backup with \"bench fix restore FILE\". If you reset the cluster on purpose, ignore this finding, which clears a day after the restart.",
     "effect": "wrong-data",
     "check": "The files in member/wal are no older than the last start.",
     "says": "{who} lost its data directory and restarted as a new, empty cluster: it has none of its earlier keys[ (it had reached revision {revision})]"
   },
   "reverted-learners": {
     "told": "promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it",
-    "why": "etcd 3.6 reads the member list from the database, whereas 3.5 reads it from the v2 store. The database still lists these members as learners, and more of them than 3.6 allows.",
+    "why": "etcd 3.6 reads the member list from the database, whereas 3.5 reads it from the v2 store. The database still lists these members as learners, so the number of learners exceeds the limit of 3.6.",
     "remedy": "Start the previous version again: the data is intact. First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.",
     "effect": "does-not-start",
     "log": {
@@ -4038,7 +4038,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "revision-fall": {
     "told": "the revision went backward, as it does after a restore from an older backup",
-    "why": "Existing watchers receive no events until the old revision is reached again, so clients such as Kubernetes keep stale data in their caches.",
+    "why": "Existing watchers receive no events until the cluster reaches the revision that it had before the restore, so clients such as Kubernetes keep stale data in their caches.",
     "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "effect": "wrong-data"
   },
@@ -4058,14 +4058,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "separate-cluster": {
     "told": "a member runs as a separate cluster, apart from the peers in its --initial-cluster",
-    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and serves none of theirs.",
+    "why": "etcd ignores --initial-cluster once it has data. The member accepts writes that its peers never see, and does not receive the writes that its peers accept.",
     "remedy": "Keep clients away from this member, and save its data with \"etcdctl snapshot save\": it may have writes that the others lack. Then compare both clusters (\"etcdctl endpoint status -w json\") to decide which has the data that you need. Keep every data directory. \"bench explain other-cluster\" has the steps to rejoin a member.",
     "effect": "wrong-data",
     "check": "\"etcdctl member list\" shows different members on this host and on its peers."
   },
   "set-twice": {
     "told": "an option is set both as a flag and as the environment variable {what}",
-    "why": "etcd rejects an option that is set both ways, even if the values are equal.",
+    "why": "etcd rejects an option that is set both as a flag and as an environment variable, even if the values are equal.",
     "remedy": "Remove either the flag or the variable, and start etcd again. \"bench check --config FILE\" lists all options that are set twice.",
     "effect": "does-not-start",
     "check": "\"systemctl cat etcd\" shows the flags. The variables are in Environment=, or in the file that EnvironmentFile= points to.",
@@ -4131,7 +4131,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "short-log": {
     "told": "the WAL in member/wal is truncated before the last acknowledged write, typically after a power loss or a full disk",
     "why": "etcd records its commit index, and found that some committed entries are missing from the WAL.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
@@ -4187,14 +4187,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "slow-disk-history": {
     "told": "its WAL fsyncs were slow at some time since it started",
-    "why": "The disk is not slow during this check, or not as slow. A stall of this length delays every write, and can cause an election.",
-    "remedy": "Find out when the disk is slow: pass --prometheus URL for the worst hour of the last week, or watch with --every 30s. Then look for backups and other jobs that run at that time.",
+    "why": "The disk was slower in the past than during this check. Such slow fsyncs delay every write, and can cause an election.",
+    "remedy": "Find out when the disk is slow: pass --prometheus URL to \"bench check\" to see the worst hour of the last week, or repeat the check with --every 30s. Then look for backups and other jobs that run at that time.",
     "effect": "later"
   },
   "slow-disk": {
     "told": "WAL fsyncs to disk are slow",
     "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
-    "remedy": "Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
+    "remedy": "Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "effect": "slow",
     "check": "\"bench check\" on that host measures the disk.",
     "says": "the disk of {who} took up to {time} for a WAL fsync",
@@ -4240,8 +4240,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "slow-member": {
     "told": "a member is slow to respond, although the network is fast",
-    "why": "The kernel acknowledges these requests at once, and they need neither the disk nor the leader. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
-    "remedy": "Check the member's CPU use and limit, competing processes and swapping; \"bench check --endpoints local\" on its host includes them. Do not raise the timeouts.",
+    "why": "The check sends trivial requests that need neither the disk nor the leader, and the member's kernel acknowledges them at once. So the delay is in the etcd process, which usually waits for a CPU or for memory.",
+    "remedy": "Check the member's CPU use and limit, competing processes and swapping: run \"bench check --endpoints local\" on its host. Do not raise the timeouts.",
     "effect": "slow",
     "symptom": true,
     "explains": {
@@ -4259,7 +4259,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "slow-network": {
     "told": "the network between the members is slow",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
-    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten, on all members.",
+    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
     "effect": "slow",
     "check": "Ping the peer addresses from each member, and compare the result with the round trips that etcd reports.",
     "explains": {
@@ -4324,7 +4324,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "slow-snapshot-stream": {
     "told": "a snapshot of the database has been streaming for a long time, to a slow backup client or peer",
-    "why": "The transfer holds a read transaction open. Until it ends, freed pages are not reused, and defragmentation or growth of the database file blocks requests.",
+    "why": "The transfer holds a read transaction open. Until the transfer ends, etcd cannot reuse freed pages. If the database file is defragmented or has to grow during that time, requests are blocked.",
     "remedy": "Find the backup job or member that receives the snapshot. Write backups to a fast local disk and upload them afterwards, and stop a transfer that is stuck.",
     "effect": "slow",
     "explains": {
@@ -4358,7 +4358,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "snapshot-not-sent": {
     "told": "a snapshot transfer to a lagging member failed",
     "why": "The connection was lost, or the receiving member ran out of disk space. The leader retries.",
-    "remedy": "Check the log of the receiving member, its free disk space (it needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.",
+    "remedy": "Check the log of the receiving member, its free disk space (the member needs twice the database size), and the network between the two members. A large database takes minutes to transfer: postpone watches and backups until it is done.",
     "effect": "away",
     "observed-by": [
       "first-snapshot"
@@ -4378,7 +4378,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "snapshot-without-database": {
     "told": "a Raft snapshot in member/snap has no matching database file, typically after a power loss or a crash",
     "why": "A Raft snapshot needs its matching database. etcd was interrupted after it had saved only one of the two.",
-    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "wrong-data",
     "says": "{who} could not read its data: {told}",
     "cause": "broken-data",
@@ -4481,7 +4481,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "stored-members": {
     "told": "the member list in the database differs from the one in the Raft log, and an upgrade to 3.6 would use the one in the database",
-    "why": "Versions before 3.5.26 did not always write membership changes to both places.",
+    "why": "Versions before 3.5.26 did not always write membership changes to both copies of the member list.",
     "remedy": "Before upgrading to 3.6, run the latest 3.5 and wait for its next Raft snapshot. \"bench check --endpoints ...\" compares the two lists.",
     "effect": "later",
     "log": {
@@ -4522,8 +4522,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "talos-bootstrap": {
     "told": "Talos has not started etcd, because the node is waiting to join a cluster or to be bootstrapped",
-    "why": "A control plane node joins the etcd of the others. The first node of a new cluster has none to join.",
-    "remedy": "For a new cluster, run \"talosctl bootstrap\" once, on one node. Never do that in an existing cluster: check that this node reaches the control plane endpoint and port 2379 of the others.",
+    "why": "A control plane node joins the etcd cluster of the other control plane nodes. The first node of a new cluster has no etcd cluster to join.",
+    "remedy": "For a new cluster, run \"talosctl bootstrap\" once, on one node. Never run that command in an existing cluster. Instead, check that this node can reach the control plane endpoint, and port 2379 on the other control plane nodes.",
     "effect": "does-not-start",
     "error": [
       "etcd is waiting to join the cluster"
@@ -4548,7 +4548,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "thin-margin": {
     "told": "the cluster loses quorum if one more member fails",
-    "why": "Every write needs a majority of the voting members, including those that are down or were never started.",
+    "why": "Every write needs a majority of all voting members. Members that are down or were never started still count toward the total.",
     "remedy": "Bring back the members that are down. Run three or five members.",
     "effect": "later",
     "caused-by": {
@@ -4609,7 +4609,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "tls-files": {
     "told": "a running member cannot load its certificate or key",
-    "why": "etcd reads both files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
+    "why": "etcd reads the certificate and key files at each TLS handshake. Established connections keep working, but new ones fail, and so does a restart.",
     "remedy": "Restore the certificate and its key, and make them readable for the etcd user. No restart is needed.",
     "effect": "away"
   },
@@ -4635,7 +4635,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "tls-mismatch": {
     "told": "the two sides have no TLS version or cipher suite in common",
     "why": "The caller offers only TLS versions or cipher suites that --tls-min-version or --cipher-suites exclude. Security scanners do so on purpose.",
-    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. Unless it is a scanner, upgrade it, or allow one of its versions and cipher suites in etcd.",
+    "remedy": "Identify the caller by its address: it may be a client, a probe or a peer. Unless the caller is a scanner, upgrade it, or configure etcd to allow a TLS version and a cipher suite that the caller offers.",
     "effect": "later",
     "log": {
       "errors": [
@@ -4662,7 +4662,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "token-signature": {
     "told": "a JWT auth token was signed with a different key than the one that this member uses to verify tokens",
-    "why": "A client may send its token to any member, so all members need the same signing key. The token has not expired, and a new one from the same issuer fails too.",
+    "why": "A client may send its token to any member, so all members need the same signing key. The token has not expired, and a new token signed with the same key is also rejected.",
     "remedy": "Give all members the same key pair and sign-method in --auth-token, and restart them one at a time. If the key was just rotated, restart the clients that still use old tokens.",
     "effect": "later",
     "check": "Compare --auth-token, and the checksums of its pub-key and priv-key files, on all members.",
@@ -4719,7 +4719,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unequal-clusters": {
     "told": "the member has a different cluster ID than its peers",
     "why": "The member was once bootstrapped as a new cluster, or started with the data of another cluster. Members communicate only with peers that have the same cluster ID.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "effect": "does-not-start",
     "log": {
       "follows": [
@@ -4742,7 +4742,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unequal-data": {
     "told": "two members have different data",
     "why": "etcd periodically compares the members' hashes, and raises the CORRUPT alarm on a mismatch. Up to 3.5, the alarm names any member that differs from the leader, even if that member is the only correct one.",
-    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If one differs from a majority that agrees, copy its data and replace it, whichever member the alarm names; \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
+    "remedy": "Compare the members with \"etcdctl endpoint hashkv --cluster\". If a majority of the members have the same hash and one member differs, copy that member's data and replace that member, even if the alarm names another one. \"bench check --endpoints ...\" prints the procedure. If all hashes are equal, only disarm the alarm. If no majority agrees, delete nothing, and save a snapshot of each member.",
     "effect": "wrong-data",
     "check": "\"etcdctl endpoint hashkv --cluster -w table\" shows different hashes for the same revision.",
     "says": "{who} had different data; these logs do not show which copy is correct",
@@ -4766,8 +4766,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "unequal-files": {
     "told": "the WAL in member/wal and the database in member/snap are from different points in time",
-    "why": "One of them was copied, restored or wiped without the other, or lost its last writes in a crash.",
-    "remedy": "If the WAL or the database was replaced by an older copy and you still have the newer one, copy the data directory and put the newer one back. Otherwise the member needs new data. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "why": "The WAL or the database was copied, restored or wiped without the other, or lost its last writes in a crash.",
+    "remedy": "If the WAL or the database was replaced by an older copy and you still have the newer one, back up the data directory, and then put the newer one back. Otherwise the member must be replaced or restored. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -4801,7 +4801,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "unequal-flags": {
     "told": "members run with different values of a flag that must be the same on all",
-    "why": "etcd does not compare flags between members. Requests then succeed or fail depending on the member that serves them, or on which one is the leader.",
+    "why": "etcd does not compare flags between members. If the flags differ, a request may succeed or fail depending on which member serves it, or on which member is the leader.",
     "remedy": "Set the same value on all members, and restart the changed members one at a time.",
     "effect": "later",
     "check": "Compare the command lines: \"curl URL/debug/vars\" on the client URL of each member shows \"cmdline\"."
@@ -4835,13 +4835,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "unequal-users": {
     "told": "one member rejects a user that the other members accept",
-    "why": "The member's keys for --auth-token=jwt differ from those of its peers, or it joined through a snapshot, after which early 3.5 versions lose tokens or users.",
+    "why": "The member's keys for --auth-token=jwt may differ from those of its peers. Alternatively, the member received a snapshot when it joined: early 3.5 versions then lose tokens or users.",
     "remedy": "With --auth-token=jwt, give all members the same key pair. Otherwise, restart that member, and upgrade etcd.",
     "effect": "away"
   },
   "unexpanded-variable": {
     "told": "the configuration contains the unexpanded variable {what}",
-    "why": "etcd does not expand variables. Neither does an EnvironmentFile of systemd, and Kubernetes expands only $(NAME) of variables that the container defines.",
+    "why": "etcd does not expand variables. systemd does not expand them in an EnvironmentFile either. Kubernetes expands only the form $(NAME), and only for variables that the container defines.",
     "remedy": "Replace the variable with its value, or define it where the command line is expanded.",
     "effect": "does-not-start",
     "log": {
@@ -4949,7 +4949,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "unknown-peer": {
     "told": "a peer that is not in this member's member list keeps connecting",
-    "why": "This member has not yet applied the addition of that peer, or the peer was bootstrapped with another member ID, for example after it lost its data or its peer URL changed.",
+    "why": "This member may not yet have applied the membership change that added the peer. Alternatively, the peer was bootstrapped with another member ID, for example after it lost its data or its peer URL changed.",
     "remedy": "Compare \"etcdctl member list\" on each member with the ID in the log line. For a few seconds after a member is added, these lines are normal.",
     "effect": "none",
     "log": {
@@ -4997,7 +4997,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unreadable-entry": {
     "told": "etcd cannot decode a WAL entry: another version wrote it, or it is corrupt",
     "why": "Upgrading through two minor versions in quick succession leaves entries that the new version does not understand.",
-    "remedy": "If etcd was just upgraded, start the previous version again. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag. Otherwise the WAL is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "If etcd was just upgraded, start the previous version again. Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag. Otherwise the WAL is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "tells": [
@@ -5016,7 +5016,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "unreadable-members": {
     "told": "etcd cannot read its stored member list",
     "why": "etcd needs the member list to connect to its peers.",
-    "remedy": "In etcd 3.6.0 to 3.6.3 this is a bug after a member was removed and added again: the data is intact, so start a later patch version. In other versions the member list is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+    "remedy": "In etcd 3.6.0 to 3.6.3, a bug causes this error after a member is removed and added again. In that case the data is intact, so start a later patch version. In other versions the member list is corrupt. Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
     "effect": "does-not-start",
     "log": {
       "last-words": [
@@ -5085,7 +5085,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "wrong-architecture": {
     "told": "the etcd binary or image was built for another CPU architecture",
     "why": "The kernel cannot execute the binary. A truncated image layer causes the same error.",
-    "remedy": "Use the binary or image for the architecture that \"uname -m\" prints. If it is the right one, pull the image again.",
+    "remedy": "Use the binary or image for the architecture that \"uname -m\" prints. If the architecture is already correct, pull the image again.",
     "effect": "does-not-start",
     "error": [
       "exec format error"
@@ -5113,27 +5113,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
 /** Words that several remedies share. */
 export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'restore' | 'restore-if-intact' | 'restore-backup' | 'replace-if-quorum' | 'replace-or-restore' | 'replace-or-restore-backup' | 'join' | 'defrag-preconditions' | 'shrink-data' | 'free-disk' | 'move-wal' | 'bridge' | 'raft-snapshot' | 'outside' | 'find-stranger' | 'find-caller' | 'look-at-certificates' | 'look-for-pause' | 'fewer-connections' | 'find-slowness', string>> = {
   "its-data": "its data directory and, if it has one, its --wal-dir",
-  "replace-steps": "(1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
-  "replace": "Check that the other members have a quorum and the data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps.",
-  "restore": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
-  "restore-if-intact": "Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
-  "restore-backup": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Its database is unusable, so restore your latest backup: \"bench fix restore FILE\".",
-  "replace-if-quorum": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup.",
-  "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member: Verify its database with \"bench check --backup DATA-DIR/member/snap/db\". If that is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
-  "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start it with --initial-cluster-state=existing. Never start it empty before it is removed. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. If it is the only member, keep a copy of its data, and restore your latest backup: \"bench fix restore FILE\".",
-  "join": "To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+  "replace-steps": "(1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps.",
+  "replace": "Check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). Only then replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps.",
+  "restore": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "restore-if-intact": "Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "restore-backup": "Stop the member, and copy its data directory and, if it has one, its --wal-dir. Delete nothing. The member's database is unusable, so restore your latest backup: \"bench fix restore FILE\".",
+  "replace-if-quorum": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup.",
+  "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
+  "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory and, if it has one, its --wal-dir. (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, keep a copy of the member's data, and restore your latest backup: \"bench fix restore FILE\".",
+  "join": "To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
   "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
-  "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop their writer. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
-  "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until that copy fits. Then run \"bench check --endpoints ...\" for the next step.",
+  "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop the client that writes them. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
+  "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until the disk has room for a copy of the data in use. Then run \"bench check --endpoints ...\" for the next step.",
   "move-wal": "Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
   "bridge": "First upgrade every 3.5 member to 3.5.26 or a later 3.5 version, and restart each one once more. Wait until all members are healthy before you upgrade to 3.6.",
   "raft-snapshot": "Before the upgrade, force a Raft snapshot on each member, one at a time: restart it with --snapshot-count=1, then restart it without that flag.",
   "outside": "Find out what stopped etcd: \"kubectl describe pod\" shows failed probes, and \"journalctl -u etcd\" shows a systemd start timeout (TimeoutStartSec=). Check that the probe uses the address, port and certificates of etcd, and increase its timeout. If other pods on the node restart too, check that the kubelet and the container runtime use the same cgroup driver.",
-  "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum and the data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start it with --initial-cluster-state=existing and the --initial-cluster that this command printed.",
+  "find-stranger": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
   "find-caller": "Identify the caller by its address: it may be a client, a probe or a peer.",
   "look-at-certificates": "\"bench check --endpoints ...\" checks the certificates of all members.",
   "look-for-pause": "Check for a VM snapshot or live migration at that time, and for processes that saturated the host's CPU.",
-  "fewer-connections": "Find the client that holds so many connections (ss -tnp on that host): a client needs only one, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
+  "fewer-connections": "Run \"ss -tnp\" on the member's host to find the client that holds many connections. A client needs only one connection, and should close it on exit. Then set LimitNOFILE=65536 in the systemd unit of etcd, and restart the members one at a time.",
   "find-slowness": "Check the logs of all members for the same time period. Run \"bench check --endpoints ...\" to distinguish the usual causes: a slow disk, CPU starvation and packet loss. \"bench check\" on a member's host tests its disk."
 };
 

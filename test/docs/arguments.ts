@@ -63,7 +63,7 @@ export async function checkEtcdctlArguments({ args, isInline }: Arguments): Prom
   if (names.length === 0) return;
   const found = await findCommand(names);
   const isGroupMention = isInline && found !== null && names.length === 1;
-  if (found?.command == null && !isGroupMention) throw new Error('no such etcdctl command');
+  if (!found?.command && !isGroupMention) throw new Error('no such etcdctl command');
   const known = [...(found?.command?.flags ?? []), ...globalFlags];
   parseCtlWords(
     withValueForLastFlag(
