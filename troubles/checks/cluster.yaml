@@ -174,7 +174,7 @@ bulk-reads:
   trouble: large-reads
   effect: slow
   why: etcd builds each response in memory. Large responses delay other requests, and can cause an OOM kill.
-  remedy: 'Find the client that repeatedly lists a whole prefix: the server log shows the prefix and response size in "apply request took too long" or "read-only range request". Make it list once and then watch, or paginate its reads (--limit).'
+  remedy: 'Find the client that repeatedly lists a whole prefix. The server log shows the prefix and the response size in lines with "apply request took too long" or "read-only range request". Make the client list once and then watch, or paginate its reads (--limit).'
 
 cpu:
   title: Members have CPU headroom
@@ -185,7 +185,7 @@ cpu:
   trouble: cpu
   effect: slow
   why: Requests, fsyncs and heartbeats wait for a CPU, and late heartbeats trigger elections.
-  remedy: 'Find the source of the load: large lists, logins and new connections cost the most, and --traffic shows who writes. Alternatively, give etcd more cores.'
+  remedy: 'Find the source of the load: large range reads, password logins and new connections use the most CPU. To see where the writes come from, add --traffic. Alternatively, give etcd more cores.'
 
 wal-fsync-latency:
   title: A WAL fsync takes under {ms} ms
@@ -290,7 +290,7 @@ membership:
   threshold: an odd number of voting members, no learner, no unstarted member, one version
   warns: The check warns if the cluster has a learner, an unstarted member, or an even number of voting members above two. It also reports members that run different versions or advertise `0.0.0.0` to clients.
   source: etcd FAQ, "Why an odd number of cluster members?"
-  why: An unstarted member raises the quorum without voting, and a forgotten learner adds no fault tolerance.
+  why: A member that was added but never started increases the number of votes needed for quorum, but cannot vote. A learner adds no fault tolerance until it is promoted.
 
 downgrade:
   title: No downgrade is left unfinished

@@ -56,7 +56,7 @@ pod-order:
   threshold: 'podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a quorum'
   warns: The check reports a problem if a pod needs a quorum to become ready, while Kubernetes waits for that pod before it starts or resolves the other pods.
   source: Kubernetes' guide to StatefulSets
-  why: The same deadlock prevents recovery after all members were down.
+  why: The pods also wait for each other after all members have been down, so the cluster cannot recover.
 
 election-ratio:
   title: The election timeout outlasts a short stall
@@ -65,7 +65,7 @@ election-ratio:
   # The default. A longer one needs no ten heartbeats: OpenShift has five of 500 ms for slow machines.
   limits: { electionMs: 1000 }
   source: etcd's tuning guide
-  why: A disk, network or CPU stall of that length triggers an election, during which writes stop.
+  why: A disk, network or CPU stall as long as the election timeout triggers an election, during which writes stop.
 
 open-ports:
   title: Exposed ports require a client certificate
@@ -87,7 +87,7 @@ sizes:
   warns: The check reports a problem if the quota is disabled or above {quotaGiB} GiB, the request size limit is above {requestMiB} MiB, or `--snapshot-count` is above {entries}.
   limits: { quotaGiB: 8, requestMiB: 10, entries: 100000 }
   source: etcd's system limits and tuning guide
-  why: A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory, and a large request delays heartbeats.
+  why: A large quota allows a database that takes minutes to load, defragment or send to a member. A high --snapshot-count uses more memory for the Raft log. Large requests delay heartbeats.
 
 auto-compaction:
   title: Old revisions are compacted

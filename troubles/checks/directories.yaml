@@ -7,8 +7,8 @@ directory-majority:
   source: Raft
   trouble: no-majority
   effect: no-writes
-  why: An acknowledged write is guaranteed to be only in the WALs of a quorum.
-  remedy: If a quorum of members still has its data, start them, and do nothing else. Otherwise run "bench fix restore" with all the directories.
+  why: etcd acknowledges a write once a quorum of members has it in their WALs, so the other members may lack that write.
+  remedy: If a quorum of members still have their data, start those members, and do nothing else. Otherwise run "bench fix restore" with all the directories.
   remedies:
     outdated: 'Do not start these directories together: the older copies can elect a leader that drops the newer writes. Use the current data of these members, or run "bench fix restore" with all the directories.'
 
@@ -19,7 +19,7 @@ directory-history:
   source: Raft
   trouble: unequal-clusters
   effect: wrong-data
-  why: Raft terms and indexes from diverged histories do not show which data is newer.
+  why: Once members have diverged, their Raft terms and indexes no longer show which data is newer.
   remedy: Keep all directories, and do not start them together. Find out which one your clients used last, and leave out the others.
 
 directory-whole:

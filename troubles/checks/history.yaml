@@ -10,7 +10,7 @@ worst-hour-disk:
   source: etcd FAQ, "failed to send out heartbeat on time"
   trouble: slow-disk
   why: A backup, a noisy neighbor or a nightly job can saturate the disk for an hour, which slows writes.
-  remedy: Find what else ran on that host in that hour, and move it.
+  remedy: Find out what else ran on the member's host during the reported hour, and move that job elsewhere.
 
 worst-hour-elections:
   title: No hour of the week had many elections
@@ -19,7 +19,7 @@ worst-hour-elections:
   limits:
     perHour: cluster.elections.perHour
   trouble: elections
-  remedy: Check disk and network latency in that hour.
+  remedy: Check the disk and network latency during the reported hour.
 
 quota-forecast:
   title: The database will not reach its quota soon
@@ -29,7 +29,7 @@ quota-forecast:
     daysMin: 30
   trouble: quota-near
   why: At the quota, etcd rejects every put.
-  remedy: Find which keys are growing with the command below, compact more often, or raise the quota.
+  remedy: Use the command below to find which keys are growing. Alternatively, compact more often, or raise the quota.
 
 revision-fall:
   title: The revision never went back

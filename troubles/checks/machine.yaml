@@ -5,8 +5,8 @@ load:
   threshold: 90 % of the rate, no put above 500 ms, no error
   warns: The check fails if the host sustains less than 90 % of the workload's rate, a put takes longer than 500 ms, or a request fails.
   source: etcdctl check perf
-  why: A host that cannot sustain the load while idle will not sustain it next to other workloads.
-  remedy: Use a faster host, or check for a smaller load.
+  why: If the host cannot sustain this load with nothing else running, it will not sustain the load when it is shared with other workloads.
+  remedy: Use a faster host, or repeat the check with a smaller workload.
   remedies:
     untested: To check the running etcd without a load, use --endpoints local. To test the host anyway, add --yes, and run it off-peak.
 
@@ -16,7 +16,7 @@ cpu-steal:
   warns: The check warns if CPU steal, the CPU time lost to other virtual machines, is above {stealFractionMax}.
   limits:
     stealFractionMax: 0.02
-  why: etcd stalls while other virtual machines use the CPU, regardless of its configuration, and so does this measurement.
+  why: While other virtual machines use the CPU, etcd stalls regardless of its configuration. The stalls also distort this measurement.
   remedy: Use dedicated CPUs, or repeat the check at a quieter time.
 
 longest-sync:
@@ -36,7 +36,7 @@ storage:
   threshold: no tmpfs, no overlay, no network file system
   warns: The check warns if the tested directory is on a network file system, or in a container's writable layer.
   source: etcd's hardware guide
-  why: Data on tmpfs is lost at a reboot, and data in a container is deleted with it. On a network file system, fsync is too slow.
+  why: Data on tmpfs is lost at a reboot, and data in a container's writable layer is deleted with the container. On a network file system, fsync is too slow.
   remedy: Use a local disk.
 
 steady-disk:

@@ -12,7 +12,7 @@ stored-members:
   threshold: the same ids, learners and peer URLs
   warns: The check reports a problem if the members, learners or peer URLs stored in a database differ from the live member list.
   source: etcd issues 19557 and 20967
-  why: etcd 3.6 reads the member list from the database. It does not start with two stored learners, counts removed members again, and dials outdated peer URLs after a later restart, which leaves the cluster without a leader.
+  why: etcd 3.6 reads the member list from the database. If that list has two learners, etcd 3.6 does not start. If it has removed members, they count as members again. If it has outdated peer URLs, etcd dials them after a later restart, which leaves the cluster without a leader.
 
 replayed-log:
   title: The target version can replay the WAL
@@ -49,5 +49,5 @@ upgrade-backup:
   threshold: '{minutes} minutes'
   warns: The check warns if the backup given with `--backup` is missing or older than {minutes} minutes.
   limits: { minutes: 60 }
-  why: Once all members are upgraded, the backup may be the only rollback.
+  why: Once all members are upgraded, restoring the backup may be the only way to roll back.
   remedy: Save a snapshot just before the upgrade. "bench fix upgrade" does this for you.

@@ -8,12 +8,12 @@ reads:
   linearizableHang: 'linearizable reads (the default) hang on {who}: no response within {seconds} s, although status requests and serializable reads succeed'
   unheard: '{seen}; the leader receives no messages from {members|it|them}'
   unheardRemedy: Point clients at the other endpoints for now. Check the firewall and the network between the members, in both directions. Then check whether etcd can write its server log and its data.
-  hangRemedy: 'Point clients at the other endpoints for now. Check whether etcd can write its server log: reads wait while journald, the container runtime or a full disk blocks it. Then check the data disk, and the network path to the leader. To find the cause in the log, run "bench check --log FILE".'
+  hangRemedy: 'Point clients at the other endpoints for now. Check whether etcd can write its server log: reads hang while logging is blocked by journald, the container runtime or a full disk. Then check the data disk, and the network path to the leader. To find the cause in the log, run "bench check --log FILE".'
   token: '{who} {members|rejects|reject} a newly issued auth token{othersAccept| that the other members accept|}: clients with a password get "invalid auth token" there'
   # Different JWT keys are just as common, where each host or container generates its own. No restart fixes that.
   tokenRemedy: 'With --auth-token=jwt, give all members the same key pair. Otherwise restart {members}{members||, one at a time}, then upgrade: before 3.5.2, a member that joined from a snapshot rejects all tokens until it restarts.'
   denied: '{who} {members|rejects|reject} the user with "permission denied", while the other members let the same user read'
-  deniedRemedy: 'Restart {members}{members||, one at a time,} to reload the users, then upgrade: etcd 3.5.5 loses them when it joins from a snapshot.'
+  deniedRemedy: 'Restart {members}{members||, one at a time,} to reload the users, then upgrade: etcd 3.5.5 loses the users when a member joins from a snapshot.'
   failed: reads on {member} fail[ with "{why}"]
   failedRemedy: Search the server log of {member} for this error.
 
@@ -47,7 +47,7 @@ rejections:
 
 connections:
   passed: '{share} of the file descriptors for clients are in use'
-  full: '{member} has {open} of {limit} file descriptors open, mostly connections, and accepts at most {accepted} connections'
+  full: '{member} has {open} of {limit} file descriptors open, mostly for connections, and accepts at most {accepted} connections'
 
 logins:
   counts: '{logins} {logins|login|logins} for {others} other {others|request|requests} {isNow|during this check|since startup}'
@@ -80,11 +80,11 @@ summary:
   withoutBytes: '{clients} {clients|client has|clients have} {connections} {connections|connection|connections} to {members}: {largest}'
   bytes: '{share} of the bytes'
   connections: '{share} of the connections'
-  largest: '{who} has {shares}'
-  even: no client accounts for half
+  largest: '{who} accounts for {shares}'
+  even: no single client accounts for half of the total
   noBytes: 'Bytes per client are not known: {why}.'
   title: Clients
-  more: The table shows the largest {rows}; --json has all.
+  more: The table shows the {rows} largest clients. --json lists all of them.
 
 heavy:
   notCollected: not collected
@@ -94,6 +94,6 @@ heavy:
   reads: '{who} reads {isLowerBound|at least |}{bytes}/s, {share} of what {member} sends to clients'
   readsBriefly: '{who} reads large ranges from {member} over short-lived connections, at least {bytes}/s'
   readsRemedy: Make the client list once and then watch, or paginate its reads (--limit).
-  connections: '{who} has {connections} connections open, {share} of those to {member}'
+  connections: '{who} has {connections} connections open to {member}, which is {share} of the client connections of that member'
   connectionsRemedy: Make the client reuse one connection for all its requests, and close idle ones.
   behindProxy: 'This address is a proxy: look there for the actual clients.'

@@ -94,7 +94,7 @@ listen:
   pass: the listen URLs are valid
   noLoopback: '{setting} omits https://127.0.0.1:2379'
   notAdvertised: '{listen} is set, but {advertise} is not set in this file'
-  notAdvertisedWhy: etcd does not start with a client listen URL and no advertised client URL.
+  notAdvertisedWhy: If a client listen URL is set, etcd does not start without an advertised client URL.
   notAdvertisedFix: Add {advertise}, or pass {partOf} to --config to check it.
   everyNode: '{setting} is applied to every control plane node'
   containerLoopback: etcd listens only on {urls}, which is unreachable from outside its container
@@ -187,7 +187,7 @@ peers:
   identical: all {copies} replicas start as the same member, {name}
   identicalFix: Use a StatefulSet, and derive --name and the advertised URLs from metadata.name.
   allJoin: 'all members have --initial-cluster-state=existing: if this cluster has never started, none of them bootstraps it'
-  allJoinFix: Use --initial-cluster-state=new for the first start only. On a running cluster keep "existing", which stops a member that lost its data from bootstrapping an empty cluster.
+  allJoinFix: Use --initial-cluster-state=new for the first start only. On a running cluster, keep "existing". Then a member that loses its data cannot bootstrap a new, empty cluster.
   twoMembers: 'the cluster has two members: no fault tolerance'
   twoMembersFix: Add a third member.
 
@@ -276,7 +276,7 @@ tls:
   filesFix: Pass the certificate to --{prefix}cert-file and its private key to --{prefix}key-file.
   unused: '--{prefix}cert-file is ignored: etcd serves plain HTTP on {urls}'
   unusedFix: Use https:// in the listen URLs and in the advertised URLs.
-  noCertificate: '{url} needs {variables}, which this file does not set: etcd does not start unless {partOf} does'
+  noCertificate: '{url} needs {variables}, which this file does not set: etcd does not start unless {partOf} sets the missing values'
   noCertificateFix: Set {variables}, or use http://.
   noCa: '--{flag} is not set: etcd trusts only the system CAs, and rejects certificates from a private CA'
   noCaFix: Set --{flag} to the CA that signed the certificates.
@@ -321,7 +321,7 @@ units:
 unusual:
   value: '{setting} (default: {usual}) {effect}'
   election: 'is far too long: after a start or the loss of the leader, the cluster has no leader for at least that time'
-  heartbeat: 'is far too long: followers notice a lost leader, and catch up, only slowly'
+  heartbeat: 'is far too long: followers are slow to notice a lost leader, and slow to catch up'
   quota: is a small quota, beyond which etcd rejects writes (database space exceeded)
   request: rejects larger requests (request is too large)
   txn: rejects larger transactions (too many operations in txn request)
@@ -378,7 +378,7 @@ sizes:
   noQuota: the quota is disabled
   request: requests may be as large as {requestBytes}
   snapshotCount: a Raft snapshot is taken only every {count} entries
-  fix: Set {flags}, or lower.
+  fix: Set {flags}, or use a lower value.
 
 flags:
   pass: etcd recognizes every setting

@@ -15,8 +15,8 @@ alarm:
   alone: '{alarm}, and there is nothing to compare: {member} is the only {hasLearners|voting member|member}'
   aloneRemedy: 'Save a snapshot, and verify its keys (bench check --backup FILE --contents). If they are correct, disarm the alarm. Otherwise restore the newest good backup: bench fix restore FILE.'
   ifCorrect: 'only after you have verified its data:'
-  odd: Follow the advice of the corruption check. The data of {odd} differs, whichever member the alarm names.
-  undecided: Follow the advice of the corruption check. It is not yet known which data is correct, whichever member the alarm names.
+  odd: Follow the advice of the corruption check. The data of {odd} differs from the rest, even if the alarm names another member.
+  undecided: Follow the advice of the corruption check. It is not yet known which data is correct, and the alarm may name a healthy member.
   stale: "{alarm}, but the members' data is equal[ up to revision {revision}]: the alarm is stale"
   disarm: Disarm the alarm. No member needs to be replaced.
   oneDown: "{alarm}; {member} does not respond, and the other members' data is equal"
@@ -27,16 +27,16 @@ alarm:
 # Neither side is provably right.
 undecided:
   silent: '{silent} {silent|serves|serve} no clients, and {silent|its|their} data differs from that of {others}'
-  noQuorum: '{members} do not all have the same data, and no quorum was seen to agree'
+  noQuorum: '{members} do not all have the same data, and no quorum of members with equal data was found'
   uncompared: '{members} do not all have the same data, and their keys could not be compared ({why})'
   sameKeys: the data of {first} differs from that of {others}, although they have the same keys
   ownKeys: 'the data of {first} differs from that of {others}: {counts}'
   count: '{keys} {keys|key is|keys are} only on {members}[ ({prefixes})]'
-  remedy: 'Do not remove, wipe or restore any member yet. {cause} Save a snapshot of each side[, copy the data directory of {silent}], and inspect them (bench check --backup FILE --contents). {restore} Keep the other files: they have the remaining data.'
+  remedy: 'Do not remove, wipe or restore any member yet. {cause} Save one snapshot from each group of members that agree.[ Also copy the data directory of {silent}.] Inspect each file with "bench check --backup FILE --contents". {restore} Keep the other files, because they contain the data that is not restored.'
   restoreChosen: Then restore all members from the snapshot that has the keys you need.
   restoreFrom: Then restore all members from the snapshot of {member}, because the others have no keys.
   cause:
-    unknown: 'A majority can be wrong: members that lost their data and were started with --initial-cluster-state=new agree with each other.'
+    unknown: 'Even a majority can have the wrong data. For example, members that lost their data and were restarted with --initial-cluster-state=new all have the same, incomplete data.'
     newCluster: '{many} appear to have lost their data, and formed a new cluster when they were started with --initial-cluster-state=new.'
     lostOrDeleted: Either {many} lost the keys that exist only on {few}, or those keys were deleted and {few} missed the deletion.
   copy: stop etcd, and copy {itsData}

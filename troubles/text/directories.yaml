@@ -17,7 +17,7 @@ reach: revision {revision}[, and {more} more {more|write|writes} in its WAL]
 writes: '{writes} {writes|write|writes}'
 atLeastWrites: at least {writes} {writes|write|writes}
 # Nothing in a directory records when it was copied.
-unlessOlder: this assumes the members' latest data, not older copies
+unlessOlder: this assumes that the directories are the members' latest data, not older copies
 
 integrity:
   pass: all WAL records and database pages are intact

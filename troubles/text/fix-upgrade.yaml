@@ -7,10 +7,10 @@ plan: '{members} will be upgraded from etcd {versions} to {to}.'
 note:
   unidentified: >-
     bench cannot identify the Kubernetes distribution that runs this etcd: follow only the lines for yours.
-    VERSION stands for a version of it that ships etcd {to}.
+    VERSION stands for a version of your distribution that ships etcd {to}.
   distribution: >-
     {distribution} {isOwnRoll|upgrades the members itself, and bench only monitors the upgrade|bundles its own etcd}.
-    VERSION stands for a version of it that ships etcd {to}. Read its guide first: {source}
+    VERSION stands for a version of {distribution} that ships etcd {to}. Read its guide first: {source}
   storedMembersUnread: 'The stored member list was not read: {evidence}.'
   warning: 'Warning ({id}): {evidence}.[ {remedy}]'
   walUnread: The WAL of {names} was not read, and may have entries that crash the new version. Run "{command}" there first.

@@ -1,6 +1,6 @@
 # The automatic follow-ups of a cluster check, and what they find.
 title: Follow-ups
-budget: Follow-ups are limited to about {ms}, {requests} requests and {bytes}. To switch them off, add --no-follow-up.
+budget: These extra checks run automatically to explain a problem, and are limited to about {ms}, {requests} requests and {bytes}. To switch them off, add --no-follow-up.
 
 done:
   contents: Sampled the keys on {member} for {ms}. To read all keys, add --contents.
@@ -16,12 +16,12 @@ skipped:
 
 reasons:
   switched-off: --no-follow-up is set
-  no-spare-voter: the cluster has no voting member to spare
+  no-spare-voter: the cluster cannot tolerate another member failure
   memory-pressure: a member is short of memory
   no-healthy-follower: no follower is healthy enough for extra requests
   no-healthy-leader: the leader is not healthy enough for extra requests
   slow: the follower responded too slowly
-  over-budget: the follow-up budget ran out
+  over-budget: the limit on time, requests or bytes for extra checks was reached
 
 contents:
   estimate: This is an estimate from {keysSeen} of {keys} {keys|key|keys} and some of their values.
@@ -31,7 +31,7 @@ contents:
   freed: live keys use only an estimated {liveBytes}, and the rest is compacted history, which a defragmentation reclaims
 
 longRead:
-  found: 'the database of {member} keeps growing{isCertain||, probably} because {reader}, and etcd cannot reuse freed pages until that ends: {bytes} in use, {isEstimate|for at most about|while the other members need} {neededBytes}{isEstimate| of data|}'
+  found: 'the database of {member} keeps growing{isCertain||, probably} because {reader}, and etcd cannot reuse freed pages in the meantime: {bytes} in use, {isEstimate|for at most about|while the other members need} {neededBytes}{isEstimate| of data|}'
   full: 'all puts are rejected: {reason}'
   near: 'all puts will soon be rejected: {reason}'
   reader:

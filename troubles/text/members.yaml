@@ -28,25 +28,25 @@ availability:
   strangers: '[{only} is the only member of its cluster, and ]{urls} {urls|does|do} not respond[ ({why})] and {urls|is|are} not in the member list'
   remedy:
     stranger: Check the endpoint's address. If a member ran there, it was removed, and its log says "permanently removed". It can only rejoin after "member add", with an empty data directory.
-    strangersOfOne: Check the addresses. If they were members, they were removed when {only} was started with --force-new-cluster, and their logs say "permanently removed". They may have newer writes, and exit again if started while {only} is running. Stop {only}, copy all data directories, and compare the revisions (bench check --backup DIR/member/snap/db). Keep the data with the highest revision.
-    partitioned: Check for a network partition first. In that case the other side has its own leader and accepts writes, and the cluster recovers once the network is fixed. If the members are down, start those whose data directories are intact.
-    downWithoutQuorum: 'Check the server {members|log|logs} of {members} for why etcd stopped, and start it where the data directory is intact. Do not start a member whose log says "tocommit ... is out of range" or "has already been bootstrapped": it has lost its data.'
-    down: Check the server {members|log|logs} of {members} for why etcd stopped, then start it. Replace or remove a member only if its host is permanently lost, or if its log says "tocommit ... is out of range" or "has already been bootstrapped" (data loss), or "forcing restart" (after --force-new-cluster, its old data would crash the other members).
+    strangersOfOne: Check the endpoint addresses. If members ran there, they were removed when {only} was started with --force-new-cluster, and their logs say "permanently removed". The removed members may have newer writes than {only}. They exit again if you start them while {only} is running. Stop {only}, copy all data directories, and compare the revisions (bench check --backup DIR/member/snap/db). Keep the data with the highest revision.
+    partitioned: Check for a network partition first. If there is one, the other side has its own leader and accepts writes, and the cluster recovers once the network is fixed. If the members are down, start those whose data directories are intact.
+    downWithoutQuorum: 'Check the server {members|log|logs} of {members} to find out why etcd stopped. Start etcd on each member whose data directory is intact. Do not start a member whose log says "tocommit ... is out of range" or "has already been bootstrapped": it has lost its data.'
+    down: Check the server {members|log|logs} of {members} to find out why etcd stopped, then start etcd. Replace or remove a member only in one of three cases. (1) Its host is permanently lost. (2) Its log says "tocommit ... is out of range" or "has already been bootstrapped", which means that it has lost its data. (3) Its log says "forcing restart", which means that it ran with --force-new-cluster, and its old data would crash the other members.
     unknown: Check whether etcd is running on {members}, and read the server log there (bench check --log FILE). If it is running, pass an endpoint that is reachable from this host.
-    noMetrics: The other members' /metrics would also show its state, but could not be read.
+    noMetrics: The other members' /metrics would also show whether etcd is running there, but could not be read.
     waiting: '{members} will serve clients once quorum is restored.'
     firewall: 'Check the firewall between this host and {members}: it may block clients too.'
   # Comments among commands. Tests carry out those that follow "on NAME:" (test/tools/hand-lines.ts).
   steps:
     # test/incidents/incident.ts recognizes this condition by "only ... lost:".
-    ifLost: 'only {members|if its data or its host is lost|for members whose data or host is lost}:'
+    ifLost: 'only {members|if the data or the host of the member is lost|for members whose data or host is lost}:'
     ifOthersNewer: 'only if the others were members, and one of them has the highest revision:'
     stopForced: stop etcd, and do not start it with this data again, or the other members will crash
     startOthers: 'at {urls}: start etcd without --force-new-cluster'
-    replaceForced: once they serve requests, replace {name}
+    replaceForced: once the other members serve requests, replace {name}
 
 connections:
-  notObserved: no other member reports on it
+  notObserved: no other member reports its peer connections
   passed: every running member is reachable by its peers
   partitioned: '{who} {urls|is partitioned: it has|are partitioned: they have} no leader, and the other members cannot connect to {urls|its peer URL|their peer URLs} {urls}'
   unreachable: '{who} {urls|is|are} running, but the other members cannot connect to {urls|its peer URL|their peer URLs} {urls}'
@@ -63,10 +63,10 @@ connections:
 
 membership:
   passed: '{voters} voting {voters|member|members}[; the version of {silent} is not known]'
-  cannotJoin: 'The new member cannot join: the member list has {urls} for {hidden}, which points it at its own host. Fix that peer URL, then add the member again.'
+  cannotJoin: 'The new member cannot join: the member list has {urls} for {hidden}, so the new member would connect to its own host. Fix that peer URL, then add the member again.'
   unstartedLearner: '{who} is a learner that never started; etcd accepts no other learner until it is promoted or removed'
   unstartedVoter: '{who} was added but never started, and still counts toward quorum'
-  start: 'Start the member{canRemove|, or remove it if it is not needed|}. Its name is not known yet: replace NAME with it.'
+  start: 'Start the member{canRemove|, or remove it if it is not needed|}. The cluster does not know its name yet, so replace NAME with the name of the member.'
   or: 'or:'
   learner: '{member} is a learner: it does not vote, and rejects most requests'
   promote: '{isReady|The learner has caught up: promote it|Promote the learner once it has caught up}. Until then, point clients at a voting member.'
@@ -107,10 +107,10 @@ outsiders:
     removed: Stop that server, and move away {itsData}. Clients must not read from it.
     otherCluster: Check one cluster at a time.
     newer: That server has the higher revision ({revision}, compared with {clusterRevision}), so it may have the newest writes. Before you stop either side, find out which one clients write to, and copy all data directories.
-    ownWrites: That server has accepted {writes} {writes|write|writes} that the cluster lacks, and rejoining discards them. Stop it, so that it accepts no more, and copy {itsData}. Once you know which of these keys you need, rejoin it with "bench fix replace".
+    ownWrites: That server has accepted {writes} {writes|write|writes} that the cluster lacks, and rejoining discards them. Stop it, so that it accepts no more, and copy {itsData}. Once you know which of the keys written there you need, rejoin the server with "bench fix replace".
     sameIds: Decide which cluster to keep. To make the other server a member of it, stop that server, move away {itsData}, and add it with "member add".
-    rejoinManaged: 'Stop that server, and copy {itsData}: what clients wrote to it exists only there. Then rejoin it to the cluster.'
-    rejoin: Stop that server, move away {itsData}, and rejoin it with --initial-cluster-state=existing. What clients wrote to it exists only in the moved data.
+    rejoinManaged: 'Stop that server, and copy {itsData}. Anything that clients wrote to that server exists only in this data. Then rejoin the server to the cluster.'
+    rejoin: Stop that server, move away {itsData}, and rejoin it with --initial-cluster-state=existing. Anything that clients wrote to that server exists only in the moved data.
 
 # Why a check is skipped.
 skipped:
@@ -125,8 +125,8 @@ skipped:
   noLeader: no leader
 
 hints:
-  guided: 'bench can do this step by step: {command}'
-  password: 'each command prompts for the password: set ETCDCTL_PASSWORD before you paste several'
+  guided: 'bench can guide you through these steps: {command}'
+  password: 'each command prompts for the password: set ETCDCTL_PASSWORD before you paste several commands'
 
 period:
   minutes: '{count} {count|minute|minutes}'

@@ -32,20 +32,20 @@ lag:
 links:
   tooFew: fewer than two followers
   passed: all followers are connected
-  broken: '{pairs} cannot reach each other, only the leader ({leader})[: if {critical} stops, writes stop]'
+  broken: '{pairs} can reach the leader ({leader}), but not each other[: if {critical} stops, writes stop]'
 
 # Comments among commands. Tests carry out those that follow "on NAME:" (test/tools/hand-lines.ts).
 recovery:
   # test/incidents/incident.ts recognizes this condition by "only ... lost:".
-  ifLost: 'only if the data or the hosts of the members that are down are lost:'
+  ifLost: 'only if the members that are down cannot come back, because their data or hosts are lost:'
   ifNoneStarts: 'only if no other member can be started:'
-  fromSnapshot: 'only if no member has its data any more, restore a snapshot and lose all later writes: {command}'
-  splitBrain: 'never while they are running behind a network partition: you would get two clusters, each with writes that the other lacks'
+  fromSnapshot: 'only if every member has lost its data, restore a snapshot (all writes since the snapshot are lost): {command}'
+  splitBrain: 'never do this while the other members are running behind a network partition: you would get two clusters, each with writes that the other lacks'
   before: before you start
-  newest: '{name} has the newest data of the members that respond. Writes that only the others have will be lost'
+  newest: '{name} has the newest data of the members that respond. Writes that exist only on the other members will be lost'
   stop: stop etcd
   stopControlPlane: stop the control plane, if the host is reachable
-  separateWal: if etcd has a --wal-dir, copy the data directory, copy the WAL into it as member/wal, and pass that copy
-  otherDirectories: copy every other data directory that is still readable to this host, and add its path to the next command
+  separateWal: if etcd has a --wal-dir, copy the data directory, put the WAL in the copy as member/wal, and use the copy as DATA-DIR below
+  otherDirectories: copy the data directories of the other members to this host, where still readable, and add their paths to the restore command below
   moveData: stop etcd, and move away {itsData}
   unforce: stop etcd, and remove --force-new-cluster from its configuration

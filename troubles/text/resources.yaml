@@ -65,7 +65,7 @@ memory:
     container: Raise the memory limit (--memory) of the etcd container on {member}.
     unit: Raise MemoryMax= and MemoryHigh= in the systemd unit of etcd on {member}, or in its slice.
     none: Raise the memory limit in {file} on {member}.
-    shared: The limit in {file} on {member} is that of a parent cgroup, not etcd's own. Raise it, or move other workloads out of that cgroup.
+    shared: The limit in {file} on {member} belongs to a parent cgroup, not to etcd's own cgroup. Raise it, or move other workloads out of that cgroup.
   add: Add memory to the host of {member}.
   move: Alternatively, stop or limit {who}.
   noSwap: Keep etcd out of swap (MemorySwapMax=0 in systemd, or no swap on the host).

@@ -33,7 +33,7 @@ directories:
   preferQuorum: If {quorum} of the {voters} members can start with their data, start them, and do nothing else.
   noWal: >-
     {path} has no member/wal. If etcd has a --wal-dir, do not follow the steps below, which lose the newest writes:
-    copy the data directory, copy the WAL into it as member/wal, and run this again on the copy.
+    copy the data directory, put the WAL in the copy as member/wal, and run this again on the copy.
   bestDatabase: The database of {label} has the best data.
   notInWal: Its WAL does not list it as a member, so only the database is restored.
   vendorLoss: >-
@@ -43,7 +43,7 @@ directories:
 copy:
   plan: >-
     The new cluster starts from a copy of the data directory in which the entire WAL is marked as
-    committed.[ --force-new-cluster alone would drop {dropped} {dropped|write|writes}.] Writes that got no response may take effect.
+    committed.[ --force-new-cluster alone would drop {dropped} {dropped|write|writes}.] Writes that were never acknowledged to a client may therefore take effect.
   target: bench writes that copy to {to} ({bytes}), and prints the steps. {directory} is not changed.
   done: 'The copy is complete. Move {folder} to {member} if that is another host, and restrict access to it, because it contains all keys.'
   noSpace: a copy of {directory} needs {neededBytes}, and {target} has {freeBytes} free
@@ -58,7 +58,7 @@ steps:
   vendor: '{distribution} has its own restore procedure, which bench has not tested.'
   members: The new cluster has {hosts}.
   staleUrls: |-
-    These URLs may be out of date, because etcd 3.5.1 to 3.5.19 does not store changed ones. If a host has a different
+    These URLs may be out of date, because etcd 3.5.1 to 3.5.19 does not store changes to peer URLs. If a host has a different
     --initial-advertise-peer-urls, run this again with --initial-cluster=NAME=URL,... for all members.
   learner: '{learner} was a learner. Stop it too, and add it again later.'
   asRoot: Run the commands as root. Each block stops at its first failure; continue only if it succeeded.

@@ -20,8 +20,8 @@ fragmentation:
   found: 'database files are mostly free space: {uses}'
   noQuorum: Do not defragment until quorum is restored.
   learner: A learner can only be defragmented while it is stopped.
-  remedy: 'Defragment one member at a time, the leader last. Each member blocks requests meanwhile: {pauses}.'
-  later: 'Defragment once {down} {down|is|are} back: if another member crashed meanwhile, quorum would be lost.'
+  remedy: 'Defragment one member at a time, the leader last. Each member blocks requests while it is defragmented: {pauses}.'
+  later: 'Defragment once {down} {down|is|are} back. Until then, a crash during the defragmentation would cause a loss of quorum.'
   blocked: 'Do not defragment now: {reason}. {remedy}. Then run this check again.'
   compactMeanwhile: You can safely compact in the meantime, which reduces the disk space that defragmentation needs.
 
@@ -43,7 +43,7 @@ reclaim:
   seeContents: 'to check first whether live keys fill the quota: {command}'
   compactAll: 'if that is not enough, compact the last hour of history too, then defragment again: {command}'
   restart: start etcd again with {flags}
-  inFile: 'if etcd uses a configuration file, it ignores flags; set this there: {lines}'
+  inFile: 'if etcd uses a configuration file, it ignores flags, so set these options in the file instead: {lines}'
 
 full:
   disarm: 'Disarm the alarm: there is free space again, but etcd never clears the alarm by itself.'
@@ -58,14 +58,14 @@ full:
 nearlyFull:
   smallQuota: '[Start {down} first: a restart now would lose quorum. ]{restart}.'
   compactNow: 'Compact now: etcd reuses the freed pages before it grows the file.'
-  largeFiles: 'Defragment {members}: the other members need much less space for the same data. A member blocks requests meanwhile: {pauses}.'
-  reclaim: '{reclaim}, or restart each member with a larger --quota-backend-bytes (up to 8 GiB). A member blocks requests while it is defragmented: {pauses}.'
+  largeFiles: 'Defragment {members}: the other members need much less space for the same data. A member blocks requests while it is defragmented: {pauses}.'
+  reclaim: '{reclaim}. Alternatively, restart each member with a larger --quota-backend-bytes (up to 8 GiB). A member blocks requests while it is defragmented: {pauses}.'
 
 contents:
   unknown: 'what fills the database is not known: {why}'
   empty: it has no keys
   unprefixed: data without a prefix
-  largest: '{prefix} uses {share} of {inUseBytes}: {keys} {keys|key|keys}[ with {revisions} revisions] of about {valueBytes}'
+  largest: '{prefix} uses {share} of {inUseBytes}, in {keys} {keys|key|keys}[ with {revisions} revisions] of about {valueBytes}{keys|| each}'
   filledBy: '{kind} fill the database: {largest}'
   partial: 'Only the first {share} of {keys} {keys|key|keys} were read: {why}.'
   readMore: 'Other prefixes may be larger: allow more time (--contents=10m), or read a snapshot (--backup FILE --contents).'

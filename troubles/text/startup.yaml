@@ -1,7 +1,7 @@
 # Why a member that runs on this host serves no clients.
 noQuorum: '{member} has no quorum: {reasons}'
 cannotJoin: '{member} cannot join the cluster: {reasons}'
-reached: '{member} is running, and can use {reached} of the {peers} other {peers|voter|voters} in {isStored|its member list|--initial-cluster}'
+reached: '{member} is running, and can communicate with {reached} of the {peers} other {peers|voter|voters} in {isStored|its member list|--initial-cluster}'
 move: '{name} is listed at {old} but runs at {current}'
 
 lock:
@@ -17,7 +17,7 @@ listener:
 
 faults:
   moved: 'the member list in its data directory has stale peer URLs: {moves}'
-  otherCluster: 'the cluster IDs differ: {member} belongs to {own}, and {peers} at {urls} to {others}'
+  otherCluster: 'the cluster IDs differ: {member} belongs to {own}, but {peers} at {urls} {peers|belongs|belong} to {others}'
   unlisted: '{member} is not in the member list of {peers}'
   unresolved: 'the {peers|hostname|hostnames} of {peers} {peers|does|do} not resolve in DNS on this host ({urls})'
   dnsTimeout: 'DNS lookups for {peers} fail on this host, because the name server does not respond ({urls})'

@@ -85,7 +85,7 @@ members:
     3.5.{needed} or later correct their stored entry for it.
   restartFix: 'Restart each member: when a member starts, its peers on 3.5.{needed} or later correct their stored entry for it.'
   recheckFix: 'Do not restart any member yet. Run this check again: a membership change may have been in progress.'
-  updateFix: Store the listed peer URLs before any member restarts.
+  updateFix: Before any member restarts, update the stored peer URLs to match the live member list.
 
 replay:
   notRead: "no member's WAL and Raft snapshot could be read: {reasons}"
@@ -95,10 +95,10 @@ replay:
   sinceSnapshot: since a Raft snapshot that is {age} old
   rejected: '{version} does not start on {members}'
   requests: the WAL has {requests} {since}
-  reads: '{count} v2 API {count|read|reads} (every GET /health is one in 3.4, or with --enable-v2)'
+  reads: '{count} v2 API {count|read|reads} (in 3.4, or with --enable-v2, every GET /health is a v2 read)'
   writes: '{count} v2 API {count|write|writes}'
   own: '{count} internal v2 API {count|request|requests} (3.5 makes one at every start)'
-  laterFix: Once all members run {version}, have each write a Raft snapshot. This check then prints the commands.
+  laterFix: Once all members run {version}, have each member write a Raft snapshot. Run this check again at that point to get the commands.
   disableV2: First remove --enable-v2 from every member that has it.
   fix: >-
     [{first} ]Have each member write a Raft snapshot before the upgrade. etcd does so every --snapshot-count entries, or immediately
@@ -112,7 +112,7 @@ v2Keys:
 users:
   none: there are no users
   some: the cluster has users, and etcd does not support a rolling upgrade from 3.4 with authentication enabled
-  comment: 'when all run 3.5, for each NAME that was added or changed meanwhile:'
+  comment: 'when all members run 3.5, for each user NAME that was added or changed during the upgrade:'
 
 settings:
   notRead: no configuration was read
