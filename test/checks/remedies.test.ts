@@ -45,7 +45,7 @@ describe('bench fix is named', () => {
 
   it('with the connection that was typed, and nothing else', () => {
     expect(guidedFix({ ...healthy, command }, ['defrag'])).toEqual([
-      "# bench can do this step by step: bench fix defrag --endpoints=https://infra1:2379 --cacert 'my ca.crt' --insecure-skip-tls-verify",
+      "# bench can guide you through these steps: bench fix defrag --endpoints=https://infra1:2379 --cacert 'my ca.crt' --insecure-skip-tls-verify",
     ]);
   });
 
@@ -76,7 +76,9 @@ describe('the steps', () => {
     expect(printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]))).toEqual([
       expect.stringMatching(/^# if a command times out/),
       `${env} member remove a3`,
-      expect.stringMatching(/^# on infra3: once removed, stop etcd, and move away its data directory/),
+      expect.stringMatching(
+        /^# on infra3: after the member has been removed from the cluster, stop etcd and move away its data directory/,
+      ),
       `${env} member add infra3 --peer-urls=https://infra3:2380`,
       '# on infra3: start etcd with --initial-cluster-state=existing and ' +
         '--initial-cluster=infra1=https://infra1:2380,infra2=https://infra2:2380,infra3=https://infra3:2380',
@@ -86,7 +88,7 @@ describe('the steps', () => {
   it('stay one line each, whatever the name is', () => {
     const evidence = cluster({}, {}, { ...away, name: 'c\nreboot; $(reboot)' });
     const steps = printSteps(evidence, planReplacement(evidence, [evidence.members[2]!]));
-    expect(steps[2]).toMatch(/^# on 'c\?reboot; \$\(reboot\)': once removed/);
+    expect(steps[2]).toMatch(/^# on 'c\?reboot; \$\(reboot\)': after the member has been removed/);
     expect(steps[4]).not.toContain('\n');
   });
 });
@@ -128,7 +130,7 @@ describe('without a quorum', () => {
     const { evidence } = quorumCases.find(({ what }) => what.startsWith('three of five are down, and b'))!;
     const text = commandsFor(evidence).join('\n');
     expect(text).toMatch(
-      /^# on a, b, c, d and e: stop etcd\n.*other data directory.*\n.*\n# on a: bench fix restore DATA-DIR /m,
+      /^# on a, b, c, d and e: stop etcd\n.*data directories of the other members.*\n.*\n# on a: bench fix restore DATA-DIR /m,
     );
     expect(text).not.toContain('--force-new-cluster');
   });

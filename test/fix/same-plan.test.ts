@@ -41,7 +41,7 @@ const procedures: Readonly<Record<string, (evidence: ClusterEvidence, words: rea
   replace: (evidence, words) => replaceProcedure(evidence, words, []),
 };
 
-const guide = '# bench can do this step by step: ';
+const guide = '# bench can guide you through these steps: ';
 /** They stand around the steps. */
 const hints = /^# (to check first|if etcd uses a configuration file|if that is not enough|each command prompts|only )/;
 

@@ -17,7 +17,8 @@ import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
 
 const configMaps = '/registry/configmaps/kube-system';
 const ofKubernetes = '/registry/namespaces/kube-system';
-const plainSteps = /: (?:once removed, )?(?:stop|start) etcd|--initial-cluster-state/;
+const plainSteps =
+  /: (?:after the member has been removed from the cluster, )?(?:stop|start) etcd|--initial-cluster-state/;
 
 const cases = [
   { release: etcd34, what: 'k3s', keys: ['k3s/apiaddresses', ofKubernetes], says: 'https://docs.k3s.io/' },

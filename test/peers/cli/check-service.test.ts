@@ -173,7 +173,7 @@ describe.concurrent.each([etcd34, etcd35])('etcd $version', (release) => {
       await expect
         .poll(() => troubles('--endpoints', urls.join()), { timeout: 60_000, interval: 2_000 })
         .toEqual({
-          'peer-links': `infra${one} and infra${other} cannot reach each other, only the leader (infra${leader}): if infra${leader} stops, writes stop`,
+          'peer-links': `infra${one} and infra${other} can reach the leader (infra${leader}), but not each other: if infra${leader} stops, writes stop`,
         });
     } finally {
       await cluster.stop();

@@ -76,7 +76,7 @@ it.each([
     const { contents, traffic } = JSON.parse(stdout) as CheckVerdict;
     expect(traffic!.words).toMatch(/: \/planted\/locks\/planted-lock has 100 % of the writes and 100 % of the bytes$/);
     expect(traffic!.keys).toHaveLength(1);
-    expect(contents!.words).toMatch(/^\/registry\/events uses \d+ % of .* MiB: 3,000 keys of about 1\.\d KiB$/);
+    expect(contents!.words).toMatch(/^\/registry\/events uses \d+ % of .* MiB, in 3,000 keys of about 1\.\d KiB each$/);
     expect(contents!.prefixes.slice(0, 4)).toMatchObject([
       { prefix: '/registry/events', keys: 3_000, revisions: 3_000 },
       { prefix: '/registry/leases', keys: 20, revisions: 2_000 },

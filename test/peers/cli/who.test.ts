@@ -68,7 +68,9 @@ describe('clients of an etcd on this machine', () => {
     const verdict = await check();
     execFileSync('prlimit', ['--pid', String(etcd.pid), '--nofile=1024:']);
     for (const socket of sockets) socket.destroy();
-    const holds = new RegExp(`^${me} has 30\\d connections open, 100 % of those to infra0$`);
+    const holds = new RegExp(
+      `^${me} has 30\\d connections open to infra0, which is 100 % of the client connections of that member$`,
+    );
     expect(causeIn(verdict).words).toMatch(holds);
     expect(causeIn(verdict).explains.toSorted()).toEqual(['connections', 'heavy-client']);
   });
