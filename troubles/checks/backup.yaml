@@ -13,7 +13,7 @@ backup-age:
 backup-integrity:
   title: The newest backup is intact
   threshold: its sha256 matches, all pages are intact, no revision is missing, and it has keys
-  warns: The check fails if the newest backup is truncated, modified or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.
+  warns: The check fails if the newest backup is truncated, was modified, or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.
   source: etcd, disaster recovery
   trouble: damaged-backup
 
@@ -26,7 +26,7 @@ backup-revision:
 backup-restore:
   title: The newest backup restores
   threshold: a server starts from it without an alarm, and returns every key in the file
-  warns: With `--try`, the check fails if etcd rejects the backup, or if the restored keys differ from those in the file. It warns if the restored server raises an alarm, or if the test restore cannot run.
+  warns: This check runs a test restore, and requires `--try`. It fails if etcd rejects the backup, or if the restored keys differ from the keys in the backup. It warns if the restored server raises an alarm, or if the test restore cannot run.
   source: etcd, disaster recovery
   why: Otherwise an unusable backup goes unnoticed until the cluster is lost.
   remedy: Save a snapshot from another member and test that. Keep the earlier backups.

@@ -3,13 +3,13 @@
 members:
   title: Every member is running and responds
   threshold: all members, and all endpoints on the command line
-  warns: The check fails if a member, or an endpoint on the command line, does not respond. It only warns if the member is a learner, or may be unreachable only from this host.
+  warns: The check fails if a member, or an endpoint on the command line, does not respond. The result is a warning instead if the member is a learner, or if the cause may be this host's connection to the member.
   trouble: member-silent
 
 quorum-margin:
   title: The cluster tolerates a member failure
   threshold: more healthy voting members than the quorum
-  warns: The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. It only warns for a healthy cluster of one or two voting members.
+  warns: The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. A healthy cluster of one or two voting members never tolerates a failure, so it gets a warning instead.
   source: Raft
   trouble: thin-margin
 
@@ -25,7 +25,7 @@ leader:
 outsiders:
   title: Every server that responds belongs to this cluster
   threshold: one cluster, with one member list
-  warns: The check fails if an endpoint is served by a removed member, or by a member of another cluster.
+  warns: The check fails if the server at an endpoint was removed from the cluster, or belongs to another cluster.
   trouble: other-cluster
   why: Clients that reach that server read different data, and their writes never reach the cluster.
 
@@ -39,7 +39,7 @@ peer-connections:
 peer-links:
   title: Followers are connected to each other
   threshold: every pair, in two samples
-  warns: The check warns if two followers are not connected to each other in two consecutive samples.
+  warns: The check warns if two followers have no connection to each other. To rule out a brief reconnect, the connection must be missing in two consecutive samples.
   source: own; etcd_network_active_peers
   trouble: followers-apart
 
@@ -53,7 +53,7 @@ first-snapshot:
 reads:
   title: Every member serves reads
   threshold: a linearizable and a serializable read on each member, within 2 s, or 8 s on retry
-  warns: The check fails if a member responds to status requests, but does not serve a linearizable or a serializable read.
+  warns: The check sends a linearizable read and a serializable read to each member. It fails if a member responds to status requests, but does not serve one of these reads.
   trouble: failed-reads
 
 alarms:
@@ -103,7 +103,7 @@ history-kept:
 refusals:
   title: etcd accepts client writes
   threshold: less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons
-  warns: The check warns if etcd rejects at least {invalidShareMin} of writes as invalid, {busyShareMin} because too many requests are pending, or {otherShareMin} for other reasons.
+  warns: 'The check warns if etcd rejects too many writes. The limit depends on the reason: {invalidShareMin} of writes for invalid requests, {busyShareMin} for overload (too many pending requests), and {otherShareMin} for all other reasons.'
   limits:
     invalidShareMin: 0.05
     otherShareMin: 0.2
@@ -136,7 +136,7 @@ logins:
 watchers:
   title: Clients cancel unused watches
   threshold: '{watchersMin} watches or more, and more per stream than there are keys'
-  warns: The check warns if a member has at least {watchersMin} watches, and the number of watches per gRPC stream exceeds the number of keys. This suggests that clients do not cancel their watches.
+  warns: The check looks for clients that never cancel their watches. It warns if a member has at least {watchersMin} watches, and the average gRPC stream has more watches than the database has keys.
   limits:
     # Kubernetes has a few thousand, at most one per kind and API server.
     watchersMin: 1000
@@ -155,7 +155,7 @@ slow-watchers:
 leases:
   title: Clients renew or revoke their leases
   threshold: '{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}'
-  warns: The check warns if there are at least {leasesMin} leases and more than {leasesPerClient} per client connection. The number of leases must also exceed either the number of keys or {leasesMany}.
+  warns: The check looks for clients that create too many leases. It warns if the cluster has at least {leasesMin} leases, with more than {leasesPerClient} leases per client connection. Up to {leasesMany} leases are accepted if the cluster has at least as many keys as leases.
   limits:
     # Kubernetes has a few hundred: it uses one for up to 1,000 events.
     leasesMin: 1000
@@ -230,7 +230,7 @@ member-behind:
 round-trip:
   title: Peer round trips are fast and stable
   threshold: '{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip'
-  warns: The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns if the p99 is above 50 ms and more than {unstableFactor} times the usual round-trip time.
+  warns: The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns about latency spikes, where the p99 round-trip time is above 50 ms and more than {unstableFactor} times the usual value.
   limits:
     roundTripMsMax: 50
     # If the p99 is above this multiple of the usual round trip, some are much longer than the timeouts allow for.
@@ -251,7 +251,7 @@ clocks:
 certificates:
   title: Certificates are valid, with the required names and key usages
   threshold: '{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require'
-  warns: The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject it. It fails if a certificate expires within {daysFail} days, or if peers reject it.
+  warns: The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject the certificate. The check fails if a certificate expires within {daysFail} days, or if other members reject the certificate.
   limits:
     daysWarn: 30
     daysFail: 7
@@ -272,13 +272,13 @@ object-size:
 heavy-writer:
   title: No single writer overloads the cluster
   threshold: half of all writes or bytes, while disks are slow or the quota is filling
-  warns: The check warns if one writer accounts for at least half of all writes or written bytes, while disks are slow or the quota is filling up. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.
+  warns: When disks are slow or the quota is filling up, the check warns if one key or key prefix receives at least half of all writes or written bytes. The check needs a sample of the writes, which `bench` takes with `--traffic`, or automatically to find the cause of another problem.
   trouble: heavy-writer
 
 heavy-client:
   title: No single client overloads a member
   threshold: half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch
-  warns: The check warns if one client causes at least half of a member's excessive reads or connections, has {connectionsMany} connections or more, or does not read its watch. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.
+  warns: The check warns if a single client has {connectionsMany} connections or more, or does not read its watch events. If a member has too much read traffic or too many connections, the check also reports a client that causes at least half of that load. The check needs a sample of the clients, which `bench` takes with `--traffic`, or automatically to find the cause of another problem.
   limits:
     # An API server has a few hundred, one for each kind.
     connectionsMany: 1000
@@ -288,13 +288,13 @@ heavy-client:
 membership:
   title: No membership change or upgrade is unfinished
   threshold: an odd number of voting members, no learner, no unstarted member, one version
-  warns: The check warns if the cluster has a learner, an unstarted member, or an even number of voting members above two. It also reports members that run different versions or advertise `0.0.0.0` to clients.
+  warns: The check warns if the cluster has a learner, a member that was added but never started, or an even number of voting members (four or more). It also warns if members run different versions, or if a member advertises `0.0.0.0` to clients.
   source: etcd FAQ, "Why an odd number of cluster members?"
   why: A member that was added but never started increases the number of votes needed for quorum, but cannot vote. A learner adds no fault tolerance until it is promoted.
 
 downgrade:
   title: No downgrade is left unfinished
   threshold: no downgrade is enabled
-  warns: The check warns if a downgrade was enabled but not finished. It fails if a member still runs etcd 3.5, because that member could not restart.
+  warns: The check warns if a downgrade was enabled but not finished. It fails if a member also runs etcd 3.5, because etcd 3.5 cannot restart while the downgrade is enabled.
   source: etcd, downgrade guides
   trouble: downgrade-left

@@ -3,7 +3,7 @@
 directory-majority:
   title: A quorum of members can start
   threshold: more than half of the voting members, with every committed entry
-  warns: The check warns if fewer than a quorum of members can start from the given data directories, or if some directories are outdated copies.
+  warns: The check warns if too few of the given data directories are usable to start a quorum of members. It also warns if some directories are outdated copies.
   source: Raft
   trouble: no-majority
   effect: no-writes

@@ -42,7 +42,7 @@ storage:
 steady-disk:
   title: Disk performance is consistent
   threshold: three windows within a factor of {steadyFactor}, if one is too slow
-  warns: The check warns if the disk is too slow in one of three measurement windows, but more than {steadyFactor} times as fast in another.
+  warns: The disk is measured in three consecutive periods, to detect unsteady performance. The check warns if the disk is too slow in one period, but more than {steadyFactor} times as fast in another.
   limits:
     # The slowest and the fastest window may differ by this factor.
     steadyFactor: 3
@@ -106,7 +106,7 @@ cores:
 cpu-quota:
   title: No CPU limit throttles etcd
   threshold: no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods
-  warns: The check warns if a CPU limit is below the recommended number of cores, or throttles etcd in more than {heldBackShareMax} of scheduler periods.
+  warns: The check warns if a cgroup CPU limit allows fewer cores than are recommended for the workload. It also warns if the limit throttles etcd in more than {heldBackShareMax} of scheduler periods.
   limits:
     heldBackShareMax: 0.05
   trouble: cpu-quota

@@ -3,21 +3,21 @@
 upgrade-route:
   title: The members can be upgraded to this version in one step
   threshold: one minor version at a time, from a recent patch version
-  warns: The check fails if the upgrade skips a minor version, is a downgrade, or needs a newer patch version first. It warns if a newer patch version is only recommended, or if the target version has a known bug.
+  warns: The check fails if the target version is older than the current version, or skips a minor version. It also fails if you must install a newer patch version first. It warns if that patch version is recommended but not required, or if the target version has a known bug.
   source: etcd's upgrade guides
   why: etcd does not support skipping a minor version, and only recent patch versions prepare the data for the next one.
 
 stored-members:
   title: The stored member list matches the live one
   threshold: the same ids, learners and peer URLs
-  warns: The check reports a problem if the members, learners or peer URLs stored in a database differ from the live member list.
+  warns: The check reports a problem if the member list stored in a database differs from the member list of the running cluster. Member IDs, learner status and peer URLs are compared.
   source: etcd issues 19557 and 20967
   why: etcd 3.6 reads the member list from the database. If that list has two learners, etcd 3.6 does not start. If it has removed members, they count as members again. If it has outdated peer URLs, etcd dials them after a later restart, which leaves the cluster without a leader.
 
 replayed-log:
   title: The target version can replay the WAL
   threshold: no unsupported v2 API request since the last Raft snapshot
-  warns: The check fails if the WAL contains a v2 API request, written after the last Raft snapshot, that would crash the target version at startup.
+  warns: At startup, etcd replays the WAL entries that follow its last Raft snapshot. The check fails if these entries include a v2 API request that would crash the target version.
   source: etcd issue 20809; own
   why: At startup a member replays its WAL from the last Raft snapshot, and panics on an entry that it does not support.
 
