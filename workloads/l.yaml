@@ -7,7 +7,7 @@
 #   bench run l --target etcd
 #
 name: l
-description: 8,000 puts per second from 500 clients, like etcdctl check perf --load=l.
+description: Sends 8,000 puts per second from 500 clients, like etcdctl check perf --load=l.
 
 clients: 500
 connections: 500 # one per client, as in etcdctl

@@ -7,7 +7,7 @@
 #   bench run leader-loss --target etcd:3
 #
 name: leader-loss
-description: Kills, pauses and stops the leader of a three-member cluster during 300 puts per second.
+description: Kills, pauses and stops the leader of a three-member cluster, while clients send 300 puts per second.
 
 # During an election, requests wait until they time out. With fewer clients, all clients would soon be blocked, and the
 # measured write outage would be longer than the real one.

@@ -7,7 +7,7 @@
 #   bench run list-storm --set preload=50000 --set keys.count=50000 --set 'events[0].readers=20'
 #
 name: list-storm
-description: Runs 6 clients that list 10,000 keys of 1 KiB in a loop during 300 puts per second.
+description: Runs 6 clients that list 10,000 keys of 1 KiB in a loop, while clients send 300 puts per second.
 
 clients: 100
 connections: 30

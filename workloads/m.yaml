@@ -7,7 +7,7 @@
 #   bench run m --target etcd
 #
 name: m
-description: 1,000 puts per second from 200 clients, like etcdctl check perf --load=m.
+description: Sends 1,000 puts per second from 200 clients, like etcdctl check perf --load=m.
 
 clients: 200
 connections: 200 # one per client, as in etcdctl

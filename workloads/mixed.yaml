@@ -8,7 +8,7 @@
 #   bench run mixed --target etcd --rate '{from: 200, to: 10000}'
 #
 name: mixed
-description: Reads, puts, deletes and transactions on hot keys, ramping from 200 to 2,000 requests per second.
+description: Sends reads, puts, deletes and transactions, mostly to a few hot keys. The rate rises from 200 to 2,000 requests per second.
 
 clients: 200
 connections: 50

@@ -6,7 +6,7 @@
 #   bench run one-slow-disk --disk fast=/var/lib/etcd --disk slow=/mnt/hdd --target etcd
 #
 name: one-slow-disk
-description: Measures the effect of one slow disk on a five-member cluster. Requires two --disk NAME=DIR.
+description: Measures the effect of one slow disk on a five-member cluster. Requires two --disk NAME=DIR flags.
 
 clients: 100
 connections: 25

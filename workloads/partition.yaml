@@ -9,7 +9,7 @@
 #   bench run partition --set 'events[0].direction=outgoing'
 #
 name: partition
-description: Partitions the leader of a three-member cluster from its peers during 300 puts per second.
+description: Partitions the leader of a three-member cluster from its peers, while clients send 300 puts per second.
 
 # During an election, requests wait until they time out. With fewer clients, all clients would soon be blocked, and the
 # measured write outage would be longer than the real one.

@@ -7,7 +7,7 @@
 #   bench run rolling-restart --target etcd:5
 #
 name: rolling-restart
-description: Restarts each member in turn, the leader last, during 300 puts and reads per second.
+description: Restarts the members one at a time, ending with the leader, while clients send 300 requests per second (puts and reads).
 
 clients: 100
 connections: 30

@@ -7,7 +7,7 @@
 #   bench run s --target etcd
 #
 name: s
-description: 150 puts per second from 50 clients, like etcdctl check perf --load=s.
+description: Sends 150 puts per second from 50 clients, like etcdctl check perf --load=s.
 
 clients: 50
 connections: 50 # one per client, as in etcdctl

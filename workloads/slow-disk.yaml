@@ -7,7 +7,7 @@
 #   bench run slow-disk --set 'events[0].writes=200MiB/s'
 #
 name: slow-disk
-description: Writes 50 MiB/s of unrelated data to the members' disk during 300 puts per second.
+description: Writes 50 MiB/s of unrelated data to the members' disk, while clients send 300 puts per second.
 
 clients: 100
 connections: 30

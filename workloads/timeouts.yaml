@@ -8,7 +8,7 @@
 #   bench run timeouts --target etcd:3
 #
 name: timeouts
-description: Compares heartbeat intervals and election timeouts, and recommends a pair.
+description: Compares heartbeat intervals and election timeouts, and recommends a value for each.
 
 clients: 600 # enough that requests blocked on a failed leader do not delay new requests
 connections: 30

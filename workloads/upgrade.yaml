@@ -9,7 +9,7 @@
 #     --data infra1=/copy/infra1 --data infra2=/copy/infra2 --data infra3=/copy/infra3
 #
 name: upgrade
-description: Upgrades each member to the binary in --to during 200 puts and reads per second, with watchers and leases.
+description: Upgrades each member to the binary in --to while clients watch keys, use leases, and send 200 requests per second (puts and reads).
 
 clients: 100
 connections: 30

@@ -7,7 +7,7 @@
 #   bench run watch-fanout --target etcd --set watchers.count=200 --rate 500
 #
 name: watch-fanout
-description: 100 puts per second to a prefix that 1,000 clients watch over 100 connections.
+description: Sends 100 puts per second to a prefix that 1,000 clients watch over 100 connections.
 
 clients: 100
 connections: 10

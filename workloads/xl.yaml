@@ -7,7 +7,7 @@
 #   bench run xl --target etcd
 #
 name: xl
-description: 15,000 puts per second from 1,000 clients, like etcdctl check perf --load=xl.
+description: Sends 15,000 puts per second from 1,000 clients, like etcdctl check perf --load=xl.
 
 clients: 1000
 # etcdctl opens one connection per client, but here ten clients share a connection. Without sharing, every put needs its

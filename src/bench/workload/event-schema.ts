@@ -20,20 +20,21 @@ const when = {
   ),
   after: choice('stable')
     .optional()
-    .describe('Alternative to "at": start when the previous event is over, throughput is steady, and no member lags.'),
+    .describe(
+      'Use instead of "at" to start the event once the cluster has recovered from the previous event: throughput is steady, and no member lags.',
+    ),
 };
 const member = choice('leader', 'follower', 'any', 'each').describe(
-  'The affected member, by its role when the event starts. "each" affects all members in turn, the leader last.',
+  'The member to affect, chosen by its role when the event starts. "each" repeats the event for every member, ending with the leader.',
 );
 const downtime = durationFrom(100, '100ms');
-const untilUndone = 'How long the fault lasts before it is undone.';
-const duration = called('durationMs', downtime.describe(untilUndone));
+const duration = called('durationMs', downtime.describe('How long the fault lasts before it is undone.'));
 const away = { ...when, member, for: duration };
 const links = {
   ...away,
   to: choice('leader', 'follower')
     .optional()
-    .describe('Affect only the link to this member. By default, the links to all peers are affected.'),
+    .describe('Affect only the link between "member" and this peer. By default, the links to all peers are affected.'),
   direction: choice('outgoing', 'incoming')
     .optional()
     .describe('Affect only the messages that the member sends (outgoing) or receives (incoming).'),
@@ -52,7 +53,14 @@ export const event = z.discriminatedUnion(
     fields({
       do: action('stop', 'Stops a member gracefully with SIGTERM, as in an upgrade, and later restarts it.'),
       ...away,
-      for: called('durationMs', downtime.optional().describe(`${untilUndone} Optional if "with" is set.`)),
+      for: called(
+        'durationMs',
+        downtime
+          .optional()
+          .describe(
+            'How long the member stays stopped. If you set "with" and omit "for", the member restarts immediately.',
+          ),
+      ),
       with: choice('new')
         .optional()
         .describe('Restart each member with the binary given in --to, and then test the rollback.'),
@@ -72,13 +80,15 @@ export const event = z.discriminatedUnion(
     fields({
       do: action(
         'cut',
-        'Partitions a member from its peers, but not from clients. Peer messages are held until the partition heals.',
+        'Partitions a member from its peers, but not from clients. Messages between the member and its peers are delivered when the partition ends.',
       ),
       ...links,
       reset: z
         .boolean(mustBe('true or false'))
         .default(false)
-        .describe('Reset peer connections and refuse new ones, as a firewall might. By default, the links go silent.'),
+        .describe(
+          'Reset peer connections and refuse new ones, as a firewall might. By default, connections stay open but deliver nothing.',
+        ),
     }),
     fields({
       do: action('slow', 'Adds latency or limits the bandwidth between a member and its peers.'),
@@ -113,7 +123,7 @@ export const event = z.discriminatedUnion(
       readers: whole(1, 1_000).default(1).describe('Number of concurrent readers, spread over the members.'),
     }),
     fields({
-      do: action('neighbour', 'Starts a noisy neighbour that writes to the disk of the members.'),
+      do: action('neighbour', 'Simulates a noisy neighbour: another process that writes to the disk of the members.'),
       ...when,
       for: duration,
       ...neighbour,

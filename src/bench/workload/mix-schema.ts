@@ -41,7 +41,7 @@ const lease = fields({
   ttl: ttl.describe('TTL of each lease, from 5s to 10m.'),
   keys: whole(1, leaseKeysMax)
     .default(1)
-    .describe('Maximum number of keys per lease. New keys use a lease only during the first half of its TTL.'),
+    .describe('Maximum number of keys per lease. Once half of the TTL has passed, new keys get a new lease.'),
 });
 
 const operations = [
@@ -53,7 +53,9 @@ const operations = [
   fields({
     op: z
       .literal('create')
-      .describe('Writes a new key. Other operations on the same prefix then use only keys that exist.'),
+      .describe(
+        'Writes a new key. If a prefix has this operation, its other operations pick only from the keys that currently exist.',
+      ),
     ...common,
   }),
   fields({
@@ -76,7 +78,7 @@ const operations = [
       .boolean(mustBe('true or false'))
       .optional()
       .describe(
-        'Send exactly the configured share of requests instead of picking at random. Use this for rare, large reads.',
+        'Send this read at regular intervals instead of picking it at random. Use this for rare, large reads, whose number would otherwise vary by chance.',
       ),
   }),
   fields({ op: z.literal('delete').describe('Deletes one key.'), ...common }),
@@ -103,7 +105,9 @@ const operations = [
     ttl: ttl.describe('TTL of each lease, from 5s to 10m.'),
   }),
   fields({
-    op: z.literal('keep-alive').describe('Renews a set of leases in turn, over long-lived streams.'),
+    op: z
+      .literal('keep-alive')
+      .describe('Renews a fixed set of leases, one after another, over long-lived gRPC streams.'),
     ...common,
     leases: whole(1, keptLeasesMax).describe(
       'Number of leases. The rate must be high enough to renew each lease within its TTL.',
@@ -113,11 +117,13 @@ const operations = [
   fields({
     op: z
       .literal('compact')
-      .describe('Compacts the history of all keys at regular intervals. Skipped with --endpoints.'),
+      .describe(
+        'Compacts the history of all keys at regular intervals. This operation is skipped when you benchmark a running cluster (--endpoints).',
+      ),
     ...common,
     keep: whole(0, 2 ** 31)
       .default(10_000)
-      .describe('Number of recent revisions to keep for watchers that lag.'),
+      .describe('Number of recent revisions that compaction keeps, so that slow watchers can catch up.'),
   }),
 ] as const;
 

@@ -30,7 +30,7 @@ export const watchers = fields({
   progress: called(
     'progressMs',
     orNull(durationFrom(10, '10ms')).describe(
-      'Interval between progress requests on each stream. Kubernetes sends these while a consistent read waits.',
+      'Interval between progress requests on each stream. The Kubernetes API server sends such requests to serve consistent reads from its cache.',
     ),
   ),
 }).describe('Clients that watch keys during the load, to measure event latency and detect lost events.');

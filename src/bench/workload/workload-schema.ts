@@ -64,7 +64,7 @@ const arrival = z
           .describe('Open loop: requests are sent on a schedule, however slowly the server responds.'),
         spacing: choice('constant', 'poisson')
           .default('constant')
-          .describe('Intervals between requests: constant, or random as with many independent users (poisson).'),
+          .describe('Whether requests are evenly spaced (constant) or arrive at random times (poisson).'),
         rate: z
           .union(
             [
@@ -93,7 +93,7 @@ const arrival = z
     ],
     { error: () => 'must be {model: open, rate: …} or {model: closed}' },
   )
-  .describe('When requests are sent. Optional if every operation has a rate.');
+  .describe('When requests are sent. If omitted, each operation in "mix" is sent at its own "rate".');
 
 const phase = fields({
   name: z
@@ -104,12 +104,12 @@ const phase = fields({
   warmUp: z
     .boolean(mustBe('true or false'))
     .default(false)
-    .describe('Exclude the phase from results and thresholds. The charts still show it.'),
+    .describe('Exclude the phase from results and thresholds. The charts still show the phase.'),
   arrival: arrival.optional(),
   duration: called(
     'durationMs',
     orNull(durationFrom(1, '1ms')).describe(
-      'Length of the phase. A phase needs "duration" or "count", and ends at whichever comes first.',
+      'Length of the phase. Set "duration", "count" or both. The phase ends at the first limit reached.',
     ),
   ),
   count: orNull(whole(1, workloadLimits.requests)).describe('Number of requests to send.'),
@@ -122,7 +122,7 @@ const keys = fields({
     sizes(1, workloadLimits.keyBytes).prefault('256B').describe("Key size, excluding the run's key prefix."),
   ),
   count: orNull(whole(1, workloadLimits.keys)).describe(
-    'Number of distinct keys. If omitted, every put writes a new random key. If the mix has "create" or "delete-oldest", the load starts with "preload" keys instead.',
+    'Number of distinct keys. If omitted, every put writes a new random key. With "create" or "delete-oldest" operations, the number of keys starts at "preload" and changes during the run.',
   ),
   order: choice('sequential', 'uniform', 'zipfian')
     .default('uniform')
@@ -184,7 +184,7 @@ const thresholds = fields({
     )
     .optional()
     .describe(
-      'Throughput must exceed this number of requests per second, or this percentage of the offered rate. ' +
+      'Throughput must exceed this number of requests per second, or this percentage of the requested rate. ' +
         'To require that all requests succeed, set maxErrors to 0.',
     ),
   maxLatency: called('maxLatencyMs', latency.describe('Maximum latency of any request.')),
@@ -226,12 +226,12 @@ const settings = {
     .describe('Workload fields to override, with the same paths as --set.'),
   data: oneOrMore(disk)
     .optional()
-    .describe('The --disk for the data directories, by name or by position (starting at 1).'),
-  wal: oneOrMore(disk).optional().describe('The --disk for the WAL, if it differs from "data".'),
+    .describe('Disk for the data directories: the name of a --disk flag, or its position (the first is 1).'),
+  wal: oneOrMore(disk).optional().describe('Disk for the WAL. Defaults to the disk in "data".'),
   memberDisks: z
     .array(disk, mustBe('a list of disks, such as [1, 1, 2]'))
     .optional()
-    .describe('One --disk per member, as an alternative to "data" and "wal".'),
+    .describe('A separate disk for each member, chosen from the --disk flags. Replaces "data" and "wal".'),
   leader: oneOrMore(whole(1, 9))
     .optional()
     .describe('The member that is the leader when the load starts (the first member is 1).'),
@@ -248,8 +248,8 @@ const variant = fields({
   without: z
     .array(fields(settings), mustBe('a list of combinations, such as [{members: 5}]'))
     .prefault([])
-    .describe('Combinations to skip. A combination is skipped if it matches all values of an entry.'),
-  neighbour: fields(neighbour).optional().describe('A noisy neighbour that writes to the data disk during the load.'),
+    .describe('Combinations of settings to skip. Each entry skips the variants that have all of its values.'),
+  neighbour: fields(neighbour).optional().describe('Simulates another process that writes to the data disk.'),
   disks: whole(1, 9).optional().describe('Run this variant only if exactly this many --disk flags are given.'),
 });
 
@@ -258,7 +258,7 @@ const rounds = whole(1, 1_000);
 const goal = fields({
   p99: called('p99Ms', durationFrom(0.001, '1us').describe('Maximum p99 request latency.')),
   errors: called('errorFraction', share.prefault(0).describe('Maximum fraction of requests that may fail.')),
-  probe: called('probeMs', durationFrom(500, '500ms').prefault('5s').describe('Length of the trial at each rate.')),
+  probe: called('probeMs', durationFrom(500, '500ms').prefault('5s').describe('How long each rate is tested.')),
 });
 
 /** The whole file. Units such as `10s` and the rules between fields are handled later. */
@@ -288,12 +288,12 @@ export const workloadSchema = fields({
     .describe('Number of TCP connections that the clients share. Defaults to one per client.'),
   spread: choice('leader', 'followers', 'all')
     .default('all')
-    .describe('Which members receive requests: only the leader, the followers in turn, or all endpoints in turn.'),
+    .describe('Which members receive requests: only the leader, only the followers, or all endpoints (round-robin).'),
   timeout: called(
     'requestTimeoutMs',
     durationFrom(1, '1ms')
       .prefault('5s')
-      .describe('Request timeout. A request that times out counts as an error, with the timeout as its latency.'),
+      .describe('Request timeout. A timed-out request counts as an error, and its latency equals the timeout.'),
   ),
   repeatWrites: called(
     'repeatsWrites',
@@ -317,25 +317,25 @@ export const workloadSchema = fields({
     .array(phase, mustBe('a list of phases'))
     .min(1, mustBe('a list of at least one phase'))
     .max(workloadLimits.phases, mustBe(`a list of at most ${workloadLimits.phases} phases`))
-    .describe('The stages of the load, which run in order.'),
+    .describe('The periods of the run, such as a warm-up and a measurement. Phases run in order.'),
   thresholds: thresholds.prefault({}).describe('Limits that the target must meet for the run to pass.'),
   goal: goal
     .optional()
-    .describe('Search for the highest rate that meets this goal. The rates of the phases are then ignored.'),
+    .describe('Search for the highest rate within these latency and error limits, ignoring the rates in phases.'),
   variants: z
     .array(variant, mustBe('a list of variants, such as [{members: 1}, {members: 3}]'))
     .max(workloadLimits.variants, mustBe(`a list of at most ${workloadLimits.variants} variants`))
     .prefault([])
-    .describe('Configurations to compare in alternating rounds. Lists of values expand to every combination.'),
-  rounds: rounds.optional().describe('Number of times that each variant is measured. --rounds overrides this field.'),
+    .describe('Configurations to measure in turn and compare. Settings with lists of values yield every combination.'),
+  rounds: rounds.optional().describe('How many times each configuration is measured. --rounds overrides this field.'),
   confirm: called(
     'confirmMs',
     orNull(durationFrom(1_000, '1s')).describe(
-      'Length of a final run, without events, that confirms the recommended variant. --quick skips this run.',
+      'Length of a final run that tests the recommended configuration without injected faults. --quick skips this run.',
     ),
   ),
   quick: fields({
-    rounds: rounds.optional().describe('Number of rounds with --quick.'),
+    rounds: rounds.optional().describe('Replaces "rounds" when you pass --quick.'),
     set: z
       .record(z.string(), z.unknown(), mustBe('a mapping of field paths to values'))
       .default({})
@@ -367,7 +367,7 @@ export const workloadSchema = fields({
       for: called('forMs', durationFrom(10, '10ms').describe('Length of each stall.')),
     })
       .optional()
-      .describe('Periodic stalls, during which all peer messages are held back.'),
+      .describe('Periodic network stalls, which delay all messages between members until the stall ends.'),
   })
     .optional()
     .describe('Simulated network between the members. Requires a cluster started with --target.'),
