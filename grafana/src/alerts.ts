@@ -92,7 +92,7 @@ const availability: readonly Alert[] = [
     confirm:
       'Run "etcdctl endpoint health --cluster". If all members are healthy, only the scrapes are failing: see Status > Targets in Prometheus.',
     remedy:
-      'Start the members that are down, with their existing data. Only if most members have lost their data, run "bench fix restore" with the remaining data directories or a snapshot.',
+      'Start the members that are down, with their existing data. If most members have lost their data, and only then, run "bench fix restore" with the remaining data directories or a snapshot.',
   },
   {
     name: 'EtcdQuorumAtRisk',
@@ -105,7 +105,7 @@ const availability: readonly Alert[] = [
     means: 'At least one member is down, and the cluster cannot tolerate another failure.',
     confirm: 'Run "etcdctl endpoint health --cluster" to see which members do not respond.',
     remedy:
-      'Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member with an empty data directory before removing it from the cluster.',
+      'Start the missing member with its existing data. Run "bench fix replace" only if that data is lost. Never start a member with an empty data directory until you have removed the member from the cluster.',
   },
   {
     name: 'EtcdNoLeader',
@@ -220,7 +220,7 @@ const speed: readonly Alert[] = [
     for: '5m',
     summary: '{{ $labels.instance }} is {{ $value }} Raft entries behind',
     means:
-      'The member has not applied entries that the cluster committed a minute ago. Its serializable reads return stale data, and it may be too far behind to help commit writes.',
+      'The member has not applied entries that the cluster committed a minute ago. Serializable reads from this member return stale data. The member may also be too far behind to help commit new writes.',
     confirm:
       'Run "etcdctl endpoint status --cluster -w table" twice, and check whether the RAFT APPLIED INDEX of the member is catching up.',
     remedy:
@@ -261,7 +261,7 @@ const speed: readonly Alert[] = [
       '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} are failing',
     means: 'Requests are failing with server-side errors.',
     confirm:
-      'Check the gRPC status codes. Unavailable means no leader or a timeout. ResourceExhausted usually means a full quota.',
+      'Check the gRPC status codes. Unavailable means that there is no leader or that requests time out. ResourceExhausted usually means a full quota.',
     remedy:
       'Check the other alerts for this cluster to find the cause. If there are none, read the server log of the leader.',
   },

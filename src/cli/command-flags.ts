@@ -12,7 +12,7 @@ const endpointsHelp =
 const endpoints = { name: 'endpoints', value: 'URL,…', help: endpointsHelp };
 const junit = { name: 'junit', value: 'FILE', help: 'Also write the result as JUnit XML, for CI.' };
 const gateExitCodes =
-  'Exit with 1 if the candidate is worse by more than PERCENT (such as 10%), 0 if it is not, and 4 if the result is inconclusive.';
+  'The exit code is 1 if the second performs worse than the first by more than PERCENT (such as 10%), 0 if it does not, and 4 if the result is inconclusive.';
 
 const connection = 'Connection to a running cluster';
 
@@ -36,7 +36,7 @@ const accessFlags = group(connection, [
     name: 'metrics-url',
     value: 'URL,…',
     repeatable: true,
-    help: 'URLs at which the members serve /metrics. By default, the client port, the configured metrics URLs and ports 2381 to 2383 are tried.',
+    help: "URLs at which the members serve /metrics. By default, bench tries each member's client port, its configured metrics URLs, and ports 2381 to 2383.",
   },
 ]);
 
@@ -60,7 +60,7 @@ export const runFlags: readonly Flag[] = [
       name: 'disk',
       value: 'NAME=DIR',
       repeatable: true,
-      help: 'A name and a directory for a disk, for workloads that compare disks, such as disk-placement. Repeat the flag for each disk.',
+      help: 'A disk to test: NAME is its label in the report, and DIR is a directory on that disk. Repeat the flag for each disk. Used by workloads that compare disks, such as disk-placement.',
     },
   ]),
   ...accessFlags,
@@ -73,12 +73,16 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'max-bytes',
       value: 'SIZE',
-      help: 'Maximum amount of data to write, such as 500MB or 2GiB. The limit is divided equally among the rounds.',
+      help: 'Maximum amount of data to write, such as 500MB or 2GiB. If the workload runs several times (--rounds), each run gets an equal share of this limit.',
     },
   ]),
   ...group('Override the workload', [
     { name: 'duration', value: 'TIME', help: 'Duration of each phase except warm-up, such as 30s or 2m.' },
-    { name: 'rate', value: 'PER-SECOND', help: 'Requests per second, for a fixed-rate (open-loop) workload.' },
+    {
+      name: 'rate',
+      value: 'PER-SECOND',
+      help: 'Requests per second. Applies to workloads that send requests at a fixed rate.',
+    },
     { name: 'clients', value: 'N', help: 'Maximum number of concurrent requests.' },
     { name: 'connections', value: 'N', help: 'Number of TCP connections that the clients share.' },
     { name: 'seed', value: 'N', help: 'Random seed. The same seed produces the same requests on the same schedule.' },
@@ -103,19 +107,19 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'rounds',
       value: 'N',
-      help: 'Run the workload N times for each target or variant. With several rounds, the report shows confidence intervals.',
+      help: 'Run the workload N times for each target or configuration being compared. If N is above 1, the report shows confidence intervals.',
     },
     {
       name: 'search',
       value: 'PARAMETER',
-      help: 'Find the highest value of a workload parameter that the target sustains, such as "--search nodes".',
+      help: 'Raise a workload parameter to find the highest value at which the server keeps up. For example, "--search nodes" finds the largest number of Kubernetes nodes.',
     },
     {
       name: 'fail-if-worse',
       value: 'PERCENT',
-      help: `Compare two targets: first the baseline, then the candidate. ${gateExitCodes}`,
+      help: `Test two targets for a performance regression. ${gateExitCodes}`,
     },
-    { name: 'within', value: 'TIME', help: 'Time limit for --fail-if-worse. Default: 10m.' },
+    { name: 'within', value: 'TIME', help: 'Maximum time that --fail-if-worse may spend measuring. Default: 10m.' },
   ]),
   ...group('Rehearse an upgrade', [
     {
@@ -128,7 +132,7 @@ export const runFlags: readonly Flag[] = [
       name: 'data',
       value: 'NAME=DIR',
       repeatable: true,
-      help: 'Start member NAME from a copy of this data directory, isolated in a network namespace. Repeat the flag for each member.',
+      help: 'Start member NAME from a copy of the data directory DIR. The members run in a network namespace, so they cannot contact the original cluster. Repeat the flag for each member.',
     },
     {
       name: 'raft-snapshot',
@@ -140,13 +144,17 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'part',
       value: 'N/P',
-      help: 'Send part N of a workload that is split among P load generators, such as 3/8. Merge their output with "bench report".',
+      help: 'Run as load generator N of P, such as 3/8. Each load generator sends an equal share of the workload. Merge their output with "bench report".',
     },
-    { name: 'parts', value: 'P', help: 'Split the workload into P parts and run them all on this host, as a test.' },
+    {
+      name: 'parts',
+      value: 'P',
+      help: 'Split the workload among P load generators, and run them all on this host. Use this to try out a distributed run.',
+    },
     {
       name: 'manifest',
       value: null,
-      help: 'With --parts: print a Kubernetes Job that runs one pod per part, instead of running the workload.',
+      help: 'With --parts: do not run the workload, but print a Kubernetes Job that starts one pod per load generator.',
     },
     { name: 'image', value: 'NAME', help: 'With --manifest: container image of the pods. Default: quorumbench.' },
     {
@@ -157,14 +165,14 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'run-id',
       value: 'ID',
-      help: 'ID shared by all parts of one run. Default: derived from the workload.',
+      help: 'ID of a distributed run. All of its load generators must use the same ID. Default: derived from the workload.',
     },
   ]),
   ...group('Output', [
     {
       name: 'out',
       value: 'DIR',
-      help: 'Directory for the results. Servers that the run starts keep their data here too, so this flag selects the disk under test. Default: results.',
+      help: 'Directory for the results. If bench starts the servers, their data directories are here too, so this flag also selects the disk to benchmark. Default: results.',
     },
     { name: 'name', value: 'TEXT', help: 'Label for this run in reports and comparisons, such as before-upgrade.' },
     { name: 'json', value: null, help: 'Print the summary as one JSON object, without progress output.' },
@@ -184,14 +192,14 @@ export const reportFlags: readonly Flag[] = [
     {
       name: 'fail-if-worse',
       value: 'PERCENT',
-      help: `Compare two saved runs: first the baseline, then the candidate. ${gateExitCodes}`,
+      help: `Test two saved runs for a performance regression. ${gateExitCodes}`,
     },
   ]),
   ...group('Output', [
     {
       name: 'out',
       value: 'DIR',
-      help: 'Directory for a comparison (default: next to the first run), a merged run (default: results), or a history page.',
+      help: 'Directory for the output. By default, a comparison is written next to the first run, and a merged run is written to "results".',
     },
     { name: 'json', value: null, help: 'Print the summary as one JSON object.' },
     junit,
@@ -226,7 +234,7 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'yes',
       value: null,
-      help: 'Run the tests without asking, even if etcd is running on this host. The tests slow that etcd down.',
+      help: 'Run the tests without asking, even if etcd is running on this host. The tests compete with the running etcd and slow it down.',
     },
   ]),
   ...group('Diagnose a running cluster', [
@@ -244,17 +252,17 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'prometheus',
       value: 'URL',
-      help: 'Prometheus server that scrapes the cluster. Adds the worst hour of the past week to the report, and a forecast of when the quota will be full.',
+      help: 'Prometheus server that scrapes the cluster. The report then covers disk latency and leader changes over the past week, and predicts when the database will reach its quota.',
     },
     {
       name: 'hash',
       value: null,
-      help: "Compare the members' data hashes even if the database is larger than 100 MiB. Each member reads its entire database.",
+      help: "Compare the members' data hashes even if the database is larger than 100 MiB. To compute its hash, each member reads its entire database.",
     },
     {
       name: 'no-follow-up',
       value: null,
-      help: 'Do not sample keys, writes, leases or clients automatically when the check finds a full quota or an overload.',
+      help: 'Do not investigate a full quota or an overload further. By default, bench looks for the cause by sampling keys, writes, leases or clients.',
     },
   ]),
   ...accessFlags,
@@ -274,12 +282,12 @@ export const checkFlags: readonly Flag[] = [
       name: 'backup',
       value: 'PATH',
       repeatable: true,
-      help: 'Verify that a snapshot (or the newest one in a directory) is intact and recent. With --endpoints, also report how far it lags behind the cluster. To find the best data directory to restore from, repeat the flag for each one.',
+      help: 'Verify that a snapshot (or the newest one in a directory) is intact and recent. With --endpoints, also report how far the snapshot lags behind the cluster. PATH can also be a data directory: repeat the flag to find the best data directory to restore from.',
     },
     {
       name: 'try',
       value: null,
-      help: 'With --backup: run a test restore in TMPDIR and compare all keys. Uses the etcd in PATH, or else the built-in server.',
+      help: 'With --backup: restore the snapshot into TMPDIR as a test, and compare the restored keys with the snapshot. The test uses the etcd in PATH, or the built-in server if etcd is not installed.',
     },
   ]),
   ...group('Analyze database usage', [
@@ -293,7 +301,7 @@ export const checkFlags: readonly Flag[] = [
       name: 'traffic',
       value: 'TIME',
       valueOptional: true,
-      help: "Watch the cluster for TIME (default: 30s) and report which keys are written most. On a member's host, also list its clients. Requires read access to all keys.",
+      help: "Watch the cluster for TIME (default: 30s) and report which keys are written most. When run on a member's host, also list the clients of that member. Requires read access to all keys.",
     },
   ]),
   ...group('Prepare an upgrade', [
@@ -346,12 +354,12 @@ export const recordFlags: readonly Flag[] = [
     {
       name: 'max-rate',
       value: 'SIZE',
-      help: 'Limit on watch traffic, in bytes per second. Above this rate, writes are sampled instead of watched continuously. Default: 10MB.',
+      help: 'Maximum bytes per second that the recording receives from its watch. If the cluster writes more, bench records samples of the writes instead of all writes. Default: 10MB.',
     },
     {
       name: 'prometheus',
       value: 'URL',
-      help: 'Prometheus server that scrapes the Kubernetes API servers. Adds their reads to the workload, by resource kind.',
+      help: "Prometheus server that scrapes the Kubernetes API servers. bench uses these metrics to add the API servers' reads of each resource kind to the workload.",
     },
     {
       name: 'show-keys',
@@ -367,7 +375,7 @@ const yes = { name: 'yes', value: null, help: 'Apply the plan without asking.' }
 const confirm = {
   name: 'confirm',
   value: 'WHAT,…',
-  help: 'Confirm preconditions that cannot be checked automatically: disk-space (there is enough free disk space), copy (the data has been copied), or data-loss (you accept losing the data). --yes does not imply these.',
+  help: "Confirm a precondition that bench cannot check: disk-space (there is enough free disk space), copy (you have copied the member's data), or data-loss (you accept losing that data). --yes does not confirm these preconditions.",
 };
 
 /** The flags that apply to each subcommand of `bench fix`. */
@@ -378,7 +386,11 @@ export const fixSubcommandFlags = {
     ...group(repair, [
       yes,
       confirm,
-      { name: 'peer-urls', value: 'URL,…', help: 'Peer URLs of a member that has already been removed.' },
+      {
+        name: 'peer-urls',
+        value: 'URL,…',
+        help: 'Peer URLs of the member to add. Use this flag if the member has already been removed from the cluster.',
+      },
     ]),
     ...connectionFlags,
   ],
@@ -388,7 +400,7 @@ export const fixSubcommandFlags = {
       value: 'NAME=URL,…',
       help: "Names and peer URLs of all members of the restored cluster. Required if the snapshot's member list is missing or unreliable.",
     },
-    { ...yes, help: 'When restoring from a data directory, write the copy without asking.' },
+    { ...yes, help: 'Do not ask before writing a copy of the data directory to restore from.' },
   ]),
   'bring-back': [
     ...group(repair, [
@@ -409,7 +421,11 @@ export const fixSubcommandFlags = {
       },
       { name: 'wait', value: 'TIME', help: 'How long to wait for kube-controller-manager to restart. Default: 10m.' },
       yes,
-      { name: 'json', value: null, help: 'Print the status of every key as one JSON object. Never prompts.' },
+      {
+        name: 'json',
+        value: null,
+        help: 'Print the status of every key as one JSON object. With this flag, the command never asks for confirmation.',
+      },
     ]),
     ...connectionFlags,
   ],

@@ -18,7 +18,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Recover from a full quota (NOSPACE alarm)',
     description: [
       'Recover from a full quota ("mvcc: database space exceeded"). The command compacts the revision history, defragments each member (leader last), disarms the NOSPACE alarm, and tests a write.',
-      'Compaction permanently discards old revisions. The last hour of history is kept if it fits and the write rate is known. Current keys are never deleted: if they fill the quota, the command exits with 1.',
+      'Compaction permanently discards old revisions. The command keeps the last hour of history if it can determine the write rate and that history fits in the quota. The command never deletes current keys. If the current keys alone fill the quota, it exits with code 1.',
     ],
     flags: fixSubcommandFlags.space,
     examples: [
@@ -32,7 +32,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     usage: 'fix defrag --endpoints URL [flags]',
     summary: 'Defragment the members one at a time',
     description: [
-      'Defragment the members one at a time, leader last, to return unused database space to the file system. Members with less than 5% to reclaim are skipped.',
+      'Defragment the members one at a time, leader last, to return unused database space to the file system. A member is skipped if its database would shrink by less than 5%.',
       'A member does not serve requests while it is being defragmented. Keys and revision history do not change.',
     ],
     flags: fixSubcommandFlags.defrag,
@@ -45,7 +45,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Replace a member that has lost its data or its host',
     description: [
       'Replace a member that has lost its data or its host. The command removes the member from the cluster, adds it again under the same name, and waits until it has caught up. The cluster must have quorum.',
-      "If the member still responds, a snapshot of it is first saved in the current directory. Steps on the member's host, such as moving the old data aside and starting etcd, are printed for you to run.",
+      "If the member still responds, the command first saves a snapshot of that member in the current directory. Some steps must run on the member's host, such as moving the old data aside and starting etcd. The command prints those steps for you to run.",
     ],
     flags: fixSubcommandFlags.replace,
     examples: [
@@ -63,7 +63,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Print the steps to restore a snapshot or recover from quorum loss',
     description: [
       'Verify a snapshot, and print the commands that restore the cluster from it on each host. You run those commands yourself. Writes made after the snapshot was taken are lost.',
-      'After a loss of quorum, stop all members and pass the remaining data directories instead of a snapshot. The command picks the best one to restore from, and may ask to write a copy of it. The original files are never modified.',
+      'After a loss of quorum, stop all members and pass the remaining data directories instead of a snapshot. The command picks the best data directory to restore from. If the restore needs a copy of that data, the command asks before writing the copy. The original files are never modified.',
     ],
     flags: fixSubcommandFlags.restore,
     examples: [
@@ -78,7 +78,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Restore deleted keys or Kubernetes objects into a running cluster',
     description: [
       "Restore deleted keys into a running cluster, from a snapshot or from the cluster's revision history. Pass a key prefix, or a Kubernetes object such as namespace/demo or deployment/demo/web.",
-      'Only missing keys are written, and existing keys are never overwritten. Keys that were attached to a lease are not restored. Keys that were deleted on purpose are restored too, so read the plan first.',
+      'Only missing keys are written, and existing keys are never overwritten. Keys that were attached to a lease are not restored. The command also restores keys that were deleted on purpose, so read the plan before you confirm it.',
     ],
     flags: fixSubcommandFlags['bring-back'],
     examples: [
@@ -99,7 +99,7 @@ const fixSubcommands: readonly HelpTopic[] = [
     summary: 'Guide a rolling upgrade of etcd',
     description: [
       'Guide a rolling upgrade of etcd. The command checks for upgrade blockers, saves a snapshot, and then goes through the members one at a time, leader last.',
-      'You install the new version and restart each member yourself. The command waits for the member to rejoin, and prints rollback steps if it does not.',
+      'You install the new version and restart each member yourself. The command waits for the member to rejoin, and prints rollback steps if the member stays down.',
     ],
     flags: fixSubcommandFlags.upgrade,
     examples: [['bench fix upgrade --to 3.6.14 --endpoints https://10.0.0.5:2379', 'Upgrade a cluster to etcd 3.6.14']],
@@ -113,7 +113,7 @@ export const commands: readonly Command[] = [
     usage: 'run <workload> [flags]',
     summary: 'Benchmark etcd with a workload, and report the bottleneck',
     description: [
-      'Send a workload to a server, and report whether the server sustains it and what the bottleneck is. The workload is a built-in name, a YAML file, or "-" for standard input.',
+      'Send the requests of a workload to a server. The report says whether the server keeps up, and what the bottleneck is. The workload is a built-in name, a YAML file, or "-" for standard input.',
       'By default, the command starts and benchmarks the built-in server. Use "--target etcd" to start etcd instead, or --endpoints to benchmark a running cluster.',
     ],
     flags: runFlags,
@@ -204,7 +204,7 @@ export const commands: readonly Command[] = [
     usage: 'report <run-directory | log>… [flags]',
     summary: 'Compare saved runs, or regenerate the report of a run',
     description: [
-      'Compare saved runs, or regenerate the report of one run. The command also merges the output of several load generators ("bench run --part") into one result.',
+      'Compare saved runs, or regenerate the report of one run. If a run was split among several load generators ("bench run --part"), the command merges their output into one result.',
     ],
     flags: reportFlags,
     examples: [
@@ -258,7 +258,9 @@ export const commands: readonly Command[] = [
     name: 'gateway',
     usage: 'gateway start [flags]',
     summary: 'Run a TCP proxy in front of a cluster (like etcd gateway)',
-    description: ['Run a TCP proxy that gives clients one address for all members, and skips unreachable members.'],
+    description: [
+      'Run a TCP proxy that gives clients one address for the whole cluster. The proxy forwards each connection to a reachable member.',
+    ],
     flags: [],
     parsesItself: true,
     examples: [['bench gateway start --endpoints 10.0.0.5:2379,10.0.0.6:2379', 'Accept clients on 127.0.0.1:23790']],

@@ -28,7 +28,7 @@ const flags: readonly CtlFlag[] = [
   text(
     'advertise-client-url',
     '127.0.0.1:23790',
-    'address that member list returns; if empty, the real members are returned',
+    'address to return in member lists; if empty, the proxy returns the real members',
   ),
   text('resolver-prefix', '', 'key prefix under which the proxy registers its address'),
   {

@@ -35,7 +35,7 @@ export const globalFlags: readonly CtlFlag[] = [
   flag('discovery-srv', 'string', '', 'domain whose DNS SRV records list the endpoints', 'd'),
   flag('discovery-srv-name', 'string', '', 'suffix of the SRV service name'),
   flag('user', 'string', '', 'NAME[:PASSWORD]; prompts for the password if it is omitted'),
-  flag('password', 'string', '', 'password for --user; if set, --user is only the user name'),
+  flag('password', 'string', '', 'password for --user; if set, --user must not include a password'),
   flag('auth-jwt-token', 'string', '', 'JWT to authenticate with, instead of --user'),
   flag('write-out', 'string', 'simple', 'output format: fields, json, protobuf, simple or table', 'w'),
   flag('hex', 'bool', 'false', 'print keys and values in hexadecimal'),

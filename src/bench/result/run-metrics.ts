@@ -28,12 +28,13 @@ export function addRunMetrics(set: MetricSet, workload: Workload, run: string, r
   addDurations(set, kinds, read);
   if (workload.watchers === undefined) return;
   const events =
-    'Time from the scheduled send time of a put until a watcher receives its event. Only for workloads with watchers.';
+    'Time from the scheduled send time of a put until a watcher receives its event. Empty if the workload has no watchers.';
   set.histogramVector('bench_event_duration_seconds', events, () => byTarget(read(), (meters) => meters.events));
 }
 
 function addCounters(set: MetricSet, kinds: readonly number[], read: Read): void {
-  const due = 'Requests whose scheduled send time has passed. In a closed-loop workload, requests started.';
+  const due =
+    'Requests that should have been sent by now. If the workload has no fixed rate, this metric counts the requests that were started.';
   set.vector('bench_requests_due_total', 'counter', due, () => byTarget(read(), ({ due }) => due));
   set.vector('bench_requests_total', 'counter', 'Requests that completed successfully.', () =>
     byOperation(read(), kinds, ({ completed }, kind) => completed[kind]!),
@@ -57,7 +58,7 @@ function addDurations(set: MetricSet, kinds: readonly number[], read: Read): voi
     () => byOperation(read(), kinds, ({ operations }, kind) => operations[kind]!.service),
   );
   const delay =
-    'How far behind schedule the load generator sent requests. Empty for closed-loop workloads, which have no schedule.';
+    'How far behind schedule the load generator sent requests. Empty if the workload has no fixed rate, and therefore no schedule.';
   set.histogramVector('bench_request_delay_seconds', delay, () => byTarget(read(), (meters) => meters.delay));
 }
 

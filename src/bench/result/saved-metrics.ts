@@ -38,7 +38,8 @@ const quantiles = [
 
 /** Adds rates and percentiles with the precision of the report, because buckets are too wide to compare runs. */
 function addSummaries(set: MetricSet, summaries: readonly TargetSummary[]): void {
-  const rate = 'Throughput in completed requests per second. With several rounds, their geometric mean.';
+  const rate =
+    'Throughput in completed requests per second. If the workload ran several times (--rounds), the value is the geometric mean of those runs.';
   set.vector('bench_result_requests_per_second', 'gauge', rate, () =>
     summaries.flatMap(({ target, achievedPerSec }) => (achievedPerSec === null ? [] : [[{ target }, achievedPerSec]])),
   );

@@ -143,7 +143,7 @@ export const restore: CtlCommand = {
       name: 'bump-revision',
       kind: 'uint',
       default: '0',
-      help: 'increase the revision by this amount, so that clients never see it decrease',
+      help: 'add this amount to the revision, so that clients never see the revision decrease',
     },
     bool(
       'mark-compacted',

@@ -106,12 +106,14 @@ function addServer(set: MetricSet, sources: MetricSources): void {
     server_go_version: `node ${process.version}`,
   }));
   label('etcd_server_id', 'The member ID, as a label.', () => ({ server_id: status.memberId.toString(16) }));
-  label('etcd_cluster_version', 'The cluster version, which all members support, as a label.', () =>
+  label('etcd_cluster_version', 'The cluster version (the etcd version that all members support), as a label.', () =>
     minorOf(state.clusterVersion),
   );
   label('quorumbench_version', 'The quorumbench version, as a label.', () => ({ version: ownVersion }));
-  set.gauge('etcd_server_has_leader', '1 if this member has a leader. At 0, writes through this member fail.', () =>
-    flag(status.leader !== 0n),
+  set.gauge(
+    'etcd_server_has_leader',
+    '1 if this member has a leader, 0 otherwise. Without a leader, writes through this member fail.',
+    () => flag(status.leader !== 0n),
   );
   set.gauge('etcd_server_is_leader', '1 if this member is the leader.', () => flag(status.isLeader));
   set.gauge('etcd_server_is_learner', '1 if this member is a learner (a non-voting member).', () =>
@@ -157,7 +159,7 @@ function addProposals(set: MetricSet, { requests: { status }, meters }: MetricSo
   );
   set.counter(
     'etcd_server_slow_apply_total',
-    'Applies slower than --warning-apply-duration (default 100ms).',
+    'Requests that took longer to apply than --warning-apply-duration (default 100ms).',
     () => status.slowApplies,
   );
   set.histogramVector('etcd_server_apply_duration_seconds', 'Time to apply a Raft entry, by operation.', function* () {
@@ -167,7 +169,7 @@ function addProposals(set: MetricSet, { requests: { status }, meters }: MetricSo
   const late = 'etcd_server_heartbeat_send_failures_total';
   set.counter(
     late,
-    'Heartbeats that this member sent late as leader. Late heartbeats can trigger elections.',
+    'Heartbeats sent late while this member was the leader. Late heartbeats can trigger elections.',
     () => status.lateHeartbeats,
   );
   const failed = 'etcd_server_read_indexes_failed_total';
@@ -226,7 +228,7 @@ function addDisk(set: MetricSet, { meters, storage }: MetricSources): void {
   set.histogram(part('rebalance'), 'Always empty in bench node, whose backend has no such commit phase.', noMeter);
   set.histogram(
     'etcd_disk_backend_snapshot_duration_seconds',
-    'Time to stream a snapshot to a client. Old database pages are retained meanwhile.',
+    'Time to stream a snapshot to a client. The database cannot reuse freed pages during this time.',
     meters.backupSeconds,
   );
   set.histogram('etcd_disk_backend_defrag_duration_seconds', 'Duration of defragmentations.', meters.defragmentSeconds);
@@ -241,7 +243,11 @@ function addDisk(set: MetricSet, { meters, storage }: MetricSources): void {
   const encodes = 'etcd_debugging_snap_save_marshalling_duration_seconds';
   set.histogram(encodes, 'Time to encode a Raft snapshot file, excluding disk I/O.', meters.snapshotEncodeSeconds);
   const applies = 'etcd_server_snapshot_apply_in_progress_total';
-  set.gauge(applies, 'Always 0 in bench node, which applies a received snapshot before serving.', () => 0);
+  set.gauge(
+    applies,
+    'Always 0 in bench node, which serves no requests while it applies a snapshot from the leader.',
+    () => 0,
+  );
   set.gauge('etcd_mvcc_db_total_size_in_bytes', 'Size of the database file.', () => storage.sizeBytes);
   const inUse = 'etcd_mvcc_db_total_size_in_use_in_bytes';
   set.gauge(inUse, 'Bytes of the database file that are in use.', () => storage.sizeInUseBytes);
@@ -324,7 +330,7 @@ function addLeases(set: MetricSet, { requests, leases }: MetricSources): void {
     () => leases.renewed,
   );
   const expired = 'etcd_debugging_server_lease_expired_total';
-  set.counter(expired, 'Expired leases that this member revoked as leader.', () => leases.expired);
+  set.counter(expired, 'Expired leases revoked while this member was the leader.', () => leases.expired);
   set.histogram('etcd_debugging_lease_ttl_total', 'TTLs of granted leases, in seconds.', leases.ttlSeconds);
 }
 
@@ -337,7 +343,11 @@ function addOldStore(set: MetricSet): void {
 
 function addPromotions(set: MetricSet, { promotions }: ServerMeters): void {
   const successes = 'etcd_server_learner_promote_successes';
-  set.counter(successes, 'Learners that this member promoted to voting members as leader.', () => promotions.successes);
+  set.counter(
+    successes,
+    'Learners promoted to voting members while this member was the leader.',
+    () => promotions.successes,
+  );
   const failures = 'etcd_server_learner_promote_failures';
   set.vector(failures, 'counter', 'Failed learner promotions, by reason.', () =>
     [...promotions.failures].map(([reason, count]) => [{ Reason: reason }, count]),
