@@ -2,19 +2,19 @@
 
 members:
   title: Every member responded throughout
-  threshold: no member unavailable
+  threshold: no member may be unavailable
   trouble: member-silent
-  why: While a member is unavailable, the others serve its clients, and one more failure may cause quorum loss.
+  why: While a member is unavailable, the other members serve its clients, and one more failure may cause quorum loss.
   remedy: Check the server log of the unavailable member for the reason.
 
 leader-changes:
   title: The leader did not change
-  threshold: no change during the load
+  threshold: the leader must not change during the load
   trouble: elections
 
 wal-fsync-latency:
   title: WAL fsync p99 is under {ms} ms
-  threshold: p99 under {ms} ms (etcd FAQ, "failed to send out heartbeat on time")
+  threshold: p99 must be under {ms} ms (etcd FAQ, "failed to send out heartbeat on time")
   limits:
     ms: cluster.wal-fsync-latency.ms
   source: etcd FAQ, "failed to send out heartbeat on time"
@@ -22,7 +22,7 @@ wal-fsync-latency:
 
 backend-commit-latency:
   title: Backend commit p99 is under {ms} ms
-  threshold: p99 under {ms} ms (etcd FAQ, "apply entries took too long")
+  threshold: p99 must be under {ms} ms (etcd FAQ, "apply entries took too long")
   limits:
     ms: cluster.backend-commit-latency.ms
   source: etcd FAQ, "apply entries took too long"
@@ -30,34 +30,34 @@ backend-commit-latency:
 
 storage:
   title: The data was on a local disk
-  threshold: no tmpfs, no overlay, no network file system
-  why: On tmpfs, fsync takes no time. On a network file system, it is too slow.
+  threshold: the data must not be on tmpfs, overlay or a network file system
+  why: On tmpfs, fsync takes no time. On a network file system, fsync is too slow.
   remedy: Repeat the run with --out on a local disk, which etcd requires.
 
 cpu-steal:
   title: CPU steal was low
-  threshold: up to {stealFractionMax} steal
+  threshold: CPU steal must not exceed {stealFractionMax}
   limits:
     stealFractionMax: machine.cpu-steal.stealFractionMax
-  why: The server and the load generator stall while other virtual machines use the CPU, regardless of their configuration.
+  why: The server and the load generator stall while other virtual machines use the physical CPU.
   remedy: Use a host with dedicated CPUs, or repeat the run at a quieter time.
 
 host-cpu:
   title: The host had CPU to spare
-  threshold: under {cpuFractionFull} busy
+  threshold: CPU usage must stay under {cpuFractionFull}
   limits:
     cpuFractionFull: 0.9
   why: Without an idle core, requests and responses wait for the CPU, and the latency includes that wait.
 
 other-programs:
   title: No other process put a heavy load on this host
-  threshold: under a quarter of the cores, and under 10 MiB per second of disk writes
+  threshold: other processes must use under a quarter of the cores, and write under 10 MiB per second to disk
   why: Other processes compete with the server for CPU and disk, so the results differ from those on an idle host.
   remedy: Stop other processes on this host, and repeat the run.
 
 schedule-slip:
   title: Requests were sent on schedule
-  threshold: up to {slipMsMax} ms late at p99, at most {behindFractionMax} never sent
+  threshold: 99 % of the requests must be sent within {slipMsMax} ms of schedule, and at most {behindFractionMax} may remain unsent
   limits:
     slipMsMax: 5
     # Above this share the load was not the planned one, and says nothing about the target.
@@ -67,15 +67,15 @@ schedule-slip:
 
 gc-pause:
   title: Garbage collection in the load generator was short
-  threshold: no pause above {gcPauseMsMax} ms
+  threshold: no pause may exceed {gcPauseMsMax} ms
   limits:
     gcPauseMsMax: 20
-  why: Nothing is sent or read during a pause, which looks as if the server had stalled.
+  why: During a pause, the load generator neither sends requests nor reads responses, so the server appears to stall.
   remedy: Lower --clients or the size of values.
 
 event-loop-lag:
   title: The load generator was never blocked for long
-  threshold: blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in total, or {stoodStillMsMin} ms
+  threshold: p99 lag must not exceed {lagMsMax} ms; stalls may total {stoodStillFractionMax} of a round or {stoodStillMsMin} ms, whichever is longer
   limits:
     lagMsMax: 5
     # A p99 does not show a few long stops. So their total counts, as a share of the round, from 100 ms on.
@@ -86,8 +86,8 @@ event-loop-lag:
 
 errors:
   title: Every request succeeded
-  threshold: no errors, as in etcdctl check perf
-  why: Latency covers requests that succeeded or hung. It excludes requests that were rejected immediately.
+  threshold: no request may fail, as in etcdctl check perf
+  why: The reported latency includes requests that succeeded or hung, but not requests that were rejected immediately.
   remedy: Check the server log for the reason.
   remedies:
     DeadlineExceeded: Lower the rate until the server keeps up.
@@ -99,24 +99,24 @@ errors:
 
 clients:
   title: A client was free for every request
-  threshold: under {busyFraction} of the clients busy
+  threshold: on average, fewer than {busyFraction} of the clients may be waiting for a response
   limits:
     busyFraction: 0.95
   why: While all clients wait for responses, no more requests can be sent, however fast the server is.
   remedy: Repeat with more --clients. If the rate stays the same, the server is the bottleneck.
 
 parts:
-  title: All parts sent their share of the load
-  threshold: up to {missingShareMax} of the load missing
+  title: All load generators (parts) sent their share of the load
+  threshold: at most {missingShareMax} of the load may be missing
   limits:
     # With less of the load the result says nothing about the planned one.
     missingShareMax: 0.25
   why: The servers received less load than planned.
-  remedy: Check the log of the missing part for the reason, and repeat the run.
+  remedy: Check the log of the missing load generator for the reason, and repeat the run.
 
 lost-writes:
   title: No acknowledged write was lost
-  threshold: 'none may be lost: etcd acknowledges a write once a quorum has it on disk'
+  threshold: 'no write may be lost: etcd acknowledges a write once a quorum has it on disk'
   effect: wrong-data
   why: Applications do not retry an acknowledged write, so its loss is permanent.
   remedy: Check for disks that acknowledge an fsync before the data is durable.
@@ -130,13 +130,13 @@ one-order:
 
 equal-members:
   title: All members catch up after the drill
-  threshold: within 30 s after one more write
+  threshold: every member must apply a final test write within 30 s
   why: A member that does not catch up provides no fault tolerance for the next failure.
   remedy: Check the server log of the member that is behind, and compare `etcdctl endpoint status --cluster`.
 
 events:
   title: Every watcher received every event once, in order
-  threshold: etcd guarantees this, even after a watcher resumes on another member
+  threshold: etcd guarantees complete and ordered events, even after a watcher resumes on another member
   effect: wrong-data
   why: A controller or a cache that misses an event stays wrong until it lists all keys again.
   # After a compaction, with watchers that are behind, and at members that are behind: etcd-io/etcd 17529, 20221.
@@ -144,20 +144,20 @@ events:
 
 compacted-events:
   title: No event was compacted before its watcher received it
-  threshold: none
-  why: The client has to list all keys again, which is a heavy request when many clients do it at once.
+  threshold: no event may be compacted before it is delivered
+  why: A client that misses compacted events has to list all keys again. Many such requests at once put a heavy load on the server.
   remedy: Increase --auto-compaction-retention to keep more history.
 
 watch-progress:
   title: Progress notifications arrived after the events that they cover
-  threshold: 'none early: etcd 3.4.25, 3.5.8 and later guarantee this'
+  threshold: no notification may arrive early (guaranteed since etcd 3.4.25 and 3.5.8)
   effect: wrong-data
-  why: A client that resumes from the revision in the notification misses these events.
+  why: If a notification arrives early, a client that resumes from its revision misses the events that were still pending.
   remedy: Upgrade etcd to 3.4.25, 3.5.8 or later.
 
 event-reading:
   title: The load generator read events promptly
-  threshold: short of CPU time during at most {delayedFractionMax} of the load
+  threshold: the load generator may lack CPU time during at most {delayedFractionMax} of the load
   limits:
     # Above this share, late events say more about bench than about the server.
     delayedFractionMax: 0.05
@@ -166,24 +166,24 @@ event-reading:
 
 new-release:
   title: Every member starts with the new version, and keeps its member list
-  threshold: also after a Raft snapshot and another restart
+  threshold: every member must start, including after a Raft snapshot and another restart
   effect: no-writes
   why: If a second member fails to start, the cluster loses quorum.
 
 way-back:
   title: Members can be rolled back to the old version
-  threshold: while one member runs the old version; after "downgrade enable" in 3.6 and later
-  why: Without a rollback, only a restore from backup recovers from a bug in the new version.
+  threshold: rollback must work while one member still runs the old version, and after "downgrade enable" in 3.6 and later
+  why: If rollback fails, the only way to recover from a bug in the new version is to restore a backup.
 
 equal-data:
   title: All members have the same data
-  threshold: equal key hashes before the upgrade and after each stage
+  threshold: the key hashes of all members must match before the upgrade and after each stage
   effect: wrong-data
   why: Clients get different responses from different members.
 
 leases:
   title: No lease expires early
-  threshold: 'none: a new leader resets each lease to its full TTL'
+  threshold: 'no lease may expire early: a new leader resets each lease to its full TTL'
   effect: wrong-data
   why: The holder of a lock or session loses it without noticing.
   remedy: Keep the run directory, and report the bug to the server's maintainers.

@@ -29,17 +29,17 @@ changed:
   diskName: '{fileSystem} on {device}'
 remedy:
   errors: 'first find out why requests failed on {name}: the HTML report lists the errors'
-  better: '{name} is better on this workload; before you rely on that, compare both on your own workload (bench record captures it)'
-  otherDisk: 'the different disk may be the cause: to compare only the servers, repeat with both on the same disk'
-  cpu: '{name} uses more CPU per request: compare CPU profiles of both under this workload'
+  better: '{name} is better on this workload; to confirm this for your own traffic, capture a workload with bench record and compare again'
+  otherDisk: 'the different disk may be the cause: to compare only the servers, repeat the run with both targets on the same disk'
+  cpu: '{name} uses more CPU per request: compare CPU profiles of both targets under this workload'
   fsync: '{name} waits longer for WAL fsync: check whether it writes more, or whether the disk was slower'
-  unknown: 'to find out why {name} is worse, compare the configurations of both, and the changes between their builds'
+  unknown: 'to find out why {name} is worse, compare the configurations of the two targets, and review the changes between their builds'
   alike: this workload gives no reason to prefer either target
   moreRounds: 'to find out whether the targets differ, repeat with --rounds {rounds}'
 separated:
   rounds: 'every round of {after} is {isBetter|better|worse} than every round of {before}'
-  fewRounds: '{separated}, but with {rounds} rounds each that may be chance'
-  wideInterval: '{separated}, but the gap varies so much that the confidence interval includes no difference'
+  fewRounds: '{separated}, but with only {rounds} rounds each, this may be chance'
+  wideInterval: '{separated}, but the gap varies too much between rounds to be statistically significant'
 contention:
   repeat: '{noise}: repeat this run on an otherwise idle host'
   mayPass: 'a variant may pass on an otherwise idle host: {noise}'
@@ -48,9 +48,9 @@ paired:
   rate: '{a} has {ratio} times the throughput of {b}'
   p99: '{a} has {ratio} times the p99 of {b}'
   oneRound: '{claim} (one round each: use --rounds 5 for a confidence interval)'
-  significant: '{claim}{isLatency| per round|} (95 % interval {low} to {high})'
-  notSignificant: '{claim}{isLatency| per round|}, which is not significant (95 % interval {low} to {high})'
-  noDifference: '{a} and {b}: no significant difference (ratio {ratio}{isLatency| per round|}, 95 % interval {low} to {high})'
+  significant: '{claim}{isLatency| per round|} (95 % confidence interval: {low} to {high})'
+  notSignificant: '{claim}{isLatency| per round|}, which is not significant (95 % confidence interval: {low} to {high})'
+  noDifference: '{a} and {b}: no significant difference (ratio {ratio}{isLatency| per round|}, 95 % confidence interval: {low} to {high})'
   changes: 'with {name}: {changes}'
   byRound: '{isLatency|p99|throughput} by round: {pairs}[, and {more} more]'
   servedNothing: '{name} served no requests in {empty} of {rounds} {rounds|round|rounds}'
@@ -78,17 +78,17 @@ gate:
   fails: '{name} is worse: {reason}'
   moreErrors: '{name} is worse: {afterShare} of its requests failed instead of {beforeShare}'
   baselineFails: 'the baseline fails, so {name} cannot be compared with it'
-  result: '{metric} {after} instead of {before}, {ratio}'
+  result: '{metric} was {after} instead of {before} ({ratio} the baseline)'
   endedEarly: '{target} ended early: {reason}'
-  noPair: no pair was measured
-  significant: 'the result is significant: this test is wrong in at most {percent} of 100 comparisons'
+  noPair: no pair of baseline and candidate measurements was completed
+  significant: 'the result is statistically significant: this test gives a wrong result in at most {percent} of 100 comparisons'
   generatorSaturated: 'the load generator was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate'
-  onePair: 'one pair is not enough: use --within 10m'
-  tooClose: 'the pairs vary by {noiseShare}, and the ratio is so close to the limit that a whole day would not decide it'
-  needsLonger: 'the pairs vary by {noiseShare}: at this ratio, a decision needs about {minutes} more {minutes|minute|minutes}; {advice}'
+  onePair: 'one pair of measurements is not enough: use --within 10m'
+  tooClose: 'the measurements vary by {noiseShare}, and the difference is so close to the limit that even a day of measuring would not give a clear result'
+  needsLonger: 'the measurements vary by {noiseShare}, so a clear result needs about {minutes} more {minutes|minute|minutes}; {advice}'
   useWithin: 'use --within {within}'
   exceedsMaximum: that exceeds the maximum of --within
-  alternated: '{pairs} {pairs|pair|pairs} in {tookMs}; the targets alternated every half second, so other load on the host affected both equally'
+  alternated: '{pairs} {pairs|pair|pairs} of measurements took {tookMs}; the targets alternated every half second, so other load on the host affected both equally'
   progress: 'pair {pair}: {metric} {before} for the baseline, {after} for the candidate[; so far {ratio}]'
   noValue: none
   title: Baseline and candidate
@@ -104,8 +104,8 @@ saved:
   lead: 'The same {isSearch|search|workload}, at different times.'
   sustains: passes at
   failsAt: fails at
-  notAlternated: the runs did not alternate, so any change on the host between them also affects the result
-  otherLength: '{after} was measured for {afterMs}, {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests'
+  notAlternated: the runs took place at different times, so any change on the host between them also affects the result
+  otherLength: '{after} was measured for {afterMs} and {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests'
   significant: 'the difference is significant: {spread}, over {rounds} {rounds|round|rounds} each'
   significantSearch: 'the difference is significant: {spread}, judging by the loads that passed and failed'
   noDifference: '{result}, no significant difference'
@@ -122,15 +122,15 @@ saved:
     contention: 'during {name}, {noise}'
     disturbed: '{result}, and {doubt}'
     noLimit: '{name} may sustain more: its search found no limit'
-    searchSteps: 'the loads that passed and failed allow for {spread}'
-    fewRounds: '{rounds} rounds each are too few, and allow for {spread}'
-    noisyRounds: 'the rounds vary too much: {spread}'
+    searchSteps: 'judging by the loads that passed and failed, the true ratio could be {spread}'
+    fewRounds: '{rounds} rounds each are too few: the true ratio could be {spread}'
+    noisyRounds: 'the rounds vary too much: the true ratio could be {spread}'
     outlier: 'one round dominates this metric, and the other rounds show the opposite: {spread}'
     errors: '{errorShare} of the requests of {name} failed'
   remedy:
-    moreRounds: 'repeat both with --rounds {rounds}, or pass both targets to one bench run, which alternates between them'
-    idleHost: 'repeat {name} on an otherwise idle host, or pass both targets to one bench run, which alternates between them'
-    fullRun: to detect a smaller difference, pass both targets to one bench run at a fixed load, which alternates between them
+    moreRounds: 'repeat both with --rounds {rounds}, or compare both targets in a single bench run, which measures them in turn'
+    idleHost: 'repeat {name} on an otherwise idle host, or compare both targets in a single bench run, which measures them in turn'
+    fullRun: to detect a smaller difference, compare both targets in a single bench run at a fixed load
     repeatSearch: 'see the report of {name} for why its search stopped, then repeat the search'
     seeReport: 'see the report of {name} for the reason'
     seeReportAndRepeat: 'see the report of {name} for the reason, then repeat that run'
@@ -141,8 +141,8 @@ history:
   alsoChanged: 'changed at the same time: {changes}'
   significant: 'the change is significant: {chance} of {orders} random orderings of these runs {chance|shows|show} a step this large'
   suspicion: '{workload} on {target} may have regressed: {value} in {run}, while the worst of {earlier} earlier runs was {worst}'
-  runAgain: 'confirming a change takes three runs after it: run the workload again'
-  shortSeries: 'detecting a change takes about {enoughRuns} runs; {series} {series|workload has|workloads have} fewer'
+  runAgain: 'run the workload again: bench needs three runs after a change to confirm it'
+  shortSeries: 'detecting a change takes about {enoughRuns} runs; {series} {series|workload has|workloads have} fewer runs'
   unchanged: 'no significant change in {runs} saved runs of {series} {series|workload|workloads}'
   tooFew: 'too few runs to detect a change: {runs} saved {runs|run|runs} of {series} {series|workload|workloads}'
   compareTwo: to compare two runs, pass both directories to bench report

@@ -9,7 +9,7 @@ event:
   noFailures: no request failed
   failures: '{failed} {failed|request|requests} failed'
   raisedLatency: '{doing} raised the median latency from {quietMs} to {p50Ms}[, and {impact}]'
-  impact: '{impact} after {doing}'
+  impact: 'after {doing}, {impact}'
   writesContinued: '{doing} did not stop writes'
   harmless: '{events} had no measurable impact'
 rollingRestart:
@@ -31,7 +31,7 @@ upgrade:
     rollbackFails: 'the rollback of the upgrade from {path} fails'
     wrongData: 'the upgrade from {path} causes data loss or inconsistency'
     thresholdsMissed: 'the upgrade from {path} works, but the workload misses its thresholds during the upgrade'
-  copyStarts: 'the copy starts with {version}'
+  copyStarts: 'the copy of the data directory starts with {version}'
   noQuorum: "one member's data directory cannot form a quorum: pass --data with copies from all members"
   passwordReset: 'resetting the password {helps|fixes|does not fix} the login'
   oldVersion: 'the member {starts|starts|does not start} again with its previous version'
@@ -56,14 +56,14 @@ upgrade:
     same: 'the cluster is about as fast after the upgrade: {metrics}'
     changed: 'the cluster is {isSlower|slower|faster} after the upgrade: {metrics}'
   rollback:
-    always: 'rollback to {version} works, both while one member still runs it and after all members are upgraded'
+    always: 'rollback to {version} works, both while one member still runs that version and after all members are upgraded'
     afterAll: 'rollback to {version} works after all members are upgraded'
-    whileMixed: 'rollback to {version} works while one member still runs it'
+    whileMixed: 'rollback to {version} works while one member still runs that version'
     noDowngrade: 'once all members are upgraded, "downgrade enable" cannot roll back to {version}: take a backup first'
   notes:
     skipsMinor: etcd supports upgrading only one minor version at a time
     emptyCluster: 'most upgrade failures are caused by existing data: add --data with copies of your data directories'
-    defaultFlags: 'the members ran without your flags: check those with bench check --upgrade-to'
+    defaultFlags: 'the members ran without your etcd flags: check your flags with bench check --upgrade-to'
     shortSample: 'performance was measured for only {seconds} {seconds|second|seconds}: to compare the versions, pass both as --target'
   stages:
     title: Stages

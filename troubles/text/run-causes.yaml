@@ -15,7 +15,7 @@ rejected:
 
 outageRemedies:
   down: Find the reason at the end of the log of {member}, then start it again.
-  restarted: Check the logs of {member} and of its supervisor (systemd, kubelet) to find out what stopped it.
+  restarted: Check the logs of {member} and of its supervisor (systemd, kubelet) to find out why the member restarted.
   silent: Check whether the process of {member} stalled (a paused VM, a hung disk) or its network was partitioned.
   cut: Check the proxies, load balancers and firewalls between bench and {member}.
   startedByBench: Find the reason at the end of the log of {member}, which is in the same directory as this report.
@@ -32,23 +32,23 @@ shortTimeout:
   cause: requests time out after {timeoutMs}, and the median response takes {medianMs}
   noResponse: requests time out after {timeoutMs}, and no response arrived in that time
   remedy: Set the workload's timeout to 1s or more (the default is 5s).
-fewClients: '{clients} {clients|client|clients} can send at most {maxPerSec} at {meanMs} per response'
+fewClients: '{clients} {clients|client|clients} can send at most {maxPerSec} when a response takes {meanMs}'
 overload:
   cause: 'the server{isNetworkKnown||, or the network to it,} is saturated at {achievedPerSec}, and {clients|the|all} {clients} {clients|client was|clients were} waiting for responses'
   remedy: Lower the rate, or give the server more CPU and a faster disk.
 lowOffer:
-  cause: the workload offered only {offeredPerSec}
+  cause: the workload sends only {offeredPerSec}
   remedy: Raise the workload's rate, or lower its minRate.
 slowNetwork:
   cause: 'the network between bench and {member} is slow: even the fastest probe request took {mostMs} {when}'
   remedy: Measure the round-trip time to the server with `ping`, and check the proxies and load balancers in between.
 slowMember:
-  cause: '{endpoint} took {ms} per response on average, and no other member more than {othersMs}'
+  cause: '{endpoint} took {ms} per response on average, while the other members took at most {othersMs}'
   remedy: Compare the disk latency and CPU usage of {endpoint} with the other members.
 slowWatchers:
   watchers: '{member} could not send watch events fast enough: {count} watchers were behind {when}'
   events: '{member} could not send watch events fast enough: {count} {count|event was|events were} pending {when}'
-  remedy: Give the server more CPU, or reduce the number of clients that watch the same keys. One watcher per host can forward the events to the others.
+  remedy: Give the server more CPU, or reduce the number of clients that watch the same keys. For example, run one watcher per host, and let it forward the events to the other clients.
 
 generatorStalled:
   cause: the load generator stalled for {totalMs}[ {when}]

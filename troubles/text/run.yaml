@@ -17,26 +17,27 @@ server:
   noMetrics: 'no metrics from the server: {reason}'
   inDrill: the drill disrupts members on purpose
   members: '{count} {count|member|members}'
-  leaderChangesUnknown: the metrics of this run do not count leader changes
+  leaderChangesUnknown: the server metrics from this run do not include leader changes
   sameLeader: no change
   leaderChanges: '{count} leader {count|change|changes}{lostLeader|, and members had no leader|}'
   leaderless: members had no leader
   walFsync: WAL fsync
   backendCommit: backend commit
   diskUnknown: '{what} was not measured during the load'
-  diskLatency: 'p99 {medianMs}, at worst {maxMs}[, but {volatile} is not a disk]'
+  diskLatency: 'p99 was typically {medianMs}, and at worst {maxMs}[, but {volatile} is not a disk]'
   storageUnknown: 'unknown: bench did not start this server'
   volatileStorage: the data was on {storage}, so this run does not measure a disk
   volatileRemedy: Repeat the run with --out on the file system that the cluster will use.
   networkStorage: the data was on {storage}, a network file system
 
 generator:
-  closedLoop: a closed loop has no schedule
-  slip: 'send delay: p99 {p99Ms}, maximum {maxMs}[; longest in {lateParts}]'
-  meanSlip: "{meanMs} late on average, {lateShare} of the load's duration"
-  unsent: '{unsentShare} of the requests were never sent[: {sentPerSec} instead of {offeredPerSec}]'
-  lag: 'blocked for {p99Ms} at p99[, {maxMs} at most][; stalled for {stalledMs} in one round]'
-  gcPause: 'longest pause {longestMs}[, {totalMs} in total]'
+  closedLoop: this workload has no schedule, because each client sends as fast as the server responds
+  slip: 'requests were sent up to {maxMs} late (p99: {p99Ms})[; the delay was longest in {lateParts}]'
+  meanSlip: "{meanMs} late on average ({lateShare} of the load's duration)"
+  sentLate: they were {lateness}
+  unsent: '{unsentShare} of the requests were never sent[: the load generator sent {sentPerSec} instead of {offeredPerSec}]'
+  lag: "the load generator's event loop lag was {p99Ms} at p99[ (maximum: {maxMs})][; it stalled for a total of {stalledMs} in one round]"
+  gcPause: 'the longest garbage collection pause took {longestMs}[, and all pauses together took {totalMs}]'
 
 cpu:
   unknown: CPU usage could not be read
@@ -54,18 +55,18 @@ requests:
   noErrors: no errors in {total} {total|request|requests}
   failed: '{errors} of {total} {total|request|requests} failed ({codes})'
   failedWith: '{errors} of {total} {total|request|requests} failed, {errorShare}: {reasons}[ and {more} other {more|message|messages}]'
-  closedLoop: 'closed loop: {clients} {clients|client|clients} can send {maxPerSec} at {meanMs} per response'
-  someClientsBusy: '{busyShare} of {clients} {clients|client|clients} busy'
-  allClientsBusy: '{clients|the|all} {clients} {clients|client was|clients were} waiting for responses, which limits the rate to {maxPerSec} at {meanMs} per response'
+  closedLoop: 'closed loop: {clients} {clients|client|clients} can send {maxPerSec} when a response takes {meanMs}'
+  someClientsBusy: 'on average, {busyShare} of {clients} {clients|client|clients} were waiting for a response'
+  allClientsBusy: '{clients|the|all} {clients} {clients|client was|clients were} waiting for responses, which limits the rate to {maxPerSec} when a response takes {meanMs}'
 
 parts:
-  complete: '{count} parts'
+  complete: 'all {count} load generators reported'
   missing: '{missingShare} of the load is missing: {parts}'
   leftOut: part {part} ({reason})
   late: part {part}[ on {hostname}] ({lateP99Ms})
   others: '{count} others'
-  distributed: load in {count} parts from {hosts} hosts
-  serverAmongThem: the server on one of them
+  distributed: load sent by {count} load generators on {hosts} hosts
+  serverAmongThem: server on one of those hosts
   sameHost: server and load generator on the same host
 
 thresholds:
@@ -74,10 +75,10 @@ thresholds:
     title: Rate over {limitPerSec}
     threshold: 'over {limitPerSec} (minRate[: {percent} % of the offered rate])'
     summary: throughput was {measured}, against a minimum of {limitPerSec}
-    why: A server below this throughput falls behind, and its clients wait longer and longer.
+    why: If the server cannot reach this throughput, requests queue up and latency keeps growing.
     remedy: Find the server's bottleneck, or lower the rate.
   errors:
-    title: Up to {limitShare} of the requests failed
+    title: At most {limitShare} of the requests failed
     none: No request failed
     threshold: up to {limitShare} (maxErrors)
     thresholdNone: none (maxErrors)
@@ -90,9 +91,9 @@ thresholds:
     title: '{name} up to {limitMs}'
     threshold: up to {limitMs} ({field})
     summary: '{name} was {measured}, against a limit of {limitMs}'
-    tooFew: 'unknown: {count} {count|sample|samples}, needs {needed}'
-    why: Clients wait this long for a response.
-    whyEvents: Controllers and caches work with stale data for this long.
+    tooFew: 'unknown (only {count} of the {needed} required samples)'
+    why: Latency is the time that a client waits for a response.
+    whyEvents: Until a watch event arrives, controllers and caches work with stale data.
     remedy: Find the slow period in the report's timeline, and compare it with the server and disk metrics.
   names:
     latency-p50: p50
@@ -106,11 +107,11 @@ thresholds:
 drill:
   unfinished: the drill did not finish
   unreadable: the keys could not be read after the load
-  intact: '[{checked} read back, of ]{acknowledged} acknowledged {acknowledged|put|puts}{hasWarmUp|, including the warm-up|}'
+  intact: 'bench read back [{checked} of ]{acknowledged} acknowledged {acknowledged|put|puts}{hasWarmUp|, including the warm-up|}'
   lost: '{lost} of {acknowledged} acknowledged {acknowledged|write|writes} lost, the first at {firstMs}: {key}'
   stillBehind: a member was still behind after 30 s
-  caughtUp: within {time} of one more write
-  noHistory: no history was recorded
+  caughtUp: all members applied a final test write within {time}
+  noHistory: no history of reads and writes was recorded
   tooManyUnanswered: too many writes got no response
   calls: '[{checked} of ]{total} {total|call|calls}'
   notLinearizable: the responses for history/{key} are not linearizable, starting at {calledMs}
@@ -122,7 +123,7 @@ watch:
   noneCompacted: none
   compacted: '{count} {count|event was|events were} compacted before a watcher received {count|it|them}'
   noProgress: the workload requests no progress notifications
-  noneEarly: none was early
+  noneEarly: no notification arrived before its events
   afterProgress: '{count} {count|event|events} arrived after a progress notification that already covered {count|it|them}'
   readLate: the load generator lacked the CPU time to read events promptly during {delayedShare} of the load
   undelivered: '{count} acknowledged {count|put|puts} reached no watcher, the first at revision {revision}'
@@ -131,7 +132,7 @@ watch:
   doubled: received {count} {count|event|events} twice
   disordered: received {count} {count|event|events} out of order
   cause: the server lost, duplicated or reordered watch events
-  outstanding: '{behind} of {watchers} {watchers|watcher|watchers} still waited for {events} {events|event|events} 10 s after the load'
+  outstanding: '{behind} of {watchers} {watchers|watcher|watchers} had not received {events} {events|event|events} 10 s after the load ended'
 
 upgrade:
   stages:
@@ -162,9 +163,9 @@ upgrade:
   remedy: "{remedy}[ The member's server log is {log} in the run directory.]"
   unfinished: the rehearsal did not finish
   notReached: the rehearsal stopped before this stage
-  oneCopy: one member starts; the data of the other members was not provided
+  oneCopy: only one member was started, because the data of the other members was not provided
   noRollback: these versions do not support the rollback of a single member
-  lastCompared: 'last compared after: {stage}'
+  lastCompared: 'the hashes were last compared after the stage "{stage}"'
   noHashes: there were no hashes to compare
   leases: '{watched} {watched|lease|leases}'
   leasesExpired: '{endedEarly} of {watched} {watched|lease|leases} expired early'

@@ -29,8 +29,8 @@ size:
   advice: 'Run {size}: the cluster {tolerance}'
   cost: 'a cluster of {size} has {result}'
   largerCost: 'a cluster of {size} {tolerance}, and has {result}'
-  noisy: 'the rounds vary too much to show the cost: use more --rounds'
-  sharedHost: 'all members shared this host: on separate hosts, additional members cost less than measured here'
+  noisy: 'the results vary too much between rounds to show what more members cost: use more --rounds'
+  sharedHost: 'all members shared this host: on separate hosts, additional members reduce performance less than measured here'
 disk:
   description: 'disk {name}: {directory}, {fileSystem} on {device} ({options})'
   wal:
@@ -49,7 +49,7 @@ slowMember:
   harmless: This has no measurable cost
   replace: Give this member the same kind of disk as the others
   replaceForLeader: 'Give this member the same kind of disk as the others: any member can become the leader'
-  lag: 'as a follower, the member lagged by {lag} Raft log entries, compared with {usual} on the same disk as the others; it needed {snapshots} {snapshots|snapshot|snapshots}'
+  lag: 'as a follower, the member lagged by {lag} Raft log entries, compared with {usual} when all members used the same disk; it needed {snapshots} {snapshots|snapshot|snapshots} to catch up'
   entries: '{median} (at most {max})'
 timeouts:
   use: 'Use {flags}{isLocal| for members on one host|}[: failover takes {failoverMs} ({trials})]'
@@ -57,24 +57,24 @@ timeouts:
   trials: '{range} in {trials} trials'
   range: '{minMs} to {maxMs}'
   none: 'None of these settings is stable. The closest is an election timeout of {timeoutMs}: {stability}. Find what delays the leader (a slow disk, a saturated CPU), or compare longer timeouts'
-  elections: '{elections} spurious {elections|election|elections} in {calmMs} under load'
-  gap: 'the longest gap between heartbeats was {gap} of the timeout'
+  elections: '{elections} spurious {elections|election|elections} occurred during {calmMs} of load with a healthy leader'
+  gap: 'the longest gap between heartbeats was {gap} of the election timeout'
   gapShare: '{isBound|under |}{gapShare}'
-  otherZones: 'for members in several zones, repeat the run with their round-trip time: --set network.rtt=2ms'
-  lead: Measured in alternating rounds. The range is from the shortest to the longest write outage.
+  otherZones: 'if your members are in different zones, repeat the run with the round-trip time between the zones, for example --set network.rtt=2ms'
+  lead: The settings were tested in turn. The range column runs from the shortest to the longest write outage.
   result:
     elections: spurious elections
     gap: heartbeat gap too long
     roundTrips: under ten round trips
     chosen: best
     stable: stable
-  variables: 'as environment variables: {variables}'
-  kubeadm: 'for kubeadm, etcd.local.extraArgs: {extraArgs}'
+  variables: 'to use environment variables instead of flags, set {variables}'
+  kubeadm: 'with kubeadm, set etcd.local.extraArgs to {extraArgs}'
   sameValues: set the same values on all members
-  confidence: 'a test of {calmMs} cannot rule out rare elections: it only shows that they occur less than once per {perMs}'
+  confidence: 'a test of {calmMs} cannot rule out rare spurious elections: it shows only that they occur less often than once every {perMs}'
   longerGap: 'with {variant}, one gap between heartbeats lasted {gapMs}: a timeout of {timeoutMs} would have triggered an election'
   etcdGuidance: 'etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten round trips'
-  clientMatters: 'failover time also depends on the client: bench switches to the next member when its connection is lost, or silent for 3.5 s'
+  clientMatters: 'failover time also depends on the client: bench switches to the next member when a connection closes or is silent for 3.5 s'
   chart:
     failover: write outage after a leader failure
     gap: longest heartbeat gap, % of the timeout

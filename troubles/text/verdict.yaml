@@ -34,7 +34,7 @@ several:
 allFailed: no target sustains this workload
 noTarget: no target was measured
 notes:
-  reliablePass: 'the run passed despite the warnings, whose causes could only have made the result worse'
+  reliablePass: 'the warnings do not put this pass in doubt: the problems that they report can only make results worse'
   etcdMayFail: 'etcd itself may still fail: it needs more CPU than the built-in server'
   notEtcd: this run did not test etcd, which needs more CPU than the built-in server
   testEtcd: add --target etcd to test etcd
@@ -60,20 +60,20 @@ search:
   aborted: the search was aborted
   abortedRemedy: Stop the other processes on this host, then repeat the search.
   endedEarly: 'the search stopped early: {reason}'
-  onlyTrialsPassed: short trials passed, but no full run did
+  onlyTrialsPassed: short trials passed, but no full-length run passed
 thresholds:
   oneMet: 'the threshold is met: {metrics}'
   allMet: 'all {count} thresholds are met: {metrics}'
-  rate: '{achievedPerSec}[ of {offeredPerSec} offered]'
-  latency: 'p99 {p99Ms}, slowest {maxMs}'
-  eventLatency: 'event p99 {p99Ms}'
+  rate: 'throughput was {achievedPerSec}[ (requested: {offeredPerSec})]'
+  latency: 'p99 latency was {p99Ms} (slowest request: {maxMs})'
+  eventLatency: 'watch event p99 was {p99Ms}'
   littleHeadroom: 'little headroom: {threshold}'
   onlyRateMet: 'throughput met its threshold ({achievedPerSec}), but {fact}'
   excused: '{threshold} (the load generator or its host may be the cause)'
   withoutDelay: "{evidence}[; {withoutDelay} without the generator's delay]"
 blame:
   sentLate: 'requests were sent {lateness}, so the target may not be at fault'
-  onlySentLate: 'the only cause is that requests were sent late: without that delay, {failed|the threshold is|these thresholds are} met'
+  onlySentLate: 'the load generator sent requests late; without that delay, {failed|the threshold|these thresholds} would have been met'
   eventsReadLate: bench lacked the CPU time to read watch events promptly, so the target may not be at fault
   eventsUnread: '{missing}, but bench lacked the CPU time to read them'
   mayBeMet: '{failed|the threshold|these thresholds} may be met in an undisturbed run'
@@ -83,9 +83,9 @@ repeat:
   briefProblem: 'all slow or failed requests fell within {badSeconds} of {allSeconds} seconds'
   fewSeconds: all slow or failed requests fell within a few seconds
   slowWhile: 'requests were too slow while {contention}'
-  generatorLate: the load generator was late
+  generatorLate: the load generator sent requests late
   first: 'in the first attempt, {reason}'
   passed: the load was repeated, and met all thresholds
   undisturbed: the load was repeated without disturbance
   notPassed: the load was repeated, and did not pass either
-  transientCause: No action is needed for this cause, because it did not recur in the repeat.
+  transientCause: No action is needed, because the problem did not recur when the load was repeated.

@@ -54,7 +54,7 @@ function checkKeys({ keys, values, preload }: KeysFile, at: Path, report: Report
   const least = leastBytes(keys.sizeBytes);
   if (keys.count === null) {
     if (least < randomKeyBytesMin)
-      report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B without keys.count`);
+      report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B unless keys.count is set`);
     if (preload > 0) report([...at, 'preload'], 'requires keys.count, which defines the keys to preload');
     return;
   }
@@ -76,9 +76,12 @@ function checkMovingKeys({ keys, values }: KeysFile, at: Path, report: Report): 
   checkSize(keys.sizeBytes, [...at, 'keys', 'size'], report);
   checkSize(values, [...at, 'values', 'size'], report);
   if (leastBytes(keys.sizeBytes) < randomKeyBytesMin)
-    report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B with create or delete-oldest`);
+    report([...at, 'keys', 'size'], `must be at least ${randomKeyBytesMin}B when the mix uses create or delete-oldest`);
   if (keys.order !== 'uniform')
-    report([...at, 'keys', 'order'], 'must be uniform with create or delete-oldest, because the set of keys changes');
+    report(
+      [...at, 'keys', 'order'],
+      'must be uniform when the mix uses create or delete-oldest, which change the set of keys',
+    );
 }
 
 function checkPhase(file: WorkloadFile, phase: PhaseFile, path: Path, report: Report): void {
@@ -91,7 +94,10 @@ function checkPhase(file: WorkloadFile, phase: PhaseFile, path: Path, report: Re
     if (!movesKeys(entry)) return;
     const { op, prefix } = entry;
     if (phase.arrival?.model === 'closed')
-      report([...path, 'arrival'], `must be an open loop with ${op}, because the rates determine which keys exist`);
+      report(
+        [...path, 'arrival'],
+        `must have "model: open" when the mix uses ${op}, because the rates determine which keys exist`,
+      );
     if (phase.mix.findIndex((other) => other.op === op && other.prefix === prefix) < i)
       report([...path, 'mix', i], `repeats ${op} for the same keys: merge the entries and add up their rates`);
   });
@@ -106,13 +112,14 @@ function checkRates({ arrival, mix, durationMs }: PhaseFile, path: Path, report:
       'must have a rate and no weight, because rates and weights cannot be combined in one mix',
     );
   if (arrival?.model === 'closed') {
-    if (rated) report([...path, 'arrival'], 'must be an open loop, because the operations have rates');
+    if (rated)
+      report([...path, 'arrival'], 'must have "model: open", because the operations in the mix have their own rates');
     return;
   }
   const { rate, shape } = arrival ?? {};
   if (shape !== undefined && durationMs === null) report(path, 'needs a duration, because it has arrival.shape');
   if (shape?.every((factor) => factor === 0) === true)
-    report([...path, 'arrival', 'shape'], 'must have a number above 0');
+    report([...path, 'arrival', 'shape'], 'must contain at least one number above 0');
   if (rate === undefined && !rated) {
     const what = arrival === undefined ? '{model: open, rate: …} or {model: closed}' : 'requests per second';
     const where = arrival === undefined ? ['arrival'] : ['arrival', 'rate'];
@@ -120,7 +127,8 @@ function checkRates({ arrival, mix, durationMs }: PhaseFile, path: Path, report:
   }
   if (rate === undefined) return;
   const { fromPerSec, toPerSec } = rate;
-  if (fromPerSec + toPerSec === 0) report([...path, 'arrival', 'rate'], 'must be above 0 at one end of the ramp');
+  if (fromPerSec + toPerSec === 0)
+    report([...path, 'arrival', 'rate'], 'must be above 0 at the start or the end of the ramp');
   if (fromPerSec === toPerSec) return;
   if (durationMs === null) report(path, 'needs a duration, because its rate is a ramp');
   if (shape !== undefined) report([...path, 'arrival', 'shape'], 'cannot be combined with a rate ramp');
@@ -155,7 +163,7 @@ function checkMeasured({ phases, thresholds }: WorkloadFile, report: Report): vo
   if (relative && measured.some((phase) => phase.arrival?.model === 'closed')) {
     report(
       ['thresholds', 'minRate'],
-      'must be requests per second, not a percentage, because a closed-loop phase has no offered rate',
+      'must be requests per second, not a percentage, because a phase with "model: closed" has no fixed rate',
     );
   }
 }

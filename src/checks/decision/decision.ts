@@ -16,6 +16,7 @@
  * Latency does not include requests that were rejected at once, so without maxErrors at most one request in a hundred may
  * fail. A late generator can cause time-outs, but no other errors.
  */
+import { formatList } from '../../base/figures.ts';
 import type { CleanupResult, EarlyEnd, RunResult } from '../../bench/result/result.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
 import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
@@ -325,11 +326,11 @@ function earlyEnds({ rounds }: TargetEvidence): readonly Fact[] {
 function keyMetrics({ summary: { achievedPerSec, offeredPerSec, latency, watch } }: TargetEvidence): string {
   const { p99: p99Ms, max: maxMs } = latency.summary;
   const eventP99Ms = watch?.latency.summary.p99 ?? null;
-  return [
+  return formatList([
     ...(achievedPerSec === null ? [] : [text.thresholds.rate({ achievedPerSec, offeredPerSec })]),
     ...(p99Ms === null || maxMs === null ? [] : [text.thresholds.latency({ p99Ms, maxMs })]),
     ...(eventP99Ms === null ? [] : [text.thresholds.eventLatency({ p99Ms: eventP99Ms })]),
-  ].join(', ');
+  ]);
 }
 
 /** Rounds that never ran. */

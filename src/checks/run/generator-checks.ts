@@ -19,7 +19,8 @@ export const scheduleSlip: RunCheck = {
     const late = lateParts(rounds, slipMsMax);
     const slip = text.generator.slip({ p99Ms, maxMs, lateParts: late });
     if (fellBehind(summary)) return { status: 'fail', evidence: `${unsentWords(summary)}; ${slip}` };
-    if (ranLate(summary)) return { status: 'fail', evidence: `${slip}, ${lateWords(summary)}` };
+    if (ranLate(summary))
+      return { status: 'fail', evidence: `${slip}; ${text.generator.sentLate({ lateness: lateWords(summary) })}` };
     return warnIf(p99Ms > slipMsMax || late.length > 0, slip);
   },
 };
@@ -52,8 +53,10 @@ export const eventLoopLag: RunCheck = check({
   ...runRules['event-loop-lag'],
   needs: ({ summary }) => known(summary.generator.eventLoopLagMsP99, text.notMeasured),
   judge: (p99Ms, { summary: { generator, measuredMs, rounds } }) => {
-    const { eventLoopLagMsMax: maxMs, stoodStillMs } = generator;
+    const { eventLoopLagMsMax: longestMs, stoodStillMs } = generator;
     const stalled = stoodStillMs > Math.max(stoodStillMsMin, (stoodStillFractionMax * measuredMs) / rounds);
+    // A histogram rounds its p99 up, possibly past the maximum.
+    const maxMs = longestMs !== null && longestMs >= p99Ms ? longestMs : null;
     const evidence = text.generator.lag({ p99Ms, maxMs, stalledMs: stalled ? stoodStillMs : null });
     return warnIf(stalled || p99Ms > lagMsMax, evidence);
   },
