@@ -62,7 +62,7 @@ it.each([
     { errors: { Unavailable: 13 }, failures: [{ ...unavailable, message, seconds: [{ second, count: 13 }] }] },
   );
   const hit = second === 12 ? 'compacting the keys' : 'stopping the leader';
-  expect(cause).toContain(`13 requests failed after ${hit}; `);
+  expect(cause).toContain(`after ${hit}, 13 requests failed; `);
   expect(cause).not.toMatch(new RegExp(`${hit}[^;]* had no measurable impact`));
 });
 

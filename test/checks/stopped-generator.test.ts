@@ -47,7 +47,7 @@ describe('stops of the generator', () => {
   it('are said, though they are no p99', () => {
     const { status, evidence } = lagOf(run({ stoodStillMs: 2510 }))!;
     expect(status).toBe('warn');
-    expect(evidence).toContain('stalled for 2.51 s in one round');
+    expect(evidence).toContain('stalled for a total of 2.51 s in one round');
   });
 
   it('are nothing when they are short', () => {

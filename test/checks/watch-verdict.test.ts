@@ -60,14 +60,16 @@ describe('events', () => {
   it('that are missing after the load fail it, unless bench had no time to read them', () => {
     const missing = { outstanding: 4800, behind: 12, settledMs: null };
     expect(judge(missing)).toMatchObject({ verdict: 'FAIL' });
-    expect(judge(missing).cause).toMatch(/^12 of 1,000 watchers still waited for 4,800 events 10 s after the load/);
+    expect(judge(missing).cause).toMatch(
+      /^12 of 1,000 watchers had not received 4,800 events 10 s after the load ended/,
+    );
     expect(judge({ ...missing, delayedFraction: 0.3 }).verdict).toBe('INVALID');
   });
 
   it('are whole, and the limit holds', () => {
     const { verdict, cause, targets } = judge({}, {}, { maxEventP99Ms: 10 });
     expect(verdict).toBe('PASS');
-    expect(cause).toContain('event p99 3 ms');
+    expect(cause).toContain('event p99 was 3 ms');
     expect(targets[0]!.findings.find(({ id }) => id === 'events')).toMatchObject({
       status: 'pass',
       evidence: '6,000,000 events at 1,000 watchers',

@@ -136,9 +136,11 @@ function ofVerdict({ verdict }: ReportInput): readonly Seen[] {
   const bars = rows.flatMap(({ name, ofAll }) => (ofAll === null ? [] : seen(name, figure, format(ofAll), 'picture')));
   const said = verdict.targets.flatMap(({ label, found, why, thresholds, findings }) => [
     ...thresholds.flatMap(({ id, evidence }) => seen(label, thresholdNames[id] ?? '', evidence, 'thresholds')),
-    ...[...found.join('; ').matchAll(/(?<!\w )\b(p50|p99|slowest)(?: request)? ([\d.,]+ (?:µs|m?s))/g)].flatMap(
-      ([, name, value]) => seen(label, name!, value!, 'cause'),
-    ),
+    ...[
+      ...found
+        .join('; ')
+        .matchAll(/(?<!(?<!\ban)\w )\b(p50|p99|slowest)(?: latency was| request:?)? ([\d.,]+ (?:µs|m?s))/g),
+    ].flatMap(([, name, value]) => seen(label, name!, value!, 'cause')),
     ...seen(
       label,
       'worst fsync',

@@ -18,7 +18,7 @@ it('shows the targets of all runs, and says that they did not alternate', () => 
   const expected = ['old', 'new'].flatMap((run) => names.map((name) => (names.length === 1 ? run : `${run} ${name}`)));
   expect(both.targets.map(({ name }) => name)).toEqual(expected);
   expect(both.rounds.every(({ target }) => expected.includes(target))).toBe(true);
-  expect(documentOf(both).recommendation!.notes![0]).toContain('did not alternate');
+  expect(documentOf(both).recommendation!.notes![0]).toContain('took place at different times');
 });
 
 it('compares each target with that of the same name in the other run', () => {

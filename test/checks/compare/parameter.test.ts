@@ -74,7 +74,7 @@ it.each([
     probes: [tried(1000, whole), tried(1100, { ...whole, ...tooMuch })],
     verdict: 'PASS',
     answer: 'yes',
-    says: 'yes, sustained for 1 minute, but no headroom',
+    says: 'yes, sustained for 1 minute, but the search did not show that a higher load passes',
   },
   {
     probes: [tried(4000), tried(3600, { ...whole, ...tooMuch })],

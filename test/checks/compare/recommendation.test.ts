@@ -111,7 +111,7 @@ describe('the recommendation', () => {
       /^One member on disk slow: 0\.\d+ times the throughput .*\. Give this member the same kind of disk as the others$/,
     );
     expect(details[0]).toMatch(
-      /^as a follower, the member lagged by 70 \(at most 70\) Raft log entries, .*; it needed 0 snapshots$/,
+      /^as a follower, the member lagged by 70 \(at most 70\) Raft log entries, .*; it needed 0 snapshots to catch up$/,
     );
     expect(rows.map(({ chosen }) => chosen)).toEqual([false, true]);
     const leads = { ...two, leader: 2 };

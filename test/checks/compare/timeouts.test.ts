@@ -22,7 +22,7 @@ describe('timeouts', () => {
     );
     expect(notes!.join('\n')).toContain('ETCD_HEARTBEAT_INTERVAL=50 ETCD_ELECTION_TIMEOUT=500');
     expect(notes!.join('\n')).toContain(
-      'a test of 1m 0s cannot rule out rare elections: it only shows that they occur less than once per 20 s',
+      'a test of 1m 0s cannot rule out rare spurious elections: it shows only that they occur less often than once every 20 s',
     );
   });
 

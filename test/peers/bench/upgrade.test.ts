@@ -36,7 +36,9 @@ it('any workload gets an upgrade, watchers and leases, and lasts as long as that
     'No acknowledged write was lost. Reads and writes are linearizable. No watcher missed an event.',
   );
   expect(told).toContain('No lease expired early. All members have the same data. Writes stopped for up to');
-  expect(told).toContain('Rollback to bench node (old) works, both while one member still runs it and after all');
+  expect(told).toContain(
+    'Rollback to bench node (old) works, both while one member still runs that version and after all',
+  );
   expect(told).not.toContain('finished before the rehearsal');
   expect(stderr.match(/(follower|leader) gets bench node \(new\)/g)).toHaveLength(4);
   const run = await onlyRun(out);
