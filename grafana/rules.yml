@@ -28,7 +28,7 @@ groups:
           description: |
             Prometheus cannot scrape half or more of the members. If those members are down, the cluster cannot accept writes.
             To confirm: Run "etcdctl endpoint health --cluster". If all members are healthy, only the scrapes are failing: see Status > Targets in Prometheus.
-            What to do: Start the members that are down, with their existing data. Only if most members have lost their data, run "bench fix restore" with the remaining data directories or a snapshot.
+            What to do: Start the members that are down, with their existing data. If most members have lost their data, and only then, run "bench fix restore" with the remaining data directories or a snapshot.
       - alert: EtcdQuorumAtRisk
         expr: cluster:etcd_members_to_spare:count == 0 and count by (job, namespace, cluster) (up{job=~".*(etcd|bench-node).*",job!~".*etcd.*[-_/](backup|check|defrag|druid|exporter|operator|proxy|snapshot|watch)[^/]*"}) > 2
         for: 10m
@@ -39,7 +39,7 @@ groups:
           description: |
             At least one member is down, and the cluster cannot tolerate another failure.
             To confirm: Run "etcdctl endpoint health --cluster" to see which members do not respond.
-            What to do: Start the missing member with its existing data. Only if that data is lost, run "bench fix replace". Never start a member with an empty data directory before removing it from the cluster.
+            What to do: Start the missing member with its existing data. Run "bench fix replace" only if that data is lost. Never start a member with an empty data directory until you have removed the member from the cluster.
       - alert: EtcdNoLeader
         expr: etcd_server_has_leader == 0
         for: 1m
@@ -115,7 +115,7 @@ groups:
           description: |
             Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.
             To confirm: Run "iostat -x 1" on the host to see whether the disk is saturated. WAL fsync p99 should be below 10 ms.
-            What to do: Find out what else writes to that disk. If it is still slow, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.
+            What to do: Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.
       - alert: EtcdCommitSlow
         expr: instance:etcd_backend_commit_seconds:p99 > 0.25
         for: 10m
@@ -135,7 +135,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is {{ $value }} Raft entries behind'
           description: |
-            The member has not applied entries that the cluster committed a minute ago. Its serializable reads return stale data, and it may be too far behind to help commit writes.
+            The member has not applied entries that the cluster committed a minute ago. Serializable reads from this member return stale data. The member may also be too far behind to help commit new writes.
             To confirm: Run "etcdctl endpoint status --cluster -w table" twice, and check whether the RAFT APPLIED INDEX of the member is catching up.
             What to do: If the member was just added or restarted, wait for it to catch up. Otherwise, check for a slow disk, CPU saturation, or a slow network link to the leader.
       - alert: EtcdWatchersSlow
@@ -157,9 +157,9 @@ groups:
         annotations:
           summary: The round-trip time from {{ $labels.instance }} to member {{ $labels.To }} is {{ $value | humanizeDuration }}
           description: |
-            Every write waits for a round trip to a quorum, and with the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.
+            Every write waits for a round trip to a quorum. With the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.
             To confirm: Run "ping" between the two hosts. If ping is fast, one of the members is starved of CPU.
-            What to do: Run "ping" between the hosts. If it is just as slow, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If it is fast, check both members for CPU starvation or throttling.
+            What to do: Run "ping" between the hosts. If ping is as slow as the round trips that etcd reports, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If ping is fast, check both members for CPU starvation or throttling.
       - alert: EtcdRequestsFail
         expr: cluster:etcd_requests_failed:ratio > 0.05
         for: 5m
@@ -169,7 +169,7 @@ groups:
           summary: '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} are failing'
           description: |
             Requests are failing with server-side errors.
-            To confirm: Check the gRPC status codes. Unavailable means no leader or a timeout. ResourceExhausted usually means a full quota.
+            To confirm: Check the gRPC status codes. Unavailable means that there is no leader or that requests time out. ResourceExhausted usually means a full quota.
             What to do: Check the other alerts for this cluster to find the cause. If there are none, read the server log of the leader.
       - alert: BenchCheckFails
         expr: bench_check_status{status="fail"} == 1

@@ -2,7 +2,7 @@
 
 # What is copied, moved away or emptied together. Under other data, an old WAL replays its writes over them, or etcd ends. No metric and
 # no log tells whether a member has a WAL directory of its own.
-its-data: its data directory and, if it has one, its --wal-dir
+its-data: its data directory (and its --wal-dir, if set)
 
 # The order matters: a member that starts empty while it can still vote can lose acknowledged writes for the whole cluster.
 replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl member remove ID". (3) Then move its data away. (4) Run "etcdctl member add". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. "bench fix replace" guides you through these steps.'

@@ -22,7 +22,7 @@ export const backupRules = {
     "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "title": "The newest backup is intact",
     "threshold": "its sha256 matches, all pages are intact, no revision is missing, and it has keys",
-    "warns": "The check fails if the newest backup is truncated, modified or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.",
+    "warns": "The check fails if the newest backup is truncated, was modified, or has corrupt pages. It warns if the backup has no sha256 checksum, contains no keys, or could not be verified.",
     "source": "etcd, disaster recovery",
     "trouble": "damaged-backup"
   },
@@ -41,7 +41,7 @@ export const backupRules = {
     "remedy": "Save a snapshot from another member and test that. Keep the earlier backups.",
     "title": "The newest backup restores",
     "threshold": "a server starts from it without an alarm, and returns every key in the file",
-    "warns": "With `--try`, the check fails if etcd rejects the backup, or if the restored keys differ from those in the file. It warns if the restored server raises an alarm, or if the test restore cannot run.",
+    "warns": "This check runs a test restore, and requires `--try`. It fails if etcd rejects the backup, or if the restored keys differ from the keys in the backup. It warns if the restored server raises an alarm, or if the test restore cannot run.",
     "source": "etcd, disaster recovery",
     "remedies": {
       "noSpace": "Free space in the cluster, disarm the alarm, and save a new backup. If you restore this backup, do the same on the restored cluster.",
@@ -57,7 +57,7 @@ export const clusterRules = {
     "remedy": "Check whether etcd is running on that host, then check the network and the firewall in front of it.",
     "title": "Every member is running and responds",
     "threshold": "all members, and all endpoints on the command line",
-    "warns": "The check fails if a member, or an endpoint on the command line, does not respond. It only warns if the member is a learner, or may be unreachable only from this host.",
+    "warns": "The check fails if a member, or an endpoint on the command line, does not respond. The result is a warning instead if the member is a learner, or if the cause may be this host's connection to the member.",
     "trouble": "member-silent"
   },
   "quorum-margin": {
@@ -66,7 +66,7 @@ export const clusterRules = {
     "remedy": "Bring back the members that are down. Run three or five members.",
     "title": "The cluster tolerates a member failure",
     "threshold": "more healthy voting members than the quorum",
-    "warns": "The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. It only warns for a healthy cluster of one or two voting members.",
+    "warns": "The check fails if the cluster has lost quorum, or would lose quorum if one more member failed. A healthy cluster of one or two voting members never tolerates a failure, so it gets a warning instead.",
     "source": "Raft",
     "trouble": "thin-margin"
   },
@@ -83,10 +83,10 @@ export const clusterRules = {
   "outsiders": {
     "id": "outsiders",
     "why": "Clients that reach that server read different data, and their writes never reach the cluster.",
-    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory and, if it has one, its --wal-dir, and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
+    "remedy": "First find out which member is in the wrong cluster: \"etcdctl endpoint status -w json\", with all members in --endpoints, shows each cluster_id and dbSize. Leave the data of the other members alone. To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory (and its --wal-dir, if set), and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
     "title": "Every server that responds belongs to this cluster",
     "threshold": "one cluster, with one member list",
-    "warns": "The check fails if an endpoint is served by a removed member, or by a member of another cluster.",
+    "warns": "The check fails if the server at an endpoint was removed from the cluster, or belongs to another cluster.",
     "trouble": "other-cluster"
   },
   "peer-connections": {
@@ -105,7 +105,7 @@ export const clusterRules = {
     "remedy": "Check the firewall rules and routes between the two followers, on the peer port and in both directions. Do not restart the leader until this is fixed.",
     "title": "Followers are connected to each other",
     "threshold": "every pair, in two samples",
-    "warns": "The check warns if two followers are not connected to each other in two consecutive samples.",
+    "warns": "The check warns if two followers have no connection to each other. To rule out a brief reconnect, the connection must be missing in two consecutive samples.",
     "source": "own; etcd_network_active_peers",
     "trouble": "followers-apart"
   },
@@ -125,7 +125,7 @@ export const clusterRules = {
     "remedy": "Check the log of that member for the error that its clients receive.",
     "title": "Every member serves reads",
     "threshold": "a linearizable and a serializable read on each member, within 2 s, or 8 s on retry",
-    "warns": "The check fails if a member responds to status requests, but does not serve a linearizable or a serializable read.",
+    "warns": "The check sends a linearizable read and a serializable read to each member. It fails if a member responds to status requests, but does not serve one of these reads.",
     "trouble": "failed-reads"
   },
   "alarms": {
@@ -192,7 +192,7 @@ export const clusterRules = {
     "remedy": "Find the error in the client's log, and pass it to \"bench explain\".",
     "title": "etcd accepts client writes",
     "threshold": "less than {invalidShareMin} rejected as invalid, and less than {otherShareMin} for other reasons",
-    "warns": "The check warns if etcd rejects at least {invalidShareMin} of writes as invalid, {busyShareMin} because too many requests are pending, or {otherShareMin} for other reasons.",
+    "warns": "The check warns if etcd rejects too many writes. The limit depends on the reason: {invalidShareMin} of writes for invalid requests, {busyShareMin} for overload (too many pending requests), and {otherShareMin} for all other reasons.",
     "limits": {
       "invalidShareMin": 0.05,
       "otherShareMin": 0.2,
@@ -235,7 +235,7 @@ export const clusterRules = {
     "remedy": "Restart the clients one at a time: etcd_debugging_mvcc_watcher_total drops when you restart the leaking one. Fix that client to cancel a watch before it opens a replacement.",
     "title": "Clients cancel unused watches",
     "threshold": "{watchersMin} watches or more, and more per stream than there are keys",
-    "warns": "The check warns if a member has at least {watchersMin} watches, and the number of watches per gRPC stream exceeds the number of keys. This suggests that clients do not cancel their watches.",
+    "warns": "The check looks for clients that never cancel their watches. It warns if a member has at least {watchersMin} watches, and the average gRPC stream has more watches than the database has keys.",
     "limits": {
       "watchersMin": 1000
     },
@@ -260,7 +260,7 @@ export const clusterRules = {
     "remedy": "Find the client that grants new leases instead of renewing one: \"etcdctl lease list\" lists the leases, and \"etcdctl lease timetolive ID --keys\" lists the keys of a lease. A client should hold one lease and revoke it on exit. Keys that expire together can share a lease.",
     "title": "Clients renew or revoke their leases",
     "threshold": "{leasesMin} leases or more, over {leasesPerClient} per connection, and more than there are keys or {leasesMany}",
-    "warns": "The check warns if there are at least {leasesMin} leases and more than {leasesPerClient} per client connection. The number of leases must also exceed either the number of keys or {leasesMany}.",
+    "warns": "The check looks for clients that create too many leases. It warns if the cluster has at least {leasesMin} leases, with more than {leasesPerClient} leases per client connection. Up to {leasesMany} leases are accepted if the cluster has at least as many keys as leases.",
     "limits": {
       "leasesMin": 1000,
       "leasesMany": 20000,
@@ -271,7 +271,7 @@ export const clusterRules = {
   "bulk-reads": {
     "id": "bulk-reads",
     "why": "etcd builds each response in memory. Large responses delay other requests, and can cause an OOM kill.",
-    "remedy": "Find the client that repeatedly lists a whole prefix: the server log shows the prefix and response size in \"apply request took too long\" or \"read-only range request\". Make it list once and then watch, or paginate its reads (--limit).",
+    "remedy": "Find the client that repeatedly lists a whole prefix. The server log shows the prefix and the response size in lines with \"apply request took too long\" or \"read-only range request\". Make the client list once and then watch, or paginate its reads (--limit).",
     "title": "Clients avoid large range reads",
     "threshold": "{bulkBytesMin}/s, excluding watches, backups and single keys",
     "warns": "The check warns if clients read {bulkBytesMin} per second or more from a member. Watches, backups and reads of single keys are not counted.",
@@ -284,7 +284,7 @@ export const clusterRules = {
   "cpu": {
     "id": "cpu",
     "why": "Requests, fsyncs and heartbeats wait for a CPU, and late heartbeats trigger elections.",
-    "remedy": "Find the source of the load: large lists, logins and new connections cost the most, and --traffic shows who writes. Alternatively, give etcd more cores.",
+    "remedy": "Find the source of the load: large range reads, password logins and new connections use the most CPU. To see where the writes come from, add --traffic. Alternatively, give etcd more cores.",
     "title": "Members have CPU headroom",
     "threshold": "{cpuShareMax} of the CPUs available to etcd, during the check",
     "warns": "The check warns if etcd uses at least {cpuShareMax} of its CPUs during the check. When run on a member's host, the check also takes the member's CPU limit into account.",
@@ -352,7 +352,7 @@ export const clusterRules = {
     "remedy": "Run \"ping\" between the hosts. If ping is as slow as the round trips that etcd reports, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If ping is fast, check both members for CPU starvation or throttling.",
     "title": "Peer round trips are fast and stable",
     "threshold": "{roundTripMsMax} ms, and a p99 within {unstableFactor} times the usual round trip",
-    "warns": "The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns if the p99 is above 50 ms and more than {unstableFactor} times the usual round-trip time.",
+    "warns": "The check warns if the round-trip time between members is above {roundTripMsMax} ms. It also warns about latency spikes, where the p99 round-trip time is above 50 ms and more than {unstableFactor} times the usual value.",
     "limits": {
       "roundTripMsMax": 50,
       "unstableFactor": 5
@@ -380,7 +380,7 @@ export const clusterRules = {
     "remedy": "Replace the certificate with one that the other members accept. \"bench check --endpoints ...\" checks the certificates of all members.",
     "title": "Certificates are valid, with the required names and key usages",
     "threshold": "{daysWarn} days left; {daysFail} days fails; the names and key usages that peers and Go clients require",
-    "warns": "The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject it. It fails if a certificate expires within {daysFail} days, or if peers reject it.",
+    "warns": "The check warns if a certificate expires within {daysWarn} days, or if Go clients or etcd itself would reject the certificate. The check fails if a certificate expires within {daysFail} days, or if other members reject the certificate.",
     "limits": {
       "daysWarn": 30,
       "daysFail": 7
@@ -407,7 +407,7 @@ export const clusterRules = {
     "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "No single writer overloads the cluster",
     "threshold": "half of all writes or bytes, while disks are slow or the quota is filling",
-    "warns": "The check warns if one writer accounts for at least half of all writes or written bytes, while disks are slow or the quota is filling up. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.",
+    "warns": "When disks are slow or the quota is filling up, the check warns if one key or key prefix receives at least half of all writes or written bytes. The check needs a sample of the writes, which `bench` takes with `--traffic`, or automatically to find the cause of another problem.",
     "trouble": "heavy-writer"
   },
   "heavy-client": {
@@ -416,7 +416,7 @@ export const clusterRules = {
     "remedy": "Change the client to list once and then watch, and to reuse one connection for all requests.",
     "title": "No single client overloads a member",
     "threshold": "half of an excess of bytes or connections, {connectionsMany} connections, or an unread watch",
-    "warns": "The check warns if one client causes at least half of a member's excessive reads or connections, has {connectionsMany} connections or more, or does not read its watch. It runs with `--traffic`, or when `bench` samples traffic to explain another finding.",
+    "warns": "The check warns if a single client has {connectionsMany} connections or more, or does not read its watch events. If a member has too much read traffic or too many connections, the check also reports a client that causes at least half of that load. The check needs a sample of the clients, which `bench` takes with `--traffic`, or automatically to find the cause of another problem.",
     "limits": {
       "connectionsMany": 1000
     },
@@ -425,10 +425,10 @@ export const clusterRules = {
   },
   "membership": {
     "id": "membership",
-    "why": "An unstarted member raises the quorum without voting, and a forgotten learner adds no fault tolerance.",
+    "why": "A member that was added but never started increases the number of votes needed for quorum, but cannot vote. A learner adds no fault tolerance until it is promoted.",
     "title": "No membership change or upgrade is unfinished",
     "threshold": "an odd number of voting members, no learner, no unstarted member, one version",
-    "warns": "The check warns if the cluster has a learner, an unstarted member, or an even number of voting members above two. It also reports members that run different versions or advertise `0.0.0.0` to clients.",
+    "warns": "The check warns if the cluster has a learner, a member that was added but never started, or an even number of voting members (four or more). It also warns if members run different versions, or if a member advertises `0.0.0.0` to clients.",
     "source": "etcd FAQ, \"Why an odd number of cluster members?\""
   },
   "downgrade": {
@@ -437,7 +437,7 @@ export const clusterRules = {
     "remedy": "Finish the downgrade, one member at a time. If no downgrade is intended, cancel it before you restart any member: \"bench check --endpoints ...\" prints the command.",
     "title": "No downgrade is left unfinished",
     "threshold": "no downgrade is enabled",
-    "warns": "The check warns if a downgrade was enabled but not finished. It fails if a member still runs etcd 3.5, because that member could not restart.",
+    "warns": "The check warns if a downgrade was enabled but not finished. It fails if a member also runs etcd 3.5, because etcd 3.5 cannot restart while the downgrade is enabled.",
     "source": "etcd, downgrade guides",
     "trouble": "downgrade-left"
   },
@@ -813,7 +813,7 @@ export const configRules = {
     "why": "etcd does not start, and reports the error only in its server log.",
     "title": "etcd accepts every value",
     "threshold": "the values valid in its version, or in all versions if the file names none",
-    "warns": "The check reports a problem if etcd would not start because of an invalid value, a stray argument, a missing binary, or a WAL directory that is a mount point. Settings that have their own check are reported by that check.",
+    "warns": "The check reports a problem if etcd would not start because of an invalid value, a stray argument, a missing binary, or a WAL directory that is a mount point.",
     "source": "etcd's startup validation"
   },
   "dangerous-flags": {
@@ -830,7 +830,7 @@ export const configRules = {
     "why": "The data is deleted whenever the container is recreated, such as after an image or configuration change. The member then starts empty.",
     "title": "The data outlives the container",
     "threshold": "--data-dir on a volume other than an emptyDir",
-    "warns": "The check reports a problem if a container's data directory or WAL is not on a volume, or is on an `emptyDir` volume.",
+    "warns": "The check reports a problem if a container keeps its data directory or WAL outside any volume, or on an `emptyDir` volume. The data would be lost when the container or pod is recreated.",
     "source": "Docker's and Kubernetes' guides to volumes"
   },
   "set-twice": {
@@ -855,7 +855,7 @@ export const configRules = {
     "why": "etcd does not start, or directs clients to localhost.",
     "title": "etcd can listen on its URLs",
     "threshold": "IP addresses instead of hostnames, a certificate for https, and --advertise-client-urls",
-    "warns": "The check reports a problem if etcd would reject a listen URL, or an `https` URL has no certificate. It also reports a container that listens only on localhost, and one node's address used on all nodes.",
+    "warns": "The check reports a problem if etcd would reject a listen URL, or if an `https` URL has no certificate. It also reports a container in which etcd listens only on localhost. In a configuration that all nodes share, it reports a listen address that belongs to just one node.",
     "source": "etcd's configuration guide"
   },
   "initial-cluster": {
@@ -863,23 +863,23 @@ export const configRules = {
     "why": "etcd does not start, or treats two members as one.",
     "title": "The member is listed in --initial-cluster",
     "threshold": "its name is listed with its advertised peer URLs, and no other name or URL is repeated",
-    "warns": "The check reports a problem if `--initial-cluster` lacks this member's name or peer URL, or lists another member twice. It also reports replicas that have no `--initial-cluster`.",
+    "warns": "The check reports a problem if `--initial-cluster` lacks this member's name or peer URL, or lists another member twice. It also reports a manifest that runs several replicas of etcd without `--initial-cluster`.",
     "source": "etcd's clustering guide"
   },
   "pod-order": {
     "id": "pod-order",
-    "why": "The same deadlock prevents recovery after all members were down.",
+    "why": "The pods also wait for each other after all members have been down, so the cluster cannot recover.",
     "title": "Readiness probes do not deadlock the bootstrap",
     "threshold": "podManagementPolicy: Parallel and publishNotReadyAddresses: true, if a probe needs a quorum",
-    "warns": "The check reports a problem if a pod needs a quorum to become ready, while Kubernetes waits for that pod before it starts or resolves the other pods.",
+    "warns": "The check reports a startup deadlock in a StatefulSet. The first pod needs a quorum to become ready, but Kubernetes does not start the other pods, or publish their DNS names, until pods are ready.",
     "source": "Kubernetes' guide to StatefulSets"
   },
   "election-ratio": {
     "id": "election-ratio",
-    "why": "A disk, network or CPU stall of that length triggers an election, during which writes stop.",
+    "why": "A disk, network or CPU stall as long as the election timeout triggers an election, during which writes stop.",
     "title": "The election timeout outlasts a short stall",
     "threshold": "{electionMs} ms (the default) or ten heartbeats; etcd rejects fewer than five",
-    "warns": "The check reports a problem if the election timeout is shorter than both {electionMs} ms and ten heartbeat intervals. With fewer than five heartbeat intervals, etcd does not start.",
+    "warns": "The check reports a problem if the election timeout is below {electionMs} ms and is also less than ten times the heartbeat interval. etcd does not start if the timeout is less than five times the interval.",
     "limits": {
       "electionMs": 1000
     },
@@ -890,7 +890,7 @@ export const configRules = {
     "why": "Anyone who can reach the port can read and change all data, including every Kubernetes Secret.",
     "title": "Exposed ports require a client certificate",
     "threshold": "TLS and client certificates on every port that other hosts can reach",
-    "warns": "The check reports a problem if a port that other hosts can reach does not use TLS, or does not require a client certificate.",
+    "warns": "The check reports a problem if other hosts can connect to an etcd port without TLS, or without a client certificate.",
     "source": "etcd's transport security guide"
   },
   "advertised-urls": {
@@ -898,12 +898,12 @@ export const configRules = {
     "why": "Clients and peers get these URLs from the member list and connect to them.",
     "title": "The advertised URLs are reachable",
     "threshold": "no 0.0.0.0, no localhost in a cluster, and peer URLs that the member listens on",
-    "warns": "The check reports a problem if a member advertises `0.0.0.0`, an address that it does not listen on, or `localhost` in a multi-member cluster.",
+    "warns": "The check reports a problem if a member advertises an address that others cannot use. Such addresses are `0.0.0.0`, any address that the member does not listen on, and `localhost` in a multi-member cluster.",
     "source": "etcd's clustering guide"
   },
   "sizes": {
     "id": "sizes",
-    "why": "A larger database takes minutes to load, defragment and send to a member. A longer Raft log uses more memory, and a large request delays heartbeats.",
+    "why": "A large quota allows a database that takes minutes to load, defragment or send to a member. A high --snapshot-count uses more memory for the Raft log. Large requests delay heartbeats.",
     "title": "The quota and the snapshot count are within etcd's limits",
     "threshold": "a quota of at most {quotaGiB} GiB, and a Raft snapshot at least every {entries} entries",
     "warns": "The check reports a problem if the quota is disabled or above {quotaGiB} GiB, the request size limit is above {requestMiB} MiB, or `--snapshot-count` is above {entries}.",
@@ -919,7 +919,7 @@ export const configRules = {
     "why": "Without compaction etcd keeps every revision of every key, and rejects writes once it reaches its quota.",
     "title": "Old revisions are compacted",
     "threshold": "--auto-compaction-retention of at most {hours} hours, or at least {revisions} revisions",
-    "warns": "The check reports a problem if auto-compaction is disabled and etcd does not serve Kubernetes. It also reports a retention above {hours} hours or below {revisions} revisions, which suggests that the units were mixed up.",
+    "warns": "The check reports a problem if auto-compaction is disabled, unless etcd serves Kubernetes, which compacts the history itself. It also reports a retention above {hours} hours or below {revisions} revisions, which suggests that hours and revisions were mixed up.",
     "limits": {
       "hours": 168,
       "revisions": 100
@@ -931,7 +931,7 @@ export const configRules = {
     "why": "etcd does not start with an unknown flag, and ignores unknown environment variables and configuration keys.",
     "title": "This etcd version and the next recognize every setting",
     "threshold": "no unknown or removed flag",
-    "warns": "The check reports a problem if etcd does not recognize a flag, an environment variable or a configuration key, or if a later version removes that setting.",
+    "warns": "The check reports a problem if etcd does not recognize a flag, an environment variable or a configuration key. It also reports settings that a later etcd version removes.",
     "source": "etcd's upgrade guides"
   },
   "ignored-settings": {
@@ -939,7 +939,7 @@ export const configRules = {
     "why": "The setting appears to be applied, but etcd does not use it.",
     "title": "Every setting takes effect",
     "threshold": "no line that systemd ignores, and no flag or variable alongside a configuration file",
-    "warns": "The check reports a problem if a line has no effect, a setting is given twice, or a variable is unset or not expanded. It also reports flags and environment variables that etcd ignores because a configuration file is used.",
+    "warns": "The check reports a problem if a line of the configuration has no effect, a setting is given twice, or a value refers to a variable that is unset or not expanded. If etcd uses a configuration file, the check also reports any flags and environment variables, because etcd ignores them.",
     "source": "systemd.exec(5); etcd's configuration guide"
   },
   "one-cluster": {
@@ -965,7 +965,7 @@ export const configRules = {
     "why": "The affected members cannot start or join, so the cluster has no quorum or no fault tolerance.",
     "title": "The members in one file can run side by side",
     "threshold": "distinct names, host ports and data directories, and a common network",
-    "warns": "The check reports a problem if two members in one file share a name, a host port or a data directory, or have no network in common. It also reports a file in which every member is set to join an existing cluster.",
+    "warns": "This check applies to a file that defines several members, such as a Compose file. It reports members that share a name, a host port or a data directory, and members that are not on a common network. It also reports a problem if every member is set to join an existing cluster, because no member then creates the cluster.",
     "source": "etcd's clustering guide"
   },
   "valid-file": {
@@ -982,7 +982,7 @@ export const configRules = {
     "why": "The container exits before etcd starts.",
     "title": "The image can run the command",
     "threshold": "no shell in a distroless image, and an authentication setting for Bitnami's image",
-    "warns": "The check reports a problem if a container runs a shell command in a distroless image, which has no shell. It also reports Bitnami's image without an authentication setting.",
+    "warns": "The check reports a problem if a container runs a shell command in a distroless image, which has no shell. It also reports a container that uses Bitnami's etcd image without the authentication setting that this image requires.",
     "source": "etcd's changelog; Bitnami's README"
   },
   "listeners": {
@@ -990,7 +990,7 @@ export const configRules = {
     "why": "Clients and peers can connect only to an address, port and scheme that etcd listens on.",
     "title": "The listeners match the advertised URLs and forwarded ports",
     "threshold": "a listener for each advertised address, port and scheme, and no port used twice",
-    "warns": "The check reports a problem if a port is used twice, or a container listens on an address of its host. It also reports an advertised URL, forwarded port or client endpoint on which etcd does not listen.",
+    "warns": "The check reports a problem if a port is used twice, or if etcd in a container is set to listen on an IP address of the host. It also reports a problem if an advertised URL, a forwarded port or a client's endpoint points to an address where etcd does not listen.",
     "source": "etcd's configuration guide"
   },
   "peer-urls": {
@@ -998,7 +998,7 @@ export const configRules = {
     "why": "A cluster elects a leader only when a quorum of its members can reach each other.",
     "title": "The peer URLs lead to the other members",
     "threshold": "the same scheme, peer ports, and names that Kubernetes or Compose resolve",
-    "warns": "The check reports a problem if a peer URL has a client port, the wrong scheme, or a hostname without a DNS record. It also reports replicas that all have the same name, or are all set to join an existing cluster.",
+    "warns": "The check reports a problem if a peer URL has a client port, the wrong scheme, or a hostname without a DNS record. It also reports a manifest whose replicas all get the same member name, or are all set to join an existing cluster.",
     "source": "etcd's clustering guide; Kubernetes' guide to DNS for pods"
   },
   "probes": {
@@ -1006,7 +1006,7 @@ export const configRules = {
     "why": "A failing probe takes a working member out of service.",
     "title": "The probes can pass",
     "threshold": "an address, port, scheme and path that etcd serves, and a liveness probe that tolerates {toleranceSec} s of failures",
-    "warns": "The check reports a problem if a probe can never succeed, or a liveness probe restarts etcd after less than {toleranceSec} s of failures. For a liveness probe that needs a quorum, the minimum is {quorumToleranceSec} s.",
+    "warns": "The check reports a problem if a Kubernetes probe can never succeed, or if a liveness probe restarts etcd after less than {toleranceSec} s of failures. A liveness probe that fails without a quorum must tolerate at least {quorumToleranceSec} s of failures.",
     "limits": {
       "toleranceSec": 15,
       "quorumToleranceSec": 60
@@ -1026,7 +1026,7 @@ export const configRules = {
     "why": "Unless the owner was changed, etcd exits with \"permission denied\".",
     "title": "etcd's user can write to the data volume",
     "threshold": "an fsGroup for a pod that does not run as root, and no bind mount for Bitnami's image",
-    "warns": "The check reports a problem if a container runs as a non-root user, while its data volume is owned by root by default.",
+    "warns": "The check reports a problem if a container runs as a non-root user, but uses a data volume that belongs to root by default. etcd may then be unable to write its data.",
     "source": "Kubernetes' guide to security contexts; Bitnami's README"
   },
   "tls-settings": {
@@ -1034,7 +1034,7 @@ export const configRules = {
     "why": "TLS connections to this member fail.",
     "title": "The TLS settings agree",
     "threshold": "https URLs for a certificate, a CA to verify with, and no key in place of a certificate",
-    "warns": "The check reports a problem if a certificate is configured but all URLs use `http`, certificate verification is enabled without a CA, or the key and the certificate are swapped.",
+    "warns": "The check reports three TLS mistakes: a certificate is configured but all URLs use `http`; certificate verification is enabled without a CA; or the key file and the certificate file are swapped.",
     "source": "etcd's transport security guide"
   },
   "service-unit": {
@@ -1068,7 +1068,7 @@ export const configRules = {
     "why": "etcd accepts the value, but it was probably meant in a larger unit.",
     "title": "The values are plausible in etcd's units",
     "threshold": "a quota of at least {quotaMiB} MiB, requests of {requestKiB} KiB, heartbeats of {heartbeatMs} ms, and {entries} entries between Raft snapshots",
-    "warns": "The check reports a problem if a value is so small that it was probably meant in a larger unit. This applies to a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a heartbeat interval below {heartbeatMs} ms, and a `--snapshot-count` below {entries}.",
+    "warns": "The check reports values that are so small that the unit was probably misunderstood, such as a quota given in megabytes instead of bytes. It reports a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a heartbeat interval below {heartbeatMs} ms, and a `--snapshot-count` below {entries}.",
     "limits": {
       "quotaMiB": 64,
       "requestKiB": 64,
@@ -1082,7 +1082,7 @@ export const configRules = {
     "why": "etcd accepts the value, and its effect shows only later, under load or after a failure.",
     "title": "No timeout or limit is far from its default",
     "threshold": "heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default",
-    "warns": "The check reports a problem if a setting is far from its default: a heartbeat interval above {heartbeatMs} ms, an election timeout above {electionMs} ms, a backend commit interval above {batchMs} ms, a keepalive below {keepaliveMs} ms, or a compaction retention below one minute. It also reports a quota below {quotaMiB} MiB, a request size limit below {requestKiB} KiB, a limit below {txnOps} operations per transaction or {streams} streams, unlimited WAL or snapshot files, and a joining member with no other member to join.",
+    "warns": "The check reports settings that are far from their defaults. The heartbeat interval should be at most {heartbeatMs} ms, the election timeout at most {electionMs} ms, and the backend commit interval at most {batchMs} ms. Keepalive times should be at least {keepaliveMs} ms, the compaction retention at least one minute, the quota at least {quotaMiB} MiB, and the request size limit at least {requestKiB} KiB. etcd should allow at least {txnOps} operations per transaction and {streams} concurrent streams, and should keep a limited number of WAL and snapshot files. A member that joins an existing cluster should list at least one other member.",
     "limits": {
       "heartbeatMs": 1000,
       "electionMs": 10000,
@@ -1108,11 +1108,11 @@ export const configRules = {
 export const directoriesRules = {
   "directory-majority": {
     "id": "directory-majority",
-    "why": "An acknowledged write is guaranteed to be only in the WALs of a quorum.",
-    "remedy": "If a quorum of members still has its data, start them, and do nothing else. Otherwise run \"bench fix restore\" with all the directories.",
+    "why": "etcd acknowledges a write once a quorum of members has it in their WALs, so the other members may lack that write.",
+    "remedy": "If a quorum of members still have their data, start those members, and do nothing else. Otherwise run \"bench fix restore\" with all the directories.",
     "title": "A quorum of members can start",
     "threshold": "more than half of the voting members, with every committed entry",
-    "warns": "The check warns if fewer than a quorum of members can start from the given data directories, or if some directories are outdated copies.",
+    "warns": "The check warns if too few of the given data directories are usable to start a quorum of members. It also warns if some directories are outdated copies.",
     "source": "Raft",
     "trouble": "no-majority",
     "remedies": {
@@ -1122,7 +1122,7 @@ export const directoriesRules = {
   },
   "directory-history": {
     "id": "directory-history",
-    "why": "Raft terms and indexes from diverged histories do not show which data is newer.",
+    "why": "Once members have diverged, their Raft terms and indexes no longer show which data is newer.",
     "remedy": "Keep all directories, and do not start them together. Find out which one your clients used last, and leave out the others.",
     "title": "The directories share one history",
     "threshold": "one cluster, and the newest WAL has every entry that the others have committed",
@@ -1151,7 +1151,7 @@ export const historyRules = {
   "worst-hour-disk": {
     "id": "worst-hour-disk",
     "why": "A backup, a noisy neighbor or a nightly job can saturate the disk for an hour, which slows writes.",
-    "remedy": "Find what else ran on that host in that hour, and move it.",
+    "remedy": "Find out what else ran on the member's host during the reported hour, and move that job elsewhere.",
     "title": "The disks were fast in every hour of the week",
     "threshold": "p99 of {fsyncMs} ms for a WAL fsync, {commitMs} ms for a backend commit",
     "warns": "The check warns if, in any hour of the last week, the p99 latency was above {fsyncMs} ms for WAL fsyncs or above {commitMs} ms for backend commits.",
@@ -1165,7 +1165,7 @@ export const historyRules = {
   "worst-hour-elections": {
     "id": "worst-hour-elections",
     "why": "Each election blocks writes for about one election timeout.",
-    "remedy": "Check disk and network latency in that hour.",
+    "remedy": "Check the disk and network latency during the reported hour.",
     "title": "No hour of the week had many elections",
     "threshold": "{perHour} leader changes",
     "warns": "The check warns if the leader changed more than {perHour} times in any hour of the last week.",
@@ -1177,7 +1177,7 @@ export const historyRules = {
   "quota-forecast": {
     "id": "quota-forecast",
     "why": "At the quota, etcd rejects every put.",
-    "remedy": "Find which keys are growing with the command below, compact more often, or raise the quota.",
+    "remedy": "Use the command below to find which keys are growing. Alternatively, compact more often, or raise the quota.",
     "title": "The database will not reach its quota soon",
     "threshold": "{daysMin} days at last week's growth rate",
     "warns": "The check warns if a member's database will reach its quota within {daysMin} days at its recent growth rate. The rate is measured over at least one day, and excludes sudden jumps in size.",
@@ -1209,8 +1209,8 @@ export const historyRules = {
 export const machineRules = {
   "load": {
     "id": "load",
-    "why": "A host that cannot sustain the load while idle will not sustain it next to other workloads.",
-    "remedy": "Use a faster host, or check for a smaller load.",
+    "why": "If the host cannot sustain this load with nothing else running, it will not sustain the load when it is shared with other workloads.",
+    "remedy": "Use a faster host, or repeat the check with a smaller workload.",
     "title": "The host sustains the load",
     "threshold": "90 % of the rate, no put above 500 ms, no error",
     "warns": "The check fails if the host sustains less than 90 % of the workload's rate, a put takes longer than 500 ms, or a request fails.",
@@ -1221,7 +1221,7 @@ export const machineRules = {
   },
   "cpu-steal": {
     "id": "cpu-steal",
-    "why": "etcd stalls while other virtual machines use the CPU, regardless of its configuration, and so does this measurement.",
+    "why": "While other virtual machines use the CPU, etcd stalls regardless of its configuration. The stalls also distort this measurement.",
     "remedy": "Use dedicated CPUs, or repeat the check at a quieter time.",
     "title": "CPU steal is low",
     "threshold": "{stealFractionMax} steal",
@@ -1245,7 +1245,7 @@ export const machineRules = {
   },
   "storage": {
     "id": "storage",
-    "why": "Data on tmpfs is lost at a reboot, and data in a container is deleted with it. On a network file system, fsync is too slow.",
+    "why": "Data on tmpfs is lost at a reboot, and data in a container's writable layer is deleted with the container. On a network file system, fsync is too slow.",
     "remedy": "Use a local disk.",
     "title": "The directory is on a local disk",
     "threshold": "no tmpfs, no overlay, no network file system",
@@ -1257,7 +1257,7 @@ export const machineRules = {
     "why": "Another process uses the disk, or its burst credits ran out. The next measurement may give the opposite result.",
     "title": "Disk performance is consistent",
     "threshold": "three windows within a factor of {steadyFactor}, if one is too slow",
-    "warns": "The check warns if the disk is too slow in one of three measurement windows, but more than {steadyFactor} times as fast in another.",
+    "warns": "The disk is measured in three consecutive periods, to detect unsteady performance. The check warns if the disk is too slow in one period, but more than {steadyFactor} times as fast in another.",
     "limits": {
       "steadyFactor": 3
     }
@@ -1336,7 +1336,7 @@ export const machineRules = {
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "title": "No CPU limit throttles etcd",
     "threshold": "no limit below the recommended cores, and throttling in at most {heldBackShareMax} of scheduler periods",
-    "warns": "The check warns if a CPU limit is below the recommended number of cores, or throttles etcd in more than {heldBackShareMax} of scheduler periods.",
+    "warns": "The check warns if a cgroup CPU limit allows fewer cores than are recommended for the workload. It also warns if the limit throttles etcd in more than {heldBackShareMax} of scheduler periods.",
     "limits": {
       "heldBackShareMax": 0.05
     },
@@ -1375,10 +1375,10 @@ export const machineRules = {
 export const runRules = {
   "members": {
     "id": "members",
-    "why": "While a member is unavailable, the others serve its clients, and one more failure may cause quorum loss.",
+    "why": "While a member is unavailable, the other members serve its clients, and one more failure may cause quorum loss.",
     "remedy": "Check the server log of the unavailable member for the reason.",
     "title": "Every member responded throughout",
-    "threshold": "no member unavailable",
+    "threshold": "no member may be unavailable",
     "trouble": "member-silent"
   },
   "leader-changes": {
@@ -1386,7 +1386,7 @@ export const runRules = {
     "why": "Each election blocks writes for about one election timeout.",
     "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "title": "The leader did not change",
-    "threshold": "no change during the load",
+    "threshold": "the leader must not change during the load",
     "trouble": "elections"
   },
   "wal-fsync-latency": {
@@ -1394,7 +1394,7 @@ export const runRules = {
     "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
     "remedy": "Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",
     "title": "WAL fsync p99 is under {ms} ms",
-    "threshold": "p99 under {ms} ms (etcd FAQ, \"failed to send out heartbeat on time\")",
+    "threshold": "p99 must be under {ms} ms (etcd FAQ, \"failed to send out heartbeat on time\")",
     "limits": {
       "ms": 10
     },
@@ -1406,7 +1406,7 @@ export const runRules = {
     "why": "Reads and writes on that member wait during a backend commit.",
     "remedy": "Move the data directory to a faster, dedicated disk.",
     "title": "Backend commit p99 is under {ms} ms",
-    "threshold": "p99 under {ms} ms (etcd FAQ, \"apply entries took too long\")",
+    "threshold": "p99 must be under {ms} ms (etcd FAQ, \"apply entries took too long\")",
     "limits": {
       "ms": 25
     },
@@ -1415,17 +1415,17 @@ export const runRules = {
   },
   "storage": {
     "id": "storage",
-    "why": "On tmpfs, fsync takes no time. On a network file system, it is too slow.",
+    "why": "On tmpfs, fsync takes no time. On a network file system, fsync is too slow.",
     "remedy": "Repeat the run with --out on a local disk, which etcd requires.",
     "title": "The data was on a local disk",
-    "threshold": "no tmpfs, no overlay, no network file system"
+    "threshold": "the data must not be on tmpfs, overlay or a network file system"
   },
   "cpu-steal": {
     "id": "cpu-steal",
-    "why": "The server and the load generator stall while other virtual machines use the CPU, regardless of their configuration.",
+    "why": "The server and the load generator stall while other virtual machines use the physical CPU.",
     "remedy": "Use a host with dedicated CPUs, or repeat the run at a quieter time.",
     "title": "CPU steal was low",
-    "threshold": "up to {stealFractionMax} steal",
+    "threshold": "CPU steal must not exceed {stealFractionMax}",
     "limits": {
       "stealFractionMax": 0.02
     }
@@ -1434,7 +1434,7 @@ export const runRules = {
     "id": "host-cpu",
     "why": "Without an idle core, requests and responses wait for the CPU, and the latency includes that wait.",
     "title": "The host had CPU to spare",
-    "threshold": "under {cpuFractionFull} busy",
+    "threshold": "CPU usage must stay under {cpuFractionFull}",
     "limits": {
       "cpuFractionFull": 0.9
     }
@@ -1444,14 +1444,14 @@ export const runRules = {
     "why": "Other processes compete with the server for CPU and disk, so the results differ from those on an idle host.",
     "remedy": "Stop other processes on this host, and repeat the run.",
     "title": "No other process put a heavy load on this host",
-    "threshold": "under a quarter of the cores, and under 10 MiB per second of disk writes"
+    "threshold": "other processes must use under a quarter of the cores, and write under 10 MiB per second to disk"
   },
   "schedule-slip": {
     "id": "schedule-slip",
     "why": "Latency is measured from the scheduled time, so requests that are sent late make the target look slower than it is.",
     "remedy": "Run bench on an idle host with more cores, or lower the rate.",
     "title": "Requests were sent on schedule",
-    "threshold": "up to {slipMsMax} ms late at p99, at most {behindFractionMax} never sent",
+    "threshold": "99 % of the requests must be sent within {slipMsMax} ms of schedule, and at most {behindFractionMax} may remain unsent",
     "limits": {
       "slipMsMax": 5,
       "behindFractionMax": 0.01
@@ -1459,10 +1459,10 @@ export const runRules = {
   },
   "gc-pause": {
     "id": "gc-pause",
-    "why": "Nothing is sent or read during a pause, which looks as if the server had stalled.",
+    "why": "During a pause, the load generator neither sends requests nor reads responses, so the server appears to stall.",
     "remedy": "Lower --clients or the size of values.",
     "title": "Garbage collection in the load generator was short",
-    "threshold": "no pause above {gcPauseMsMax} ms",
+    "threshold": "no pause may exceed {gcPauseMsMax} ms",
     "limits": {
       "gcPauseMsMax": 20
     }
@@ -1472,7 +1472,7 @@ export const runRules = {
     "why": "A blocked load generator sends requests late and reads responses late.",
     "remedy": "Run bench on a host with idle cores.",
     "title": "The load generator was never blocked for long",
-    "threshold": "blocked up to {lagMsMax} ms at p99; up to {stoodStillFractionMax} of a round in total, or {stoodStillMsMin} ms",
+    "threshold": "p99 lag must not exceed {lagMsMax} ms; stalls may total {stoodStillFractionMax} of a round or {stoodStillMsMin} ms, whichever is longer",
     "limits": {
       "lagMsMax": 5,
       "stoodStillFractionMax": 0.01,
@@ -1481,10 +1481,10 @@ export const runRules = {
   },
   "errors": {
     "id": "errors",
-    "why": "Latency covers requests that succeeded or hung. It excludes requests that were rejected immediately.",
+    "why": "The reported latency includes requests that succeeded or hung, but not requests that were rejected immediately.",
     "remedy": "Check the server log for the reason.",
     "title": "Every request succeeded",
-    "threshold": "no errors, as in etcdctl check perf",
+    "threshold": "no request may fail, as in etcdctl check perf",
     "remedies": {
       "DeadlineExceeded": "Lower the rate until the server keeps up.",
       "Unavailable": "Check the server log for elections and restarts.",
@@ -1499,7 +1499,7 @@ export const runRules = {
     "why": "While all clients wait for responses, no more requests can be sent, however fast the server is.",
     "remedy": "Repeat with more --clients. If the rate stays the same, the server is the bottleneck.",
     "title": "A client was free for every request",
-    "threshold": "under {busyFraction} of the clients busy",
+    "threshold": "on average, fewer than {busyFraction} of the clients may be waiting for a response",
     "limits": {
       "busyFraction": 0.95
     }
@@ -1507,9 +1507,9 @@ export const runRules = {
   "parts": {
     "id": "parts",
     "why": "The servers received less load than planned.",
-    "remedy": "Check the log of the missing part for the reason, and repeat the run.",
-    "title": "All parts sent their share of the load",
-    "threshold": "up to {missingShareMax} of the load missing",
+    "remedy": "Check the log of the missing load generator for the reason, and repeat the run.",
+    "title": "All load generators (parts) sent their share of the load",
+    "threshold": "at most {missingShareMax} of the load may be missing",
     "limits": {
       "missingShareMax": 0.25
     }
@@ -1519,7 +1519,7 @@ export const runRules = {
     "why": "Applications do not retry an acknowledged write, so its loss is permanent.",
     "remedy": "Check for disks that acknowledge an fsync before the data is durable.",
     "title": "No acknowledged write was lost",
-    "threshold": "none may be lost: etcd acknowledges a write once a quorum has it on disk",
+    "threshold": "no write may be lost: etcd acknowledges a write once a quorum has it on disk",
     "effect": "wrong-data"
   },
   "one-order": {
@@ -1535,29 +1535,29 @@ export const runRules = {
     "why": "A member that does not catch up provides no fault tolerance for the next failure.",
     "remedy": "Check the server log of the member that is behind, and compare `etcdctl endpoint status --cluster`.",
     "title": "All members catch up after the drill",
-    "threshold": "within 30 s after one more write"
+    "threshold": "every member must apply a final test write within 30 s"
   },
   "events": {
     "id": "events",
     "why": "A controller or a cache that misses an event stays wrong until it lists all keys again.",
     "remedy": "Upgrade etcd. Before 3.4.38 and 3.5.22, watches can lose or duplicate events.",
     "title": "Every watcher received every event once, in order",
-    "threshold": "etcd guarantees this, even after a watcher resumes on another member",
+    "threshold": "etcd guarantees complete and ordered events, even after a watcher resumes on another member",
     "effect": "wrong-data"
   },
   "compacted-events": {
     "id": "compacted-events",
-    "why": "The client has to list all keys again, which is a heavy request when many clients do it at once.",
+    "why": "A client that misses compacted events has to list all keys again. Many such requests at once put a heavy load on the server.",
     "remedy": "Increase --auto-compaction-retention to keep more history.",
     "title": "No event was compacted before its watcher received it",
-    "threshold": "none"
+    "threshold": "no event may be compacted before it is delivered"
   },
   "watch-progress": {
     "id": "watch-progress",
-    "why": "A client that resumes from the revision in the notification misses these events.",
+    "why": "If a notification arrives early, a client that resumes from its revision misses the events that were still pending.",
     "remedy": "Upgrade etcd to 3.4.25, 3.5.8 or later.",
     "title": "Progress notifications arrived after the events that they cover",
-    "threshold": "none early: etcd 3.4.25, 3.5.8 and later guarantee this",
+    "threshold": "no notification may arrive early (guaranteed since etcd 3.4.25 and 3.5.8)",
     "effect": "wrong-data"
   },
   "event-reading": {
@@ -1565,7 +1565,7 @@ export const runRules = {
     "why": "Events that bench reads late look as if the server had sent them late.",
     "remedy": "Use fewer watchers or a lower rate, or a host with more cores.",
     "title": "The load generator read events promptly",
-    "threshold": "short of CPU time during at most {delayedFractionMax} of the load",
+    "threshold": "the load generator may lack CPU time during at most {delayedFractionMax} of the load",
     "limits": {
       "delayedFractionMax": 0.05
     }
@@ -1574,20 +1574,20 @@ export const runRules = {
     "id": "new-release",
     "why": "If a second member fails to start, the cluster loses quorum.",
     "title": "Every member starts with the new version, and keeps its member list",
-    "threshold": "also after a Raft snapshot and another restart",
+    "threshold": "every member must start, including after a Raft snapshot and another restart",
     "effect": "no-writes"
   },
   "way-back": {
     "id": "way-back",
-    "why": "Without a rollback, only a restore from backup recovers from a bug in the new version.",
+    "why": "If rollback fails, the only way to recover from a bug in the new version is to restore a backup.",
     "title": "Members can be rolled back to the old version",
-    "threshold": "while one member runs the old version; after \"downgrade enable\" in 3.6 and later"
+    "threshold": "rollback must work while one member still runs the old version, and after \"downgrade enable\" in 3.6 and later"
   },
   "equal-data": {
     "id": "equal-data",
     "why": "Clients get different responses from different members.",
     "title": "All members have the same data",
-    "threshold": "equal key hashes before the upgrade and after each stage",
+    "threshold": "the key hashes of all members must match before the upgrade and after each stage",
     "effect": "wrong-data"
   },
   "leases": {
@@ -1595,7 +1595,7 @@ export const runRules = {
     "why": "The holder of a lock or session loses it without noticing.",
     "remedy": "Keep the run directory, and report the bug to the server's maintainers.",
     "title": "No lease expires early",
-    "threshold": "none: a new leader resets each lease to its full TTL",
+    "threshold": "no lease may expire early: a new leader resets each lease to its full TTL",
     "effect": "wrong-data"
   }
 } as const satisfies Record<string, Rule>;
@@ -1606,15 +1606,15 @@ export const upgradeRules = {
     "why": "etcd does not support skipping a minor version, and only recent patch versions prepare the data for the next one.",
     "title": "The members can be upgraded to this version in one step",
     "threshold": "one minor version at a time, from a recent patch version",
-    "warns": "The check fails if the upgrade skips a minor version, is a downgrade, or needs a newer patch version first. It warns if a newer patch version is only recommended, or if the target version has a known bug.",
+    "warns": "The check fails if the target version is older than the current version, or skips a minor version. It also fails if you must install a newer patch version first. It warns if that patch version is recommended but not required, or if the target version has a known bug.",
     "source": "etcd's upgrade guides"
   },
   "stored-members": {
     "id": "stored-members",
-    "why": "etcd 3.6 reads the member list from the database. It does not start with two stored learners, counts removed members again, and dials outdated peer URLs after a later restart, which leaves the cluster without a leader.",
+    "why": "etcd 3.6 reads the member list from the database. If that list has two learners, etcd 3.6 does not start. If it has removed members, they count as members again. If it has outdated peer URLs, etcd dials them after a later restart, which leaves the cluster without a leader.",
     "title": "The stored member list matches the live one",
     "threshold": "the same ids, learners and peer URLs",
-    "warns": "The check reports a problem if the members, learners or peer URLs stored in a database differ from the live member list.",
+    "warns": "The check reports a problem if the member list stored in a database differs from the member list of the running cluster. Member IDs, learner status and peer URLs are compared.",
     "source": "etcd issues 19557 and 20967"
   },
   "replayed-log": {
@@ -1622,7 +1622,7 @@ export const upgradeRules = {
     "why": "At startup a member replays its WAL from the last Raft snapshot, and panics on an entry that it does not support.",
     "title": "The target version can replay the WAL",
     "threshold": "no unsupported v2 API request since the last Raft snapshot",
-    "warns": "The check fails if the WAL contains a v2 API request, written after the last Raft snapshot, that would crash the target version at startup.",
+    "warns": "At startup, etcd replays the WAL entries that follow its last Raft snapshot. The check fails if these entries include a v2 API request that would crash the target version.",
     "source": "etcd issue 20809; own"
   },
   "v2-keys": {
@@ -1656,7 +1656,7 @@ export const upgradeRules = {
   },
   "upgrade-backup": {
     "id": "upgrade-backup",
-    "why": "Once all members are upgraded, the backup may be the only rollback.",
+    "why": "Once all members are upgraded, restoring the backup may be the only way to roll back.",
     "remedy": "Save a snapshot just before the upgrade. \"bench fix upgrade\" does this for you.",
     "title": "A backup was saved just before the upgrade",
     "threshold": "{minutes} minutes",

@@ -14,8 +14,8 @@ column:
   oneRound: one round
   perSecond: '{noun} per second'
 ratio:
-  throughput: '{value} times the throughput[ of {other}] ({interval})'
-  p99: '{value} times the p99 of {other}{isPerRound| per round|} ({interval})'
+  throughput: '{value} times the throughput[ of {other}] ({hasInterval|95 % interval |}{interval})'
+  p99: '{value} times the p99 of {other}{isPerRound| per round|} ({hasInterval|95 % interval |}{interval})'
   interval: '{low} to {high}'
   noInterval: one round each, so no confidence interval
   latency: 'p99 {ownMs} instead of {otherMs}'

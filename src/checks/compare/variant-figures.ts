@@ -50,8 +50,9 @@ export function isTooWide(low: number, high: number): boolean {
 }
 
 /** For the templates of `text.ratio`. */
-export function ratioValues(ratio: RatioInterval): { value: number; interval: string } {
-  return { value: ratio.value, interval: formatRange(ratio) ?? text.ratio.noInterval };
+export function ratioValues(ratio: RatioInterval): { value: number; interval: string; hasInterval: boolean } {
+  const range = formatRange(ratio);
+  return { value: ratio.value, interval: range ?? text.ratio.noInterval, hasInterval: range !== null };
 }
 
 function formatRange({ low, high }: RatioInterval): string | null {

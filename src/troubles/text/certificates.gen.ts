@@ -23,11 +23,11 @@ export const text = {
   },
   "rejected": {
     "byPeers": template<'name' | 'fault', never>("other members reject {name}, whose certificate {fault}"),
-    "byPeersRemedy": "Issue a peer certificate that fixes this, and restart the member with it.",
+    "byPeersRemedy": "Issue a corrected peer certificate, and restart the member with the new certificate.",
     "lacking": template<'name' | 'lacks', never>("the certificate of {name} lacks {lacks}"),
     "byClients": template<'lacking', never>("etcdctl, kube-apiserver and other Go clients reject a server certificate: {lacking}"),
     "byClientsRemedy": "Issue certificates that list all hostnames and addresses as subject alternative names (SANs), and restart one member at a time.",
     "byGateway": template<'members' | 'why', never>("etcd's HTTP API does not work on {members}: {why}"),
-    "byGatewayRemedy": "Give the gRPC gateway a certificate that is valid for client authentication. Since etcd 3.5, set --client-cert-file and --client-key-file. Older versions use the server certificate, which then needs extendedKeyUsage = serverAuth, clientAuth and an issuer in --trusted-ca-file. etcdctl and Kubernetes do not need this API: --enable-grpc-gateway=false disables it, and stops the \"bad certificate\" log lines.",
+    "byGatewayRemedy": "Give the gRPC gateway a certificate that is valid for client authentication. Since etcd 3.5, set --client-cert-file and --client-key-file. In older versions, the gateway uses the server certificate. That certificate must then have \"extendedKeyUsage = serverAuth, clientAuth\", and its CA must be in --trusted-ca-file. etcdctl and Kubernetes do not need this API: --enable-grpc-gateway=false disables it, and stops the \"bad certificate\" log lines.",
   },
 };

@@ -36,7 +36,7 @@ export const text = {
   "unchecked": {
     "metrics": {
       "area": template<never, 'members'>("disk latency, quota and clients[ on {members}]"),
-      "remedy": template<'why', never>("The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL in each member's --listen-metrics-urls or --listen-client-http-urls. If that is a loopback URL, run \"bench check --endpoints local\" on the member's host, or pass --prometheus URL to check the disks and the quota over the last week."),
+      "remedy": template<'why', never>("The metrics could not be read ({why}). To check disk latency, quota and clients, pass --metrics-url with the URL at which each member serves metrics (see its --listen-metrics-urls or --listen-client-http-urls). If a member serves metrics only on localhost, run \"bench check --endpoints local\" on that member's host. Alternatively, pass --prometheus URL to check the disks and the quota from the last week of Prometheus data."),
     },
     "alarms": {
       "area": "alarms",
@@ -44,19 +44,19 @@ export const text = {
     },
     "hashes": {
       "area": "data consistency",
-      "remedy": template<'why', never>("The hashes of the members were not compared ({why}). Comparing them takes --hash for a large database, and --user root if authentication is enabled."),
+      "remedy": template<'why', never>("The hashes of the members were not compared ({why}). To compare them, pass --hash if the database is large, and --user root if authentication is enabled."),
     },
   },
   "causes": {
     "certificateRejected": template<'member' | 'fault', never>("{member} is partitioned because its certificate {fault}"),
-    "corrupt": template<'isKnown', 'members'>("{isKnown|the data of|members have different data}[ {members} differs from that of the other members], and etcd has rejected all writes since it noticed; reads continue, and may be wrong"),
+    "corrupt": template<'isKnown', 'members'>("{isKnown|the data of|members have different data}[ {members} differs from that of the other members], and etcd has rejected all writes since it detected the difference; reads continue, and may be wrong"),
     "cpu": template<'evidence', never>("requests are slow: {evidence}"),
     "slowDisk": template<'ms' | 'members', 'role'>("writes are slow: a WAL fsync takes {ms} on {members}[ (the {role})]"),
     "slowFollowerDisk": template<'ms' | 'members', never>("writes will be slow if another member fails: a WAL fsync takes {ms} on {members}"),
     "elections": "the leader changes often as a result",
   },
   "space": {
-    "alarmLeft": "all puts are rejected only because the NOSPACE alarm is still raised; the database is below its quota again",
+    "alarmLeft": "all puts are rejected because the NOSPACE alarm is still raised, although the database is below its quota again",
     "smallQuota": {
       "full": template<'members' | 'bytes' | 'others', never>("all puts are rejected because {members} reached {members|its|their} quota of {bytes}; the other members have {others}"),
       "near": template<'members' | 'bytes' | 'others', never>("{members} {members|is|are} close to {members|its|their} quota of {bytes}, at which all puts are rejected; the other members have {others}"),
@@ -69,9 +69,9 @@ export const text = {
     },
     "full": template<'reason', 'bytes'>("all puts are rejected because the database reached its quota[ of {bytes}]; {reason}"),
     "near": template<'share' | 'reason', 'bytes'>("the database uses {share} of its quota[ of {bytes}], and at 100 % all puts are rejected; {reason}"),
-    "fragmented": template<'share', never>("{share} of it is free pages, which a defragmentation reclaims"),
+    "fragmented": template<'share', never>("{share} of the database file is free pages, which a defragmentation reclaims"),
     "liveData": "live data fills it, so compaction and defragmentation would free nothing",
-    "staleSize": "its history is compacted, and this etcd version does not show whether that freed space or live data fills it",
+    "staleSize": "its history is compacted, but this etcd version does not show how much space the compaction freed, so live data may still fill the database",
     "neverCompacted": template<'revisions', never>("none of its {revisions} revisions was ever compacted"),
     "compact": "compact and defragment it",
     "uncompacted": template<'versions' | 'keys', never>("its history ({versions} versions of {keys} {keys|key|keys}) was never compacted: enable auto-compaction (--auto-compaction-retention)"),
@@ -95,8 +95,8 @@ export const text = {
     "elections": template<'member' | 'changes' | 'period', never>("{member} saw {changes} leader {changes|change|changes} in {period}"),
     "fewProbes": "too few peer probes so far: etcd sends one every 30 s",
     "roundTrip": template<'from' | 'to' | 'usualMs', 'p99Ms'>("a round trip from {from} to {to} takes {usualMs}[, and {p99Ms} at p99]"),
-    "timeouts": template<'heartbeat' | 'election', never>("Ping the peer addresses from each member. Only if ping is as slow, move the members closer together, or set --heartbeat-interval={heartbeat} and --election-timeout={election} on all of them."),
-    "tooFar": "Ping the peer addresses from each member. If ping is as slow, move the members closer together, because no election timeout that etcd accepts is long enough.",
+    "timeouts": template<'heartbeat' | 'election', never>("Ping the peer addresses from each member. Only if ping shows the same latency, move the members closer together, or set --heartbeat-interval={heartbeat} and --election-timeout={election} on all of them."),
+    "tooFar": "Ping the peer addresses from each member. If ping shows the same latency, move the members closer together, because no election timeout that etcd accepts is long enough.",
     "clocksAgree": template<'skew', never>("at most {skew} ms apart"),
     "clockAhead": template<'member' | 'ms' | 'other', never>("{member} is {ms} ahead of {other}"),
   },
@@ -120,7 +120,7 @@ export const text = {
     "onMember": template<'member' | 'expiry', never>("on {member}, {expiry}"),
     "foreign": "its certificate is signed by another CA",
     "foreignProof": template<'path', never>("the CA in its --peer-trusted-ca-file did not sign {path}"),
-    "foreignRemedy": "Issue it a certificate from the CA of the other members, and restart it.",
+    "foreignRemedy": "Issue a certificate for this member from the CA of the other members, and restart the member.",
     "unknownPath": "its --cert-file",
     "renewal": {
       "kubeadm": "On one control plane node at a time, renew the certificates and restart the control plane. Then replace your copies of /etc/kubernetes/admin.conf, which is renewed too.",

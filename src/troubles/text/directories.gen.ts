@@ -19,7 +19,7 @@ export const text = {
   "reach": template<'revision', 'more'>("revision {revision}[, and {more} more {more|write|writes} in its WAL]"),
   "writes": template<'writes', never>("{writes} {writes|write|writes}"),
   "atLeastWrites": template<'writes', never>("at least {writes} {writes|write|writes}"),
-  "unlessOlder": "this assumes the members' latest data, not older copies",
+  "unlessOlder": "this assumes that the directories are the members' latest data, not older copies",
   "integrity": {
     "pass": "all WAL records and database pages are intact",
     "cannotStart": template<'member' | 'fault', never>("{member} cannot start: {fault}"),

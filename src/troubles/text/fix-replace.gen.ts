@@ -29,7 +29,7 @@ export const text = {
   "onlyEndpointRemedy": template<never, 'other'>("list another member there[, such as {other}]"),
   "undecidedRemedy": "do not remove any member yet; \"bench check --endpoints ...\" shows how to find out whose data is correct",
   "unreachable": template<'member', never>("{member} is running but responds to no client from this host, so bench cannot check whether it has keys that the others lack"),
-  "unreachableRemedy": template<'itsData', never>("add a URL at which it responds to --endpoints; or stop it, copy {itsData}, and run this again"),
+  "unreachableRemedy": template<'itsData', never>("add a working client URL of that member to --endpoints. Alternatively, stop the member, copy {itsData}, and run this again"),
   "diverged": template<'members', never>("the data of {members} differs from that of the majority"),
   "divergedRemedy": template<'members', never>("replace {members} first"),
 };

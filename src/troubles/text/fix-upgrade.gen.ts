@@ -7,8 +7,8 @@ export const text = {
   "nothing": template<'allReachable' | 'to', 'note'>("All {allReachable||reachable }members run {to}.[ {note}]"),
   "plan": template<'members' | 'versions' | 'to', never>("{members} will be upgraded from etcd {versions} to {to}."),
   "note": {
-    "unidentified": template<'to', never>("bench cannot identify the Kubernetes distribution that runs this etcd: follow only the lines for yours. VERSION stands for a version of it that ships etcd {to}."),
-    "distribution": template<'distribution' | 'isOwnRoll' | 'to' | 'source', never>("{distribution} {isOwnRoll|upgrades the members itself, and bench only monitors the upgrade|bundles its own etcd}. VERSION stands for a version of it that ships etcd {to}. Read its guide first: {source}"),
+    "unidentified": template<'to', never>("bench cannot identify the Kubernetes distribution that runs this etcd: follow only the lines for yours. VERSION stands for a version of your distribution that ships etcd {to}."),
+    "distribution": template<'distribution' | 'isOwnRoll' | 'to' | 'source', never>("{distribution} {isOwnRoll|upgrades the members itself, and bench only monitors the upgrade|bundles its own etcd}. VERSION stands for a version of {distribution} that ships etcd {to}. Read its guide first: {source}"),
     "storedMembersUnread": template<'evidence', never>("The stored member list was not read: {evidence}."),
     "warning": template<'id' | 'evidence', 'remedy'>("Warning ({id}): {evidence}.[ {remedy}]"),
     "walUnread": template<'names' | 'command', never>("The WAL of {names} was not read, and may have entries that crash the new version. Run \"{command}\" there first."),

@@ -39,7 +39,7 @@ export const text = {
     "skipped": template<'reason', never>("skipped: {reason}"),
     "compacted": "compacted",
     "defragmented": template<'beforeBytes' | 'afterBytes', never>("defragmented from {beforeBytes} to {afterBytes}"),
-    "writable": "a test write succeeded",
+    "writable": "the alarm is disarmed, and a test write succeeded",
     "stillFull": "a test write failed, because the database is still above its quota",
     "removed": "removed; if the member is still running, it exits by itself",
     "added": "added",

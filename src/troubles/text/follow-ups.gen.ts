@@ -3,7 +3,7 @@ import { template } from '../template.ts';
 
 export const text = {
   "title": "Follow-ups",
-  "budget": template<'ms' | 'requests' | 'bytes', never>("Follow-ups are limited to about {ms}, {requests} requests and {bytes}. To switch them off, add --no-follow-up."),
+  "budget": template<'ms' | 'requests' | 'bytes', never>("These extra checks run automatically to explain a problem, and are limited to about {ms}, {requests} requests and {bytes}. To switch them off, add --no-follow-up."),
   "done": {
     "contents": template<'member' | 'ms', never>("Sampled the keys on {member} for {ms}. To read all keys, add --contents."),
     "traffic": template<'member' | 'ms', never>("Watched the writes on {member} for {ms}. To watch longer and see single keys, add --traffic."),
@@ -18,12 +18,12 @@ export const text = {
   },
   "reasons": {
     "switched-off": "--no-follow-up is set",
-    "no-spare-voter": "the cluster has no voting member to spare",
+    "no-spare-voter": "the cluster cannot tolerate another member failure",
     "memory-pressure": "a member is short of memory",
     "no-healthy-follower": "no follower is healthy enough for extra requests",
     "no-healthy-leader": "the leader is not healthy enough for extra requests",
     "slow": "the follower responded too slowly",
-    "over-budget": "the follow-up budget ran out",
+    "over-budget": "the limit on time, requests or bytes for extra checks was reached",
   },
   "contents": {
     "estimate": template<'keysSeen' | 'keys', never>("This is an estimate from {keysSeen} of {keys} {keys|key|keys} and some of their values."),
@@ -33,7 +33,7 @@ export const text = {
     "freed": template<'liveBytes', never>("live keys use only an estimated {liveBytes}, and the rest is compacted history, which a defragmentation reclaims"),
   },
   "longRead": {
-    "found": template<'member' | 'isCertain' | 'reader' | 'bytes' | 'isEstimate' | 'neededBytes', never>("the database of {member} keeps growing{isCertain||, probably} because {reader}, and etcd cannot reuse freed pages until that ends: {bytes} in use, {isEstimate|for at most about|while the other members need} {neededBytes}{isEstimate| of data|}"),
+    "found": template<'member' | 'isCertain' | 'reader' | 'bytes' | 'isEstimate' | 'neededBytes', never>("the database of {member} keeps growing{isCertain||, probably} because {reader}, and etcd cannot reuse freed pages in the meantime: {bytes} in use, {isEstimate|for at most about|while the other members need} {neededBytes}{isEstimate| of data|}"),
     "full": template<'reason', never>("all puts are rejected: {reason}"),
     "near": template<'reason', never>("all puts will soon be rejected: {reason}"),
     "reader": {

@@ -3,10 +3,10 @@ import { template } from '../template.ts';
 
 export const text = {
   "noData": "no data from Prometheus",
-  "noValues": "Prometheus has no such values for the last week",
+  "noValues": "Prometheus has no samples of this metric for the last week",
   "queryFailed": template<'why', never>("the Prometheus query failed: {why}"),
   "disk": {
-    "tooFew": "no hour of the last week has 1,000 samples in Prometheus",
+    "tooFew": "Prometheus has too few samples (under 1,000 in every hour of the last week)",
     "fsync": "WAL fsync",
     "commit": "backend commit",
     "passed": template<'operations', never>("{operations} p99 stayed within the limit"),
@@ -21,16 +21,16 @@ export const text = {
     "growing": template<'bytes' | 'period' | 'days', never>("the database grew by {bytes} a day over the last {period}, and reaches its quota in {days} {days|day|days} at that rate"),
   },
   "revision": {
-    "passed": "no decrease in the last week",
+    "passed": "the revision did not decrease in the last week",
     "fell": template<'from' | 'to' | 'time', never>("the revision went back from {from} to {to}, seen at {time}: the cluster was restored from an older backup, or recreated"),
   },
   "prometheus": {
-    "passed": "it responds, and scrapes the members",
+    "passed": "Prometheus responds, and scrapes the members",
     "remedy": {
       "login": "Pass a user with read access: --prometheus https://USER:PASSWORD@HOST.",
-      "unscraped": "Pass the Prometheus that scrapes the members, or add them to this one's scrape configuration.",
+      "unscraped": "Pass the Prometheus that scrapes the members, or add the members to the scrape configuration of this Prometheus.",
       "noMetric": "Keep this metric in Prometheus: metric_relabel_configs may be dropping it.",
-      "certificate": "Pass the CA of its certificate to Node.js: NODE_EXTRA_CA_CERTS=ca.crt.",
+      "certificate": "Pass the CA that signed the Prometheus certificate to Node.js: NODE_EXTRA_CA_CERTS=ca.crt.",
       "limit": "Raise --query.max-samples or --query.timeout in Prometheus, or retry when it is less busy.",
       "path": "Pass the URL up to /api/v1, including any proxy path: https://HOST/prometheus. For Grafana, use https://HOST/api/datasources/proxy/uid/UID.",
       "untold": "Fix the reported error, and check again.",

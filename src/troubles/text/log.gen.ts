@@ -29,7 +29,7 @@ export const text = {
     "before": template<'date', never>("is not valid until {date}"),
     "unknown": "has expired or is not yet valid",
   },
-  "clientCertificate": template<'who' | 'remedy', never>("Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. Also check that --trusted-ca-file has that client's CA. A caller on the member's own host may be etcd's gRPC gateway, which presents --cert-file. {remedy}"),
+  "clientCertificate": template<'who' | 'remedy', never>("Fix the certificate of {who}, such as apiserver-etcd-client.crt of kube-apiserver. Also check that --trusted-ca-file has that client's CA. If the connection comes from the member's own host, the client may be etcd's gRPC gateway, which presents the certificate in --cert-file. {remedy}"),
   "gateway": {
     "whose": template<'member' | 'address', never>("the server certificate of {member} (--cert-file), which its own gRPC gateway presents to the client port {address},"),
     "usage": "Reissue the certificate in --cert-file with both serverAuth and clientAuth, and restart etcd. The peer certificates are not involved.",
@@ -80,7 +80,7 @@ export const text = {
   },
   "restarts": {
     "leftCluster": template<'member', never>("{member} lost its data directory and left its cluster: it now serves a new, empty cluster of its own, so clients must be kept away from it"),
-    "leftClusterRemedy": "First check that the other members still have a quorum and the data (\"bench check --endpoints ...\" with their URLs). Stop this member, so that no client uses it. Do not restore a backup while the others have the data: that would roll them back. Replace this member instead: (1) Move its new data directory away. (2) Run \"etcdctl member remove\" and \"etcdctl member add\" against the other members. (3) Start it with --initial-cluster-state=existing and the --initial-cluster that \"member add\" printed.",
+    "leftClusterRemedy": "First check that the other members still have a quorum and that their data is intact (\"bench check --endpoints ...\" with their URLs). Stop this member, so that no client uses it. Do not restore a backup while the others have the data: that would roll them back. Replace this member instead: (1) Move its new data directory away. (2) Run \"etcdctl member remove\" and \"etcdctl member add\" against the other members. (3) Start it with --initial-cluster-state=existing and the --initial-cluster that \"member add\" printed.",
     "revisionFell": template<'member' | 'before' | 'after', never>("{member} restarted with older data: its revision fell from {before} to {after}, as it does after a restore from a backup"),
   },
   "was": template<'members', never>("{members|was|were}"),
@@ -118,13 +118,13 @@ export const text = {
     "slowRequests": template<'member' | 'ms', never>("Requests on {member} took up to {ms}, which points to a slow disk or CPU starvation. That is a problem only if it happens often."),
     "tracedRequests": template<'member' | 'ms' | 'step', never>("Requests on {member} took up to {ms}{step}. That is a problem only if it happens often."),
     "failedSnapshot": template<'member' | 'peer', never>("{member} failed to send a snapshot to {peer}, which lags behind. If this repeats, check the log of that member and the network to it."),
-    "notFromServer": "The input has no lines of the etcd server itself.",
+    "notFromServer": "The input has no log lines from the etcd server itself.",
     "briefAbsence": template<'member' | 'peer' | 'quote', never>("{member} could not reach {peer}{quote}. That is a problem only if it happens often."),
     "lostPeer": template<'member' | 'peer' | 'quote', never>("{member} lost its connection to {peer}{quote}, and did not reconnect in these lines."),
     "stuckReads": template<'member', never>("Reads on {member} waited more than 500 ms for the leader, which points to a slow disk, a slow network or an election."),
     "missedTicks": template<'member', never>("{member} missed Raft ticks, which points to CPU starvation."),
     "slowCompaction": template<'member' | 'ms', never>("A compaction on {member} took {ms}, which points to a slow disk or a large number of revisions."),
-    "ignoredVotes": template<'member' | 'peer', never>("{member} has a leader, but {peer} keeps asking for votes: it is restarting, or does not receive the messages of the leader."),
+    "ignoredVotes": template<'member' | 'peer', never>("{member} has a leader, but {peer} keeps asking for votes: {peer} is restarting, or receives no messages from the leader."),
     "more": template<'count', never>("{count} more {count|kind of message is|kinds of message are} unexplained."),
   },
   "otherInput": {

@@ -70,7 +70,7 @@ export const text = {
       "container": template<'member', never>("Raise the memory limit (--memory) of the etcd container on {member}."),
       "unit": template<'member', never>("Raise MemoryMax= and MemoryHigh= in the systemd unit of etcd on {member}, or in its slice."),
       "none": template<'file' | 'member', never>("Raise the memory limit in {file} on {member}."),
-      "shared": template<'file' | 'member', never>("The limit in {file} on {member} is that of a parent cgroup, not etcd's own. Raise it, or move other workloads out of that cgroup."),
+      "shared": template<'file' | 'member', never>("The limit in {file} on {member} belongs to a parent cgroup, not to etcd's own cgroup. Raise it, or move other workloads out of that cgroup."),
     },
     "add": template<'member', never>("Add memory to the host of {member}."),
     "move": template<'who', never>("Alternatively, stop or limit {who}."),

@@ -19,7 +19,7 @@ export const text = {
   },
   "outageRemedies": {
     "down": template<'member', never>("Find the reason at the end of the log of {member}, then start it again."),
-    "restarted": template<'member', never>("Check the logs of {member} and of its supervisor (systemd, kubelet) to find out what stopped it."),
+    "restarted": template<'member', never>("Check the logs of {member} and of its supervisor (systemd, kubelet) to find out why the member restarted."),
     "silent": template<'member', never>("Check whether the process of {member} stalled (a paused VM, a hung disk) or its network was partitioned."),
     "cut": template<'member', never>("Check the proxies, load balancers and firewalls between bench and {member}."),
     "startedByBench": template<'member', never>("Find the reason at the end of the log of {member}, which is in the same directory as this report."),
@@ -39,13 +39,13 @@ export const text = {
     "noResponse": template<'timeoutMs', never>("requests time out after {timeoutMs}, and no response arrived in that time"),
     "remedy": "Set the workload's timeout to 1s or more (the default is 5s).",
   },
-  "fewClients": template<'clients' | 'maxPerSec' | 'meanMs', never>("{clients} {clients|client|clients} can send at most {maxPerSec} at {meanMs} per response"),
+  "fewClients": template<'clients' | 'maxPerSec' | 'meanMs', never>("{clients} {clients|client|clients} can send at most {maxPerSec} when a response takes {meanMs}"),
   "overload": {
     "cause": template<'isNetworkKnown' | 'achievedPerSec' | 'clients', never>("the server{isNetworkKnown||, or the network to it,} is saturated at {achievedPerSec}, and {clients|the|all} {clients} {clients|client was|clients were} waiting for responses"),
     "remedy": "Lower the rate, or give the server more CPU and a faster disk.",
   },
   "lowOffer": {
-    "cause": template<'offeredPerSec', never>("the workload offered only {offeredPerSec}"),
+    "cause": template<'offeredPerSec', never>("the workload sends only {offeredPerSec}"),
     "remedy": "Raise the workload's rate, or lower its minRate.",
   },
   "slowNetwork": {
@@ -53,13 +53,13 @@ export const text = {
     "remedy": "Measure the round-trip time to the server with `ping`, and check the proxies and load balancers in between.",
   },
   "slowMember": {
-    "cause": template<'endpoint' | 'ms' | 'othersMs', never>("{endpoint} took {ms} per response on average, and no other member more than {othersMs}"),
+    "cause": template<'endpoint' | 'ms' | 'othersMs', never>("{endpoint} took {ms} per response on average, while the other members took at most {othersMs}"),
     "remedy": template<'endpoint', never>("Compare the disk latency and CPU usage of {endpoint} with the other members."),
   },
   "slowWatchers": {
     "watchers": template<'member' | 'count' | 'when', never>("{member} could not send watch events fast enough: {count} watchers were behind {when}"),
     "events": template<'member' | 'count' | 'when', never>("{member} could not send watch events fast enough: {count} {count|event was|events were} pending {when}"),
-    "remedy": "Give the server more CPU, or reduce the number of clients that watch the same keys. One watcher per host can forward the events to the others.",
+    "remedy": "Give the server more CPU, or reduce the number of clients that watch the same keys. For example, run one watcher per host, and let it forward the events to the other clients.",
   },
   "generatorStalled": {
     "cause": template<'totalMs', 'when'>("the load generator stalled for {totalMs}[ {when}]"),

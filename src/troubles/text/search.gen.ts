@@ -5,7 +5,7 @@ export const text = {
   "table": {
     "rates": "Rates tested",
     "values": "Values tested",
-    "lead": template<'hasPassed', never>("Short trials narrow the range, and full runs decide. The metrics below are from {hasPassed|the highest full run that passed|the last run}."),
+    "lead": template<'hasPassed', never>("The search narrows the range with short trials, then confirms the result with full-length runs. The metrics below are from {hasPassed|the highest full run that passed|the last run}."),
     "unthrottled": "unthrottled",
     "fullRun": template<'name', never>("{name}, full run"),
     "repeated": template<'name', never>("{name}, repeated"),
@@ -33,7 +33,7 @@ export const text = {
     "noRate": "No rate was sustained",
     "noResult": template<'reason', never>("No result: {reason}"),
     "withHeadroom": template<'asked' | 'times' | 'length', never>("{asked}: yes, with headroom: {times} times as much was sustained for {length}"),
-    "noHeadroom": template<'asked' | 'length', never>("{asked}: yes, sustained for {length}, but no headroom was shown"),
+    "noHeadroom": template<'asked' | 'length', never>("{asked}: yes, sustained for {length}, but the search did not show that a higher load passes"),
     "lessThanAsked": template<'asked' | 'isNo' | 'reason', never>("{asked}: {isNo|no|not sure}; {reason}"),
     "lower": template<'length' | 'value', never>("the highest load sustained for {length} was {value}"),
     "noFullRun": "no full run passed",
@@ -73,10 +73,10 @@ export const text = {
   "help": {
     "generator": "send the load from a separate host, with --endpoints",
     "generatorCpu": "the saturated CPU is on the host that runs bench: send the load from a larger host",
-    "cpu": "add cores, or give each member its own host: in this run, the members and bench share one",
+    "cpu": "add cores, or give each member its own host: in this run, the members and bench share one host",
     "disk": "give each member a dedicated disk with lower fsync latency",
     "network": "reduce the network latency between the members",
     "singleCore": "use a faster core, or --target etcd, which uses several cores",
-    "unknown": "these metrics do not show which hardware would help: run that load without --search to see when requests wait",
+    "unknown": "these metrics do not show which hardware would help: run the failing load without --search to see when requests are slow",
   },
 };

@@ -4,7 +4,7 @@ import { template } from '../template.ts';
 export const text = {
   "noQuorum": template<'member' | 'reasons', never>("{member} has no quorum: {reasons}"),
   "cannotJoin": template<'member' | 'reasons', never>("{member} cannot join the cluster: {reasons}"),
-  "reached": template<'member' | 'reached' | 'peers' | 'isStored', never>("{member} is running, and can use {reached} of the {peers} other {peers|voter|voters} in {isStored|its member list|--initial-cluster}"),
+  "reached": template<'member' | 'reached' | 'peers' | 'isStored', never>("{member} is running, and can communicate with {reached} of the {peers} other {peers|voter|voters} in {isStored|its member list|--initial-cluster}"),
   "move": template<'name' | 'old' | 'current', never>("{name} is listed at {old} but runs at {current}"),
   "lock": {
     "headline": template<'member' | 'path' | 'pid' | 'program', never>("{member} cannot start: it waits for the lock on {path}, which process {pid} ({program}) holds"),
@@ -20,7 +20,7 @@ export const text = {
   },
   "faults": {
     "moved": template<'moves', never>("the member list in its data directory has stale peer URLs: {moves}"),
-    "otherCluster": template<'member' | 'own' | 'peers' | 'urls' | 'others', never>("the cluster IDs differ: {member} belongs to {own}, and {peers} at {urls} to {others}"),
+    "otherCluster": template<'member' | 'own' | 'peers' | 'urls' | 'others', never>("the cluster IDs differ: {member} belongs to {own}, but {peers} at {urls} {peers|belongs|belong} to {others}"),
     "unlisted": template<'member' | 'peers', never>("{member} is not in the member list of {peers}"),
     "unresolved": template<'peers' | 'urls', never>("the {peers|hostname|hostnames} of {peers} {peers|does|do} not resolve in DNS on this host ({urls})"),
     "dnsTimeout": template<'peers' | 'urls', never>("DNS lookups for {peers} fail on this host, because the name server does not respond ({urls})"),

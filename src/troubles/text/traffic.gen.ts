@@ -8,7 +8,7 @@ export const text = {
   "unknown": template<'why', never>("the source of the writes is not known: {why}"),
   "idle": template<'ms', never>("nothing was written for {ms}"),
   "summary": template<'writes' | 'bytes' | 'largest', never>("{writes} writes/s, {bytes}/s: {largest}"),
-  "even": "no prefix accounts for half",
+  "even": "no single prefix accounts for half of the total",
   "both": template<'name' | 'writesShare' | 'bytesShare', never>("{name} has {writesShare} of the writes and {bytesShare} of the bytes"),
   "mostBytes": template<'name' | 'share', never>("{name} has {share} of the bytes"),
   "mostWrites": template<'name' | 'share', never>("{name} has {share} of the writes"),
@@ -22,7 +22,7 @@ export const text = {
   "heavy": {
     "notCollected": "not collected",
     "passed": "no single writer causes a problem",
-    "fills": template<'name' | 'bytes' | 'share' | 'time', never>("{name} fills the database at {bytes}/s, {share} of all bytes written: without compaction, that uses the whole quota in {time}"),
+    "fills": template<'name' | 'bytes' | 'share' | 'time', never>("{name} fills the database at {bytes}/s ({share} of all bytes written); without compaction, these writes would use the whole quota in {time}"),
     "flood": template<'name' | 'writes' | 'bytes', never>("clients write to {name} at a high rate: {writes} writes/s, {bytes}/s"),
     "loadsDisk": template<'name' | 'writes' | 'bytes', never>("most of the load on the slow disk comes from {name}: {writes} writes/s, {bytes}/s"),
   },
@@ -31,6 +31,6 @@ export const text = {
     "nodeLeases": "Every node must renew its lease every 10 s, so this load is normal for the number of nodes. If fsync is slow, move the WAL to a faster disk.",
     "lease": "Make the lease's holder renew it less often: the default is every 2 s (--leader-elect-retry-period, or RetryPeriod in operators).",
     "objects": "Find the controller that writes these objects, and make it update a status only when it has changed.",
-    "key": "Find the client that writes this key, and make it write only changes. A lock or a heartbeat needs no puts: its lease keeps the key alive.",
+    "key": "Find the client that writes this key, and make it write only when the value changes. A lock or heartbeat key does not need repeated puts, because renewing its lease keeps the key alive.",
   },
 };

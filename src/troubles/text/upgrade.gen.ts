@@ -85,7 +85,7 @@ export const text = {
     "upgradeFix": template<'advised' | 'needed', never>("Upgrade all members to 3.5.{advised} or a later 3.5. Then restart each member once more: when a member starts, its peers on 3.5.{needed} or later correct their stored entry for it."),
     "restartFix": template<'needed', never>("Restart each member: when a member starts, its peers on 3.5.{needed} or later correct their stored entry for it."),
     "recheckFix": "Do not restart any member yet. Run this check again: a membership change may have been in progress.",
-    "updateFix": "Store the listed peer URLs before any member restarts.",
+    "updateFix": "Before any member restarts, update the stored peer URLs to match the live member list.",
   },
   "replay": {
     "notRead": template<'reasons', never>("no member's WAL and Raft snapshot could be read: {reasons}"),
@@ -95,10 +95,10 @@ export const text = {
     "sinceSnapshot": template<'age', never>("since a Raft snapshot that is {age} old"),
     "rejected": template<'version' | 'members', never>("{version} does not start on {members}"),
     "requests": template<'requests' | 'since', never>("the WAL has {requests} {since}"),
-    "reads": template<'count', never>("{count} v2 API {count|read|reads} (every GET /health is one in 3.4, or with --enable-v2)"),
+    "reads": template<'count', never>("{count} v2 API {count|read|reads} (in 3.4, or with --enable-v2, every GET /health is a v2 read)"),
     "writes": template<'count', never>("{count} v2 API {count|write|writes}"),
     "own": template<'count', never>("{count} internal v2 API {count|request|requests} (3.5 makes one at every start)"),
-    "laterFix": template<'version', never>("Once all members run {version}, have each write a Raft snapshot. This check then prints the commands."),
+    "laterFix": template<'version', never>("Once all members run {version}, have each member write a Raft snapshot. Run this check again at that point to get the commands."),
     "disableV2": "First remove --enable-v2 from every member that has it.",
     "fix": template<never, 'first'>("[{first} ]Have each member write a Raft snapshot before the upgrade. etcd does so every --snapshot-count entries, or immediately with these steps:"),
   },
@@ -110,7 +110,7 @@ export const text = {
   "users": {
     "none": "there are no users",
     "some": "the cluster has users, and etcd does not support a rolling upgrade from 3.4 with authentication enabled",
-    "comment": "when all run 3.5, for each NAME that was added or changed meanwhile:",
+    "comment": "when all members run 3.5, for each user NAME that was added or changed during the upgrade:",
   },
   "settings": {
     "notRead": "no configuration was read",

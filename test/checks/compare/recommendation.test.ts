@@ -41,7 +41,7 @@ describe('the recommendation', () => {
     const { advice, details, rows } = recommended(compared({ members: 1 }, { members: 3 }));
     expect(advice).toBe('Run 3 members: the cluster tolerates 1 member failure');
     expect(details[0]).toMatch(
-      /^a cluster of 3 members has [\d.]+ times the throughput of 1 member \([\d.]+ to [\d.]+\)$/,
+      /^a cluster of 3 members has [\d.]+ times the throughput of 1 member \(95 % interval [\d.]+ to [\d.]+\)$/,
     );
     expect(rows.map(({ chosen, cells }) => [chosen, cells.at(-1)])).toEqual([
       [false, '0'],
@@ -79,7 +79,7 @@ describe('the recommendation', () => {
     const apart = { data: disk('a'), wal: disk('b') };
     const better = recommended(compared({ data: disk('a') }, apart));
     expect(better.advice).toMatch(
-      /^Move the WAL to disk b, which gives [\d.]+ times the throughput \([\d.]+ to [\d.]+\), p99 /,
+      /^Move the WAL to disk b, which gives [\d.]+ times the throughput \(95 % interval [\d.]+ to [\d.]+\), p99 /,
     );
     expect(better.details).toContain('disk b: /b, xfs on /dev/b (rw)');
     expect(better.details.join()).toContain('bench explain slow-disk');
