@@ -1,7 +1,7 @@
 told: the port {what} is already in use, usually by another etcd
 why: Two processes cannot listen on the same address and port.
 check: '"ss -ltnp" shows the process that listens on the port.'
-remedy: Find the process with "ss -ltnp", and stop one of the two, or configure different ports for this member.
+remedy: Find the process that uses the port with "ss -ltnp". Either stop that process, or configure different ports for this member.
 effect: does-not-start
 run:
   says: a port of {who} is already in use

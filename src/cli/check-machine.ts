@@ -88,7 +88,8 @@ function classOf(flags: TypedFlags): LoadClass {
     return names.find((name) => count <= loadClasses[name].nodes)!;
   }
   const found = names.find((name) => name === (asked ?? 's'));
-  if (found === undefined) throw new Failure('USAGE', `--for ${asked} must be ${names.join(', ')}`);
+  if (found === undefined)
+    throw new Failure('USAGE', `--for must be one of the workloads ${names.join(', ')}, not "${asked}"`);
   return found;
 }
 

@@ -364,7 +364,7 @@ export const recordFlags: readonly Flag[] = [
     {
       name: 'show-keys',
       value: null,
-      help: "Show all key prefixes in the workload's comments. By default, only built-in Kubernetes resources are named.",
+      help: 'Name all key prefixes in the comments of the generated YAML file. By default, only built-in Kubernetes resources are named.',
     },
   ]),
   ...connectionFlags,

@@ -1082,7 +1082,7 @@ export const configRules = {
     "why": "etcd accepts the value, and its effect shows only later, under load or after a failure.",
     "title": "No timeout or limit is far from its default",
     "threshold": "heartbeats of at most {heartbeatMs} ms, an election timeout of at most {electionMs} ms, and no limit far below its default",
-    "warns": "The check reports settings that are far from their defaults. The heartbeat interval should be at most {heartbeatMs} ms, the election timeout at most {electionMs} ms, and the backend commit interval at most {batchMs} ms. Keepalive times should be at least {keepaliveMs} ms, the compaction retention at least one minute, the quota at least {quotaMiB} MiB, and the request size limit at least {requestKiB} KiB. etcd should allow at least {txnOps} operations per transaction and {streams} concurrent streams, and should keep a limited number of WAL and snapshot files. A member that joins an existing cluster should list at least one other member.",
+    "warns": "The check reports settings that are far from their defaults. The heartbeat interval should be at most {heartbeatMs} ms, the election timeout at most {electionMs} ms, and the backend commit interval at most {batchMs} ms. Keepalive times should be at least {keepaliveMs} ms, the compaction retention at least one minute, the quota at least {quotaMiB} MiB, and the request size limit at least {requestKiB} KiB. etcd should allow at least {txnOps} operations per transaction and {streams} concurrent streams, and should keep a limited number of WAL and snapshot files. A member that joins an existing cluster should list at least one other member in --initial-cluster.",
     "limits": {
       "heartbeatMs": 1000,
       "electionMs": 10000,

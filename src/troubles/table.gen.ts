@@ -3829,7 +3829,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "port-taken": {
     "told": "the port {what} is already in use, usually by another etcd",
     "why": "Two processes cannot listen on the same address and port.",
-    "remedy": "Find the process with \"ss -ltnp\", and stop one of the two, or configure different ports for this member.",
+    "remedy": "Find the process that uses the port with \"ss -ltnp\". Either stop that process, or configure different ports for this member.",
     "effect": "does-not-start",
     "check": "\"ss -ltnp\" shows the process that listens on the port.",
     "run": {

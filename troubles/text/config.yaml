@@ -77,7 +77,7 @@ initialCluster:
   nameElsewhere: --initial-cluster lists {names}, but {variable} is not set in this file
   nameElsewhereWhy: A member does not start if its name is missing from --initial-cluster.
   nameElsewhereFix: Pass {partOf} to --config to check the member name.
-  nameMissing: --initial-cluster lists {names}, but this member is named {name}
+  nameMissing: this member is named "{name}", but the only names in --initial-cluster are {names}
   duplicate: '--initial-cluster lists {name} twice: etcd treats that as one member with two peer URLs'
   unlistedPods: the StatefulSet has {replicas} {replicas|replica|replicas}, but --initial-cluster omits {pods}
   extraPods: the StatefulSet has {replicas} {replicas|replica|replicas}, but --initial-cluster also lists {pods}
@@ -458,7 +458,7 @@ expects:
   executable: an executable at this path
   closedQuotes: balanced quotes, and ignores this command
   absolutePath: an absolute path to the binary first, because it runs no shell
-  noSpace: no space before a flag; a backslash escapes the space after it
+  noSpace: no space before a flag, so remove any space that follows a backslash
   noComment: no comment within the command
   oneBackslash: a single backslash at the end of a continued line; a doubled one is an argument, and the command ends there
   nothingAfterBackslash: the backslash to be the last character of a continued line, but a space follows it

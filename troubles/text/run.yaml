@@ -91,6 +91,7 @@ thresholds:
     title: '{name} up to {limitMs}'
     threshold: up to {limitMs} ({field})
     summary: '{name} was {measured}, against a limit of {limitMs}'
+    summaryUnknown: '{name} is {measured}'
     tooFew: 'unknown (only {count} of the {needed} required samples)'
     why: Latency is the time that a client waits for a response.
     whyEvents: Until a watch event arrives, controllers and caches work with stale data.

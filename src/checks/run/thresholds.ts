@@ -166,8 +166,9 @@ function judgeLatency(
   const why = id === 'event-latency-p99' ? latency.whyEvents : latency.why;
   const rule = { ...latency, id, why, title: capital(latency.title(values)), threshold: latency.threshold(values) };
   const figure = { measured, limit: limitMs, bound: 'max', unit: 'ms' } as const;
+  const words = measured === null && count > 0 ? latency.summaryUnknown(values) : latency.summary(values);
   return {
-    ...outcome(rule, holds, latency.summary(values), { evidence, figure, withoutDelay }),
+    ...outcome(rule, holds, words, { evidence, figure, withoutDelay }),
     holdsWithoutSlip: withoutSlip === null ? holds : within(withoutSlip),
     samplesMissing: measured === null ? Math.max(1, samplesMin - count) : 0,
   };

@@ -95,6 +95,7 @@ export const text = {
       "title": template<'name' | 'limitMs', never>("{name} up to {limitMs}"),
       "threshold": template<'limitMs' | 'field', never>("up to {limitMs} ({field})"),
       "summary": template<'name' | 'measured' | 'limitMs', never>("{name} was {measured}, against a limit of {limitMs}"),
+      "summaryUnknown": template<'name' | 'measured', never>("{name} is {measured}"),
       "tooFew": template<'count' | 'needed', never>("unknown (only {count} of the {needed} required samples)"),
       "why": "Latency is the time that a client waits for a response.",
       "whyEvents": "Until a watch event arrives, controllers and caches work with stale data.",
