@@ -40,7 +40,7 @@ it('any workload gets an upgrade, watchers and leases, and lasts as long as that
     'Rollback to bench node (old) works, both while one member still runs that version and after all',
   );
   expect(told).not.toContain('finished before the rehearsal');
-  expect(stderr.match(/(follower|leader) gets bench node \(new\)/g)).toHaveLength(4);
+  expect(stderr.match(/(follower|leader) switches to bench node \(new\)/g)).toHaveLength(4);
   const run = await onlyRun(out);
   expect(await readFile(join(run, 'report.html'), 'utf8')).toContain('No lease expires early');
   expect((await bench('report', run)).stdout).toContain('all back to bench node');
@@ -127,7 +127,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     await symlink(join(plan.data['infra1']!, 'member'), join(linked, 'member'));
     const { code, stdout } = await startRehearsal({ ...plan, data: { ...plan.data, infra1: linked } }).ended;
     expect(inOneLine(stdout)).toMatch(
-      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Because promoted members are still stored as learners: .* The member starts again with its previous version\. .*3\.5\.26/,
+      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.14: "membership: too many learner members in cluster"\. Cause: promoted members are still stored as learners: .* The member starts again with its previous version\. .*3\.5\.26/,
     );
     expect({ code, calls, contents: await contents() }).toEqual({ code: 1, calls: 0, contents: before });
   });
@@ -168,7 +168,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
 
   it('are refused without a network namespace', async () => {
     expect(await refusal({}, { ...process.env, PATH: cluster.folder })).toMatch(
-      /needs a network namespace.*no unshare/,
+      /needs a network namespace.*unshare is not installed/,
     );
     expect(await refusal({}, { ...process.env, BENCH_LEFT_NAMESPACES: 'a,b' })).toContain('is not in a new namespace');
   });
