@@ -120,7 +120,7 @@ describe('a refusal to do harm', () => {
   it("somebody's prefix", () =>
     expectLine([s, '--endpoints', etcd.url, '--prefix', '/registry/x'], 2, /is used by Kubernetes/));
   it('the root', () => expectLine([s, '--endpoints', etcd.url, '--prefix', '/'], 2, /--prefix "\/"/));
-  it('an endless load', () => expectLine([putMax, '--endpoints', etcd.url], 2, /closed loop.*--max-bytes/));
+  it('an endless load', () => expectLine([putMax, '--endpoints', etcd.url], 2, /closed-loop.*--max-bytes/));
   it('more than the quota holds', () =>
     expectLine(
       [s, '--endpoints', etcd.url, '--duration', '24h'],
