@@ -19,7 +19,7 @@ const inOrder = (name, ...folders) =>
   }));
 
 const checkFolders = `
-  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals verdicts upgrade evidence
+  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals saved verdicts upgrade evidence
 `.match(/\S+/g);
 
 export default {
@@ -109,12 +109,32 @@ export default {
       ['base', 'troubles'].map(under),
       'What etcd writes is read for checks and for started servers.',
     ),
+    only('archive-knows-no-etcd', under('archive'), [under('base')], 'It streams the files of any container.'),
+    only(
+      'outputs-parse',
+      under('outputs'),
+      ['base', 'troubles', 'logs', 'metrics'].map(under),
+      'It turns the output of other programs into plain data, without I/O.',
+    ),
     only('metrics-stands-low', under('metrics'), [under('base')], 'Both the node and the bench count and scrape.'),
     only('client-arrows', under('client'), ['base', 'wire', 'api'].map(under), 'The client is below all that uses it.'),
     only(
       'collect-reads',
       under('collect'),
-      ['base', 'wire', 'api', 'flags', 'bolt', 'wal', 'troubles', 'logs', 'client', 'metrics'].map(under),
+      [
+        'base',
+        'wire',
+        'api',
+        'flags',
+        'bolt',
+        'wal',
+        'troubles',
+        'logs',
+        'client',
+        'metrics',
+        'archive',
+        'outputs',
+      ].map(under),
       'It gathers evidence for the checks and for the load generator, and knows neither.',
     ),
     only(
@@ -147,7 +167,9 @@ export default {
     only(
       'checks-judge',
       under('checks'),
-      ['base', 'api', 'flags', 'troubles', 'logs', 'config', 'client', 'metrics', 'collect', 'bench'].map(under),
+      ['base', 'api', 'flags', 'troubles', 'logs', 'config', 'outputs', 'client', 'metrics', 'collect', 'bench'].map(
+        under,
+      ),
       'Evidence in, findings out; never prints.',
     ),
     only(

@@ -31,7 +31,12 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
   if (bundle === undefined && flags.has('every'))
     return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
 
-  const seen = bundle === undefined ? withoutSecrets(await gather(given, interrupts)) : await openBundle(bundle);
+  const seen =
+    bundle !== undefined && !bundle.endsWith('.tgz')
+      ? await (await import('./check-saved.ts')).gatherSaved(given)
+      : bundle === undefined
+        ? withoutSecrets(await gather(given, interrupts))
+        : await openBundle(bundle);
   const evidence = trying === null ? seen : await trying.withTry(seen, interrupts);
   const answer = judgeEvidence(evidence, profile);
   print(evidence, answer, flags);
@@ -42,7 +47,7 @@ export async function checkCommand(typed: Typed, interrupts: Interrupts): Promis
 /** Other inputs can be combined, but a bundle is complete. */
 function demandOneSubject({ flags, positional }: Typed): void {
   const named = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name)).slice(0, 1);
-  const subjects = [...positional, ...named.map((name) => `--${name}`)];
+  const subjects = [...positional.slice(0, 1), ...named.map((name) => `--${name}`)];
   if (subjects.length < 2) return;
   throw new Failure('USAGE', `these flags cannot be combined; use only one: ${subjects.join(' or ')}`, {
     remedy: 'see bench check --help',

@@ -15,6 +15,8 @@ import { type DirectoriesEvidence, judgeDirectories, withLog } from '../director
 import type { Beside, LocalEvidence, SilenceEvidence } from '../beside.ts';
 import { risksIn } from '../signals/settings.ts';
 import { combine } from '../verdicts/files-verdict.ts';
+import type { SavedInput } from '../saved/saved-input.ts';
+import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
 import type { Finding } from '../check.ts';
 import { type LogDocument, logDocument } from '../log/log-document.ts';
@@ -45,6 +47,7 @@ export type Evidence =
     }
   | { readonly kind: 'directories'; readonly evidence: DirectoriesEvidence }
   | { readonly kind: 'log'; readonly story: LogStory }
+  | (SavedInput & { readonly kind: 'saved' })
   | FilesEvidence;
 
 /** Several inputs without a cluster, such as `--log` with `--config`, or `--upgrade-to` with `--backup`. */
@@ -82,6 +85,8 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
       return judgeLogs(of.story);
     case 'files':
       return judgeFiles(of);
+    case 'saved':
+      return judgeSavedFiles(of, profile);
     default:
       return unreachable(of);
   }

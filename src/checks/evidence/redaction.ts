@@ -73,6 +73,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
       return { ...of, ...(of.backup && { backup: withoutPrefixes(of.backup) }) };
     case 'config':
       return { ...of, evidence: sharedConfig(of.evidence) };
+    case 'saved':
     case 'log':
     case 'silence':
     case 'machine':

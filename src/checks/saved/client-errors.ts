@@ -1,0 +1,6 @@
+/** What the errors of clients and wrappers show. */
+import type { Contribution, KnownMember, SavedInput } from './saved-input.ts';
+
+export function clientContribution(_input: SavedInput, _members: readonly KnownMember[]): Contribution {
+  return { findings: [], clues: [] };
+}
