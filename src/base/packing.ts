@@ -1,5 +1,5 @@
 /** How a file is compressed or encrypted, by its first bytes. */
-export type Packing = 'gzip' | 'zip' | 'zstd' | 'xz' | 'bzip2' | 'lz4' | 'tar' | 'gpg' | 'age' | 'openssl';
+export type Packing = 'gzip' | 'zip' | 'zstd' | 'xz' | 'bzip2' | 'lz4' | '7z' | 'tar' | 'gpg' | 'age' | 'openssl';
 
 /** The first bytes, as Latin-1. */
 const signatures: readonly (readonly [Packing, RegExp])[] = [
@@ -9,6 +9,7 @@ const signatures: readonly (readonly [Packing, RegExp])[] = [
   ['xz', /^\xfd7zXZ/],
   ['bzip2', /^BZh/],
   ['lz4', /^\x04\x22\x4d\x18/],
+  ['7z', /^7z\xbc\xaf\x27\x1c/],
   ['tar', /^[^]{257}ustar/],
   // As text, or as a packet with the key for somebody or for a password.
   ['gpg', /^(-----BEGIN PGP|[\x84-\x86].{1,2}\x03|\x8c.\x04|\xc1.{1,2}\x03|\xc3.[\x04-\x06])/s],
