@@ -1,0 +1,72 @@
+/** The limits on one input. They are well above a production must-gather, and stop a decompression bomb within seconds. */
+import { Failure } from '../base/failure.ts';
+import { formatBytes, formatCount } from '../base/figures.ts';
+
+export const defaultLimits = {
+  entries: 1_000_000,
+  unpackedBytes: 100 * 2 ** 30,
+  /** Logs compress by a factor of 10 to 50. */
+  expansionRatio: 200,
+  /** Exempt from the ratio, because preallocated WAL files are mostly zeros. */
+  exemptBytes: 2 ** 30,
+  /** A .tar.gz has two layers. */
+  layers: 8,
+  /** A zip has its index at the end, so one that comes from a pipe or from another archive is buffered. */
+  bufferedZipBytes: 512 * 2 ** 20,
+};
+export type Limits = Readonly<typeof defaultLimits>;
+
+/** Tracks what one input has used. Its methods throw a Failure when a limit is exceeded. */
+export class Budget {
+  readonly #path: string;
+  readonly #limits: Limits;
+  #entries = 0;
+  #inputBytes = 0;
+  #unpackedBytes = 0;
+
+  constructor(path: string, limits: Limits) {
+    this.#path = path;
+    this.#limits = limits;
+  }
+
+  addEntry(): void {
+    const { entries } = this.#limits;
+    if (++this.#entries > entries)
+      throw this.#exceeded(`contains more than ${formatCount(entries, 'file')}`, 'pass only the files about etcd');
+  }
+
+  addInput(bytes: number): void {
+    this.#inputBytes += bytes;
+  }
+
+  addUnpacked(bytes: number): void {
+    const { unpackedBytes, expansionRatio, exemptBytes } = this.#limits;
+    this.#unpackedBytes += bytes;
+    if (this.#unpackedBytes > unpackedBytes) throw this.#exceeded(`unpacks to more than ${formatBytes(unpackedBytes)}`);
+    if (this.#unpackedBytes > exemptBytes + expansionRatio * this.#inputBytes)
+      throw this.#exceeded(`unpacks to more than ${expansionRatio} times its size, like a decompression bomb`);
+  }
+
+  checkLayers(layers: number): void {
+    if (layers > this.#limits.layers)
+      throw this.#exceeded(`has more than ${this.#limits.layers} nested layers of archives and compression`);
+  }
+
+  checkBufferedZip(bytes: number): void {
+    const { bufferedZipBytes } = this.#limits;
+    if (bytes > bufferedZipBytes)
+      throw this.#exceeded(
+        `has a piped or nested zip archive of more than ${formatBytes(bufferedZipBytes)}`,
+        'save the zip archive as a file, and pass that file',
+      );
+  }
+
+  /** Entries can only add up to more than the archive if they share their data. */
+  checkZipOverlap(entryBytes: number, archiveBytes: number): void {
+    if (entryBytes > archiveBytes) throw this.#exceeded('has overlapping zip entries, like a decompression bomb');
+  }
+
+  #exceeded(what: string, remedy = 'if you trust it, extract the files about etcd and pass those'): Failure {
+    return new Failure('ARCHIVE_LIMIT', `${this.#path} ${what}`, { remedy });
+  }
+}
