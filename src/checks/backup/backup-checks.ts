@@ -81,7 +81,7 @@ const unpackers: Readonly<Record<Packing, readonly string[]>> = {
   zstd: ['zstd', '-d'],
   xz: ['unxz', '-k'],
   bzip2: ['bunzip2', '-k'],
-  '7z': ['7z', 'x'],
+  '7z': ['7z', 'x', '-aos'],
   lz4: ['lz4', '-dm'],
   tar: ['tar', '-xkf'],
   gpg: ['gpg', '--decrypt-files'],
