@@ -76,17 +76,12 @@ class Walk {
   }
 
   #file(path: string, { size, mtimeMs }: Stats, isNamed: boolean): AsyncGenerator<Entry> {
-    this.#budget.addInput(size);
-    const read = (): Chunks => counted(createReadStream(path, { highWaterMark: readBytes }), this.#options.onBytes);
+    const read = (): Chunks => counted(createReadStream(path, { highWaterMark: readBytes }), this.#onInput);
     return this.#unpack({ path, isNamed, sizeBytes: size, modifiedMs: mtimeMs, read, layers: 0, isOnDisk: true });
   }
 
   #pipe(path: string, open: () => Chunks): AsyncGenerator<Entry> {
-    const read = (): Chunks =>
-      counted(open(), (bytes) => {
-        this.#budget.addInput(bytes);
-        this.#options.onBytes(bytes);
-      });
+    const read = (): Chunks => counted(open(), this.#onInput);
     return this.#unpack({ path, isNamed: true, sizeBytes: null, modifiedMs: null, read, layers: 0, isOnDisk: false });
   }
 
@@ -110,7 +105,8 @@ class Walk {
         yield* this.#members(source, tarMembers(chunks));
       } else if (packing === 'zip') {
         const { zipMembers } = await import('./zip.ts');
-        yield* this.#members(source, zipMembers(source.isOnDisk ? path : chunks, this.#budget, this.#options.onBytes));
+        const onDisk = source.isOnDisk ? { path, onBytes: this.#onInput } : null;
+        yield* this.#members(source, zipMembers(chunks, onDisk, this.#budget));
       } else throw unsupported(packing);
     } catch (error) {
       if (isNamed && error instanceof Unsupported)
@@ -132,7 +128,12 @@ class Walk {
     }
   }
 
-  #wants(path: string, sizeBytes: number): boolean {
+  readonly #onInput = (bytes: number): void => {
+    this.#budget.addInput(bytes);
+    this.#options.onBytes(bytes);
+  };
+
+  #wants(path: string, sizeBytes: number | null): boolean {
     return !appleDouble.test(path) && this.#options.wants(path, sizeBytes);
   }
 

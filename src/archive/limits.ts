@@ -5,7 +5,7 @@ import { formatBytes, formatCount } from '../base/figures.ts';
 export const defaultLimits = {
   entries: 1_000_000,
   unpackedBytes: 100 * 2 ** 30,
-  /** Logs compress by a factor of 10 to 50. */
+  /** Of the bytes unpacked to the bytes read so far. Logs compress by a factor of 10 to 50. */
   expansionRatio: 200,
   /** Exempt from the ratio, because preallocated WAL files are mostly zeros. */
   exemptBytes: 2 ** 30,
@@ -52,11 +52,14 @@ export class Budget {
       throw this.#exceeded(`has more than ${this.#limits.layers} nested layers of archives and compression`);
   }
 
+  canBufferZip(bytes: number): boolean {
+    return bytes <= this.#limits.bufferedZipBytes;
+  }
+
   checkBufferedZip(bytes: number): void {
-    const { bufferedZipBytes } = this.#limits;
-    if (bytes > bufferedZipBytes)
+    if (!this.canBufferZip(bytes))
       throw this.#exceeded(
-        `has a piped or nested zip archive of more than ${formatBytes(bufferedZipBytes)}`,
+        `has a piped or nested zip archive of more than ${formatBytes(this.#limits.bufferedZipBytes)}`,
         'save the zip archive as a file, and pass that file',
       );
   }

@@ -1,26 +1,54 @@
 /** Streams the regular files of a zip archive, which needs random access: it is read from disk, or buffered. */
+import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import yauzl, { type Entry, type ZipFile } from 'yauzl';
-import { systemCodeOf } from '../base/failure.ts';
+import { Failure, messageOf } from '../base/failure.ts';
 import { type Chunks, counted } from './chunks.ts';
 import { inflate } from './decompress.ts';
 import type { Budget } from './limits.ts';
 import type { Member } from './member.ts';
 import { Unsupported } from './unsupported.ts';
+import { recoverEntries } from './zip-recovery.ts';
 
 /** With `decodeStrings`, one name that is absolute or contains `..` would fail the whole archive. */
 const zipOptions = { autoClose: false, decodeStrings: false, validateEntrySizes: false };
 const methods = { stored: 0, deflated: 8 };
 const unixTypes = { mask: 0o170000, symlink: 0o120000 };
+const noIndex = 'the zip archive is truncated, or its index is corrupt';
 
-/** `source` is the path of a regular file, or a stream. `onBytes` reports what is read from that path. */
-export async function* zipMembers(
-  source: string | Chunks,
-  budget: Budget,
-  onBytes: (bytes: number) => void,
-): AsyncGenerator<Member> {
-  const zip = await openZip(typeof source === 'string' ? source : await buffered(source, budget));
-  const onRead = typeof source === 'string' ? onBytes : () => {};
+/** A regular file that has the same content as the stream. */
+export interface ZipOnDisk {
+  readonly path: string;
+  readonly onBytes: (bytes: number) => void;
+}
+
+export async function* zipMembers(source: Chunks, onDisk: ZipOnDisk | null, budget: Budget): AsyncGenerator<Member> {
+  if (onDisk !== null) {
+    const zip = await yauzl.openPromise(onDisk.path, zipOptions).catch(() => null);
+    if (zip !== null) return yield* indexedMembers(zip, budget, onDisk.onBytes);
+  }
+  const buffer = await buffered(source, (bytes) => {
+    if (onDisk === null) budget.checkBufferedZip(bytes);
+    else if (!budget.canBufferZip(bytes)) throw new Error(`${noIndex}; repair it with \`zip -FF\``);
+  });
+  const zip = await yauzl.fromBufferPromise(buffer, zipOptions).catch(() => null);
+  yield* zip === null ? recoveredMembers(buffer, budget) : indexedMembers(zip, budget, () => {});
+}
+
+async function buffered(source: Chunks, checkSize: (bytes: number) => void): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of source) {
+    checkSize((bytes += chunk.length));
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+async function* indexedMembers(zip: ZipFile, budget: Budget, onBytes: ZipOnDisk['onBytes']): AsyncGenerator<Member> {
+  async function* dataOf(entry: Entry): AsyncGenerator<Buffer> {
+    yield* counted(await zip.openReadStreamPromise(entry, { decodeFileData: false }), onBytes);
+  }
   let entryBytes = 0;
   try {
     for await (const entry of zip.eachEntry()) {
@@ -28,55 +56,49 @@ export async function* zipMembers(
       const name = yauzl.getFileNameLowLevel(entry.generalPurposeBitFlag, entry.fileNameRaw, entry.extraFields, false);
       const type = (entry.externalFileAttributes >>> 16) & unixTypes.mask;
       if (name.endsWith('/') || type === unixTypes.symlink) continue;
-      if (entry.isEncrypted())
-        throw new Unsupported(
-          'is an encrypted zip archive',
-          'extract it with `unzip` or `7z x`, and pass the directory',
-        );
+      if (entry.isEncrypted()) throw encrypted();
       yield {
         name,
         sizeBytes: entry.uncompressedSize,
         modifiedMs: entry.getLastModDate().getTime(),
-        read: () => counted(contentOf(zip, entry, onRead), (bytes) => budget.addUnpacked(bytes)),
+        read: () => decode(dataOf(entry), entry.compressionMethod, entry.crc32, budget),
       };
     }
+  } catch (error) {
+    if (error instanceof Failure || error instanceof Unsupported) throw error;
+    throw new Error(`the index of the zip archive is corrupt (${messageOf(error)})`, { cause: error });
   } finally {
     zip.close();
   }
 }
 
-async function buffered(source: Chunks, budget: Budget): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of source) {
-    budget.checkBufferedZip((bytes += chunk.length));
-    chunks.push(chunk);
+/** Throws after the last member, because more may have followed. */
+function* recoveredMembers(zip: Buffer, budget: Budget): Generator<Member> {
+  for (const { name, isEncrypted, method, dosDate, dosTime, data, expected } of recoverEntries(zip)) {
+    if (name.endsWith('/')) continue;
+    if (isEncrypted) throw encrypted();
+    yield {
+      name,
+      sizeBytes: expected?.sizeBytes ?? null,
+      modifiedMs: yauzl.dosDateTimeToDate(dosDate, dosTime).getTime(),
+      read: () => decode(Readable.from([data]), method, expected?.checksum ?? null, budget),
+    };
   }
-  return Buffer.concat(chunks);
+  throw new Error(noIndex);
 }
 
-async function openZip(source: string | Buffer): Promise<ZipFile> {
-  try {
-    return await (typeof source === 'string'
-      ? yauzl.openPromise(source, zipOptions)
-      : yauzl.fromBufferPromise(source, zipOptions));
-  } catch (error) {
-    if (systemCodeOf(error) !== null) throw error;
-    throw new Error(
-      'the zip archive is truncated or its index is corrupt; `zip -FF FILE --out fixed.zip` may recover it',
-    );
-  }
-}
-
-async function* contentOf(zip: ZipFile, entry: Entry, onBytes: (bytes: number) => void): AsyncGenerator<Buffer> {
-  const method = entry.compressionMethod;
+async function* decode(data: Chunks, method: number, expected: number | null, budget: Budget): AsyncGenerator<Buffer> {
   if (method !== methods.stored && method !== methods.deflated)
     throw new Error(`zip compression method ${method} is not supported; extract the archive with \`7z x\``);
-  const raw = counted(await zip.openReadStreamPromise(entry, { decodeFileData: false }), onBytes);
   let checksum = 0;
-  for await (const chunk of method === methods.stored ? raw : inflate(raw, 'deflate')) {
+  for await (const chunk of method === methods.stored ? data : inflate(data, 'deflate')) {
+    budget.addUnpacked(chunk.length);
     checksum = crc32(chunk, checksum);
     yield chunk;
   }
-  if (checksum !== entry.crc32) throw new Error('the zip entry is corrupt (checksum mismatch)');
+  if (expected !== null && checksum !== expected) throw new Error('the zip entry is corrupt (checksum mismatch)');
+}
+
+function encrypted(): Unsupported {
+  return new Unsupported('is an encrypted zip archive', 'extract it with `unzip` or `7z x`, and pass the directory');
 }

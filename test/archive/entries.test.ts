@@ -16,7 +16,8 @@ afterAll(() => fs.rmSync(root, { recursive: true }));
 
 type Files = Record<string, string | Buffer>;
 const everything: WalkOptions = { wants: () => true, onUnreadable: () => {}, onBytes: () => {} };
-const noise = Array.from({ length: 12_000 }, (_, i) => createHash('sha256').update(`${i}`).digest('hex')).join('\n');
+/** Longer than one chunk of input or output. */
+const noise = Array.from({ length: 4_500 }, (_, i) => createHash('sha256').update(`${i}`).digest('hex')).join('\n');
 
 function directoryOf(files: Files): string {
   const directory = fs.mkdtempSync(join(root, 'd'));
@@ -125,12 +126,20 @@ describe('broken inputs', () => {
     expect(unreadable).toEqual([`: the ${what} is truncated`]);
   });
 
+  // Go writes the sizes after the data, as -fd does.
+  it.each(['', '-fd', '-fd -0'])('yields the start of a truncated zip, written with "%s"', async (flags) => {
+    const { files, unreadable } = await walk(saved(cut(zip({ a: 'PK\x07\x08 one', b: noise }, flags))));
+    expect(files['/a']).toBe('PK\x07\x08 one');
+    expect(files['/b']!.length).toBeGreaterThan(noise.length * 0.6);
+    expect(noise.startsWith(files['/b']!)).toBe(true);
+    expect(unreadable.at(-1)).toMatch(/^: the zip archive is truncated/);
+  });
+
   it.each<[string, () => Buffer, string[], RegExp]>([
     ['a truncated log', () => cut(gzipSync(noise)), [''], /^: the gzip data is truncated/],
     ['a corrupt tar header', () => patched(archive, 1030), ['/a'], /corrupt header/],
     ['a wrong gzip checksum', () => patched(gzipSync(archive), gzipSync(archive).length - 8), ['/a', '/b'], /corrupt/],
     ['a corrupt zip entry', () => patched(zip({ a: noise, b: '' }, '-0'), 999), ['/a', '/b'], /^\/a: .*checksum/],
-    ['a truncated zip', () => cut(zip({ a: noise })), [], /zip -FF/],
     ['a nested unsupported format', () => tar({ a: 'BZh91AY', b: '' }), ['/b'], /^\/a: .*bzip2 -d/],
   ])('reports %s', async (_, input, paths, why) => {
     const { files, unreadable } = await walk(saved(input()));
