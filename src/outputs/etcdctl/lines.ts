@@ -1,5 +1,5 @@
 /** Removes what surrounds pasted output, and defines how its lines are read. */
-import { Unwrapper } from '../../logs/wrappings.ts';
+import { objectIn, Unwrapper } from '../../logs/wrappings.ts';
 import type { EtcdctlRecord, FailureRecord } from './records.ts';
 
 /** What the last prompt, or else the file name, says about the output that follows. */
@@ -7,6 +7,8 @@ export interface Invocation {
   readonly command: FailureRecord['command'];
   /** Null unless exactly one endpoint was named. */
   readonly endpoint: string | null;
+  /** `alarm disarm` prints the alarms that it cleared exactly as `alarm list` prints the active ones. */
+  readonly isDisarm?: boolean;
 }
 
 /** Records, and the number of lines that they came from. */
@@ -15,30 +17,46 @@ export interface Block {
   readonly lineCount: number;
 }
 
-/** Reads the block that starts at `lines[at]`. Null if that line is not in the reader's format. */
-export type Reader = (lines: readonly string[], at: number, invocation: Invocation) => Block | null;
-
 const lineCharsMax = 65_536;
 const ansiEscape = /\u001b\[[\d;?]{0,20}[A-Za-z]/g;
 const markdownQuote = /^(?:> ?){1,4}/;
+const codeFence = /^```\w{0,12}$|^`{1,3}|`{1,3}$/g;
 const composePrefix = /^[\w.-]{1,60}[-_]\d{1,3} {1,40}\| (?=[|+{[]|\S+,|\S+ is |Error|Failed|memberID)/;
 const ansibleLabel = /^(?:std(?:out|err)|STD(?:OUT|ERR)): /;
-/** An element of Ansible's `stdout_lines`, as JSON or YAML. */
-const ansibleElement = /^(?:"((?:[^"\\]|\\.)*)",?|- '(.*)')$/;
+/** Ansible lists the lines of a command's output as JSON or YAML. */
+const ansibleList = /^"?(?:[\w.]{0,60}std(?:out|err)_lines|msg)"?:(?: \[)?$/;
+const ansibleElement = /^(?:"((?:[^"\\]|\\.)*)",?|- '(.*)'|- (.*))$/;
+
+/** The command and its output inside a line such as `fatal: [cp1]: FAILED! => {…}`. Any other line stays as it is. */
+export function unpackAnsibleResult(line: string): string[] {
+  const start = line.length > lineCharsMax ? -1 : line.indexOf('=> {"');
+  const result = start < 0 ? null : objectIn(line.slice(start + '=> '.length, line.lastIndexOf('}') + 1));
+  if (result === null) return [line];
+  const output = [result['stderr'], result['stdout']].filter((text) => typeof text === 'string' && text !== '');
+  if (output.length === 0) return [line];
+  const command = [result['cmd']].flat().filter((word) => typeof word === 'string');
+  return [`$ ${command.join(' ').replaceAll('\n', ' ')}`, ...output.join('\n').split('\n')];
+}
 
 /** One trimmed line per input line, without colours, Markdown and log prefixes. */
 export function bareLines(lines: readonly string[]): string[] {
   const unwrapper = new Unwrapper(0);
+  let isInAnsibleList = false;
   return lines.map((line) => {
     const text = line.slice(0, lineCharsMax).replace(ansiEscape, '').replaceAll('\u00a0', ' ').trim();
-    const unquoted = text.replace(markdownQuote, '').replace(/^`{1,3}(?:\w{1,12}$)?|`{1,3}$/g, '');
-    const unwrapped = unquoted.startsWith('{') && !unquoted.startsWith('{"log":') ? null : unwrapper.unwrap(unquoted);
-    return (unwrapped?.text ?? unquoted).replace(composePrefix, '').replace(ansibleLabel, '').trim();
+    const unquoted = text.replace(markdownQuote, '').replace(codeFence, '').trim();
+    const element = isInAnsibleList ? ansibleElement.exec(unquoted) : null;
+    isInAnsibleList = element !== null || ansibleList.test(unquoted);
+    if (element !== null) return (element[1]?.replace(/\\(["\\])/g, '$1') ?? element[2] ?? element[3]!).trim();
+    const isBareJson = unquoted.startsWith('{') && !unquoted.startsWith('{"log":');
+    const unwrapped = isBareJson ? unquoted : (unwrapper.unwrap(unquoted)?.text ?? unquoted);
+    return unwrapped.replace(composePrefix, '').replace(ansibleLabel, '').trim();
   });
 }
 
-/** The line inside the quotes that Ansible puts around it. */
-export function withoutAnsibleQuotes(line: string): string {
-  const found = ansibleElement.exec(line);
-  return found === null ? line : (found[1]?.replace(/\\(["\\])/g, '$1') ?? found[2]!).trim();
+/** The index of the first line from `at` on that is not blank, or the number of lines. */
+export function skipBlanks(lines: readonly string[], at: number): number {
+  let next = at;
+  while (lines[next] === '') next++;
+  return next;
 }

@@ -3,7 +3,7 @@ export type EtcdctlRecord = StatusRecord | HealthRecord | HashRecord | MemberRec
 
 export interface StatusRecord {
   readonly kind: 'status';
-  /** For talosctl, the address of the node. */
+  /** For talosctl, the address of the node. Empty for a response of the JSON gateway without its curl command. */
   readonly endpoint: string;
   readonly id: string;
   /** The ids went through a tool that rounds 64-bit numbers, so only their first 13 hexadecimal digits are reliable. */
@@ -27,6 +27,7 @@ export interface StatusRecord {
 
 export interface HealthRecord {
   readonly kind: 'health';
+  /** Empty for a response of `/health` without its curl command. */
   readonly endpoint: string;
   readonly isHealthy: boolean;
   readonly tookMs: number | null;

@@ -47,7 +47,7 @@ function status(body: Fields, endpoint: string): StatusRecord[] {
       index: integer(body['raftIndex']) ?? 0,
       appliedIndex,
       revision: integer(header['revision']),
-      errors: appliedIndex === null && !('errors' in body) ? null : plainList(body['errors']),
+      errors: appliedIndex === null && body['errors'] === undefined ? null : plainList(body['errors']),
     },
   ];
 }
@@ -68,14 +68,14 @@ function hash(body: Fields, endpoint: string): HashRecord[] {
   ];
 }
 
-/** The v2 API names the id `id`, and prints it in hexadecimal. */
+/** The v2 API names the id `id`, and prints it in hexadecimal. With `--hex`, early 3.5 prints `clientURLS` and no learners. */
 function members(body: Fields): MemberRecord[] {
   const header = fieldsOf(body['header']);
   const listed = listOf(body['members']);
   const isRounded = areRounded([header['cluster_id'], ...listed.map((member) => member['ID'])]);
-  return listed.flatMap((member) => {
+  const records = listed.flatMap((member): MemberRecord | [] => {
     const id = 'id' in member ? anyId(member['id'], true) : anyId(member['ID'], isHex(header));
-    if (id === null || !('peerURLs' in member)) return [];
+    if (id === null || plainList(member['peerURLs']).length === 0) return [];
     return {
       kind: 'member',
       list: 0,
@@ -83,10 +83,11 @@ function members(body: Fields): MemberRecord[] {
       isRounded,
       name: plain(member['name']),
       peerUrls: plainList(member['peerURLs']),
-      clientUrls: plainList(member['clientURLs']),
-      isLearner: boolean(member['isLearner']) ?? ('id' in member ? null : false),
+      clientUrls: plainList(member['clientURLs'] ?? member['clientURLS']),
+      isLearner: boolean(member['isLearner']) ?? ('id' in member || 'clientURLS' in member ? null : false),
     };
   });
+  return records.length === listed.length ? records : []; // a partial list would give the wrong quorum
 }
 
 function alarms(body: Fields): AlarmsRecord[] {

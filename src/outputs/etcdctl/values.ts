@@ -62,16 +62,7 @@ export function sizeBytes(text: string | undefined): number | null {
 }
 
 export function durationMs(value: unknown): number | null {
-  const text = plain(value);
-  const short = /^(\d+(?:\.\d+)?)([nuµμ])s$/.exec(text);
-  return short === null ? parseDurationMs(text) : Number(short[1]) / (short[2] === 'n' ? 1e6 : 1e3);
-}
-
-const alarmPattern = /memberID: ?(\d{1,20}) +alarm: ?([A-Z]+)/g;
-
-/** The alarms in a text such as `memberID:1 alarm:NOSPACE`. */
-export function alarmsIn(text: string): { memberId: string; name: string }[] {
-  return [...text.matchAll(alarmPattern)].map((found) => ({ memberId: anyId(found[1])!, name: found[2]! }));
+  return parseDurationMs(plain(value));
 }
 
 /** Splits the errors of a status, which `fields` separates only by spaces. */
