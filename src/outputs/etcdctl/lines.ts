@@ -21,7 +21,7 @@ const lineCharsMax = 65_536;
 const ansiEscape = /\u001b\[[\d;?]{0,20}[A-Za-z]/g;
 const markdownQuote = /^(?:> ?){1,4}/;
 const codeFence = /^```\w{0,12}$|^`{1,3}|`{1,3}$/g;
-const composePrefix = /^[\w.-]{1,60}[-_]\d{1,3} {1,40}\| (?=[|+{[]|\S+,|\S+ is |Error|Failed|memberID)/;
+const composePrefix = /^[\w.-]{1,60}[-_]\d{1,3} {1,40}\| (?=[|│┌├└+{[]|\S+,|\S+ is |Error|Failed|memberID)/;
 const ansibleLabel = /^(?:std(?:out|err)|STD(?:OUT|ERR)): /;
 /** Ansible lists the lines of a command's output as JSON or YAML. */
 const ansibleList = /^"?(?:[\w.]{0,60}std(?:out|err)_lines|msg)"?:(?: \[)?$/;

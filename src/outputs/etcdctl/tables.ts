@@ -11,7 +11,7 @@ const wrapCounts = [1, 2, 3, 4];
 /** Also matches a blank line. */
 const border = /^[-+=:|\s\u2500-\u257f]*$/;
 /** etcdctl wraps a long error within its cell. */
-const errorContinuation = /^[|│]\s+[|│]|^(?:alarm:|memberID:\d+$|leader$)/;
+const errorContinuation = /^[|│]\s+[|│]|^[|│\s]*(?:alarm:|(?:memberID:\d+|leader)[|│\s]*$)/;
 
 interface Table {
   readonly layout: Layout;
@@ -56,7 +56,8 @@ function readHeader(lines: readonly string[], at: number): Table | null {
 
 function guessLayout(lines: readonly string[], at: number, invocation: Invocation): Table | null {
   const line = lines[at] ?? '';
-  if (line.startsWith('{') || !/true|false|started|NOSPACE|CORRUPT|^[|│]|, \d+$/.test(line)) return null;
+  const text = /^[|│]/.test(line) ? joined(lines, at, wrapCounts.length) : line;
+  if (text.startsWith('{') || !/true|false|started|NOSPACE|CORRUPT|[,|│] +\d{5}/.test(text)) return null;
   const layout = knownLayouts.find((candidate) => {
     const row = readRow(lines, at, candidate)?.row;
     return row !== undefined && isDistinctive(candidate, row, invocation);
