@@ -12,6 +12,8 @@ import { explains, isFailed, readWarning, type Warning, withCause } from './warn
 const linesMax = 50_000;
 const recordsMax = 5_000;
 const warningsMax = 100;
+/** After this many lines of other text, output no longer belongs to the last prompt. */
+const otherLinesMax = 10;
 const noAlarms: EtcdctlRecord = { kind: 'alarms', alarms: [] };
 
 /** Every supported output contains one of these, so other text is rejected in one pass. */
@@ -41,6 +43,7 @@ class Transcript {
   #prompt = { at: 0, lineCount: 0 };
   #warnings: (Warning & { readonly at: number })[] = [];
   #listCount = 0;
+  #otherLineCount = 0;
 
   constructor(lines: readonly string[], invocation: Invocation) {
     this.#lines = lines;
@@ -75,7 +78,11 @@ class Transcript {
     }
     this.#warnings = [];
     const prompt = readPrompt(lines, at);
-    if (prompt === null) return 1;
+    if (prompt === null) {
+      if (++this.#otherLineCount > otherLinesMax) this.#invocation = unknownInvocation;
+      return 1;
+    }
+    this.#otherLineCount = 0;
     this.#invocation = prompt.invocation;
     this.#prompt = { at, lineCount: prompt.lineCount };
     if (prompt.isSilent && prompt.invocation.command === 'alarm')

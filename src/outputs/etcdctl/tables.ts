@@ -12,6 +12,8 @@ const wrapCounts = [1, 2, 3, 4];
 const border = /^[-+=:|\s\u2500-\u257f]*$/;
 /** etcdctl wraps a long error within its cell. */
 const errorContinuation = /^[|│]\s+[|│]|^[|│\s]*(?:alarm:|(?:memberID:\d+|leader)[|│\s]*$)/;
+/** OpenShift's etcd container logs a member list when it starts, followed by this. That list may be months old. */
+const openShiftStartup = /^(?:dataDir is present|#### attempt)/;
 
 interface Table {
   readonly layout: Layout;
@@ -36,7 +38,8 @@ export function readTable(lines: readonly string[], at: number, invocation: Invo
   if (rows.length === 0) return null;
   // A member list that lacks a row would give the wrong quorum, so an unreadable row voids the list.
   const isIncomplete = layout.kind === 'member' && [lines[start - 1], lines[next]].some(isMemberRow);
-  return { records: isIncomplete ? [] : recordsOf(layout, rows), lineCount: next - at };
+  const isStale = layout.kind === 'member' && openShiftStartup.test(lines[next] ?? '');
+  return { records: isIncomplete || isStale ? [] : recordsOf(layout, rows), lineCount: next - at };
 }
 
 function skipBorders(lines: readonly string[], at: number): number {
@@ -68,8 +71,9 @@ function guessLayout(lines: readonly string[], at: number, invocation: Invocatio
 /** Whether a row without a header is unlikely to come from another program. */
 function isDistinctive({ kind }: Layout, row: Row, { command }: Invocation): boolean {
   const hasClientPort = row['endpoint']?.endsWith('2379') === true;
-  if (kind === 'hash') return command === 'hashkv' || (hasClientPort && row['hash']!.length >= 7);
-  if (kind === 'health') return command === 'health' || (hasClientPort && row['took'] !== undefined);
+  const isAddress = /:\d+$|:\/\//.test(row['endpoint'] ?? '');
+  if (kind === 'hash') return (command === 'hashkv' && isAddress) || (hasClientPort && row['hash']!.length >= 7);
+  if (kind === 'health') return row['took'] !== undefined && (command === 'health' || hasClientPort);
   if (kind === 'member')
     return command === 'member' || (row['id']!.length >= 12 && /:\/\/|:2380/.test(row['peerUrls']!));
   return true;
