@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { etcd35, etcd35Late, etcd36, etcd36Late, etcd37 } from '../tools/releases.ts';
 
-const programs = ['etcd', 'etcdctl', 'h2load', 'curl', 'chromium', 'promtool', 'protoc', 'ps', 'faketime'];
+const programs = ['etcd', 'etcdctl', 'h2load', 'curl', 'chromium', 'promtool', 'protoc', 'ps', 'faketime', 'xz', 'zip'];
 
 export default function setup(): void {
   const missing = programs.filter((program) => !isInstalled(program));
