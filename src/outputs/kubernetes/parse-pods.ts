@@ -1,7 +1,49 @@
-/** Finds etcd pods in the output of kubectl. */
+/** Finds etcd pods in the output of kubectl and crictl. */
+import { stripVTControlCharacters } from 'node:util';
+import { groupBy } from '../../base/group-by.ts';
 import type { Parsed } from '../parsed.ts';
+import { describeBlocks } from './describe.ts';
+import { jsonBlocks, yamlBlocks } from './documents.ts';
 import type { EtcdPod } from './pod.ts';
+import { tableBlocks } from './tables.ts';
+
+/** Of each file. A management cluster may host several hundred etcd clusters. */
+const podsMax = 5_000;
+const eventsPerPodMax = 200;
+
+/** Saves splitting a server log into lines. */
+const mayHavePods = /\bmetadata"?:|Namespace:|Container ID:|Events:|\s\d+\/\d+\s+[A-Z]|\s[Pp]od\/| ago\s/;
 
 export function parsePods(text: string, _path: string): Parsed<EtcdPod> {
-  return { items: [], rest: text };
+  if (!text.includes('etcd') || !mayHavePods.test(text)) return { items: [], rest: text };
+  const original = text.split('\n');
+  const lines = original.map(withoutDecoration);
+  const documents = [jsonBlocks, yamlBlocks, describeBlocks].flatMap((read) => read(lines));
+  const blocks = [...documents.filter(({ pods }) => pods.length > 0), ...tableBlocks(lines)];
+  const pods = blocks.sort((a, b) => a.start - b.start).flatMap((block) => block.pods);
+  if (pods.length === 0) return { items: [], rest: text };
+  const isRecognized = new Uint8Array(lines.length);
+  for (const { start, end } of blocks) isRecognized.fill(1, start, end);
+  return {
+    items: withEventsGrouped(pods).slice(0, podsMax),
+    rest: original.filter((_, i) => isRecognized[i] === 0).join('\n'),
+  };
+}
+
+/** Removes colours, carriage returns, non-breaking spaces and the marks of a Markdown quote. */
+function withoutDecoration(line: string): string {
+  const plain = line.includes('\u001b') ? stripVTControlCharacters(line) : line;
+  return plain
+    .replace(/^\ufeff|^(?: ?>){1,5} ?/, '')
+    .replaceAll('\u00a0', ' ')
+    .trimEnd();
+}
+
+/** One item for all events of a pod, with the latest of them. */
+function withEventsGrouped(pods: readonly EtcdPod[]): readonly EtcdPod[] {
+  const groups = groupBy(pods, (pod) => (pod.source === 'events' ? `${pod.namespace}/${pod.name}` : pod));
+  return [...groups.values()].map((group) => {
+    const oldestFirst = group.toSorted((a, b) => (a.seenAt ?? '').localeCompare(b.seenAt ?? ''));
+    return { ...oldestFirst.at(-1)!, events: oldestFirst.flatMap(({ events }) => events).slice(-eventsPerPodMax) };
+  });
 }

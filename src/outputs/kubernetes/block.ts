@@ -1,0 +1,13 @@
+/** What the readers of the different kubectl formats have in common. */
+import type { EtcdPod } from './pod.ts';
+
+/** The lines from `start` up to, but not including, `end`. */
+export interface Block {
+  readonly start: number;
+  readonly end: number;
+  readonly pods: readonly EtcdPod[];
+}
+
+export function indentOf(line: string): number {
+  return line.length - line.trimStart().length;
+}

@@ -1,0 +1,38 @@
+/** Reduces the messages of containers and events to one line that is safe to keep as evidence. */
+import { abridged } from '../../troubles/tell.ts';
+import type { Dated, PodEvent } from './pod.ts';
+
+const messageCharsMax = 600;
+/** The kubelet limits a termination message to 4 KiB. */
+const inputCharsMax = 8_192;
+
+export function oneLine(message: string): string {
+  const masked = abridged(message, inputCharsMax)
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .replace(/(--user[= ]|--password[= ]|(?:password|token|secret)=|\bETCD\w{0,60}=)[^\s"]+/gi, '$1…')
+    .replace(/:\/\/[^\s/@]{1,200}@/g, '://…@');
+  return abridged(masked.trim(), messageCharsMax);
+}
+
+const fatal = /"level":"(?:fatal|panic)"| [CF] \| |^panic: |^fatal error: |^flag provided but not defined/;
+const routine = /"level":"(?:debug|info|warn)"| [DINW] \| |\b(?:DEBUG|INFO|WARN)\b/;
+
+/** A termination message is often the tail of the server log, where only a fatal or final line explains the exit. */
+export function fatalLineOf(message: string): string | null {
+  const lines = message
+    .slice(-inputCharsMax)
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
+  const line = lines.find((each) => fatal.test(each)) ?? lines.slice(-1).find((each) => !routine.test(each));
+  return line === undefined ? null : oneLine(line);
+}
+
+/** `Scheduled` and `Started` show that an earlier failure is over. */
+const relevantReason =
+  /^(?:Unhealthy|Killing|BackOff|Failed|Evicted|FailedScheduling|FailedMount|FailedAttachVolume|FailedCreatePodSandBox|SandboxChanged|Scheduled|Started)$/;
+
+/** Empty if the event says nothing about the health of a pod. */
+export function relevantEvent(reason: string, message: string, count: number, when: Dated): readonly PodEvent[] {
+  return relevantReason.test(reason) ? [{ reason, message: oneLine(message), count, ...when }] : [];
+}
