@@ -16,3 +16,17 @@ examples:
   - 'tls: failed to verify certificate: x509: certificate signed by unknown authority'
   - 'x509: certificate signed by unknown authority'
   - 'remote error: tls: unknown certificate authority'
+client:
+  messages:
+    - 'PKIX path building failed'
+    - 'unable to find valid certification path'
+    - 'unable to get local issuer certificate'
+    - 'self signed certificate in certificate chain'
+    - 'self-signed certificate in certificate chain'
+    - 'alert unknown ca'
+    - 'alert: unknown_ca'
+    - 'ALERT_UNKNOWN_CA'
+  examples:
+    - 'javax.net.ssl.SSLHandshakeException: PKIX path building failed'
+    - "Failed to get list of machines from https://10.0.0.5:2379/v3: SSLError(1, '[SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed: unable to get local issuer certificate')"
+    - 'error execution phase check-etcd: etcd cluster is not healthy: context deadline exceeded: x509: certificate signed by unknown authority'

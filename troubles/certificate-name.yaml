@@ -20,3 +20,15 @@ log:
 examples:
   - "x509: cannot validate certificate for 10.0.0.5 because it doesn't contain any IP SANs"
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"endpoint://client/10.0.0.5:2379","attempt":0,"error":"x509: certificate is valid for infra1.example.com, not infra2.example.com"}'
+client:
+  messages:
+    - 'No subject alternative names matching'
+    - 'No subject alternative names present'
+    - 'No subject alternative DNS name matching'
+    - 'Hostname mismatch, certificate is not valid for'
+    - 'IP address mismatch, certificate is not valid for'
+    - 'is not in peer certificate'
+    - 'certificate host mismatch'
+  examples:
+    - 'java.security.cert.CertificateException: No subject alternative names matching IP address 10.0.0.5 found'
+    - "certificate verify failed: IP address mismatch, certificate is not valid for '10.0.0.5'."

@@ -16,3 +16,11 @@ log:
 examples:
   - 'tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z'
   - 'x509: certificate has expired or is not yet valid: current time 2026-03-01T10:00:00Z is after 2026-02-27T08:00:00Z'
+client:
+  messages:
+    - 'CertificateExpiredException'
+    - 'alert certificate expired'
+    - 'alert: certificate_expired'
+  examples:
+    - 'Failed to test data store connection: context deadline exceeded: x509: certificate has expired or is not yet valid'
+    - 'java.security.cert.CertificateExpiredException: NotAfter: Sun Mar 01 10:00:00 UTC 2026'

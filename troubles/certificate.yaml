@@ -8,3 +8,9 @@ error:
   - bad certificate
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:160","msg":"rejected connection","remote-addr":"10.0.0.6:40112","server-name":"","error":"remote error: tls: bad certificate"}'
+client:
+  messages:
+    - 'alert: bad_certificate'
+    - 'ALERT_BAD_CERTIFICATE'
+  examples:
+    - 'javax.net.ssl.SSLHandshakeException: Received fatal alert: bad_certificate'

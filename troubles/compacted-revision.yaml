@@ -7,3 +7,14 @@ error:
   - 'too old resource version'
 examples:
   - 'Error: etcdserver: mvcc: required revision has been compacted'
+client:
+  kind: harmless
+  messages:
+    - 'etcd3.exceptions.RevisionCompactedError'
+    - 'CompactedException'
+    - 'The resourceVersion for the provided watch is too old'
+    - 'The provided continue parameter is too old'
+    - 'event in requested index is outdated and cleared'
+  examples:
+    - 'W0301 10:00:00.000001 1 watcher.go:338] watch chan error: etcdserver: mvcc: required revision has been compacted'
+    - 'etcd3.exceptions.RevisionCompactedError'

@@ -8,3 +8,9 @@ log:
     - 'ignoring common name in gRPC-gateway proxy request …'
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"auth/store.go:1020","msg":"ignoring common name in gRPC-gateway proxy request","common-name":"etcd"}'
+client:
+  messages:
+    - 'CommonName of client sending a request against gateway'
+    - '"client-cert-auth" cannot be used with gRPC-gateway'
+  examples:
+    - 'etcd "client-cert-auth" cannot be used with gRPC-gateway, please configure the etcd username and password in configuration file'

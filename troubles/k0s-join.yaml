@@ -8,3 +8,7 @@ log:
     - failed to sync etcd config
 examples:
   - 'Mar 01 10:00:00 infra2 k0s[812]: Error: failed to start controller node components: failed to sync etcd config: unexpected response status when trying to join etcd cluster: 500 Internal Server Error'
+client:
+  kind: wrapper
+  examples:
+    - 'failed to sync etcd config: context deadline exceeded'

@@ -7,3 +7,9 @@ log:
     - etcd cluster join failed
 examples:
   - 'Mar 01 10:00:00 infra2 k3s[812]: time="2026-03-01T10:00:00Z" level=fatal msg="etcd cluster join failed: duplicate node name found"'
+client:
+  kind: wrapper
+  messages:
+    - 'ETCD join failed'
+  examples:
+    - 'ETCD join failed: rpc error: code = Unknown'

@@ -8,3 +8,10 @@ error:
   - Failed to test data store connection
 examples:
   - 'time="2026-03-01T10:00:00Z" level=error msg="Failed to check local etcd status for learner management: context deadline exceeded"'
+client:
+  kind: wrapper
+  messages:
+    - 'Failed to test etcd connection'
+    - 'Failed to test temporary data store connection'
+  examples:
+    - 'Failed to test etcd connection: failed to get etcd status: context deadline exceeded'

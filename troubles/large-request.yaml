@@ -18,3 +18,9 @@ log:
 examples:
   - 'Error: etcdserver: request is too large'
   - 'rpc error: code = ResourceExhausted desc = grpc: received message larger than max (3000008 vs. 2097152)'
+client:
+  messages:
+    - 'gRPC message exceeds maximum size'
+    - 'Sent message larger than max'
+  examples:
+    - 'io.grpc.StatusRuntimeException: RESOURCE_EXHAUSTED: gRPC message exceeds maximum size 4194304: 5000000'

@@ -6,3 +6,8 @@ error:
   - requested lease not found
 examples:
   - 'Error: etcdserver: requested lease not found'
+client:
+  messages:
+    - 'Our lease disappeared from Etcd'
+  examples:
+    - 'ERROR: Our lease disappeared from Etcd. Will try to get a new one and retry attempt'

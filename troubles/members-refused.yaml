@@ -33,3 +33,6 @@ error:
   - 'etcdserver: unhealthy cluster'
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"etcdserver/server.go:1418","msg":"rejecting member add request; not enough healthy members","local-member-id":"8211f1d0f64f3269","error":"etcdserver: re-configuration failed due to not enough started members"}'
+client:
+  examples:
+    - 'level=fatal msg="etcd cluster join failed: etcdserver: unhealthy cluster"'

@@ -16,3 +16,8 @@ caused-by:
       peer-without-name,
     ]
 examples: []
+client:
+  messages:
+    - 'is not started, all members must be running to perform an upgrade'
+  examples:
+    - 'error validating etcd for upgrade: etcd member 91bc3c398fb3c146 is not started, all members must be running to perform an upgrade'

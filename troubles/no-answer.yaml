@@ -29,3 +29,21 @@ error:
 examples:
   - 'Error: context deadline exceeded'
   - 'dial tcp 10.0.0.5:2380: i/o timeout'
+client:
+  kind: generic
+  messages:
+    - 'code = DeadlineExceeded'
+    - 'DEADLINE_EXCEEDED'
+    - 'etcd connection timeout'
+    - 'etcd3.exceptions.ConnectionTimeoutError'
+    - 'io.netty.channel.ConnectTimeoutException'
+    - 'connection timed out'
+    - 'Read timed out'
+    - 'grpc: timed out when dialing'
+    - 'exceeded header timeout'
+    - 'Client.Timeout exceeded while awaiting headers'
+    - 'keepalive ping failed to receive ACK within timeout'
+  examples:
+    - 'io.grpc.StatusRuntimeException: DEADLINE_EXCEEDED: deadline exceeded after 4.999s'
+    - 'etcd3.exceptions.ConnectionTimeoutError: etcd connection timeout'
+    - 'Error: context deadline exceeded'

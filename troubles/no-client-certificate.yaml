@@ -8,3 +8,10 @@ error:
   - 'tls: certificate required'
 examples:
   - '{"level":"warn","ts":"2026-03-01T10:00:00.000Z","caller":"embed/config_logging.go:160","msg":"rejected connection","remote-addr":"10.0.0.9:42176","server-name":"","error":"tls: client didn''t provide a certificate"}'
+client:
+  messages:
+    - 'alert certificate required'
+    - 'alert: certificate_required'
+    - 'ALERT_CERTIFICATE_REQUIRED'
+  examples:
+    - 'ssl.SSLError: [SSL: TLSV13_ALERT_CERTIFICATE_REQUIRED] tlsv13 alert certificate required'

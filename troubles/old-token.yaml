@@ -24,3 +24,9 @@ error:
   - 'token: …oken is expired'
 examples:
   - 'Error: etcdserver: invalid auth token'
+client:
+  messages:
+    - 'Auth token is for old revision of auth store'
+    - 'Invalid auth token'
+  examples:
+    - 'ERROR: Auth token is for old revision of auth store'

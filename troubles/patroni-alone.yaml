@@ -8,3 +8,7 @@ error:
   - etcd.EtcdConnectionFailed
 examples:
   - 'etcd.EtcdConnectionFailed: No more machines in the cluster'
+client:
+  kind: wrapper
+  examples:
+    - 'etcd.EtcdConnectionFailed: No more machines in the cluster'

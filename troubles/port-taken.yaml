@@ -17,3 +17,11 @@ log:
     - 'listen udp… {what}: bind: address already in use'
 examples:
   - '{"level":"fatal","ts":"2026-03-01T10:00:00.000Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"listen tcp 10.0.0.5:2380: bind: address already in use"}'
+client:
+  messages:
+    - 'ERROR Port-{what}]: Port 2379 is in use'
+    - 'ERROR Port-{what}]: Port 2380 is in use'
+    - 'Port 2379 is in use'
+    - 'Port 2380 is in use'
+  examples:
+    - '[ERROR Port-2379]: Port 2379 is in use'

@@ -25,3 +25,10 @@ error:
   - database space exceeded
 examples:
   - 'Error: etcdserver: mvcc: database space exceeded'
+client:
+  messages:
+    - 'alarm:NOSPACE'
+    - 'Active Alarm(s): NOSPACE'
+  examples:
+    - '10.0.0.5:2379 is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE'
+    - 'etcd: endpoint ([https://127.0.0.1:2379]) compact failed: etcdserver: mvcc: database space exceeded'

@@ -4,3 +4,14 @@ remedy: Run "talosctl logs etcd > etcd.log" and "bench check --log etcd.log".
 effect: none
 symptom: true
 examples: []
+client:
+  kind: wrapper
+  messages:
+    - 'service[etcd](…): Health check failed'
+    - 'failed to build initial etcd cluster'
+    - 'error getting etcd member list'
+    - 'error starting etcd in bootstrap mode'
+    - 'etcd health wait failure'
+    - 'failed to query etcd status'
+  examples:
+    - '[talos] service[etcd](Failed): Failed to run pre stage: failed to build initial etcd cluster: timeout'

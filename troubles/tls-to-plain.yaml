@@ -9,3 +9,12 @@ log:
     - 'received bogus greeting from client: …x16…x03'
 examples:
   - 'transport: authentication handshake failed: tls: first record does not look like a TLS handshake'
+client:
+  messages:
+    - 'not an SSL/TLS record'
+    - 'WRONG_VERSION_NUMBER'
+    - 'wrong version number'
+    - 'server gave HTTP response to HTTPS client'
+  examples:
+    - 'io.netty.handler.ssl.NotSslRecordException: not an SSL/TLS record: 485454502f'
+    - 'ssl.SSLError: [SSL: WRONG_VERSION_NUMBER] wrong version number'

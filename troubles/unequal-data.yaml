@@ -18,3 +18,9 @@ log:
     - 'etcdserver: corrupt cluster'
 examples:
   - 'Error: etcdserver: corrupt cluster'
+client:
+  messages:
+    - 'alarm:CORRUPT'
+    - 'Active Alarm(s): CORRUPT'
+  examples:
+    - '10.0.0.5:2379 is unhealthy: failed to commit proposal: Active Alarm(s): CORRUPT'

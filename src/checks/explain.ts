@@ -2,10 +2,11 @@
 import { nearestWords } from '../base/nearest-words.ts';
 import { readEtcdLine } from '../logs/etcd-line.ts';
 import { Unwrapper } from '../logs/wrappings.ts';
-import { nearestTroubles, troubleIn } from '../troubles/find-trouble.ts';
+import { isHarmless, loggedTroubleIn, troubleIn } from '../troubles/find-trouble.ts';
 import { meaningOf } from '../troubles/meanings.ts';
 import type { Rule } from '../troubles/rule.ts';
 import { rules } from '../troubles/rules.gen.ts';
+import { nearestTroubles, troubleInFragment } from '../troubles/similar-messages.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
 import { filled, withLimits } from '../troubles/tell.ts';
 import type { Procedure, Trouble } from '../troubles/trouble.ts';
@@ -16,6 +17,7 @@ export interface Explanation {
   readonly formatVersion: 1;
   /** Null if bench does not know the message, or if a healthy etcd writes it. */
   readonly trouble: TroubleId | null;
+  /** A healthy etcd, or a client of one, also prints the message. */
   readonly isHarmless: boolean;
   /** What is wrong, what is behind it, how to make sure, and what to do. */
   readonly words: string | null;
@@ -27,7 +29,7 @@ export interface Explanation {
   readonly effect: Trouble['effect'] | null;
   /** Those with this id. Unless a trouble has it too, `trouble` is what the first of them finds. */
   readonly checks: readonly ExplainedCheck[];
-  /** Of an unknown message: the troubles with the most of its words. Of an unknown id: the nearest ids. */
+  /** Of an unknown message: the problems that share its distinctive words. Of an unknown id: the nearest ids. */
   readonly nearest: readonly string[];
 }
 
@@ -69,7 +71,8 @@ export function explain(text: string): Explanation {
   if (found !== null) {
     const { told, why, check = null, remedy, procedure = null, effect } = troubles[found.id];
     const words = filled(told, { what: found.what });
-    return { ...common, trouble: found.id, words, why, check, remedy, procedure, effect };
+    const problem = { trouble: found.id, words, why, check, remedy, procedure, effect };
+    return { ...common, ...problem, isHarmless: isHarmless(found.id) };
   }
   const ids = [...new Set([...Object.keys(troubles), ...allChecks.map((each) => each.id)])];
   const nearest = text.includes(' ') ? nearestTroubles(text, nearestMax) : nearestWords(text, ids, nearestMax);
@@ -81,11 +84,18 @@ function foundIn(text: string): FoundWords<TroubleId> | 'harmless' | null {
   const unwrapped = new Unwrapper(0).unwrap(text);
   const line = unwrapped === null ? null : readEtcdLine(unwrapped, () => true);
   const error = line?.fields['error'];
-  const byError = troubleIn(typeof error === 'string' ? error : text);
+  const byError = knownIn(typeof error === 'string' ? error : text);
   if (byError !== null) return byError;
   const message = line?.message ?? text;
   const meaning = meaningOf(message);
   if (meaning?.how === 'harmless') return 'harmless';
   const id = meaning?.trouble ?? null;
-  return id === null ? troubleIn(message) : { id, what: '' };
+  if (id !== null) return { id, what: '' };
+  // The Go client logs in the same format as etcd, and some of its patterns span the message and the error.
+  return line === null ? troubleInFragment(text) : (knownIn(message) ?? troubleIn(text));
+}
+
+/** The text may come from a client or from etcd. */
+function knownIn(text: string): FoundWords<TroubleId> | null {
+  return troubleIn(text) ?? loggedTroubleIn(text);
 }

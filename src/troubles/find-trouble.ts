@@ -1,6 +1,6 @@
 /** Finds the trouble by the words that programs write of it. */
 import { type TroubleId, troubles } from './table.gen.ts';
-import type { Trouble } from './trouble.ts';
+import { messageKinds, type Trouble } from './trouble.ts';
 import { type FoundWords, WordIndex } from './word-index.ts';
 
 const ids = Object.keys(troubles) as TroubleId[];
@@ -13,12 +13,9 @@ const lastWords = indexOf(({ log = {} }) => [...(log['last-words'] ?? []), ...(l
 const outside = indexOf(({ log }) => log?.outside);
 const errors = indexOf(({ error }) => error);
 const rootErrors = indexOf(({ log }) => log?.errors);
-const all = indexOf(({ log = {}, error = [] }) => [
-  ...(log['last-words'] ?? []),
-  ...(log.outside ?? []),
-  ...error,
-  ...(log.errors ?? []),
-]);
+const logged = indexOf(loggedPatternsOf);
+/** Built on first use, because most commands never need it. */
+let byPrecedence: readonly WordIndex<TroubleId>[] | undefined;
 
 /** Go wraps errors with colons, and text logs put them in parentheses. */
 const errorStart = /: | \(/g;
@@ -64,28 +61,35 @@ export function isDenial(error: string | null | undefined): boolean {
   return errorIn(error ?? '')?.id === 'permission-denied';
 }
 
-/** What a text means that somebody has, whatever printed it. Null if it is not known. */
-export function troubleIn(text: string): FoundWords<TroubleId> | null {
-  return all.find(text);
+/** The problem in a line of a server log, or of a journal that contains one. Ignores the `client` patterns. */
+export function loggedTroubleIn(text: string): FoundWords<TroubleId> | null {
+  return logged.find(text);
 }
 
-const longWord = /[a-z]{4,}/g;
+/** The problem that a message shows, whichever program printed it. An inner error wins over the message that wraps it. */
+export function troubleIn(text: string): FoundWords<TroubleId> | null {
+  byPrecedence ??= messageKinds.map((kind) =>
+    indexOf((trouble) => ((trouble.client?.kind ?? 'specific') === kind ? clientPatternsOf(trouble) : [])),
+  );
+  for (const index of byPrecedence) {
+    const found = index.find(text);
+    if (found !== null) return found;
+  }
+  return null;
+}
 
-/** Those of which more than half of the words stand in this text, the nearest first. */
-export function nearestTroubles(text: string, most: number): readonly TroubleId[] {
-  const typed = new Set(text.toLowerCase().match(longWord));
-  const shareOf = (phrase: string): number => {
-    const words = phrase.toLowerCase().match(longWord) ?? [];
-    return words.length < 2 ? 0 : words.filter((word) => typed.has(word)).length / words.length;
-  };
-  return ids
-    .map((id) => {
-      const { log = {}, error = [], told } = troubles[id];
-      const phrases = [told, ...error, ...(log['last-words'] ?? []), ...(log.tells ?? []), ...(log.follows ?? [])];
-      return { id, share: Math.max(...phrases.map(shareOf)) };
-    })
-    .filter(({ share }) => share > 0.5)
-    .sort((a, b) => b.share - a.share)
-    .slice(0, most)
-    .map(({ id }) => id);
+/** Whether clients of a healthy cluster also print the messages of this problem. */
+export function isHarmless(id: TroubleId): boolean {
+  return troubles[id].client?.kind === 'harmless';
+}
+
+/** Omits fatal errors that other programs also print, such as "invalid value": they count only in a server log. */
+function clientPatternsOf(trouble: Omit<Trouble, 'examples'>): readonly string[] {
+  const { log = {}, error = [], client } = trouble;
+  const fatal = log['only-at-end'] === true ? (log['last-words'] ?? []) : [];
+  return [...fatal, ...(log.outside ?? []), ...error, ...(log.errors ?? []), ...(client?.messages ?? [])];
+}
+
+export function loggedPatternsOf({ log = {}, error = [] }: Omit<Trouble, 'examples'>): readonly string[] {
+  return [...(log['last-words'] ?? []), ...(log.outside ?? []), ...error, ...(log.errors ?? [])];
 }

@@ -36,8 +36,28 @@ export interface Trouble {
   readonly run?: { readonly says: string; readonly remedy?: string };
   /** What clients print: etcdctl, kube-apiserver, libraries. */
   readonly error?: readonly string[];
+  readonly client?: ClientMessages;
   /** Lines that people have. Each must be found as this trouble: they are its tests. */
   readonly examples: readonly string[];
+}
+
+/**
+ * In order of precedence, if a line matches several problems.
+ * - `specific`: the error identifies the problem.
+ * - `harmless`: clients of a healthy cluster also print it.
+ * - `wrapper`: it names the operation that failed, and may wrap an error that shows why.
+ * - `generic`: it shows only a timeout or a wait.
+ */
+export const messageKinds = ['specific', 'harmless', 'wrapper', 'generic'] as const;
+export type MessageKind = (typeof messageKinds)[number];
+
+/** Messages of clients, installers and operators. They are never used to judge etcd's own logs. */
+export interface ClientMessages {
+  /** Applies to all patterns of the problem in `troubleIn`. Default: `specific`. */
+  readonly kind?: MessageKind;
+  readonly messages?: readonly string[];
+  /** Test cases for `troubleIn`. The generated table omits them. */
+  readonly examples?: readonly string[];
 }
 
 type Edges = Readonly<Partial<Record<Scope, readonly string[]>>>;

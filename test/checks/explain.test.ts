@@ -32,6 +32,32 @@ it.each([
   expect(explain(text)).toMatchObject({ trouble, isHarmless: false, nearest: [] });
 });
 
+it.each([
+  ['MVCC: Database-Space-Exceeded after upgrade', 'quota'],
+  ['etcdserver - request timed out', 'timed-out-requests'],
+  ['leader changed', 'leader-changed'],
+  ['Pods crash: no healthy etcd endpoint available', 'client-cannot-connect'],
+  ['Headless service domain does not have an IP per initial...', 'bitnami-headless-service'],
+  ['snapshot missing hash', 'snapshot-without-hash'],
+])('recognizes the shortened or retyped message "%s"', (text, trouble) => {
+  expect(explain(text).trouble).toBe(trouble);
+});
+
+it.each([
+  'etcd cluster is healthy',
+  'failed to start the cluster after a node reboot',
+  'How do I add a member to the cluster?',
+  'etcd uses too much memory with many keys',
+])('neither recognizes "%s" nor suggests a problem', (text) => {
+  expect(explain(text)).toMatchObject({ trouble: null, nearest: [] });
+  expect(renderExplanation(explain(text), 120)).toContain('bench check FILE');
+});
+
+it('marks a harmless client warning', () => {
+  const text = 'transport: Error while dialing: dial tcp 127.0.0.1:2379: operation was canceled';
+  expect(explain(text)).toMatchObject({ trouble: 'canceled-connection', isHarmless: true });
+});
+
 it('repeats the name that the message has', () => {
   expect(explain('listen tcp 10.0.0.5:2380: bind: address already in use').words).toMatch(/port 10\.0\.0\.5:2380 /);
 });
@@ -42,7 +68,7 @@ it('says that a healthy etcd writes it, too', () => {
 
 it.each([
   { text: 'data-lock', nearest: ['data-locked'] },
-  { text: 'the size of the database is exceeded', nearest: ['quota'] },
+  { text: 'the space of the database is exceeded', nearest: ['quota'] },
   { text: 'segfault at 0 ip 00007f', nearest: [] },
 ])('does not know "$text", and names the nearest', ({ text, nearest }) => {
   const explanation = explain(text);

@@ -1,19 +1,36 @@
 /** The examples in the files of `troubles`: `bench check --log` finds each last word, and errors are found as they are printed. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { LogStoryReader } from '../../src/logs/story.ts';
-import { errorIn } from '../../src/troubles/find-trouble.ts';
+import { errorIn, loggedTroubleIn, troubleIn } from '../../src/troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../src/troubles/table.gen.ts';
 import type { Trouble } from '../../src/troubles/trouble.ts';
 import { toldOf } from '../tools/told.ts';
 
 const folder = new URL('../../troubles/', import.meta.url);
-const examples = readdirSync(folder).flatMap((name) => {
-  const id = name.replace(/\.yaml$/, '');
-  if (!(id in troubles)) return [];
-  const trouble = parse(readFileSync(new URL(name, folder), 'utf8')) as Trouble;
-  return trouble.examples.map((example) => ({ id: id as TroubleId, example }));
+const declared = (Object.keys(troubles) as TroubleId[]).map((id) => ({
+  id,
+  trouble: parse(readFileSync(new URL(`${id}.yaml`, folder), 'utf8')) as Trouble,
+}));
+const examples = declared.flatMap(({ id, trouble }) => trouble.examples.map((example) => ({ id, example })));
+
+it.each(declared.flatMap(({ id, trouble }) => (trouble.client?.examples ?? []).map((example) => ({ id, example }))))(
+  '$id is found in the client message: $example',
+  ({ id, example }) => {
+    expect(troubleIn(example)?.id).toBe(id);
+  },
+);
+
+it.each(['Pod "etcd-0" is invalid: spec.containers: Invalid value', 'etcd-backup: a bucket must be specified'])(
+  'does not take "%s" for a fatal error of etcd',
+  (line) => {
+    expect(troubleIn(line)).toBeNull();
+  },
+);
+
+it('does not apply client patterns to server logs', () => {
+  expect(loggedTroubleIn('error reading server preface: EOF')).toBeNull();
 });
 
 const isEnd = (log: Trouble['log']) => log?.['last-words'] !== undefined || log?.outside !== undefined;

@@ -36,8 +36,17 @@ In the lists of messages, \`…\` stands for any text. To find out which problem
 
 This page is generated. To change it, edit the YAML files in \`troubles/\` and run \`npm run troubles\`.`;
 
-function entryOf({ id, trouble: { told, why, check, remedy, procedure, log = {}, error = [] } }: TroubleFile): string {
-  const words = [...error, ...(log['last-words'] ?? []), ...(log.tells ?? []), ...(log.outside ?? [])];
+function entryOf({
+  id,
+  trouble: { told, why, check, remedy, procedure, log = {}, error = [], client },
+}: TroubleFile): string {
+  const words = [
+    ...error,
+    ...(client?.messages ?? []),
+    ...(log['last-words'] ?? []),
+    ...(log.tells ?? []),
+    ...(log.outside ?? []),
+  ];
   const spans = words.map((each) => `\`${each.replace(/\{what([^}]*)\}/g, '…$1')}\``);
   return [
     `### ${id}`,

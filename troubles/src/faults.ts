@@ -31,7 +31,7 @@ function wordsOf({ log = {}, error = [] }: Trouble): readonly string[] {
 function sharedWords(troubles: readonly TroubleFile[]): readonly string[] {
   const owners = new Map<string, string>();
   return troubles.flatMap(({ trouble, placeOf }) =>
-    wordsOf(trouble).flatMap((words) => {
+    [...wordsOf(trouble), ...(trouble.client?.messages ?? [])].flatMap((words) => {
       const [place, known] = [placeOf(words), owners.get(words.toLowerCase())];
       owners.set(words.toLowerCase(), place);
       if (keyOf(words) === '')

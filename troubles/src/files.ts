@@ -49,7 +49,10 @@ ${[...rules.keys()].map((subject) => `  ${subject}: ${subject}Rules,\n`).join(''
 
 function tableOf(troubles: readonly TroubleFile[], harmless: readonly Harmless[], ways: Ways): string {
   const idsOf = (names: readonly string[]): string => names.map((name) => `\n  | '${name}'`).join('');
-  const rows = troubles.map(({ id, trouble }) => [id, { ...trouble, examples: undefined }]);
+  const rows = troubles.map(({ id, trouble }) => [
+    id,
+    { ...trouble, client: trouble.client && { ...trouble.client, examples: undefined }, examples: undefined },
+  ]);
   return `/** Made by \`npm run troubles\` of the files in \`troubles\`: one file because it is not to be read. */
 import type { Trouble } from './trouble.ts';
 
