@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { isAscii } from 'node:buffer';
-import { isLastWord, rootErrorIn, troubleIn } from '../troubles/find-trouble.ts';
+import { isLastWord, loggedTroubleIn, rootErrorIn } from '../troubles/find-trouble.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
 import { text as logText } from '../troubles/text/log.gen.ts';
 import { readEtcdLine } from './etcd-line.ts';
@@ -345,7 +345,7 @@ const failureInTalos =
 function otherToldIn(line: string, program: string): OtherTold | null {
   const isFatal = fatalOfWrapper.test(line);
   const found =
-    isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? troubleIn(line)) : null;
+    isFatal || isOfClient.test(line) || program.includes('etcd') ? (rootErrorIn(line) ?? loggedTroubleIn(line)) : null;
   const isOfTalos = failureInTalos.test(line) && line.includes('etcd');
   if (isOfTalos && (found === null || vague.has(found.id))) return { trouble: 'talos-service', what: '', line };
   if (found !== null) return { trouble: found.id, what: found.what, line };
