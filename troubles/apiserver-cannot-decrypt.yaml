@@ -1,4 +1,4 @@
-told: kube-apiserver cannot decrypt objects that are stored in etcd
+told: the Kubernetes API server cannot decrypt objects that are stored in etcd
 why: etcd returned the data, but the encryption configuration of this API server lacks the key or provider that encrypted it, or its KMS plugin failed.
 remedy: Compare the --encryption-provider-config file on all control plane nodes, and restore any key or provider that was removed. If you use KMS, check the log of the plugin. Do not delete the objects.
 effect: none

@@ -1,4 +1,4 @@
-told: kube-apiserver cannot read from etcd
+told: the Kubernetes API server cannot read from etcd
 why: The API server reports that its requests to etcd fail, but not why. etcd may be down, slow or without a quorum, or may reject the connection.
 remedy: Run "bench check" on a control plane node. If etcd is not running there, save its log ("crictl ps -a --name etcd", then "crictl logs ID > etcd.log 2>&1"), and run "bench check etcd.log".
 effect: away

@@ -2,6 +2,7 @@ told: the client closed a connection or canceled a request that it no longer nee
 why: gRPC logs a warning when a client abandons a connection attempt or a request. kube-apiserver does this periodically, also when etcd is healthy.
 remedy: No action is needed. If requests also fail, look for other errors in the same log.
 effect: none
+symptom: true
 examples: []
 client:
   kind: harmless

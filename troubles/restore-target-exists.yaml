@@ -1,6 +1,6 @@
 told: the target directory of the restore already exists or cannot be read
 why: A restore creates a new data directory, and never overwrites an existing one.
-remedy: Restore into a new directory with --data-dir, and keep the old directory. "bench fix restore FILE" prints all steps.
+remedy: Restore into a new directory with --data-dir, and keep the old directory.
 effect: none
 examples: []
 client:

@@ -95,7 +95,9 @@ function foundIn(text: string): FoundWords<TroubleId> | 'harmless' | null {
   return line === null ? troubleInFragment(text) : (knownIn(message) ?? troubleIn(text));
 }
 
-/** The text may come from a client or from etcd. */
+/** The text may come from a client or from etcd, whose fatal errors `troubleIn` knows only in part. */
 function knownIn(text: string): FoundWords<TroubleId> | null {
-  return troubleIn(text) ?? loggedTroubleIn(text);
+  const found = troubleIn(text);
+  const isOfClient = found !== null && troubles[found.id].log?.['only-at-end'] !== true;
+  return isOfClient ? found : (loggedTroubleIn(text) ?? found);
 }

@@ -1,4 +1,4 @@
-told: kube-apiserver had to rebuild a watch cache from etcd
+told: the Kubernetes API server had to rebuild a watch cache from etcd
 why: The watch or list request that fills the cache failed. This happens once when etcd restarts or a CRD changes. If it repeats, the error on the same line shows why.
 remedy: If the message repeats, run "bench check" on a control plane node.
 effect: none
