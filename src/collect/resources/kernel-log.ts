@@ -1,4 +1,5 @@
 /** The OOM kills of etcd processes in the kernel log of this boot. Reading it usually needs root. */
+import { oomReportsIn } from '../../logs/oom-reports.ts';
 import type { Host } from '../host.ts';
 import type { OomKill } from './resource-evidence.ts';
 
@@ -32,24 +33,12 @@ export async function readKernelLog(host: Host): Promise<KernelLog> {
   return { kills: [], slackSeconds };
 }
 
-/** The report of a kill spans many lines, and ends with "Killed process" (mm/oom_kill.c). */
 export function parseKills(log: string, uptimeSeconds: number): readonly LoggedKill[] {
-  const kills: LoggedKill[] = [];
-  let report = '';
-  for (const line of log.split('\n')) {
-    if (line.includes('invoked oom-killer')) report = '';
-    if (/memory: usage |oom-kill:|Task in |Memory cgroup out of memory/.test(line)) report += `${line}\n`;
-    const [, loggedAt, name] = /^\[\s*([\d.]+)\].*Killed process \d+ \((.*?)\)/.exec(line) ?? [];
-    if (name !== 'etcd') continue;
-    const bytesIn = (text: string, pattern: RegExp): number | null => 1_024 * Number(pattern.exec(text)?.[1]) || null;
-    kills.push({
-      ageSeconds: Math.max(0, uptimeSeconds - Number(loggedAt)),
-      of: report.includes('Memory cgroup') ? 'cgroup' : 'host',
-      limitBytes: bytesIn(report, /memory: usage \d+kB, limit (\d+)kB/),
-      anonymousBytes: bytesIn(line, /anon-rss:(\d+)kB/),
-      cgroup: /(?:task_memcg=|Task in )([^,\s]+)/.exec(report)?.[1] ?? null,
-    });
-    report = '';
-  }
+  const lines = log.split('\n');
+  const kills = oomReportsIn(lines).flatMap(({ line, process, of, ...kill }) => {
+    const loggedAt = /^\[\s*([\d.]+)\]/.exec(lines[line]!)?.[1];
+    if (process !== 'etcd' || loggedAt === undefined) return [];
+    return { ageSeconds: Math.max(0, uptimeSeconds - Number(loggedAt)), of: of ?? 'host', ...kill };
+  });
   return kills.slice(-killsMax);
 }

@@ -225,7 +225,9 @@ export interface Shortage {
 }
 
 /** What a file system is running out of; null if nothing. */
-export function shortageOf(volume: Omit<VolumeEvidence, 'consumers'>): Shortage | null {
+export function shortageOf(
+  volume: Pick<VolumeEvidence, 'totalBytes' | 'freeBytes' | 'inodes' | 'freeInodes'>,
+): Shortage | null {
   const { totalBytes, freeBytes, inodes, freeInodes } = volume;
   if (inodes > 0 && freeInodes < inodesMin) return { of: 'inodes', isExhausted: true };
   if (freeBytes < segmentBytes) return { of: 'bytes', isExhausted: true };
