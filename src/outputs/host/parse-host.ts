@@ -1,7 +1,26 @@
-/** Parses the output of dmesg, df and fio. */
+/** Parses the output of dmesg, df and fio. Kernel lines stay in the text, because the log reader relates them to etcd's own lines. */
+import { stripVTControlCharacters } from 'node:util';
 import type { Parsed } from '../parsed.ts';
+import { parseDf } from './df.ts';
+import { parseFio } from './fio.ts';
+import { parseKernelLog } from './kernel-log.ts';
 import type { HostRecord } from './records.ts';
 
+/** These programs print much shorter lines. Compact JSON is the exception, so fio's parser gets whole lines. */
+const lineCharsMax = 1_000;
+
 export function parseHost(text: string, _path: string): Parsed<HostRecord> {
-  return { items: [], rest: text };
+  const original = text.split('\n');
+  const whole = original.map(withoutPasteMarks);
+  const lines = whole.map((line) => line.slice(0, lineCharsMax));
+  const [df, fio] = [parseDf(lines), parseFio(whole)];
+  const items = [...parseKernelLog(lines), ...df.items, ...fio.items];
+  if (df.used.size + fio.used.size === 0) return { items, rest: text };
+  return { items, rest: original.filter((_, i) => !df.used.has(i) && !fio.used.has(i)).join('\n') };
+}
+
+/** Colours, indentation, quote marks and carriage returns. */
+function withoutPasteMarks(line: string): string {
+  const plain = line.includes('\x1b') ? stripVTControlCharacters(line) : line;
+  return plain.replace(/^[\s>`]+/, '').trimEnd();
 }

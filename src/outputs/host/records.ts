@@ -1,4 +1,59 @@
-/** What the output of dmesg, df and fio says about a host. */
-export interface HostRecord {
-  readonly kind: 'kernel' | 'filesystems' | 'fio';
+/** What the output of dmesg, df and fio says about a host. Null means that the output omits the value. */
+export type HostRecord = KernelRecord | FilesystemsRecord | FioRecord;
+
+/** The kernel log of one host. */
+export interface KernelRecord {
+  readonly kind: 'kernel';
+  /** The host name in a journal, or the address that talosctl prints. */
+  readonly host: string | null;
+  readonly lines: number;
+  readonly events: readonly KernelEvent[];
+}
+
+/** The last occurrence of a message about one process or device. */
+export interface KernelEvent {
+  readonly kind: 'oom-kill' | 'hung-task' | 'io-error' | 'filesystem-error' | 'read-only' | 'conntrack-full';
+  readonly count: number;
+  /** Only etcd and k3s are recorded. */
+  readonly process: string | null;
+  /** Without `/dev/`. */
+  readonly device: string | null;
+  readonly time: KernelTime | null;
+  /** How long the log continues after it, which is a lower bound of its age. */
+  readonly beforeEndMs: number;
+  readonly blockedMs?: number;
+  readonly oom?: {
+    readonly of: 'cgroup' | 'host' | null;
+    readonly limitBytes: number | null;
+    readonly anonymousBytes: number | null;
+  };
+}
+
+export interface KernelTime {
+  /** `boot` counts from the boot. `local` has no time zone and is read as UTC. `yearless` also lacks the year. */
+  readonly clock: 'boot' | 'utc' | 'local' | 'yearless';
+  readonly ms: number;
+}
+
+/** One table of `df`. */
+export interface FilesystemsRecord {
+  readonly kind: 'filesystems';
+  readonly of: 'bytes' | 'inodes';
+  readonly mounts: readonly Mount[];
+}
+
+export interface Mount {
+  /** Without `/dev/`. Null for anything but a block device, such as an NFS export. */
+  readonly device: string | null;
+  readonly mountPoint: string;
+  /** An image, an overlay or memory. Its usage says nothing about a disk. */
+  readonly isVirtual: boolean;
+  readonly total: number;
+  readonly free: number;
+}
+
+export interface FioRecord {
+  readonly kind: 'fio';
+  /** Of the slowest job. Null if no job measured the fdatasync latency of small writes. */
+  readonly syncP99Ms: number | null;
 }
