@@ -1,0 +1,102 @@
+/** What dmesg, df and fio contribute to the diagnosis of saved files. */
+import { expect, it } from 'vitest';
+import { findingOf } from '../../../src/checks/check.ts';
+import { diagnoseFindings, measurementsOf } from '../../../src/checks/diagnosis/causes.ts';
+import { profiles } from '../../../src/checks/profiles.ts';
+import { hostContribution } from '../../../src/checks/saved/hosts.ts';
+import type { Contribution, KnownMember } from '../../../src/checks/saved/saved-input.ts';
+import { LogStoryReader } from '../../../src/logs/story.ts';
+import { clusterRules } from '../../../src/troubles/rules.gen.ts';
+import { collectedAt, df, hostFiles } from './host-files.ts';
+
+const members: readonly KnownMember[] = [
+  { name: 'cp1', addresses: ['10.0.0.1'], isRunning: true },
+  { name: 'cp2-0a1b2c3d', addresses: ['10.0.0.2'], isRunning: false },
+];
+
+/** Everything but the passes. */
+function results({ findings, clues }: Contribution): string {
+  return [...clues.map(({ finding }) => finding!), ...findings.filter(({ status }) => status !== 'pass')]
+    .map(({ status, trouble, id }) => `${status} ${trouble ?? id}`)
+    .join();
+}
+
+const at = (time: string, message: string): string => `kern: err: [2026-${time}:00Z]: ${message}\n`;
+const recent = (message: string): string => at('03-01T10:20', message);
+const kill = 'Out of memory: Killed process 812 (etcd) total-vm:11800000kB, anon-rss:4100000kB';
+const ioError = (device: string): string => recent(`I/O error, dev ${device}, sector 2048 op 0x1:(WRITE)`);
+const [roomy, full] = ['50G 10G 40G 20%', '50G 50G 0 100%'];
+const root = df(`/dev/sda1 ${roomy} /`);
+const slowFio = '99th percentile of fsync is 15000000 ns';
+
+it.each([
+  ['a recent OOM kill', recent(kill), 'fail out-of-memory'],
+  ['an OOM kill of k3s', recent(kill.replace('etcd', 'k3s-server')), 'fail out-of-memory'],
+  ['an OOM kill of unknown age', `[ 100.000000] ${kill}`, 'warn out-of-memory'],
+  ['an OOM kill some hours ago', at('03-01T05:00', kill), 'warn out-of-memory'],
+  ['an old OOM kill', at('02-01T10:20', kill), ''],
+  ['an old OOM kill in a journal', `Dec 24 10:00:00 cp2 kernel: ${kill}`, ''],
+  ['an OOM kill long before the last line', `[ 100.000000] ${kill}\n[900000.000000] eth0: link up`, ''],
+  ['a kill of another process', recent('etcd invoked oom-killer') + recent(kill.replace('etcd', 'java')), ''],
+  ['a hung task', recent('INFO: task etcd:812 blocked for more than 120 seconds.'), 'fail blocked'],
+  ['another hung task', recent('INFO: task etcdctl:812 blocked for more than 120 seconds.'), ''],
+  ['a full conntrack table', recent('nf_conntrack: table full, dropping packet'), 'fail conntrack-full'],
+  ["errors of etcd's disk", root + ioError('sda'), 'fail disk-failed'],
+  ['errors of another disk', root + ioError('sdb'), ''],
+  ['errors of a floppy drive', ioError('fd0'), ''],
+  ['errors of an unknown disk', ioError('sdb'), 'warn disk-failed'],
+  ['errors that may be below LVM', df(`/dev/mapper/vg-root ${roomy} /`) + ioError('sdb'), 'warn disk-failed'],
+  [
+    'a remount',
+    root + ioError('sda') + recent('EXT4-fs (sda1): Remounting filesystem read-only'),
+    'fail read-only-disk',
+  ],
+  ['a full root', df(`/dev/sda1 ${full} /`), 'fail disk-full'],
+  ['a full root and a dedicated disk', df(`/dev/sda1 ${full} /`, `/dev/sdb ${roomy} /var/lib/etcd`), ''],
+  ['a full disk of k3s', df(`/dev/sda1 ${roomy} /`, `/dev/sdb ${full} /var/lib/rancher`), 'fail disk-full'],
+  [
+    'full snaps and backups',
+    df(`/dev/sda1 ${roomy} /`, `/dev/loop0 ${full} /snap/core/1`, `/dev/sdb ${full} /backup/etcd`),
+    '',
+  ],
+  ['a full overlay', df(`overlay ${full} /`), 'skip df-space'],
+  ['little free space', df('/dev/sda1 50G 48G 2G 96% /var'), 'warn little-room'],
+  ['no inodes', 'Filesystem Inodes IUsed IFree IUse% Mounted on\n/dev/sda1 640 640 0 100% /', 'fail disk-full'],
+  ['a slow disk', slowFio, 'warn slow-disk'],
+  ['fio without fdatasync', 'fio-3.33', 'skip fio-fdatasync'],
+])('judges %s on the host of a member that is down', (_, text, expected) => {
+  expect(results(hostContribution(hostFiles(text, 'cp2.example.com'), members))).toBe(expected);
+});
+
+it.each([
+  [recent(kill), 'warn out-of-memory'],
+  [ioError('sdb'), 'skip kernel-disk-errors'],
+])('does not fail a running member (%#)', (text, expected) => {
+  expect(results(hostContribution(hostFiles(text, '10.0.0.1'), members))).toBe(expected);
+});
+
+it('uses the limit of the profile', () => {
+  expect(results(hostContribution(hostFiles(slowFio), [], profiles.cloud))).toBe('');
+});
+
+it.each([
+  [recent(kill), [['members']]],
+  [`[ 100.000000] ${kill}`, [['members'], ['kernel-oom-kill']]],
+])('explains an absence only with a recent event (%#)', (text, explained) => {
+  const down = findingOf(clusterRules.members, {
+    status: 'fail',
+    evidence: '',
+    trouble: 'member-down',
+    members: members.slice(1),
+  });
+  const { clues } = hostContribution(hostFiles(text, 'cp2'), members);
+  const { causes } = diagnoseFindings([down], [...clues, ...measurementsOf(down)]);
+  expect(causes.map(({ explains }) => explains)).toEqual(explained);
+});
+
+it('leaves an OOM kill to the log reader if that reports it', () => {
+  const line = `Mar 01 10:20:00 cp2 kernel: ${kill}`;
+  const reader = new LogStoryReader();
+  reader.file('journal.txt', Date.parse(collectedAt))(line);
+  expect(results(hostContribution({ ...hostFiles(line), story: reader.story }, []))).toBe('');
+});

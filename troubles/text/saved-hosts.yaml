@@ -1,0 +1,43 @@
+# What saved output of dmesg, df and fio shows about a host (src/checks/saved/hosts).
+kernel:
+  none:
+    kernel-oom-kill: 'no OOM kill of etcd in {lines} kernel log {lines|line|lines}[ from {host}]'
+    kernel-hung-task: 'no hung task of etcd in {lines} kernel log {lines|line|lines}[ from {host}]'
+    kernel-disk-errors: "no error of etcd's disk in {lines} kernel log {lines|line|lines}[ from {host}]"
+    kernel-conntrack: 'no conntrack table overflow in {lines} kernel log {lines|line|lines}[ from {host}]'
+  oom:
+    cgroup: '{process}[ on {host}] was OOM-killed at the memory limit of its cgroup[ ({limitBytes})]'
+    host: '{process}[ on {host}] was OOM-killed because the host ran out of memory[, while {user} used {anonymousBytes}]'
+    unknown: '{process}[ on {host}] was OOM-killed[ while it used {anonymousBytes}]'
+  hung-task: '{process}[ on {host}] was blocked in the kernel for more than {blockedMs}'
+  io-error: 'the kernel[ on {host}] logged I/O errors on {device}'
+  filesystem-error: 'the kernel[ on {host}] logged file system errors on {device}'
+  read-only: 'the kernel[ on {host}] remounted the file system on {device} read-only after an error'
+  conntrack-full: 'the kernel[ on {host}] dropped packets because its connection tracking table was full'
+  ownDisk: "{event}, the disk of etcd's data directory"
+  unknownDisk: "{event}; the files do not show whether etcd's data is on that device"
+  findDevice: On that host, run "findmnt -T {directory}" and "lsblk" to see whether etcd's data directory is on {device}.
+  event: '{event} ([{count} messages, the last ]{when})'
+  when:
+    at: at {time}
+    sinceBoot: '{ms} after boot'
+    unknown: at an unknown time
+    old: '{when}, at least {ageMs} before the files were collected'
+  confirm: The kernel log does not show whether this still affects etcd. To find out, run "bench check --endpoints local" on that host.
+
+df:
+  place: "the file system of etcd's {isConfigured|configured|usual} data directory {directory}[ on {host}] (mount point {mountPoint})"
+  bytes: '{place} has {freeBytes} of {totalBytes} free'
+  bytesExhausted: '{place} is full: {freeBytes} of {totalBytes} is free'
+  inodes: '{place} has {free} of {total} inodes free'
+  inodesExhausted: '{place} is out of inodes: {free} of {total} are free'
+  unknown: "the df output[ from {host}] does not list the disk of etcd's data directory"
+  collect: On the member's host, run "df -h {directory}" and "df -i {directory}".
+
+fio:
+  measured: 'fio measured a p99 fdatasync latency of {p99Ms}[ on {host}]'
+  slow: 'the disk[ on {host}] is too slow for etcd: fio measured a p99 fdatasync latency of {p99Ms}, and the limit is {limitMs}'
+  unmeasured: 'the fio output[ from {host}] has no fdatasync percentiles for small writes, so it does not show whether the disk is fast enough for etcd'
+  rerun: Run this test on the member's host, with fio 3.5 or later. It writes a temporary file of 22 MiB, so run it off-peak.
+
+memberDown: '{member} is down: {cause}'
