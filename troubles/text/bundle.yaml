@@ -5,6 +5,7 @@ readme: |
   Included: member names and addresses, metrics, the values of etcd's flags, log events, and facts about the host if etcd runs on it.
   Not included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.
   Anything that is not on an allow-list is replaced by xxxxx or by a number.
+  Of saved files, only their names and the parsed results are included, with one masked line for each client error.
   With --show-keys, log events include key prefixes and addresses.
 
   report.txt, report.html   the report

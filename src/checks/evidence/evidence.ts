@@ -4,6 +4,7 @@ import type { BackupEvidence } from '../../collect/backup.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
+import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
 import type { Answer } from '../answer.ts';
@@ -114,13 +115,17 @@ export interface CombinedDocument extends CheckVerdict {
   /** The findings of the configuration that warn or fail, as `--config` alone reports them. */
   readonly settings?: readonly Finding[];
   readonly local?: LocalEvidence;
+  /** Only for `bench check FILE…`: when the files were collected, or null if nothing shows it. */
+  readonly collectedAt?: string | null;
+  /** Only for `bench check FILE…`: what each file was used for, or why it could not be used. */
+  readonly files?: readonly Pick<SavedFile, 'path' | 'uses' | 'problem'>[];
 }
 
 /** What `--json` prints. */
 export function documentOf(of: Evidence, answer: Answer): CombinedDocument | LogDocument {
   if (of.kind === 'log') return logDocument(answer);
   const { story, config, local }: Beside =
-    of.kind === 'cluster' || of.kind === 'silence' || of.kind === 'files' ? of : {};
+    of.kind === 'cluster' || of.kind === 'silence' || of.kind === 'files' || of.kind === 'saved' ? of : {};
   const restore = backupIn(of)?.tried;
   return {
     ...checkDocument(answer),
@@ -128,6 +133,10 @@ export function documentOf(of: Evidence, answer: Answer): CombinedDocument | Log
     ...(config && { settings: risksIn(config) }),
     ...(local && { local }),
     ...(restore && { restore }),
+    ...(of.kind === 'saved' && {
+      collectedAt: of.saved.collectedAt,
+      files: of.saved.files.map(({ path, uses, problem }) => ({ path, uses, problem })),
+    }),
   };
 }
 

@@ -11,14 +11,17 @@ import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
+import { sharedFiles, withoutCredentials, withoutKeyNames } from './shared-files.ts';
 import { withoutHostNames } from './shared-resources.ts';
+import { scrapeReducer } from './shared-scrapes.ts';
 import { hidden, numbering, withKnownWords, withoutKeys } from './shared-story.ts';
 
 const secretName = /password|passwd|secret|token|credential|discovery/i;
 
 /** Removes passwords from URLs, commands and settings. It runs before the diagnosis, so that no report has them. */
-export function withoutSecrets(of: Evidence): Evidence {
-  if (of.kind === 'log') return of; // etcd logs no passwords
+export function withoutSecrets(given: Evidence): Evidence {
+  if (given.kind === 'log') return given; // etcd logs no passwords
+  const of = given.kind === 'saved' ? { ...given, saved: withoutCredentials(given.saved) } : given;
   // Scrapes are large, and only a bundle shows them: they bypass the round trip.
   const scrapes: unknown[] = [];
   const json = JSON.stringify(of, (key, value: unknown) => (key === 'scrapes' ? scrapes.push(value) - 1 : value));
@@ -57,7 +60,7 @@ function isShown(name: string): boolean {
 
 /** What a bundle may hold of evidence that has passed `withoutSecrets`. `showsKeys` applies to logs without a cluster. */
 export function forOthers(given: Evidence, showsKeys = false): Evidence {
-  const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files');
+  const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files' || given.kind === 'saved');
   const { story, config } = { story: undefined, config: undefined, ...given };
   const of = {
     ...withoutHostNames(given),
@@ -74,6 +77,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
     case 'config':
       return { ...of, evidence: sharedConfig(of.evidence) };
     case 'saved':
+      return { kind: 'saved', ...sharedFiles(of) };
     case 'log':
     case 'silence':
     case 'machine':
@@ -127,6 +131,7 @@ function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
 export function withoutHotKeys(given: Evidence): Evidence {
   const story = given.kind !== 'log' && 'story' in given ? given.story : undefined;
   const of = story === undefined ? given : { ...given, story: withoutKeys(story) };
+  if (of.kind === 'saved') return { ...of, saved: withoutKeyNames(of.saved) };
   return of.kind === 'cluster' && of.evidence.traffic?.value
     ? { ...of, evidence: withoutTrafficKeys(of.evidence) }
     : of;
@@ -141,41 +146,8 @@ function withoutTrafficKeys(evidence: ClusterEvidence): ClusterEvidence {
   return { ...evidence, traffic: found({ ...traffic, keys }) };
 }
 
-/**
- * The labels whose values come from etcd's own code, each with the form of its values. Other labels may have a user's text:
- * `client_api_version` is sent by clients, and a process that embeds etcd, such as k3s, adds metrics with URLs and object names.
- */
-const knownLabels: readonly (readonly [metric: RegExp, label: RegExp, value: RegExp])[] = [
-  [
-    /^/,
-    /^(le|quantile|code|\w*version)$/,
-    /^(\+Inf|unknown|not_decided|(go|v)?\d[\d.e+-]{0,24}(-(alpha|beta|rc)\.\d+)?)$/,
-  ],
-  [/^etcd_/, /^(To|From|Local|Remote|server_id)$/, /^[0-9a-f]{1,16}$/],
-  [/^grpc_/, /^grpc_(code|method|service|type)$/, /^[\w.]+$/],
-  [
-    /^(etcd_(server|network|debugging|disk|mvcc|http)|os)_/,
-    /^([Tt]ype|op|success|name|stage|status|method|action|Reason|ConnectionType)$/,
-    /^[\w -]*$/,
-  ],
-];
-const labelPair = /(\w+)[ \t]*=[ \t]*"((?:[^"\\]|\\.)*)"/gs;
-
-/** Keeps all samples and types. Other label values become numbers, so that series stay distinct; comments are dropped. */
 function withKnownLabels(evidence: ClusterEvidence): ClusterEvidence {
-  const numbered = numbering('label');
-  const sharedLine = (line: string): string =>
-    line.replace(labelPair, (pair, name: string, text: string) =>
-      knownLabels.some(([metric, label, value]) => metric.test(line) && label.test(name) && value.test(text))
-        ? pair
-        : `${name}="${numbered(text)}"`,
-    );
-  const shared = (text: string): string =>
-    text
-      .replace(/^[ \t]*#(?! TYPE \w+ \w+(?:\n|$(?![^])))[^\n]*\n?/gm, '')
-      .split('\n')
-      .map(sharedLine)
-      .join('\n');
+  const shared = scrapeReducer();
   const members = evidence.members.map(({ scrapes, ...member }) => ({
     ...member,
     ...(scrapes && { scrapes: scrapes.map(({ atMs, text }) => ({ atMs, text: shared(text) })) }),

@@ -64,7 +64,7 @@ const word = /[\p{L}\p{N}]+/gu;
 /** Member ids, numbers, durations and sizes. Longer hex strings may be tokens. */
 const figure = /^(?:v?\d{1,20}|(?:0x)?[0-9a-f]{5,16}|(?:\d+(?:[nµum]?s|[mh]|[kmg]i?b))+)$/i;
 /** Data of users, which may consist of known words: a request's fields, and credentials. */
-const userData =
+export const userData =
   /(?<=\b(?:key|range_end|value|password|secret|token|user(?:name| name)?)\\?"?[:=] ?)(?:\\?"(?:[^"\\]|\\[^"]|\\"(?![\s,}>]|$))*\\?"?|[^\s"]+)|(?<=\/\/)[^/\s]*(?=@)/gi;
 const hostOrUnknownFlag = new RegExp(`(${address.source}|(?<=not defined: )-[\\w-]+)`, 'i');
 
@@ -74,7 +74,8 @@ function wordsIn(value: unknown): readonly string[] {
   return JSON.stringify(value).replaceAll('\\n', ' ').toLowerCase().match(word) ?? [];
 }
 
-function masker(memberNames: readonly string[]): (text: string) => string {
+/** Returns a function that hides every word that is not in the catalogue, a number, an address or part of a member's name. */
+export function masker(memberNames: readonly string[]): (text: string) => string {
   const known = (vocabulary ??= new Set(wordsIn([troubles, harmless, [...etcdFlags.keys()], errorWords])));
   const names = new Set(wordsIn(memberNames));
   const maskWord = (each: string): string =>

@@ -1,0 +1,147 @@
+/**
+ * Reduces the evidence of saved files. Numbers, booleans and times always stay. A text stays in a bundle only if its field is listed
+ * here, so a new field is hidden until someone decides what it may show.
+ */
+import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
+import { candidateMounts, dataDirectoriesIn } from '../saved/hosts/saved-host.ts';
+import type { SavedInput } from '../saved/saved-input.ts';
+import { scrapeReducer } from './shared-scrapes.ts';
+import { hidden, masker, numbering, userData } from './shared-story.ts';
+
+/** For each part of the evidence, the fields at any depth that have identifiers, addresses or one of a fixed set of values. */
+const identifiers: Readonly<Record<string, readonly string[]>> = {
+  collectors: ['collectors'],
+  files: ['uses', 'node'],
+  etcdctl: [
+    ...['kind', 'command', 'endpoint', 'id', 'clusterId', 'leaderId', 'memberId', 'version'],
+    ...['name', 'peerUrls', 'clientUrls'],
+  ],
+  pods: [
+    ...['name', 'namespace', 'node', 'memberName', 'addresses'],
+    ...['source', 'reason', 'container', 'containerId', 'memoryLimit'],
+  ],
+  hosts: ['kind', 'host', 'of', 'clock', 'process', 'device'],
+  clientErrors: ['program', 'trouble', 'platform', 'endpoint'],
+};
+
+/** The fields that quote another program, and may have anything in them. */
+const quotations: Readonly<Record<string, readonly string[]>> = {
+  files: ['problem'],
+  etcdctl: ['error', 'errors'],
+  pods: ['message'],
+  clientErrors: ['line', 'message', 'what'],
+};
+
+const instant = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)$/;
+
+const credential = new RegExp(
+  [
+    String.raw`(?<=(?:password|passwd|secret|token)(?:=|\\?" ?: ?))(?:\\?"[^"]*"|'[^']*'|[^\s"',&]+)`,
+    String.raw`(?<=--(?:password|token)[ \t])\S+|(?<=--user[= ][^\s:]{1,64}:)\S+|(?<=\bpassword: )\S+`,
+    String.raw`(?<=\b(?:Bearer|Basic) )[\w.+/=~-]{8,}|\beyJ[\w-]{8,}\.[\w.-]+|\bK10[0-9a-f]{64}::\S+`,
+    // A kubeadm bootstrap token
+    String.raw`\b(?=[a-z]{0,22}\.?[a-z]{0,16}\d)[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.:-])`,
+  ].join('|'),
+  'gi',
+);
+/** The resource type stays, as it does for a live cluster. */
+const kubernetesKey = /(?<=\/(?:registry|kubernetes\.io)\/[\w.-]{1,100}\/)[^\s"'\\,]+/g;
+
+/** For every report. */
+export function withoutCredentials(saved: SavedEvidence): SavedEvidence {
+  return mapQuotations(saved, (text) => text.replace(credential, hidden));
+}
+
+/** For an HTML page or a JUnit file. */
+export function withoutKeyNames(saved: SavedEvidence): SavedEvidence {
+  return mapQuotations(saved, withoutUserData);
+}
+
+function withoutUserData(text: string): string {
+  return text.replace(kubernetesKey, hidden).replace(userData, hidden);
+}
+
+/** For a bundle. The story and the configuration must already be reduced. */
+export function sharedFiles({ checkedAt, saved, story, config }: SavedInput): SavedInput {
+  const paths = shortPaths(saved.files.map(({ path }) => path));
+  const shortened = (path: string): string => paths.get(path) ?? path;
+  const mask = masker([...(story?.members ?? []).map(({ name }) => shortened(name)), ...memberNamesIn(saved)]);
+  const [reduceScrape, mountPoint] = [scrapeReducer(), mountPointReducer(saved, config)];
+  const shared = mapTexts(withoutMapEntries(saved), (text, part, field) => {
+    if (instant.test(text) || identifiers[part]?.includes(field)) return text;
+    if (quotations[part]?.includes(field)) return mask(withoutUserData(text));
+    if (part === 'files' && field === 'path') return shortened(text);
+    if (part === 'scrapes' && field === 'text') return reduceScrape(text);
+    return part === 'hosts' && field === 'mountPoint' ? mountPoint(text) : text && hidden;
+  });
+  return {
+    checkedAt,
+    saved: shared,
+    ...(story && { story: mapValue(story, '', shortened) }),
+    ...(config && { config: { ...mapValue(config, '', shortened), name: lastName(config.name) } }),
+  };
+}
+
+/** The keys of a map, such as the labels of a pod, come from the files. */
+function withoutMapEntries(saved: SavedEvidence): SavedEvidence {
+  const isField = (key: string): boolean => /^(?:\d*|[a-z][a-zA-Z\d]*)$/.test(key);
+  return JSON.parse(JSON.stringify(saved), (key, value: unknown) =>
+    isField(key) ? value : undefined,
+  ) as SavedEvidence;
+}
+
+function memberNamesIn({ etcdctl, pods }: SavedEvidence): readonly string[] {
+  return [
+    ...etcdctl.flatMap((record) =>
+      record.kind === 'member' ? [record.name, ...record.peerUrls, ...record.clientUrls] : [],
+    ),
+    ...etcdctl.flatMap((record) => ('endpoint' in record ? (record.endpoint ?? []) : [])),
+    ...pods.flatMap(({ name, addresses }) => [name, ...addresses]),
+  ];
+}
+
+/** File names without their directories. If files come from several directories, each directory gets a number. */
+function shortPaths(paths: readonly string[]): ReadonlyMap<string, string> {
+  const directoryOf = (path: string): string => path.slice(0, path.length - lastName(path).length);
+  const isOneDirectory = new Set(paths.map(directoryOf)).size === 1;
+  const numbered = numbering('directory');
+  return new Map(
+    paths.map((path) => [path, isOneDirectory ? lastName(path) : `${numbered(directoryOf(path))}/${lastName(path)}`]),
+  );
+}
+
+function lastName(path: string): string {
+  return path.slice(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1);
+}
+
+/** Only the mount points that can be etcd's stay. The others name pods, volumes and users. */
+function mountPointReducer({ hosts }: SavedEvidence, config: SavedInput['config']): (path: string) => string {
+  const directories = [null, ...dataDirectoriesIn(config?.configurations ?? [])];
+  const own = hosts.flatMap((record) =>
+    record.kind === 'filesystems' ? directories.flatMap((each) => candidateMounts(record.mounts, each)) : [],
+  );
+  const kept = new Set(own.map(({ mountPoint }) => mountPoint));
+  const numbered = numbering('mount');
+  return (path) => (kept.has(path) ? path : numbered(path));
+}
+
+function mapQuotations(saved: SavedEvidence, change: (text: string) => string): SavedEvidence {
+  return mapTexts(saved, (text, part, field) => (quotations[part]?.includes(field) ? change(text) : text));
+}
+
+function mapTexts(saved: SavedEvidence, change: (text: string, part: string, field: string) => string): SavedEvidence {
+  const parts = Object.entries(saved).map(([part, value]: [string, unknown]) => {
+    return [part, mapValue(value, part, (text, field) => change(text, part, field))];
+  });
+  return Object.fromEntries(parts) as SavedEvidence;
+}
+
+/** Changes every text in plain data. The items of a list belong to the list's field. */
+function mapValue<Value>(value: Value, field: string, change: (text: string, field: string) => string): Value {
+  if (typeof value === 'string') return change(value, field) as Value;
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item: unknown) => mapValue(item, field, change)) as Value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]: [string, unknown]) => [name, mapValue(each, name, change)]),
+  ) as Value;
+}

@@ -1,0 +1,77 @@
+/** The JSON document and the bundle of saved files. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
+import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
+import { collectedAt, df, hostFiles } from '../checks/saved/host-files.ts';
+
+const path = '/home/canary/case/host.txt';
+const host = hostFiles(df('/dev/sda1 50G 50G 0 100% /var', '/dev/sdb 5G 1G 4G 20% /mnt/canary'), 'cp1', path);
+
+function withError(line: string): Evidence {
+  const saved = { ...host.saved, clientErrors: [{ file: 0, program: null, count: 1, line }] };
+  return { kind: 'saved', ...host, saved } as Evidence;
+}
+
+function bundleOf(evidence: Evidence): Buffer {
+  const shared = forOthers(withoutSecrets(evidence));
+  return writeBundle(shared, judgeEvidence(shared));
+}
+
+const causesOf = (of: Evidence): unknown =>
+  judgeEvidence(of).causes.map(({ id, trouble, members }) => ({ id, trouble, members }));
+
+it('lists the files and the time of collection in the JSON document', () => {
+  const evidence: Evidence = { kind: 'saved', ...host };
+  expect(documentOf(evidence, judgeEvidence(evidence))).toMatchObject({
+    collectedAt,
+    files: [{ path, uses: ['hosts'], problem: null }],
+  });
+});
+
+it.each([
+  'etcdctl --user root:canary get',
+  'etcdctl --password canary',
+  'ETCD_ROOT_PASSWORD=canary',
+  '{"token":"canary"}',
+  'https://root:canary@10.0.0.1:2379',
+  'Authorization: Bearer canary123',
+  'kubeadm join canary.0123456789abcdef',
+])('hides the credential in %s from every report', (line) => {
+  expect(JSON.stringify(withoutSecrets(withError(line))).replace(/\/(home|mnt)\/canary/g, '')).not.toContain('canary');
+});
+
+it.each(['failed to get /registry/secrets/default/private', 'request key:"private" timed out'])(
+  'hides the key in %s from pages and bundles',
+  (line) => {
+    for (const reduce of [withoutHotKeys, forOthers])
+      expect(JSON.stringify(reduce(withError(line)))).not.toContain('private');
+  },
+);
+
+it('writes format 6 without directories, labels or unlisted texts, and replays to the same causes', () => {
+  const text = '# canary\netcd_server_has_leader 1\nrest_client_requests_total{host="canary"} 1\n';
+  const unlisted = { note: 'canary', labels: { 'app/canary': 1 } };
+  const saved = { ...host.saved, ...unlisted, scrapes: [{ file: 0, atMs: null, text }] };
+  const evidence = { kind: 'saved', ...host, ...unlisted, saved } as Evidence;
+  const bundle = bundleOf(evidence);
+  expect(gunzipSync(bundle).toString()).toContain('"benchCheck": 6');
+  expect(gunzipSync(bundle).toString()).not.toContain('canary');
+  expect(causesOf(readBundle(bundle, 'x'))).toEqual(causesOf(evidence));
+});
+
+it('keeps format 5 for other evidence', () => {
+  const bundle = bundleOf({ kind: 'log', story: { members: [], lines: 0, otherLines: 0 } });
+  expect(gunzipSync(bundle).toString()).toContain('"benchCheck": 5');
+});
+
+it('reads the recorded bundle of format 6', () => {
+  const evidence = readBundle(readFileSync(new URL('../golden/bundles-6/saved.tgz', import.meta.url)), 'x');
+  expect(judgeEvidence(evidence).causes.map(({ trouble }) => trouble)).toEqual([
+    'disk-full',
+    'slow-disk',
+    'out-of-memory',
+  ]);
+});
