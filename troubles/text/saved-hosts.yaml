@@ -6,7 +6,7 @@ kernel:
     kernel-disk-errors: "no error of etcd's disk in {lines} kernel log {lines|line|lines}[ from {host}]"
     kernel-conntrack: 'no conntrack table overflow in {lines} kernel log {lines|line|lines}[ from {host}]'
   oom:
-    cgroup: '{process}[ on {host}] was OOM-killed at the memory limit of its cgroup[ ({limitBytes})]'
+    cgroup: '{process}[ on {host}] was OOM-killed at its cgroup memory limit[ of {limitBytes}]'
     host: '{process}[ on {host}] was OOM-killed because the host ran out of memory[, while {user} used {anonymousBytes}]'
     unknown: '{process}[ on {host}] was OOM-killed[ while it used {anonymousBytes}]'
   hung-task: '{process}[ on {host}] was blocked in the kernel for more than {blockedMs}'
@@ -20,7 +20,7 @@ kernel:
   event: '{event} ([{count} messages, the last ]{when})'
   when:
     at: at {time}
-    sinceBoot: '{ms} after boot'
+    sinceBoot: '{seconds} s after boot'
     unknown: at an unknown time
     old: '{when}, at least {ageMs} before the files were collected'
   confirm: The kernel log does not show whether this still affects etcd. To find out, run "bench check --endpoints local" on that host.

@@ -35,7 +35,7 @@ function elapsedMs({ clock, ms }: KernelTime, collectedMs: number): number | nul
 
 function describeTime(time: KernelTime | null): string {
   if (time === null) return text.kernel.when.unknown;
-  if (time.clock === 'boot') return text.kernel.when.sinceBoot({ ms: Math.round(time.ms / 1e3) * 1e3 });
+  if (time.clock === 'boot') return text.kernel.when.sinceBoot({ seconds: Math.floor(time.ms / 1e3) });
   const date = new Date(time.ms);
   const full = date.toISOString().slice(0, 19).replace('T', ' ');
   const [, day, month, , clock] = date.toUTCString().split(' ');
