@@ -36,7 +36,7 @@ export function parseFio(lines: readonly string[]): { items: readonly FioRecord[
   const text = lines.join('\n');
   const p99s = syncP99s
     .flatMap((pattern) => [...text.matchAll(pattern)])
-    .map(({ groups }) => Number(groups!.value) / unitsPerMs[groups!.unit ?? 'n']!)
+    .map(({ groups }) => Number(groups!['value']) / unitsPerMs[groups!['unit'] ?? 'n']!)
     .filter((ms) => ms > 0);
   const isOfFio = p99s.length > 0 || /^fio-\d[\d.]*$|"fio version"|\(groupid=\d+, jobs=/m.test(text);
   if (!isOfFio) return { items: [], used: new Set() };
@@ -46,7 +46,7 @@ export function parseFio(lines: readonly string[]): { items: readonly FioRecord[
 
 function hasOnlyLargeBlocks(text: string): boolean {
   const sizes = Array.from(text.matchAll(blockSize), ({ groups }) => {
-    return Number(groups!.value) * 1_024 ** ['', 'k', 'm'].indexOf(groups!.unit!.toLowerCase());
+    return Number(groups!['value']) * 1_024 ** ['', 'k', 'm'].indexOf(groups!['unit']!.toLowerCase());
   });
   return sizes.length > 0 && sizes.every((bytes) => bytes > blockBytesMax);
 }

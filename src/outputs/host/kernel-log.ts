@@ -53,7 +53,7 @@ export function parseKernelLog(lines: readonly string[]): readonly KernelRecord[
   for (const text of lines) {
     const prefix = prefixOf(text);
     if (prefix === null) continue;
-    const host = prefix.host ?? null;
+    const host = prefix['host'] ?? null;
     if (!byHost.has(host) && byHost.size < hostsMax) byHost.set(host, []);
     byHost.get(host)?.push({ text, time: timeOf(prefix) });
   }
@@ -116,7 +116,8 @@ function messageIn({ text, time }: Line): readonly Occurrence[] {
   for (const [kind, pattern] of messages) {
     const found = pattern.exec(text);
     if (found === null) continue;
-    const { process = null, device = null, seconds }: Fields = found.groups ?? {};
+    const fields: Fields = found.groups ?? {};
+    const { process = null, device = null, seconds } = fields;
     return [{ kind, process, device, time, ...(seconds !== undefined && { blockedMs: Number(seconds) * 1e3 }) }];
   }
   return [];
