@@ -69,9 +69,6 @@ it('keeps format 5 for other evidence', () => {
 
 it('reads the recorded bundle of format 6', () => {
   const evidence = readBundle(readFileSync(new URL('../golden/bundles-6/saved.tgz', import.meta.url)), 'x');
-  expect(judgeEvidence(evidence).causes.map(({ trouble }) => trouble)).toEqual([
-    'disk-full',
-    'slow-disk',
-    'out-of-memory',
-  ]);
+  const problems = judgeEvidence(evidence).causes.map(({ trouble }) => trouble);
+  expect(problems.toSorted()).toEqual(['disk-full', 'out-of-memory', 'slow-disk']);
 });

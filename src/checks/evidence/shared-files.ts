@@ -32,6 +32,10 @@ const quotations: Readonly<Record<string, readonly string[]>> = {
   clientErrors: ['line', 'message', 'what'],
 };
 
+/** Words of Kubernetes and etcdctl that checks search for, and that the catalogue may lack. */
+const checkedWords = `affinity alarm authenticate authentication corrupt handshake liveness memberid persistent persistentvolumeclaim
+persistentvolumeclaims persistentvolumes preface probe readiness startup statuscode unbound unhealthy volume volumes`;
+
 const instant = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:\d\d)$/;
 
 const credential = new RegExp(
@@ -65,7 +69,11 @@ function withoutUserData(text: string): string {
 export function sharedFiles({ checkedAt, saved, story, config }: SavedInput): SavedInput {
   const paths = shortPaths(saved.files.map(({ path }) => path));
   const shortened = (path: string): string => paths.get(path) ?? path;
-  const mask = masker([...(story?.members ?? []).map(({ name }) => shortened(name)), ...memberNamesIn(saved)]);
+  const mask = masker([
+    ...(story?.members ?? []).map(({ name }) => shortened(name)),
+    ...memberNamesIn(saved),
+    ...checkedWords.split(/\s/),
+  ]);
   const [reduceScrape, mountPoint] = [scrapeReducer(), mountPointReducer(saved, config)];
   const shared = mapTexts(withoutMapEntries(saved), (text, part, field) => {
     if (instant.test(text) || identifiers[part]?.includes(field)) return text;
