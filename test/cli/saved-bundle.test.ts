@@ -7,7 +7,7 @@ import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evid
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
 import { collectedAt, df, hostFiles } from '../checks/saved/host-files.ts';
 
-const path = '/home/canary/case/host.txt';
+const path = '/srv/canary/case/host.txt';
 const host = hostFiles(df('/dev/sda1 50G 50G 0 100% /var', '/dev/sdb 5G 1G 4G 20% /mnt/canary'), 'cp1', path);
 
 function withError(line: string): Evidence {
@@ -40,7 +40,7 @@ it.each([
   'Authorization: Bearer canary123',
   'kubeadm join canary.0123456789abcdef',
 ])('hides the credential in %s from every report', (line) => {
-  expect(JSON.stringify(withoutSecrets(withError(line))).replace(/\/(home|mnt)\/canary/g, '')).not.toContain('canary');
+  expect(JSON.stringify(withoutSecrets(withError(line))).replace(/\/(srv|mnt)\/canary/g, '')).not.toContain('canary');
 });
 
 it.each(['failed to get /registry/secrets/default/private', 'request key:"private" timed out'])(
