@@ -1206,6 +1206,85 @@ export const historyRules = {
   }
 } as const satisfies Record<string, Rule>;
 
+export const hostsRules = {
+  "kernel-oom-kill": {
+    "id": "kernel-oom-kill",
+    "why": "The OOM killer picks the process that uses the most memory.",
+    "remedy": "Find out what used the host's memory; the kernel log lists every process before the kill. Add memory to the host, or move other workloads off it.",
+    "title": "The kernel log shows no recent OOM kill of etcd",
+    "threshold": "no OOM kill of etcd or k3s in the last day",
+    "warns": "The check warns if etcd or k3s was OOM-killed, unless that is known to be more than a day ago. It fails if the kill was within an hour of the collection and the member is down.",
+    "trouble": "out-of-memory",
+    "remedies": {
+      "cgroup": "Raise or remove the memory limit of the container or systemd unit that runs etcd.",
+      "unknown": "Raise the memory limit of etcd if it has one. Otherwise add memory to the host, or move other workloads off it."
+    },
+    "effect": "thin-margin"
+  },
+  "kernel-hung-task": {
+    "id": "kernel-hung-task",
+    "why": "etcd makes no progress while it waits for a stalled disk, a frozen file system, or a process that has stopped reading its log output.",
+    "remedy": "A hung task usually waits for storage. Check the disk of the data directory with \"iostat -x 1\", and read the call trace that follows the message in the kernel log.",
+    "title": "The kernel log shows no recent hung task of etcd",
+    "threshold": "no hung task of etcd or k3s in the last day",
+    "warns": "The check warns if the kernel reported etcd or k3s as a hung task, unless that is known to be more than a day ago.",
+    "trouble": "blocked",
+    "effect": "thin-margin"
+  },
+  "kernel-disk-errors": {
+    "id": "kernel-disk-errors",
+    "why": "etcd exits when it cannot persist a write.",
+    "remedy": "Check the health of that disk or volume. After it is repaired, run \"bench check --endpoints local\" on that host to see whether the member's data is intact.",
+    "title": "The kernel log shows no recent errors of etcd's disk",
+    "threshold": "no I/O error, file system error or read-only remount in the last day",
+    "warns": "The check warns of I/O errors, file system errors and read-only remounts, unless they are known to be on another disk or more than a day old. It fails if they were within an hour of the collection and the member is down.",
+    "trouble": "disk-failed",
+    "effect": "thin-margin"
+  },
+  "kernel-conntrack": {
+    "id": "kernel-conntrack",
+    "why": "The kernel drops the packets of new connections, so clients and peers time out while existing connections work.",
+    "remedy": "Raise net.netfilter.nf_conntrack_max with sysctl. Find what opens so many connections with \"conntrack -L\".",
+    "title": "The kernel log shows no recent overflow of the conntrack table",
+    "threshold": "no \"table full\" message in the last day",
+    "warns": "The check warns if the kernel dropped packets because the connection tracking table was full, unless that is known to be more than a day ago.",
+    "trouble": "conntrack-full",
+    "effect": "slow"
+  },
+  "df-space": {
+    "id": "df-space",
+    "why": "etcd exits when its disk is full, and defragmentation needs space for a second copy of the database.",
+    "remedy": "Free disk space, or enlarge the volume.",
+    "title": "The file system of the data directory has free space",
+    "threshold": "10 % or 6 GiB free; less than 64 MiB fails",
+    "warns": "The check warns if the file system of the data directory has less than 10 % and less than 6 GiB free. It fails below 64 MiB, the size of one WAL segment.",
+    "trouble": "little-room"
+  },
+  "df-inodes": {
+    "id": "df-inodes",
+    "why": "Without a free inode, etcd cannot create its next WAL segment or snapshot. etcd then exits, although \"df -h\" shows free space.",
+    "remedy": "Run \"du -x --inodes\" on that file system to find the directory with many small files, and move them elsewhere.",
+    "title": "The file system of the data directory has free inodes",
+    "threshold": "2 % of the inodes free; fewer than 8 fails",
+    "warns": "The check warns if less than 2 % of the inodes are free on the file system of the data directory. It fails if fewer than 8 are free.",
+    "trouble": "few-inodes"
+  },
+  "fio-fdatasync": {
+    "id": "fio-fdatasync",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
+    "remedy": "Find out what else writes to that disk. If the disk is still slow without those writes, move etcd's data directory to a dedicated SSD.",
+    "title": "An fdatasync in the fio test takes under {ms} ms",
+    "threshold": "p99 of {ms} ms",
+    "warns": "The check warns if the p99 fdatasync latency that fio measured is above {ms} ms.",
+    "limits": {
+      "ms": 10
+    },
+    "source": "etcd FAQ, \"failed to send out heartbeat on time\"",
+    "trouble": "slow-disk",
+    "effect": "slow"
+  }
+} as const satisfies Record<string, Rule>;
+
 export const machineRules = {
   "load": {
     "id": "load",
@@ -1369,6 +1448,183 @@ export const machineRules = {
     "limits": {
       "openFilesMin": 10000
     }
+  }
+} as const satisfies Record<string, Rule>;
+
+export const podsRules = {
+  "pods": {
+    "id": "pods",
+    "why": "Each pod that is not running reduces the fault tolerance of the cluster.",
+    "title": "The etcd pods are running",
+    "threshold": "no pod with a problem",
+    "warns": "The check passes if at least one etcd pod is running and no other pod check finds a problem."
+  },
+  "pod-crash-loop": {
+    "id": "pod-crash-loop",
+    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff). The status does not show why the container exits.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
+    "title": "No etcd pod is in a crash loop",
+    "threshold": "no exited container",
+    "warns": "The check fails if the container has exited, or if it is not ready and has restarted at least {restartsMin} times in quick succession.",
+    "limits": {
+      "restartsMin": 3
+    },
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "crash-loop"
+  },
+  "pod-restarts": {
+    "id": "pod-restarts",
+    "why": "The pod has recovered, but the cause of the restart may recur.",
+    "title": "No etcd pod has recovered from a recent failure",
+    "threshold": "no abnormal restart within {hoursMax} hours",
+    "warns": "The check warns if a running pod was OOM-killed, was restarted by a probe, or crashed again within {hoursMax} hours before the files were collected.",
+    "limits": {
+      "hoursMax": 24
+    }
+  },
+  "pod-oom-kill": {
+    "id": "pod-oom-kill",
+    "why": "The OOM killer picks the process that uses the most memory.",
+    "remedy": "Give etcd more memory, or find out what else uses the host's memory.",
+    "title": "No etcd pod is OOM-killed",
+    "threshold": "no OOM kill",
+    "warns": "The check fails if the container is down or restarting after an OOM kill.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "out-of-memory"
+  },
+  "pod-fatal-error": {
+    "id": "pod-fatal-error",
+    "why": "bench does not recognize this error. The error text says what etcd could not recover from.",
+    "remedy": "Fix the problem in the error message, and start etcd again.",
+    "title": "No etcd pod exits with a fatal error",
+    "threshold": "no fatal error",
+    "warns": "The check fails if the termination message of a crashed container contains a known fatal error.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "unknown-end"
+  },
+  "pod-probe-kill": {
+    "id": "pod-probe-kill",
+    "why": "A liveness or startup probe usually fails because the member has no quorum or is too slow to respond. A restart fixes neither.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
+    "title": "No probe restarts etcd",
+    "threshold": "no restart by a probe",
+    "warns": "The check fails if the kubelet is restarting etcd because a liveness or startup probe fails.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "probe-restarts"
+  },
+  "pod-probe-setup": {
+    "id": "pod-probe-setup",
+    "why": "A probe with the wrong scheme, path or command fails even when etcd is healthy.",
+    "remedy": "Correct the probe in the pod's manifest. \"bench check --config\" compares the probe with the URLs that etcd listens on.",
+    "title": "The probes match what etcd serves",
+    "threshold": "no misconfigured probe",
+    "warns": "The check fails if a probe's error shows a wrong scheme, path or command.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "wrong-probe"
+  },
+  "pod-sandbox": {
+    "id": "pod-sandbox",
+    "why": "The kubelet restarts all containers of a pod whose sandbox has stopped. The usual reason is that the kubelet and the container runtime use different cgroup drivers.",
+    "remedy": "Compare \"cgroupDriver\" in /var/lib/kubelet/config.yaml with the output of \"containerd config dump | grep SystemdCgroup\". If the kubelet uses systemd, containerd needs SystemdCgroup = true. If they already match, check the log of the container runtime.",
+    "title": "The sandboxes of the etcd pods are stable",
+    "threshold": "fewer than {countMin} re-created sandboxes",
+    "warns": "The check fails if etcd is restarting and the kubelet has re-created the pod's sandbox at least {countMin} times.",
+    "limits": {
+      "countMin": 3
+    },
+    "source": "Kubernetes' guide to container runtimes",
+    "trouble": "sandbox-restarts"
+  },
+  "pod-readiness": {
+    "id": "pod-readiness",
+    "why": "The readiness probe fails, usually because the member has no quorum or an alarm is active. A pod is also marked as not ready when its node stops reporting.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD\", and pass the output to \"bench check\".",
+    "title": "The running etcd pods are ready",
+    "threshold": "every running pod is ready",
+    "warns": "The check fails if a running pod is not ready. It only warns if the pod may have just started.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "pod-not-ready"
+  },
+  "pod-start": {
+    "id": "pod-start",
+    "why": "Kubernetes has not started the container. The pod's events show what it is waiting for.",
+    "remedy": "Run \"kubectl -n NAMESPACE describe pod POD\", and pass the output to \"bench check\".",
+    "title": "Kubernetes has started the etcd pods",
+    "threshold": "no waiting pod",
+    "warns": "The check fails if a pod is not running and the files do not show why. It only warns if the pod is starting or terminating.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "pod-not-running"
+  },
+  "pod-eviction": {
+    "id": "pod-eviction",
+    "why": "The kubelet evicts pods when its node runs low on memory or disk space, or when a pod exceeds its ephemeral storage limit.",
+    "remedy": "Free up the resource that the eviction message names. Give the pod resource requests and a high priority class, so that the kubelet evicts other pods first.",
+    "title": "No etcd pod is evicted",
+    "threshold": "no eviction",
+    "warns": "The check fails if a pod was evicted and has not been replaced.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "pod-evicted"
+  },
+  "pod-image": {
+    "id": "pod-image",
+    "why": "The image or tag does not exist, the registry requires credentials, or the node cannot reach the registry. Bitnami moved its versioned images to docker.io/bitnamilegacy in 2025.",
+    "remedy": "Check the image name and tag, the pull secret, and the node's access to the registry.",
+    "title": "The etcd image can be pulled",
+    "threshold": "no image pull error",
+    "warns": "The check fails if the kubelet cannot pull an image of the pod.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "image-pull"
+  },
+  "pod-setup": {
+    "id": "pod-setup",
+    "why": "A Secret or ConfigMap that the pod refers to is missing, or the container runtime or network plugin fails.",
+    "remedy": "Create the object that the error names. If the error comes from the runtime or the network plugin, check the kubelet's log on that node.",
+    "title": "The etcd containers can be created",
+    "threshold": "no sandbox or container error",
+    "warns": "The check fails if the kubelet cannot create the pod's sandbox or container.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "container-setup"
+  },
+  "pod-mount": {
+    "id": "pod-mount",
+    "why": "The volume is still attached to another node, its storage driver fails, or a Secret, ConfigMap or host path is missing.",
+    "remedy": "Check the volume that the event names, and the log of its storage driver. Keep the data volume's claim, because deleting the claim can delete the member's data.",
+    "title": "The volumes of the etcd pods are mounted",
+    "threshold": "no mount failure",
+    "warns": "The check fails if a volume of a waiting pod cannot be attached or mounted.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "volume-mount"
+  },
+  "pod-scheduling": {
+    "id": "pod-scheduling",
+    "why": "Every node lacks the requested resources, has a taint that the pod does not tolerate, or violates an affinity rule.",
+    "remedy": "Add a suitable node, or change the requests, tolerations or affinity rules that the scheduler's message names.",
+    "title": "The etcd pods are scheduled",
+    "threshold": "no unschedulable pod",
+    "warns": "The check fails if no node accepts a pod.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "pod-unschedulable"
+  },
+  "pod-volume-claim": {
+    "id": "pod-volume-claim",
+    "why": "The pod's PersistentVolumeClaim is not bound, or its volume is not accessible from any eligible node. A common reason is that the cluster has no default StorageClass.",
+    "remedy": "Run \"kubectl describe pvc\" in the pod's namespace, and \"kubectl get storageclass\". Then set a StorageClass that has a working provisioner, or create a matching PersistentVolume.",
+    "title": "The etcd pods have persistent volumes",
+    "threshold": "no unbound claim",
+    "warns": "The check fails if a pod cannot be scheduled because of its PersistentVolumeClaim.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "volume-unbound"
+  },
+  "pod-quorum": {
+    "id": "pod-quorum",
+    "why": "Without a quorum, the cluster accepts no writes, and the remaining pods fail their readiness probes.",
+    "remedy": "Fix the pods that are not running, and keep their volumes. Writes resume once more than half of the members are running.",
+    "title": "Enough etcd pods are running for a quorum",
+    "threshold": "more than half of the pods are running",
+    "warns": "The check fails if at least two pods of a cluster are down and the others cannot form a quorum.",
+    "source": "Kubernetes' pod lifecycle",
+    "trouble": "too-few-pods",
+    "effect": "no-writes"
   }
 } as const satisfies Record<string, Rule>;
 
@@ -1674,7 +1930,9 @@ export const rules: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   config: configRules,
   directories: directoriesRules,
   history: historyRules,
+  hosts: hostsRules,
   machine: machineRules,
+  pods: podsRules,
   run: runRules,
   upgrade: upgradeRules,
 };

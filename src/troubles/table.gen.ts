@@ -5,12 +5,21 @@ export type TroubleId =
   | 'aborted-handshakes'
   | 'address-of-one-node'
   | 'alarm-left'
+  | 'api-not-served'
+  | 'apiserver-cannot-decode'
+  | 'apiserver-cannot-decrypt'
+  | 'apiserver-storage-failing'
+  | 'apiserver-watch-cache'
   | 'auth-token'
   | 'auto-tls'
   | 'away-peer'
+  | 'bitnami-headless-service'
   | 'bitnami-member-id'
+  | 'bitnami-no-snapshot'
+  | 'bitnami-peers-silent'
   | 'blocked'
   | 'broken-data'
+  | 'canceled-connection'
   | 'certificate-ca'
   | 'certificate-ends'
   | 'certificate-file'
@@ -20,17 +29,21 @@ export type TroubleId =
   | 'certificate-use'
   | 'certificate'
   | 'cipher-suites'
+  | 'client-cannot-connect'
   | 'clock-or-network'
   | 'clocks'
   | 'clusters-of-one'
   | 'compacted-revision'
   | 'compaction-failed'
   | 'connect-denied'
+  | 'connection-closed'
   | 'conntrack-full'
+  | 'container-setup'
   | 'cpu-contention'
   | 'cpu-or-disk'
   | 'cpu-quota'
   | 'cpu'
+  | 'crash-loop'
   | 'crash'
   | 'cut-off'
   | 'damaged-backup'
@@ -52,6 +65,7 @@ export type TroubleId =
   | 'downgrade-left'
   | 'downgrade-refused'
   | 'dropped-messages'
+  | 'duplicate-key'
   | 'election-timeout'
   | 'elections'
   | 'empty-host'
@@ -73,13 +87,16 @@ export type TroubleId =
   | 'future-revision'
   | 'gateway-common-name'
   | 'grpc-metrics-missing'
+  | 'health-check-failed'
   | 'heavy-client'
   | 'heavy-writer'
   | 'hidden-from-api'
   | 'hidden-in-container'
   | 'host-refused'
+  | 'host-unreachable'
   | 'http-not-served'
   | 'huge-response'
+  | 'image-pull'
   | 'io-priority'
   | 'io-throttled'
   | 'k0s-join'
@@ -87,13 +104,20 @@ export type TroubleId =
   | 'k3s-duplicate-name'
   | 'k3s-join-unanswered'
   | 'k3s-join'
+  | 'k3s-newer-files'
   | 'k3s-own-etcd'
+  | 'k3s-reset-flag'
   | 'k3s-token'
   | 'k3s-turn'
+  | 'k3s-waiting'
   | 'killed-peer'
   | 'killed-unseen'
   | 'killed'
   | 'known-already'
+  | 'kubeadm-data-exists'
+  | 'kubeadm-etcd-unhealthy'
+  | 'kubeadm-member-left'
+  | 'kubeadm-no-endpoints'
   | 'large-object'
   | 'large-quota'
   | 'large-reads'
@@ -131,6 +155,7 @@ export type TroubleId =
   | 'member-unknown'
   | 'members-refused'
   | 'memory-pressure'
+  | 'milvus-session-lost'
   | 'missing-database'
   | 'missing-file'
   | 'name-for-binding'
@@ -151,12 +176,15 @@ export type TroubleId =
   | 'no-program'
   | 'no-quota'
   | 'no-room'
+  | 'no-root-user'
+  | 'no-spare-member'
   | 'no-such-address'
   | 'no-such-user'
   | 'no-tls'
   | 'no-user'
   | 'no-users'
   | 'no-way-between'
+  | 'not-grpc'
   | 'not-in-list'
   | 'not-leader'
   | 'old-api-entry'
@@ -170,6 +198,7 @@ export type TroubleId =
   | 'older-snapshot'
   | 'one-way-link'
   | 'open-files'
+  | 'openshift-etcd-degraded'
   | 'other-backup'
   | 'other-cluster'
   | 'other-member'
@@ -193,8 +222,13 @@ export type TroubleId =
   | 'permission-denied'
   | 'plain-to-tls'
   | 'platform'
+  | 'pod-evicted'
+  | 'pod-not-ready'
+  | 'pod-not-running'
+  | 'pod-unschedulable'
   | 'port-permission'
   | 'port-taken'
+  | 'probe-restarts'
   | 'proxy-data'
   | 'quota-near'
   | 'quota'
@@ -208,8 +242,10 @@ export type TroubleId =
   | 'removed-while-away'
   | 'removed'
   | 'restarted-empty'
+  | 'restore-target-exists'
   | 'reverted-learners'
   | 'revision-fall'
+  | 'sandbox-restarts'
   | 'scarce-memory'
   | 'separate-cluster'
   | 'set-twice'
@@ -226,8 +262,10 @@ export type TroubleId =
   | 'slow-snapshot-stream'
   | 'slow-watcher'
   | 'small-quota'
+  | 'snapshot-endpoints'
   | 'snapshot-not-sent'
   | 'snapshot-without-database'
+  | 'snapshot-without-hash'
   | 'stale-ca'
   | 'standstill-in-sync'
   | 'standstill'
@@ -237,7 +275,9 @@ export type TroubleId =
   | 'stopped'
   | 'stored-members'
   | 'stuck-reads'
+  | 'talos-already-bootstrapped'
   | 'talos-bootstrap'
+  | 'talos-members-differ'
   | 'talos-service'
   | 'talos-spec'
   | 'thin-margin'
@@ -248,6 +288,7 @@ export type TroubleId =
   | 'tls-mismatch'
   | 'tls-to-plain'
   | 'token-signature'
+  | 'too-few-pods'
   | 'too-many-learners'
   | 'too-many-operations'
   | 'too-many-requests'
@@ -270,11 +311,15 @@ export type TroubleId =
   | 'unreadable-members'
   | 'upgrade-left'
   | 'url-not-listed'
+  | 'version-too-old'
+  | 'volume-mount'
+  | 'volume-unbound'
   | 'wal-mount'
   | 'wrapper-error'
   | 'wrong-architecture'
   | 'wrong-client-url'
-  | 'wrong-file-type';
+  | 'wrong-file-type'
+  | 'wrong-probe';
 
 export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = {
   "aborted-handshakes": {
@@ -295,6 +340,85 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Run \"etcdctl alarm disarm\".",
     "effect": "no-writes",
     "check": "\"etcdctl alarm list\" shows NOSPACE, and \"etcdctl endpoint status --cluster -w table\" shows sizes well below the quota."
+  },
+  "api-not-served": {
+    "told": "the client uses an HTTP API that this etcd does not serve",
+    "why": "The v2 API is disabled by default since etcd 3.4, and removed in 3.6. The v3 JSON gateway can be disabled, and is off by default in some versions if etcd uses a configuration file.",
+    "remedy": "Switch the client to the v3 API. In Patroni, use the section \"etcd3\" instead of \"etcd\". If the client already uses v3, set \"enable-grpc-gateway: true\" in the etcd configuration.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "gRPC gateway is not enabled in etcd cluster",
+        "Failed to get list of machines from …404 page not found",
+        "Bad response : 404 page not found",
+        "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint"
+      ]
+    }
+  },
+  "apiserver-cannot-decode": {
+    "told": "the Kubernetes API server cannot decode an object that is stored in etcd",
+    "why": "etcd returned the value, but it is not a valid Kubernetes object. It is corrupt, or was written by something other than the API server.",
+    "remedy": "Take a snapshot before you change anything. Then run \"bench check\" on a control plane node, to see whether the members have the same data.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "unexpected ListAndWatch error: …proto: wrong wireType",
+        "unexpected ListAndWatch error: …illegal tag",
+        "unexpected ListAndWatch error: …illegal wireType"
+      ]
+    }
+  },
+  "apiserver-cannot-decrypt": {
+    "told": "the Kubernetes API server cannot decrypt objects that are stored in etcd",
+    "why": "etcd returned the data, but the encryption configuration of this API server lacks the key or provider that encrypted it, or its KMS plugin failed.",
+    "remedy": "Compare the --encryption-provider-config file on all control plane nodes, and restore any key or provider that was removed. If you use KMS, check the log of the plugin. Do not delete the objects.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "identity transformer tried to read encrypted data",
+        "the provided value does not match any of the supported transformers",
+        "no matching prefix found",
+        "no matching key was found for the provided",
+        "failed to decrypt DEK",
+        "unable to transform key \"/"
+      ]
+    }
+  },
+  "apiserver-storage-failing": {
+    "told": "the Kubernetes API server cannot read from etcd",
+    "why": "The API server reports that its requests to etcd fail, but not why. etcd may be down, slow or without a quorum, or may reject the connection.",
+    "remedy": "Run \"bench check\" on a control plane node. If etcd is not running there, save its log (\"crictl ps -a --name etcd\", then \"crictl logs ID > etcd.log 2>&1\"), and run \"bench check etcd.log\".",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "[-]etcd failed",
+        "[-]etcd-readiness failed",
+        "etcd check failed",
+        "etcd-readiness check failed",
+        "error getting data from etcd",
+        "etcd client connection not yet established",
+        "Unable to create storage backend",
+        "error creating storage factory",
+        "Error creating leases: error creating storage factory",
+        "etcd: endpoint (…) compact failed"
+      ]
+    },
+    "symptom": true
+  },
+  "apiserver-watch-cache": {
+    "told": "the Kubernetes API server had to rebuild a watch cache from etcd",
+    "why": "The watch or list request that fills the cache failed. This happens once when etcd restarts or a CRD changes. If it repeats, the error on the same line shows why.",
+    "remedy": "If the message repeats, run \"bench check\" on a control plane node.",
+    "effect": "none",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "unexpected ListAndWatch error",
+        "Terminating all watchers from cacher"
+      ]
+    },
+    "symptom": true
   },
   "auth-token": {
     "told": "the value of --auth-token is invalid",
@@ -396,6 +520,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "bitnami-headless-service": {
+    "told": "the headless Service does not resolve to one IP address per initial member",
+    "why": "The Bitnami start script waits until DNS lists every pod before it bootstraps a cluster. A pod has no IP address yet, the cluster domain is wrong, or DNS does not work.",
+    "remedy": "Check with \"kubectl get pods -o wide\" that every etcd pod has an IP address. Then compare the chart value clusterDomain with the domain in /etc/resolv.conf of a pod, and check that cluster DNS works.",
+    "effect": "does-not-start",
+    "client": {
+      "messages": [
+        "Headless service domain does not have an IP per initial member"
+      ]
+    }
+  },
   "bitnami-member-id": {
     "told": "the start script could not find this member's ID, so it cannot update or rejoin the cluster",
     "why": "The Bitnami script reads the ID from the file member_id or from the member list. The ID is empty if the first start did not complete, or the member was removed when its pod stopped.",
@@ -405,6 +540,33 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "bad member ID arg (strconv.ParseUint: parsing \"\"",
       "member_id: No such file or directory"
     ]
+  },
+  "bitnami-no-snapshot": {
+    "told": "the Bitnami start script tried to restore a snapshot, but found none",
+    "why": "The script restores a snapshot if startFromSnapshot is enabled, or if disasterRecovery is enabled and too few members respond.",
+    "remedy": "Delete no volume, because the members may still have their data. Check the snapshot volume and the file name in the chart values. If you did not intend a restore, find out why the other members do not respond.",
+    "effect": "does-not-start",
+    "client": {
+      "messages": [
+        "There was no snapshot to restore"
+      ]
+    }
+  },
+  "bitnami-peers-silent": {
+    "told": "the Bitnami start script could not reach enough healthy members",
+    "why": "The script checks the other members before it starts etcd. The check fails when all pods start at the same time, but also when the cluster has lost its quorum, or DNS or TLS is misconfigured.",
+    "remedy": "If the pods do not become ready, delete no volume. Save the log of each pod (\"kubectl logs POD > POD.log\", also with --previous), and run \"bench check *.log\".",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "Cluster not responding!",
+        "Cluster not healthy, not adding self to cluster",
+        "There are no enough active endpoints",
+        "No active endpoints in cluster"
+      ]
+    },
+    "symptom": true
   },
   "blocked": {
     "told": "a thread of etcd is blocked in the kernel",
@@ -438,6 +600,26 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "remedy": "Check `dmesg` for disk errors."
     }
   },
+  "canceled-connection": {
+    "told": "the client closed a connection or canceled a request that it no longer needed",
+    "why": "gRPC logs a warning when a client abandons a connection attempt or a request. kube-apiserver does this periodically, also when etcd is healthy.",
+    "remedy": "No action is needed. If requests also fail, look for other errors in the same log.",
+    "effect": "none",
+    "client": {
+      "kind": "harmless",
+      "messages": [
+        "createTransport failed to connect…operation was canceled",
+        "createTransport failed to connect…use of closed network connection",
+        "createTransport failed to connect…context canceled",
+        "Error while dialing…operation was canceled",
+        "authentication handshake failed: context canceled",
+        "retrying of unary invoker failed…code = Canceled desc = context canceled",
+        "grpc: the client connection is closing",
+        "loopyWriter.run returning. connection error: desc = \"transport is closing\""
+      ]
+    },
+    "symptom": true
+  },
   "certificate-ca": {
     "told": "a certificate is signed by an untrusted CA",
     "why": "Each side accepts only certificates signed by a CA in its --trusted-ca-file or --cacert.",
@@ -450,6 +632,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "unknown authority",
       "unknown certificate authority"
     ],
+    "client": {
+      "messages": [
+        "PKIX path building failed",
+        "unable to find valid certification path",
+        "unable to get local issuer certificate",
+        "self signed certificate in certificate chain",
+        "self-signed certificate in certificate chain",
+        "alert unknown ca",
+        "alert: unknown_ca",
+        "ALERT_UNKNOWN_CA"
+      ]
+    },
     "log": {
       "errors": [
         "signed by unknown authority",
@@ -524,6 +718,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "not valid for any names",
       "certificate is valid for …, not"
     ],
+    "client": {
+      "messages": [
+        "No subject alternative names matching",
+        "No subject alternative names present",
+        "No subject alternative DNS name matching",
+        "Hostname mismatch, certificate is not valid for",
+        "IP address mismatch, certificate is not valid for",
+        "is not in peer certificate",
+        "certificate host mismatch"
+      ]
+    },
     "log": {
       "errors": [
         "doesn't contain any IP SANs",
@@ -563,6 +768,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "expired certificate",
       "not yet valid"
     ],
+    "client": {
+      "messages": [
+        "CertificateExpiredException",
+        "alert certificate expired",
+        "alert: certificate_expired"
+      ]
+    },
     "log": {
       "errors": [
         "certificate has expired",
@@ -596,7 +808,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "says": "{whose} was rejected[: {error}]",
     "error": [
       "bad certificate"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "alert: bad_certificate",
+        "ALERT_BAD_CERTIFICATE"
+      ]
+    }
   },
   "cipher-suites": {
     "told": "the listener closed immediately, usually because --cipher-suites lacks a cipher suite that HTTP/2 requires",
@@ -612,6 +830,42 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "only-at-end": true
     }
+  },
+  "client-cannot-connect": {
+    "told": "a client cannot reach etcd",
+    "why": "The client reports that its requests or connections fail, but not why. etcd may be down or without a quorum, or the client may use the wrong address or TLS settings.",
+    "remedy": "On the host of the client, run \"bench check --endpoints ...\" with the endpoints and certificates from the configuration of the client.",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "has no healthy etcd endpoint available",
+        "all etcd nodes are unavailable",
+        "the etcd cluster needs at least 50% and above healthy nodes",
+        "none of the configured etcd works well",
+        "request etcd endpoint … error",
+        "failed to fetch data from etcd",
+        "update endpoint: … to unhealthy",
+        "Failed to get list of machines from",
+        "Error communicating with DCS",
+        "DCS is not accessible",
+        "Etcd is not responding properly",
+        "waiting on etcd",
+        "Could not get the list of servers",
+        "Connection to etcd failed due to",
+        "etcd connection failed",
+        "etcd3.exceptions.ConnectionFailedError",
+        "init with etcd failed",
+        "failed to create etcd client",
+        "failed to connect to etcd",
+        "etcd cluster is unavailable or misconfigured",
+        "etcdclient: no available endpoints",
+        "all SubConns are in TransientFailure",
+        "failed to connect to all addresses",
+        "UNAVAILABLE: io exception"
+      ]
+    },
+    "symptom": true
   },
   "clock-or-network": {
     "told": "etcd measured a small clock difference to a peer",
@@ -657,7 +911,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "required revision has been compacted",
       "too old resource version"
-    ]
+    ],
+    "client": {
+      "kind": "harmless",
+      "messages": [
+        "etcd3.exceptions.RevisionCompactedError",
+        "CompactedException",
+        "The resourceVersion for the provided watch is too old",
+        "The provided continue parameter is too old",
+        "event in requested index is outdated and cleared"
+      ]
+    }
   },
   "compaction-failed": {
     "told": "automatic compaction failed, so the database keeps growing",
@@ -687,6 +951,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "connection-closed": {
+    "told": "the connection was closed before the client received a response",
+    "why": "This happens on every attempt if a client connects without TLS to a TLS port, or if etcd rejects its certificate. It happens once if etcd or a proxy restarts.",
+    "remedy": "Check that the endpoint uses https:// if etcd serves TLS, and that the client has a CA, a certificate and a key. If etcd rejected the connection, its log shows why: run \"bench check etcd.log\".",
+    "effect": "away",
+    "client": {
+      "messages": [
+        "error reading server preface: EOF",
+        "error reading server preface: …connection reset by peer",
+        "error reading from server: EOF",
+        "connection closed before server preface received",
+        "authentication handshake failed: EOF",
+        "authentication handshake failed: …connection reset by peer",
+        "desc = transport is closing",
+        "last connection error: connection closed",
+        "UNAVAILABLE: Network closed for unknown reason",
+        "Remote end closed connection without response"
+      ]
+    },
+    "symptom": true
+  },
   "conntrack-full": {
     "told": "the kernel's connection tracking table is full",
     "why": "The kernel drops the packets of new connections, so clients and peers time out while existing connections work.",
@@ -703,6 +988,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "http-not-served"
       ]
     }
+  },
+  "container-setup": {
+    "told": "the kubelet cannot create the pod's sandbox or container",
+    "why": "A Secret or ConfigMap that the pod refers to is missing, or the container runtime or network plugin fails.",
+    "remedy": "Create the object that the error names. If the error comes from the runtime or the network plugin, check the kubelet's log on that node.",
+    "effect": "does-not-start"
   },
   "cpu-contention": {
     "told": "other workloads leave etcd no CPU time",
@@ -813,6 +1104,27 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "cpu"
     ]
   },
+  "crash-loop": {
+    "told": "the etcd container keeps exiting",
+    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff). The status does not show why the container exits.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
+    "effect": "away",
+    "symptom": true,
+    "explains": {
+      "member": [
+        "member-down",
+        "member-silent",
+        "never-started"
+      ]
+    },
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data"
+      ]
+    }
+  },
   "crash": {
     "told": "etcd crashed",
     "why": "etcd panics when it reaches a state that it cannot recover from.",
@@ -864,7 +1176,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "etcd refuses to restore a snapshot whose SHA-256 checksum does not match. However, etcd does restore a snapshot with corrupt database pages, and keys are then missing.",
     "remedy": "Take a new backup, and keep the previous one. Check the job that saved and copied this file.",
     "effect": "later",
-    "check": "\"bench check --backup FILE\" verifies the entire file."
+    "check": "\"bench check --backup FILE\" verifies the entire file.",
+    "client": {
+      "messages": [
+        "expected sha256 …, got",
+        "snapshot file integrity check failed"
+      ]
+    }
   },
   "damaged-database": {
     "told": "the database file member/snap/db is corrupt, typically after a power loss or a disk failure",
@@ -1418,6 +1736,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "duplicate-key": {
+    "told": "a transaction modifies the same key more than once",
+    "why": "All changes of a transaction have the same revision, so etcd allows only one change per key.",
+    "remedy": "Change the client so that each branch of a transaction writes a key only once.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "duplicate key given in txn request"
+      ]
+    }
+  },
   "election-timeout": {
     "told": "--election-timeout is out of range for the configured --heartbeat-interval",
     "why": "etcd requires an election timeout of at least five heartbeat intervals, so that a few missed heartbeats do not trigger an election.",
@@ -1863,6 +2192,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "The gateway connects to etcd with the server's own certificate, so etcd ignores the Common Name in the client's certificate.",
     "remedy": "Authenticate with a user name and password, and use a client certificate that has no Common Name. Alternatively, use gRPC.",
     "effect": "none",
+    "client": {
+      "messages": [
+        "CommonName of client sending a request against gateway",
+        "\"client-cert-auth\" cannot be used with gRPC-gateway"
+      ]
+    },
     "log": {
       "tells": [
         "ignoring common name in gRPC-gateway proxy request",
@@ -1880,6 +2215,33 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "etcdserver: failed to register grpc metrics"
       ]
     }
+  },
+  "health-check-failed": {
+    "told": "a health check of etcd failed",
+    "why": "The message shows that at least one member did not pass the check, but not why. The member may be down or unreachable, the cluster may have no quorum, or the caller may use the wrong TLS settings.",
+    "remedy": "Run \"bench check\" on an etcd host. If etcd is not running there, save its log (\"journalctl -u etcd > etcd.log\", or \"docker logs etcd > etcd.log 2>&1\" with RKE), and run \"bench check etcd.log\".",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "is unhealthy: failed to commit proposal",
+        "is unhealthy: failed to connect",
+        "Error: unhealthy cluster",
+        "failed to fetch endpoints from etcd cluster member list",
+        "Failed to get the status of endpoint",
+        "etcd cluster is unhealthy",
+        "failed to report healthy",
+        "Failed to bring up Etcd Plane",
+        "Failed to reconcile etcd plane",
+        "failed to check health for etcd host",
+        "FAILED - RETRYING: …Wait for etcd cluster to be healthy",
+        "FAILED - RETRYING: …Check if etcd cluster is healthy",
+        "FAILED - RETRYING: …Wait for etcd up",
+        "all members must be healthy to perform an upgrade",
+        "waiting for probes: …etcd"
+      ]
+    },
+    "symptom": true
   },
   "heavy-client": {
     "told": "one client reads a large amount of data or holds many connections",
@@ -1919,6 +2281,21 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "host-unreachable": {
+    "told": "the client has no network route to the etcd host",
+    "why": "The host is down, its address has changed, a route is missing, or a firewall rejects the connection.",
+    "remedy": "Test the port from the host of the client with \"nc -zv ADDRESS 2379\". If the etcd host responds to ping, check its firewall for ports 2379 and 2380.",
+    "effect": "away",
+    "client": {
+      "messages": [
+        "connect: no route to host",
+        "connect: network is unreachable",
+        "NoRouteToHostException",
+        "[Errno 113] No route to host"
+      ]
+    },
+    "symptom": true
+  },
   "http-not-served": {
     "told": "a member serves gRPC, but its HTTP endpoints hang or fail",
     "why": "Health checks, Prometheus and clients of the JSON gateway, such as Patroni and APISIX, use HTTP. These clients fail, although etcdctl, which uses gRPC, still works.",
@@ -1947,6 +2324,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "trying to send message larger than max (… vs. 2147483647)"
       ]
     }
+  },
+  "image-pull": {
+    "told": "the container image cannot be pulled",
+    "why": "The image or tag does not exist, the registry requires credentials, or the node cannot reach the registry. Bitnami moved its versioned images to docker.io/bitnamilegacy in 2025.",
+    "remedy": "Check the image name and tag, the pull secret, and the node's access to the registry.",
+    "effect": "does-not-start"
   },
   "io-priority": {
     "told": "etcd runs with a low I/O priority",
@@ -1984,6 +2367,9 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A new controller asks an existing one to add it as a member. That controller rejected the request, or could not complete it at the time.",
     "remedy": "Check the k0s log, for the same time period, on the controller that the join token points to. Add controllers one at a time, and wait until etcd is healthy before you add the next.",
     "effect": "does-not-start",
+    "client": {
+      "kind": "wrapper"
+    },
     "log": {
       "outside": [
         "failed to sync etcd config: …when trying to join etcd cluster",
@@ -2030,9 +2416,26 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A new server fetches the member list from the existing servers and then joins. The fatal error shows why that failed.",
     "remedy": "Fix the problem in the fatal error, and check the k3s log on the first server for the same time period. Ports 2379 and 2380 must be reachable on all servers.",
     "effect": "does-not-start",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "ETCD join failed"
+      ]
+    },
     "log": {
       "outside": [
         "etcd cluster join failed"
+      ]
+    }
+  },
+  "k3s-newer-files": {
+    "told": "k3s or RKE2 found certificate or credential files that are newer than their copies in the datastore",
+    "why": "The files were edited or regenerated on this server, or the datastore was restored from an older snapshot. The server exits because it would no longer match the other servers.",
+    "remedy": "If the datastore has the versions that you want, move the files that the message lists to a backup directory, and restart the server. It recreates them from the datastore.",
+    "effect": "does-not-start",
+    "client": {
+      "messages": [
+        "newer than datastore and could cause a cluster outage"
       ]
     }
   },
@@ -2045,7 +2448,25 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "Failed to check local etcd status for learner management",
       "Failed to test data store connection"
-    ]
+    ],
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "Failed to test etcd connection",
+        "Failed to test temporary data store connection"
+      ]
+    }
+  },
+  "k3s-reset-flag": {
+    "told": "k3s or RKE2 was started with --cluster-reset again after a reset",
+    "why": "The server records each reset in the file db/reset-flag, so that it does not reset the member list on every restart.",
+    "remedy": "Remove cluster-reset from the command line, the systemd unit and config.yaml, and start the server normally.",
+    "effect": "does-not-start",
+    "client": {
+      "messages": [
+        "cluster membership was previously reset"
+      ]
+    }
   },
   "k3s-token": {
     "told": "k3s or RKE2 was started with another token than the one that encrypted the bootstrap data in etcd",
@@ -2066,6 +2487,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "ETCD join failed: etcdserver: too many learner members"
       ]
     }
+  },
+  "k3s-waiting": {
+    "told": "k3s or RKE2 is waiting for etcd to become ready",
+    "why": "The server logs this during every start. If the message repeats for minutes, etcd has not started or has no quorum.",
+    "remedy": "If the message keeps repeating, save the etcd log and run \"bench check etcd.log\". With k3s, use \"journalctl -u k3s > etcd.log\". With RKE2, the log is in /var/log/pods/kube-system_etcd-*.",
+    "effect": "none",
+    "client": {
+      "kind": "generic",
+      "messages": [
+        "Waiting for etcd server to become available"
+      ]
+    },
+    "symptom": true
   },
   "killed-peer": {
     "told": "a peer connection closed abruptly",
@@ -2116,6 +2550,70 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "only-at-end": true
     }
+  },
+  "kubeadm-data-exists": {
+    "told": "kubeadm found an etcd data directory that is not empty",
+    "why": "kubeadm creates a new member, and does not overwrite existing data. The directory has data from an earlier installation, or is a mount point that contains lost+found.",
+    "remedy": "List the directory (by default /var/lib/etcd). If it has a \"member\" subdirectory, first run \"bench check\" on this node to see whether a cluster still uses the data, and keep a copy. Skip the check with --ignore-preflight-errors only to reuse that data on purpose, or if lost+found is the only entry.",
+    "effect": "does-not-start",
+    "client": {
+      "messages": [
+        "ERROR DirAvailable--…etcd",
+        "/var/lib/etcd is not empty"
+      ]
+    }
+  },
+  "kubeadm-etcd-unhealthy": {
+    "told": "kubeadm could not confirm that etcd is healthy",
+    "why": "kubeadm contacts every etcd member when it joins, upgrades or resets a control plane node. The message shows that a request failed, but not why.",
+    "remedy": "Run \"bench check\" on a working control plane node. It also finds members that remain from deleted nodes or failed joins. On the failing node, save the etcd log (\"crictl ps -a --name etcd\", then \"crictl logs ID > etcd.log 2>&1\"), and run \"bench check etcd.log\".",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "error execution phase check-etcd",
+        "error execution phase control-plane-join/etcd",
+        "error execution phase etcd-join",
+        "etcd cluster is not healthy",
+        "error syncing endpoints with etcd",
+        "error creating local etcd static pod manifest file",
+        "timeout waiting for etcd cluster to be available",
+        "fatal error when trying to upgrade the etcd cluster",
+        "fatal error upgrading local etcd cluster",
+        "fatal error rolling back local etcd cluster",
+        "failed to retrieve the current etcd version",
+        "Failed to get etcd status for",
+        "[etcd] Promoting the learner … failed",
+        "ERROR ExternalEtcdVersion"
+      ]
+    },
+    "symptom": true
+  },
+  "kubeadm-member-left": {
+    "told": "\"kubeadm reset\" could not remove this node from the etcd member list",
+    "why": "A member that stays in the list still counts toward the quorum, and makes the next \"kubeadm join\" of a control plane node fail.",
+    "remedy": "Run \"bench check\" on a remaining control plane node, to see whether the member is still listed and whether the cluster has a quorum.",
+    "effect": "later",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "please manually remove this etcd member using etcdctl"
+      ]
+    }
+  },
+  "kubeadm-no-endpoints": {
+    "told": "kubeadm could not read the etcd endpoints from the etcd pods",
+    "why": "kubeadm finds the members through the annotation kubeadm.kubernetes.io/etcd.advertise-client-urls. It could not list the etcd pods, found none, or found one without this annotation.",
+    "remedy": "Run \"kubectl -n kube-system get pod -l component=etcd -o yaml\", and check the annotation of each pod. If etcd is external, the ConfigMap kubeadm-config must have an etcd.external section.",
+    "effect": "none",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "could not retrieve the list of etcd endpoints",
+        "cannot infer etcd advertise client URL"
+      ]
+    },
+    "symptom": true
   },
   "large-object": {
     "told": "an object is close to the request size limit",
@@ -2173,6 +2671,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "received message larger than max",
       "trying to send message larger than max"
     ],
+    "client": {
+      "messages": [
+        "gRPC message exceeds maximum size",
+        "Sent message larger than max"
+      ]
+    },
     "run": {
       "says": "the server rejects requests with {size} values as too large",
       "remedy": "Send smaller values, or start the server with a larger --max-request-bytes (1.5 MiB by default)."
@@ -2246,7 +2750,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "none",
     "error": [
       "requested lease not found"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "Our lease disappeared from Etcd"
+      ]
+    }
   },
   "leases-stay": {
     "told": "leases do not expire, because etcd cannot sign its own auth token",
@@ -2639,6 +3148,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "etcdserver: re-configuration failed due to not enough started members",
       "etcdserver: unhealthy cluster"
     ],
+    "client": {},
     "log": {
       "tells": [
         "Reject add member request: the number of started member (…) will be less than the quorum number of the cluster (…)",
@@ -2716,6 +3226,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "memory-pressure"
     ]
   },
+  "milvus-session-lost": {
+    "told": "a Milvus component exited because it lost its etcd session",
+    "why": "Each component renews a lease in etcd, and exits if it cannot. Either etcd was slow or unavailable, or the component was paused or starved of CPU.",
+    "remedy": "Save the etcd log for the same time period, and run \"bench check etcd.log\". If etcd was healthy, check the CPU and memory limits of the component.",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "disconnected from etcd, process will exit"
+      ]
+    },
+    "symptom": true
+  },
   "missing-database": {
     "told": "the database file member/snap/db is missing, although the WAL exists",
     "why": "Part of the data directory was deleted or moved.",
@@ -2771,6 +3294,11 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Start the member, or remove it if it is not needed: \"bench check --endpoints ...\" prints the commands.",
     "effect": "later",
     "check": "\"etcdctl member list\" shows the member as unstarted.",
+    "client": {
+      "messages": [
+        "is not started, all members must be running to perform an upgrade"
+      ]
+    },
     "caused-by": {
       "member": [
         "any-does-not-start",
@@ -2795,6 +3323,22 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "no route to host",
       "network is unreachable"
     ],
+    "client": {
+      "kind": "generic",
+      "messages": [
+        "code = DeadlineExceeded",
+        "DEADLINE_EXCEEDED",
+        "etcd connection timeout",
+        "etcd3.exceptions.ConnectionTimeoutError",
+        "io.netty.channel.ConnectTimeoutException",
+        "connection timed out",
+        "Read timed out",
+        "grpc: timed out when dialing",
+        "exceeded header timeout",
+        "Client.Timeout exceeded while awaiting headers",
+        "keepalive ping failed to receive ACK within timeout"
+      ]
+    },
     "symptom": true,
     "caused-by": {
       "cluster": [
@@ -2833,7 +3377,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "client didn't provide a certificate",
       "tls: certificate required"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "alert certificate required",
+        "alert: certificate_required",
+        "ALERT_CERTIFICATE_REQUIRED"
+      ]
+    }
   },
   "no-client-served": {
     "told": "a member replicates normally, but does not respond to clients",
@@ -2919,7 +3470,13 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "check": "\"nc -zv ADDRESS PORT\" is also refused.",
     "error": [
       "connection refused"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "ECONNREFUSED",
+        "target machine actively refused it"
+      ]
+    }
   },
   "no-local-ports": {
     "told": "the host has no free local port or source address for outgoing connections",
@@ -3038,6 +3595,30 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "later",
     "says": "{who} ran out of disk space and could not save a snapshot from a peer"
   },
+  "no-root-user": {
+    "told": "authentication cannot be enabled without a root user that has the root role",
+    "why": "etcd requires this user, so that an administrator can still log in afterwards.",
+    "remedy": "Create the user root, grant it the role root, and then enable authentication again.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "etcdserver: root user does not exist",
+        "etcdserver: root user does not have root role"
+      ]
+    }
+  },
+  "no-spare-member": {
+    "told": "an upgrade or rollout was blocked because etcd would lose its quorum if one member stopped",
+    "why": "A cluster with two voting members needs both for a quorum. Talos and OpenShift do not restart a member in that state.",
+    "remedy": "Add a third control plane node, or wait until it has joined, and then retry. Do not force the operation.",
+    "effect": "later",
+    "client": {
+      "messages": [
+        "is insufficient to maintain quorum if upgrade commences",
+        "etcd cluster has quorum of {what} which is not fault tolerant"
+      ]
+    }
+  },
   "no-such-address": {
     "told": "the listen address {what} does not belong to this host",
     "why": "etcd can bind only to the addresses of local network interfaces, which excludes load balancer and NAT addresses.",
@@ -3077,7 +3658,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "tls: oversized record received",
       "client sent an HTTP request to an HTTPS server",
       "server gave HTTP response"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "First received frame was not SETTINGS. Hex dump for first 5 bytes: 1503"
+      ]
+    }
   },
   "no-user": {
     "told": "authentication is enabled, but the client sent no credentials",
@@ -3118,6 +3704,19 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "observed-by": [
       "leader"
     ]
+  },
+  "not-grpc": {
+    "told": "the endpoint responded with HTTP/1.1 instead of gRPC",
+    "why": "gRPC needs HTTP/2. The client reached an HTTP proxy, a load balancer in HTTP mode, or a port that is not the etcd client port.",
+    "remedy": "Point the client at the etcd client port (2379 by default), and add the etcd hosts to no_proxy. Configure any load balancer to forward TCP.",
+    "effect": "away",
+    "client": {
+      "messages": [
+        "Trying to connect an http1.x server",
+        "First received frame was not SETTINGS. Hex dump for first 5 bytes: 485454502f",
+        "frame header looked like an HTTP/1.1 header"
+      ]
+    }
   },
   "not-in-list": {
     "told": "the member cannot join, because it is missing from the cluster's member list or listed with other URLs",
@@ -3221,6 +3820,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "etcdserver: revision of auth store is old",
       "token: …oken is expired"
     ],
+    "client": {
+      "messages": [
+        "Auth token is for old revision of auth store",
+        "Invalid auth token"
+      ]
+    },
     "run": {
       "says": "the server rejected the auth token and did not issue a new one",
       "remedy": "Use tokens that outlive the run (--auth-token=jwt,…,ttl=1h), and do not change users during the run."
@@ -3302,6 +3907,23 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "file descriptor limit[…] of etcd process is too low, and should be set higher than … to ensure internal usage"
       ]
     }
+  },
+  "openshift-etcd-degraded": {
+    "told": "the OpenShift etcd operator reports an unhealthy member or too few healthy members",
+    "why": "The operator reports the result of its health checks, but not why a member fails. It also reports this briefly while a control plane node reboots.",
+    "remedy": "If the condition persists, run \"oc adm must-gather --dest-dir=must-gather\" and \"bench check must-gather\".",
+    "effect": "away",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "members are available, … is unhealthy",
+        "members are available, … has not started",
+        "healthy members which is not fault tolerant",
+        "UnhealthyEtcdMember",
+        "EtcdMembers_UnhealthyMembers"
+      ]
+    },
+    "symptom": true
   },
   "other-backup": {
     "told": "the backup is from a different cluster",
@@ -3499,7 +4121,10 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "No more machines in the cluster",
       "etcd.EtcdConnectionFailed"
-    ]
+    ],
+    "client": {
+      "kind": "wrapper"
+    }
   },
   "paused": {
     "told": "the etcd process is paused",
@@ -3814,6 +4439,57 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "only-at-end": true
     }
   },
+  "pod-evicted": {
+    "told": "Kubernetes evicted the pod",
+    "why": "The kubelet evicts pods when its node runs low on memory or disk space, or when a pod exceeds its ephemeral storage limit.",
+    "remedy": "Free up the resource that the eviction message names. Give the pod resource requests and a high priority class, so that the kubelet evicts other pods first.",
+    "effect": "ends"
+  },
+  "pod-not-ready": {
+    "told": "the etcd pod is running but not ready",
+    "why": "The readiness probe fails, usually because the member has no quorum or an alarm is active. A pod is also marked as not ready when its node stops reporting.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD\", and pass the output to \"bench check\".",
+    "effect": "away",
+    "symptom": true,
+    "caused-by": {
+      "cluster": [
+        "no-majority",
+        "too-few-pods",
+        "quota"
+      ],
+      "member": [
+        "slow-disk",
+        "cpu-quota",
+        "cut-off",
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "peer-without-name"
+      ]
+    }
+  },
+  "pod-not-running": {
+    "told": "the etcd pod is not running",
+    "why": "Kubernetes has not started the container. The pod's events show what it is waiting for.",
+    "remedy": "Run \"kubectl -n NAMESPACE describe pod POD\", and pass the output to \"bench check\".",
+    "effect": "away",
+    "symptom": true,
+    "explains": {
+      "member": [
+        "member-down",
+        "member-silent",
+        "never-started"
+      ]
+    }
+  },
+  "pod-unschedulable": {
+    "told": "the scheduler finds no suitable node",
+    "why": "Every node lacks the requested resources, has a taint that the pod does not tolerate, or violates an affinity rule.",
+    "remedy": "Add a suitable node, or change the requests, tolerations or affinity rules that the scheduler's message names.",
+    "effect": "does-not-start"
+  },
   "port-permission": {
     "told": "etcd lacks permission to bind to its port",
     "why": "Ports below 1024 require root privileges.",
@@ -3832,6 +4508,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Find the process that uses the port with \"ss -ltnp\". Either stop that process, or configure different ports for this member.",
     "effect": "does-not-start",
     "check": "\"ss -ltnp\" shows the process that listens on the port.",
+    "client": {
+      "messages": [
+        "ERROR Port-{what}]: Port 2379 is in use",
+        "ERROR Port-{what}]: Port 2380 is in use",
+        "Port 2379 is in use",
+        "Port 2380 is in use"
+      ]
+    },
     "run": {
       "says": "a port of {who} is already in use",
       "remedy": "Repeat the run: it picks different ports."
@@ -3847,6 +4531,36 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "listen udp… {what}: bind: address already in use"
       ],
       "only-at-end": true
+    }
+  },
+  "probe-restarts": {
+    "told": "the kubelet restarts etcd because a probe fails",
+    "why": "A liveness or startup probe usually fails because the member has no quorum or is too slow to respond. A restart fixes neither.",
+    "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
+    "effect": "away",
+    "symptom": true,
+    "explains": {
+      "member": [
+        "member-down",
+        "member-silent",
+        "stopped",
+        "stopped-once"
+      ]
+    },
+    "caused-by": {
+      "cluster": [
+        "no-majority",
+        "quota"
+      ],
+      "member": [
+        "slow-disk",
+        "cpu-quota",
+        "any-does-not-start",
+        "any-wrong-data",
+        "certificate",
+        "other-cluster",
+        "peer-without-name"
+      ]
     }
   },
   "proxy-data": {
@@ -3880,6 +4594,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "database space exceeded"
     ],
+    "client": {
+      "messages": [
+        "alarm:NOSPACE",
+        "Active Alarm(s): NOSPACE"
+      ]
+    },
     "observed-by": [
       "alarms"
     ],
@@ -4024,6 +4744,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "check": "The files in member/wal are no older than the last start.",
     "says": "{who} lost its data directory and restarted as a new, empty cluster: it has none of its earlier keys[ (it had reached revision {revision})]"
   },
+  "restore-target-exists": {
+    "told": "the target directory of the restore already exists or cannot be read",
+    "why": "A restore creates a new data directory, and never overwrites an existing one.",
+    "remedy": "Keep the existing directory, and restore into one that does not exist yet. \"bench fix restore FILE\" prints the steps for your installation.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "not empty or could not be read",
+        "Error: data-dir \"…\" exists"
+      ]
+    }
+  },
   "reverted-learners": {
     "told": "promoted members are still stored as learners: etcd 3.5.1 to 3.5.19 did not record the promotion where 3.6 reads it",
     "why": "etcd 3.6 reads the member list from the database, whereas 3.5 reads it from the v2 store. The database still lists these members as learners, so the number of learners exceeds the limit of 3.6.",
@@ -4041,6 +4773,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "Existing watchers receive no events until the cluster reaches the revision that it had before the restore, so clients such as Kubernetes keep stale data in their caches.",
     "remedy": "Restart the clients that were running before the restore: in Kubernetes, first the API servers, then the controllers, schedulers and kubelets. Next time, restore with --bump-revision 1000000000 --mark-compacted (3.4.27, 3.5.10, 3.6 and later), which forces clients to list again.",
     "effect": "wrong-data"
+  },
+  "sandbox-restarts": {
+    "told": "the kubelet keeps re-creating the pod's sandbox, which stops etcd",
+    "why": "The kubelet restarts all containers of a pod whose sandbox has stopped. The usual reason is that the kubelet and the container runtime use different cgroup drivers.",
+    "remedy": "Compare \"cgroupDriver\" in /var/lib/kubelet/config.yaml with the output of \"containerd config dump | grep SystemdCgroup\". If the kubelet uses systemd, containerd needs SystemdCgroup = true. If they already match, check the log of the container runtime.",
+    "effect": "ends",
+    "explains": {
+      "member": [
+        "stopped",
+        "stopped-once"
+      ]
+    }
   },
   "scarce-memory": {
     "told": "the host ran out of memory",
@@ -4355,6 +5099,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "effect": "no-writes",
     "check": "Compare the metric etcd_server_quota_backend_bytes across the members."
   },
+  "snapshot-endpoints": {
+    "told": "\"etcdctl snapshot save\" was given more than one endpoint",
+    "why": "A snapshot is streamed from a single member.",
+    "remedy": "Pass one healthy member in --endpoints, and check that ETCDCTL_ENDPOINTS is not set.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "snapshot must be requested to one selected node"
+      ]
+    }
+  },
   "snapshot-not-sent": {
     "told": "a snapshot transfer to a lagging member failed",
     "why": "The connection was lost, or the receiving member ran out of disk space. The leader retries.",
@@ -4392,6 +5147,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "recovering backend from snapshot error: …snapshot file doesn't exist"
       ],
       "only-at-end": true
+    }
+  },
+  "snapshot-without-hash": {
+    "told": "the snapshot file has no checksum",
+    "why": "\"etcdctl snapshot save\" appends a SHA-256 checksum. A file without one was copied from a data directory, or is truncated.",
+    "remedy": "Verify the file with \"bench check --backup FILE\". Use --skip-hash-check only for an intact copy of member/snap/db.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "snapshot missing hash",
+        "sha256 checksum not found"
+      ]
     }
   },
   "stale-ca": {
@@ -4520,6 +5287,17 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     }
   },
+  "talos-already-bootstrapped": {
+    "told": "Talos rejected \"talosctl bootstrap\" because the node already has etcd data",
+    "why": "A cluster is bootstrapped only once. This node has already been bootstrapped, or has joined a cluster.",
+    "remedy": "Do not bootstrap again. If the cluster is not healthy, run \"talosctl logs etcd > etcd.log\" and \"bench check etcd.log\".",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "etcd data directory is not empty"
+      ]
+    }
+  },
   "talos-bootstrap": {
     "told": "Talos has not started etcd, because the node is waiting to join a cluster or to be bootstrapped",
     "why": "A control plane node joins the etcd cluster of the other control plane nodes. The first node of a new cluster has no etcd cluster to join.",
@@ -4529,11 +5307,35 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "etcd is waiting to join the cluster"
     ]
   },
+  "talos-members-differ": {
+    "told": "the etcd members do not match the control plane nodes that Talos knows",
+    "why": "A member remains from a deleted node, a node has not joined yet, or a member advertises an address that the health check does not know.",
+    "remedy": "Compare \"talosctl etcd members\" with \"talosctl get members\". If only the addresses differ, check cluster.etcd.advertisedSubnets.",
+    "effect": "later",
+    "client": {
+      "messages": [
+        "are not subset of control plane node ips",
+        "found unexpected etcd member"
+      ]
+    },
+    "symptom": true
+  },
   "talos-service": {
     "told": "the etcd service of Talos is failing",
     "why": "Talos reports the state of the service, but not the reason.",
     "remedy": "Run \"talosctl logs etcd > etcd.log\" and \"bench check --log etcd.log\".",
     "effect": "none",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "service[etcd](…): Health check failed",
+        "failed to build initial etcd cluster",
+        "error getting etcd member list",
+        "error starting etcd in bootstrap mode",
+        "etcd health wait failure",
+        "failed to query etcd status"
+      ]
+    },
     "symptom": true
   },
   "talos-spec": {
@@ -4654,6 +5456,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "authentication handshake failed: tls: first record does not look like a TLS handshake"
     ],
+    "client": {
+      "messages": [
+        "not an SSL/TLS record",
+        "WRONG_VERSION_NUMBER",
+        "wrong version number",
+        "server gave HTTP response to HTTPS client"
+      ]
+    },
     "log": {
       "errors": [
         "received bogus greeting from client: …x16…x03"
@@ -4674,6 +5484,28 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "token: …verification error",
         "token: …signature is invalid",
         "token: …invalid signing method"
+      ]
+    }
+  },
+  "too-few-pods": {
+    "told": "too few etcd pods are running for a quorum",
+    "why": "Without a quorum, the cluster accepts no writes, and the remaining pods fail their readiness probes.",
+    "remedy": "Fix the pods that are not running, and keep their volumes. Writes resume once more than half of the members are running.",
+    "effect": "no-writes",
+    "explains": {
+      "cluster": [
+        "no-majority",
+        "no-leader"
+      ]
+    },
+    "caused-by": {
+      "member": [
+        "any-does-not-start",
+        "any-ends",
+        "any-wrong-data",
+        "crash-loop",
+        "probe-restarts",
+        "pod-not-running"
       ]
     }
   },
@@ -4750,6 +5582,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "etcdserver: corrupt cluster"
     ],
+    "client": {
+      "messages": [
+        "alarm:CORRUPT",
+        "Active Alarm(s): CORRUPT"
+      ]
+    },
     "run": {
       "says": "the members have different data (CORRUPT alarm), and the cluster rejects writes",
       "remedy": "Find the member whose hash differs (`etcdctl endpoint hashkv --cluster`), and replace it with an empty one."
@@ -4918,6 +5756,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Resolve the hostname on that host with \"getent hosts\". In Kubernetes, set publishNotReadyAddresses on the members' Service.",
     "effect": "does-not-start",
     "check": "\"getent hosts NAME\" on that host returns nothing.",
+    "client": {
+      "messages": [
+        "UnknownHostException: {what}:",
+        "java.net.UnknownHostException",
+        "Unable to resolve host {what}",
+        "DNS resolution failed for {what}:",
+        "DNS resolution failed",
+        "Name or service not known",
+        "host or service not provided, or not known",
+        "could not be resolved (3: Host not found)",
+        "failed to resolve host {what}:",
+        "name resolver error: produced zero addresses"
+      ]
+    },
     "log": {
       "follows": [
         "failed to parse URL Host while resolving URL",
@@ -5061,6 +5913,31 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "only-at-end": true
     }
   },
+  "version-too-old": {
+    "told": "the client requires a newer etcd version",
+    "why": "The client checks the cluster version before it starts. A new cluster can also report an old version until all of its members have started.",
+    "remedy": "Run \"bench check --endpoints ...\" to see the version of each member. If they are older than the client requires, upgrade one minor version at a time.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "etcd cluster version … is less than the required version",
+        "kubeadm only supports external etcd version",
+        "etcdclient: old cluster version"
+      ]
+    }
+  },
+  "volume-mount": {
+    "told": "a volume cannot be attached or mounted",
+    "why": "The volume is still attached to another node, its storage driver fails, or a Secret, ConfigMap or host path is missing.",
+    "remedy": "Check the volume that the event names, and the log of its storage driver. Keep the data volume's claim, because deleting the claim can delete the member's data.",
+    "effect": "does-not-start"
+  },
+  "volume-unbound": {
+    "told": "no persistent volume is available for the pod",
+    "why": "The pod's PersistentVolumeClaim is not bound, or its volume is not accessible from any eligible node. A common reason is that the cluster has no default StorageClass.",
+    "remedy": "Run \"kubectl describe pvc\" in the pod's namespace, and \"kubectl get storageclass\". Then set a StorageClass that has a working provisioner, or create a matching PersistentVolume.",
+    "effect": "does-not-start"
+  },
   "wal-mount": {
     "told": "the --wal-dir {what} is a mount point, which etcd cannot replace",
     "why": "On its first start, etcd creates the WAL in a sibling directory, NAME.tmp, and then renames that directory.",
@@ -5105,6 +5982,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "log": {
       "last-words": [
         "read {what}: is a directory"
+      ]
+    }
+  },
+  "wrong-probe": {
+    "told": "a probe of the etcd pod is misconfigured",
+    "why": "A probe with the wrong scheme, path or command fails even when etcd is healthy.",
+    "remedy": "Correct the probe in the pod's manifest. \"bench check --config\" compares the probe with the URLs that etcd listens on.",
+    "effect": "ends",
+    "explains": {
+      "member": [
+        "stopped",
+        "stopped-once"
       ]
     }
   }

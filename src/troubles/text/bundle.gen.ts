@@ -2,7 +2,7 @@
 import { template } from '../template.ts';
 
 export const text = {
-  "readme": "The evidence that \"bench check\" of quorumbench collected, for a bug report.\n\nIncluded: member names and addresses, metrics, the values of etcd's flags, log events, and facts about the host if etcd runs on it.\nNot included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.\nAnything that is not on an allow-list is replaced by xxxxx or by a number.\nWith --show-keys, log events include key prefixes and addresses.\n\nreport.txt, report.html   the report\nevidence.json             the evidence\n\nTo diagnose the evidence again, run \"bench check\" with the name of this archive.\n",
+  "readme": "The evidence that \"bench check\" of quorumbench collected, for a bug report.\n\nIncluded: member names and addresses, metrics, the values of etcd's flags, log events, and facts about the host if etcd runs on it.\nNot included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.\nAnything that is not on an allow-list is replaced by xxxxx or by a number.\nOf saved files, only their names and the parsed results are included, with one masked line for each client error.\nWith --show-keys, log events include key prefixes and addresses.\n\nreport.txt, report.html   the report\nevidence.json             the evidence\n\nTo diagnose the evidence again, run \"bench check\" with the name of this archive.\n",
   "droppedLine": template<never, 'name'>("[{name}: ]etcd does not receive this line as written (the bundle omits the line)"),
   "invalidYaml": "the file is not a valid YAML map (the bundle omits the parser's message)",
   "unprefixedKey": "a key without a prefix",

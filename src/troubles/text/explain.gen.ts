@@ -13,5 +13,5 @@ export const text = {
   "confirm": template<'check', never>("To confirm: {check}"),
   "harmless": "A healthy etcd also logs this message. On its own, it does not indicate a problem.",
   "unknown": template<never, 'nearest' | 'first'>("bench does not recognize this message.[ Closest matches: {nearest} (bench explain {first}).]"),
-  "diagnoseLog": "To diagnose the surrounding log, run: bench check --log FILE",
+  "diagnoseLog": "Save the message with the surrounding output to a file, and run: bench check FILE",
 };
