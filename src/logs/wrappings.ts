@@ -37,6 +37,8 @@ const datedSyslog = new RegExp(String.raw`^(${stampPattern}) ${head}`);
 const containerFile = new RegExp(String.raw`^(${stampPattern}) (?:stdout|stderr) ([FP]) `);
 /** Docker's and kubectl's `--timestamps`. etcd's own time has a space in the middle. */
 const timestamps = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+(?:Z|[+-]\d\d:\d\d)) /;
+/** Fluentd's files, and exports of Loki and CloudWatch: a time, perhaps a tag, and a JSON record, with tabs between. */
+const tabbedRecord = new RegExp(String.raw`^(${stampPattern})\t(?:[\w.-]+\t)?(?=\{")`);
 const kubectlPrefix = /^\[pod\/([^/\]]+)\/([^\]]+)\] /;
 /** Of compose and goreman, and of web pages that show a time there. */
 const barPrefix = /^([^|{}]{1,60}?) *\| (?=\{"|\d{4}-\d\d-\d\d |raft\d{4}\/)/;
@@ -86,7 +88,12 @@ export class Unwrapper {
     if (first === 0x5b) return takeBracket(layers); // [
     if (first === 0x3d || first === 0x2a) return this.#takeSection(layers); // = and *
     if (first >= 0x30 && first <= 0x39) {
-      return this.#takeDated(layers) ?? this.#takeSyslog(layers) ?? (text[2] === ':' ? takeNames(layers) : null);
+      return (
+        takeTabbed(layers) ??
+        this.#takeDated(layers) ??
+        this.#takeSyslog(layers) ??
+        (text[2] === ':' ? takeNames(layers) : null)
+      );
     }
     if (text.startsWith('time="')) return takeLogrus(layers);
     return this.#takeSyslog(layers) ?? takeProgram(layers) ?? takeNames(layers);
@@ -200,6 +207,15 @@ function takeCarried(layers: Layers, fields: Readonly<Record<string, unknown>>):
   const { kubernetes, hostname } = fields;
   const pod = typeof kubernetes === 'object' ? (kubernetes as { readonly pod_name?: unknown } | null)?.pod_name : null;
   layers.origin = textOr(pod ?? hostname, layers.origin);
+  return true;
+}
+
+/** A collector has already joined the pieces of a long line, so a record without Docker's final line feed is complete too. */
+function takeTabbed(layers: Layers): boolean | null {
+  const found = tabbedRecord.exec(layers.text);
+  if (found === null) return null;
+  strip(layers, found[0], readStamp(found[1]!));
+  if (!layers.text.startsWith('{"level":')) takeCarried(layers, objectIn(layers.text) ?? {});
   return true;
 }
 
