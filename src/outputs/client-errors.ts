@@ -1,14 +1,117 @@
 /** Finds errors about etcd in the output of its clients and wrappers. It leaves their lines in the text, for the log reader. */
+import { specificityRank } from '../troubles/specificity.ts';
+import type { TroubleId } from '../troubles/table.gen.ts';
+import {
+  endpointIn,
+  isAboutEtcd,
+  isError,
+  mentionsEtcd,
+  type Platform,
+  platformIn,
+  programIn,
+} from './clients/marks.ts';
+import { messageIn, problemIn, quotable } from './clients/message.ts';
+import { hasYear, type LogRecord, pastedLines, recordsIn } from './clients/records.ts';
 import type { Parsed } from './parsed.ts';
 
+/** All occurrences of one problem at one endpoint in one file. */
 export interface ClientError {
   /** The program that printed it, if the text shows that. */
   readonly program: string | null;
   /** The first line with this error. */
   readonly line: string;
   readonly count: number;
+  /** The error itself, without the header of its line. */
+  readonly message: string;
+  /** Null if the catalogue does not know the error. */
+  readonly trouble: TroubleId | null;
+  /** The name or file that the problem is about; '' if none. */
+  readonly what: string;
+  readonly platform: Platform | null;
+  /** The `host:port` that the program dialled. */
+  readonly endpoint: string | null;
+  /** ISO instants; null if the lines have no time, or no year. A time without a zone is read as UTC. */
+  readonly firstAt: string | null;
+  readonly lastAt: string | null;
+  /** For how long the log continues after the last occurrence; null if it has no times. */
+  readonly quietMs: number | null;
+  /** The text is so short that somebody must have selected its lines. */
+  readonly isExcerpt: boolean;
 }
 
-export function parseClientErrors(text: string, _path: string): Parsed<ClientError> {
-  return { items: [], rest: text };
+const errorsMax = 20;
+const excerptLinesMax = 300;
+const excerptCharsMax = 200_000;
+/** Of a longer log only the end is read, which has the errors that still matter. */
+const linesMax = 100_000;
+/** Errors that differ in more than their numbers. Each costs a search of the catalogue. */
+const variantsMax = 2_000;
+/** The marks of a program are searched in this much of the text. */
+const sampleCharsMax = 50_000;
+
+type Recognized = Pick<ClientError, 'program' | 'line' | 'message' | 'trouble' | 'what' | 'endpoint'>;
+
+interface Tally {
+  readonly error: Recognized;
+  readonly firstMs: number | null;
+  lastMs: number | null;
+  count: number;
+}
+
+/** Returns the most specific errors first. */
+export function parseClientErrors(text: string, path: string): Parsed<ClientError> {
+  const lines = text.split('\n');
+  const isExcerpt = lines.length <= excerptLinesMax && text.length <= excerptCharsMax;
+  const { tallies, endMs } = tally(isExcerpt ? pastedLines(text) : lines.slice(-linesMax), isExcerpt);
+  const sample = `${text.slice(0, sampleCharsMax)}\n${path}`;
+  const items = tallies
+    .sort((a, b) => specificityRank(a.error.trouble) - specificityRank(b.error.trouble) || b.count - a.count)
+    .slice(0, errorsMax)
+    .map(({ error, count, firstMs, lastMs }): ClientError => {
+      const program = error.program ?? programIn(sample);
+      const quietMs = lastMs === null ? null : endMs.get(hasYear(lastMs))! - lastMs;
+      const times = { firstAt: instantOf(firstMs), lastAt: instantOf(lastMs), quietMs };
+      return { ...error, ...times, program, platform: platformIn(sample, program), count, isExcerpt };
+    });
+  return { items, rest: text };
+}
+
+/** `endMs` is the latest time in the log, separately for times with and without a year. */
+function tally(lines: readonly string[], isExcerpt: boolean): { tallies: Tally[]; endMs: Map<boolean, number> } {
+  const tallies = new Map<string, Tally>();
+  const variants = new Map<string, Recognized | null>();
+  const endMs = new Map<boolean, number>();
+  for (const record of recordsIn(lines)) {
+    const { atMs } = record;
+    if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
+    const text = [...record.lines, ...record.frames].join('\n');
+    if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
+    const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
+    if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text));
+    const error = variants.get(variant);
+    if (!error) continue;
+    const key = `${error.trouble ?? error.message.replace(/\d+/g, '0')} ${error.endpoint}`;
+    const known = tallies.get(key) ?? { error, firstMs: atMs, lastMs: atMs, count: 0 };
+    known.count++;
+    known.lastMs = atMs ?? known.lastMs;
+    tallies.set(key, known);
+  }
+  return { tallies: [...tallies.values()], endMs };
+}
+
+function recognize({ lines, program }: LogRecord, text: string): Recognized | null {
+  const { id: trouble = null, what = '' } = problemIn(lines) ?? {};
+  if (!isAboutEtcd(text, trouble) || (trouble === null && !isError(text))) return null;
+  return {
+    program: programIn(text) ?? (quotable(program) || null),
+    line: quotable(lines[0]!),
+    message: messageIn(lines, trouble),
+    trouble,
+    what: quotable(what),
+    endpoint: endpointIn(text),
+  };
+}
+
+function instantOf(atMs: number | null): string | null {
+  return atMs !== null && hasYear(atMs) ? new Date(atMs).toISOString() : null;
 }
