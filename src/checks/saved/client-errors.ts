@@ -1,6 +1,124 @@
 /** What the errors of clients and wrappers show. */
+import { sum } from '../../base/sum.ts';
+import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
+import type { ClientError } from '../../outputs/client-errors.ts';
+import type { Effect } from '../../troubles/rule.ts';
+import { specificityOf, specificityRank } from '../../troubles/specificity.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { filled } from '../../troubles/tell.ts';
+import { text } from '../../troubles/text/saved-clients.gen.ts';
+import { findingOf } from '../check.ts';
+import type { Clue } from '../diagnosis/causes.ts';
 import type { Contribution, KnownMember, SavedInput } from './saved-input.ts';
 
-export function clientContribution(_input: SavedInput, _members: readonly KnownMember[]): Contribution {
-  return { findings: [], clues: [] };
+const causesMax = 3;
+/** An error in a full log is current if it occurred this recently before the log ends, and before the log was collected. */
+const recentMs = 5 * 60_000;
+const collectionMs = 30 * 60_000;
+/** In the logs of an archive or of a healthy cluster, fewer occurrences are sporadic. */
+const persistentCountMin = 5;
+
+const { title, threshold } = text.rule;
+const rule = { id: 'client-errors', title, threshold, why: troubles['wrapper-error'].why };
+
+export function clientContribution({ saved }: SavedInput, members: readonly KnownMember[]): Contribution {
+  if (saved.clientErrors.length === 0) return { findings: [], clues: [] };
+  const isHealthy = showsHealthyCluster(saved);
+  const current = saved.clientErrors
+    .filter((error) => isCurrent(error, saved, isHealthy))
+    .sort((a, b) => specificityRank(a.trouble) - specificityRank(b.trouble));
+  const context = { hasServerSide: members.length > 0, fails: !isHealthy };
+  if (current.length > 0) return { findings: [], clues: mostSpecific(current).map((error) => clueOf(error, context)) };
+  if (isHealthy || context.hasServerSide) {
+    const evidence = text.rule.past({ count: sum(saved.clientErrors, ({ count }) => count) });
+    return { findings: [findingOf(rule, { status: 'pass', evidence })], clues: [] };
+  }
+  // Past errors are all that the input shows, so they are reported, but as a warning.
+  return { findings: [], clues: [clueOf(saved.clientErrors[0]!, { ...context, fails: false })] };
+}
+
+function showsHealthyCluster({ etcdctl }: SavedEvidence): boolean {
+  const results = etcdctl.flatMap((record) => {
+    if (record.kind === 'status') return (record.errors ?? []).length === 0 && record.leaderId !== '0';
+    if (record.kind === 'health') return record.isHealthy;
+    return record.kind === 'failure' || (record.kind === 'alarms' && record.alarms.length > 0) ? false : [];
+  });
+  return results.length > 0 && results.every(Boolean);
+}
+
+function isCurrent(error: ClientError, { collectors, collectedAt }: SavedEvidence, isHealthy: boolean): boolean {
+  const { trouble, isExcerpt, count, quietMs, lastAt } = error;
+  const isArchive = collectors.length > 0;
+  if (isExcerpt && !isArchive) return true;
+  const specificity = specificityOf(trouble);
+  if (specificity === 'routine' || (quietMs ?? 0) > recentMs) return false;
+  if (!isArchive && !isHealthy) return true;
+  const ageMs = collectedAt === null || lastAt === null ? 0 : Date.parse(collectedAt) - Date.parse(lastAt);
+  // Without times, nothing shows that the error outlasted the healthy status.
+  if (isHealthy && quietMs === null) return false;
+  return specificity !== 'unknown' && count >= persistentCountMin && ageMs <= collectionMs;
+}
+
+/** One error for each proven cause. The other errors are probably their effects, so one is reported only if no cause is proven. */
+function mostSpecific(sorted: readonly ClientError[]): readonly ClientError[] {
+  const causes = sorted.filter(
+    ({ trouble }, at) =>
+      specificityOf(trouble) === 'cause' && sorted.findIndex((each) => each.trouble === trouble) === at,
+  );
+  return causes.length > 0 ? causes.slice(0, causesMax) : sorted.slice(0, 1);
+}
+
+interface Context {
+  /** Status, pods or server logs show the members. */
+  readonly hasServerSide: boolean;
+  readonly fails: boolean;
+}
+
+function clueOf(error: ClientError, context: Context): Clue {
+  const trouble = error.trouble ?? 'wrapper-error';
+  const specificity = specificityOf(trouble);
+  const isProven = specificity === 'cause' || specificity === 'routine';
+  const fails = context.fails && specificity !== 'routine';
+  const { told, why } = troubles[trouble];
+  const problem = filled(told, { what: error.what });
+  const evidence = describe(error, problem);
+  // The next step for a symptom is to collect evidence, which `missingEvidence` describes.
+  const remedy = isProven ? filled(troubles[trouble].remedy, { what: error.what }) : null;
+  const effect = isProven ? effectOf(trouble) : 'later';
+  const id = `client-${trouble}`;
+  const words = text.error.reason({ program: error.program ?? text.anyProgram, problem });
+  return {
+    state: 'abnormal',
+    signal: id,
+    problem: isProven ? trouble : symptomFor(trouble, context),
+    members: [],
+    effect,
+    fails,
+    reason: { member: '', from: 'log', id: trouble, words, proof: evidence, remedy },
+    finding: findingOf({ ...rule, id, why }, { status: fails ? 'fail' : 'warn', evidence, trouble, effect, remedy }),
+  };
+}
+
+/** A client's error does not show how many members are affected, so it ranks below a measured loss of quorum. */
+function effectOf(trouble: TroubleId): Effect {
+  const { effect } = troubles[trouble];
+  if (effect === 'wrong-data' || effect === 'no-writes' || effect === 'slow') return effect;
+  return effect === 'none' || effect === 'later' ? 'later' : 'thin-margin';
+}
+
+/** The node of the causal graph: always a symptom, and next to evidence from the servers one that their failures explain. */
+function symptomFor(trouble: TroubleId, { hasServerSide }: Context): TroubleId {
+  if (hasServerSide && trouble !== 'wrapper-error') return 'no-answer';
+  return specificityOf(trouble) === 'symptom' && troubles[trouble].symptom === true ? trouble : 'wrapper-error';
+}
+
+function describe({ trouble, program, endpoint, message, count, lastAt }: ClientError, problem: string): string {
+  const times = count > 1 ? text.error.times({ count, time: lastAt?.slice(0, 19).replace('T', ' ') }) : null;
+  const facts = { program: program ?? text.anyProgram, endpoint, times };
+  const specificity = specificityOf(trouble);
+  if (trouble === 'no-listener') return text.error.refused(facts);
+  if (trouble === 'no-answer') return text.error.timeout({ ...facts, message });
+  if (specificity === 'unknown') return text.error.unknown({ ...facts, message });
+  const isProven = specificity === 'cause' || specificity === 'routine';
+  return text.error[isProven ? 'cause' : 'symptom']({ ...facts, problem, message });
 }

@@ -1,8 +1,99 @@
 /** What the files lack, with the commands that collect it on this distribution. */
-import type { Answer, Remarks } from '../answer.ts';
+import { specificityOf } from '../../troubles/specificity.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/saved-clients.gen.ts';
+import type { Answer, Cause, Remarks } from '../answer.ts';
+import { type CollectionPlan, collectionPlan, type EvidenceKind, managedCommands } from './collection-plans.ts';
+import { deploymentOf } from './deployment.ts';
 import type { SavedInput } from './saved-input.ts';
 
+/** With the `bench check` line that follows them, five commands. */
+const commandsMax = 4;
+const liveCheck = 'sudo bench check --endpoints local';
+
+const fileNames: Readonly<Record<EvidenceKind, string>> = {
+  log: 'etcd.log',
+  previousLog: 'etcd-previous.log',
+  wrapperLog: 'service.log',
+  status: 'etcd-status.txt',
+  members: 'etcd-members.txt',
+  pods: 'etcd-pods.txt',
+  config: 'etcd-config.txt',
+  metrics: 'etcd-metrics.txt',
+  kernelLog: 'dmesg.txt',
+};
+
+/** Their error output is evidence too. */
+const withStderr: ReadonlySet<EvidenceKind> = new Set(['status', 'members'] as const);
+
 /** Empty if the cause is confirmed, or if more evidence would not change the result. */
-export function missingEvidence(_input: SavedInput, _answer: Answer): readonly Remarks[] {
-  return [];
+export function missingEvidence(input: SavedInput, { causes }: Answer): readonly Remarks[] {
+  const [cause] = causes;
+  const member = cause?.members[0];
+  const has = presentEvidence(input, member);
+  if (isSettled(cause, has)) return [];
+  const deployment = deploymentOf(input, member);
+  const plan = collectionPlan(deployment);
+  if (plan === null) return [remarks(text.missing.title, [text.missing.managed], managedCommands)];
+  const kinds = (Object.keys(plan.commands) as EvidenceKind[]).filter((kind) => !has[kind]).slice(0, commandsMax);
+  const evidence = kinds.map((kind) => (kind === 'log' ? text.evidence.log({ member }) : text.evidence[kind]));
+  const lack = kinds.length === 0 ? text.missing.exhausted : text.missing.lacks({ evidence });
+  const howToCollect = [...(plan.caveats ?? []), text.missing.collect];
+  const commands = collectionCommands(input, plan, kinds);
+  if (plan.host === null)
+    return kinds.length === 0 ? [] : [remarks(text.missing.title, [lack, ...howToCollect], commands)];
+  const live = remarks(
+    text.missing.title,
+    [lack, text.missing.live({ host: deployment.node ?? plan.host })],
+    [liveCheck],
+  );
+  return kinds.length === 0 ? [live] : [live, remarks(text.missing.fallbackTitle, howToCollect, commands)];
+}
+
+function remarks(title: string, lines: readonly string[], commands: readonly string[]): Remarks {
+  return { kind: 'remarks', title, lines, commands, isVerbatim: true };
+}
+
+type Present = Readonly<Record<EvidenceKind, boolean>>;
+
+function presentEvidence({ saved, story, config }: SavedInput, member: string | undefined): Present {
+  const { etcdctl, pods, scrapes, hosts, clientErrors } = saved;
+  const logs = story?.members ?? [];
+  const members = new Set(etcdctl.flatMap((record) => (record.kind === 'member' ? record.id : [])));
+  // A log may be named after its file or pod, so the logs of all members count even if no name matches.
+  const hasAllLogs = logs.length >= (members.size || pods.length || 3);
+  const log = member === undefined ? logs.length > 0 : hasAllLogs || logs.some(({ name }) => name.includes(member));
+  return {
+    log,
+    previousLog: log || (pods.length > 0 && pods.every(({ restarts }) => restarts === 0)),
+    wrapperLog: clientErrors.some(({ program, isExcerpt }) => program === 'RKE2' && !isExcerpt),
+    status: etcdctl.some(({ kind }) => kind === 'status'),
+    members: members.size > 0,
+    pods: pods.length > 0,
+    config: config !== undefined,
+    metrics: scrapes.length > 0,
+    kernelLog: saved.files.some(({ path }, file) => path.includes('dmesg') && hosts.some((each) => each.file === file)),
+  };
+}
+
+function isSettled(cause: Cause | undefined, has: Present): boolean {
+  if (cause === undefined) return has.log && has.status;
+  if (cause.confidence !== 'confirmed' || specificityOf(cause.trouble ?? null) === 'routine') return false;
+  // That a member is down, unreachable or slow can be confirmed while only its log shows why.
+  const effect = cause.trouble ? troubles[cause.trouble].effect : 'none';
+  return has.log || !['does-not-start', 'away', 'slow'].includes(effect);
+}
+
+function collectionCommands(
+  input: SavedInput,
+  plan: CollectionPlan,
+  kinds: readonly EvidenceKind[],
+): readonly string[] {
+  // A redirection must not overwrite a file that the user has just passed.
+  const taken = new Set(input.saved.files.map(({ path }) => path.split('/').at(-1)));
+  const files = kinds.map((kind) => (taken.has(fileNames[kind]) ? `new-${fileNames[kind]}` : fileNames[kind]));
+  return [
+    ...kinds.map((kind, at) => `${plan.commands[kind]} > ${files[at]}${withStderr.has(kind) ? ' 2>&1' : ''}`),
+    `bench check ${files.join(' ')}`,
+  ];
 }

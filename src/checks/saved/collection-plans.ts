@@ -1,0 +1,165 @@
+/** The read-only commands that collect evidence about etcd on each platform, the most useful first. */
+import { shellLine } from '../../base/shell-line.ts';
+import type { Platform } from '../../outputs/clients/marks.ts';
+import { text } from '../../troubles/text/saved-clients.gen.ts';
+import { about } from '../repairs/about.ts';
+import type { Deployment } from './deployment.ts';
+
+export type EvidenceKind = keyof typeof text.evidence;
+
+export interface CollectionPlan {
+  /** Where `bench check --endpoints local` can run; null if the host has no shell, or etcd runs in a pod. */
+  readonly host: string | null;
+  /** What the commands assume. */
+  readonly caveats?: readonly string[];
+  readonly commands: Readonly<Partial<Record<EvidenceKind, string>>>;
+}
+
+const status = 'endpoint status --cluster -w json';
+const kernelLog = 'sudo dmesg -T';
+/** kubeadm, k3s and RKE2 serve metrics on this port without TLS. */
+const metrics = 'curl -sS http://127.0.0.1:2381/metrics';
+const { controlPlane } = text.hosts;
+
+const journal = (unit: string): string => `sudo journalctl -u ${unit} -n 20000 --no-pager`;
+/** Root must expand the pattern, because only root may list the directory. */
+const asRoot = (command: string): string => shellLine(['sudo', 'sh', '-c', command]);
+
+/** kubectl is useless while etcd is down, so this goes through the container runtime. */
+function statusInContainer(crictl: string, [ca, certificate, key]: readonly [string, string, string]): string {
+  return [
+    `sudo ${crictl} exec "$(sudo ${crictl} ps -q --name '^etcd$')" etcdctl`,
+    `--cacert ${ca}`,
+    `--cert ${certificate}`,
+    `--key ${key}`,
+    status,
+  ].join(' ');
+}
+
+const kubeadm: CollectionPlan = {
+  host: controlPlane,
+  commands: {
+    log: asRoot(about.kubeadm.log),
+    status: statusInContainer('crictl', about.kubeadm.certificates),
+    config: `sudo cat ${about.kubeadm.settings}`,
+    metrics,
+    kernelLog,
+  },
+};
+
+const rke2Crictl = '/var/lib/rancher/rke2/bin/crictl -r unix:///run/k3s/containerd/containerd.sock';
+
+function systemd({ endpoint }: Deployment): CollectionPlan {
+  const etcdctl = shellLine([
+    'etcdctl',
+    ...(endpoint === null ? [] : ['--endpoints', endpoint.replace(/:2380$/, ':2379')]),
+  ]);
+  return {
+    host: text.hosts.etcd,
+    commands: { log: journal('etcd'), status: `${etcdctl} ${status}`, config: 'systemctl cat etcd', kernelLog },
+  };
+}
+
+function unknown(deployment: Deployment): CollectionPlan {
+  return { ...systemd(deployment), caveats: [text.missing.otherRunner] };
+}
+
+function talos({ node }: Deployment): CollectionPlan {
+  const talosctl = shellLine(['talosctl', ...(node === null ? [] : ['-n', node])]);
+  return {
+    host: null,
+    commands: {
+      log: `${talosctl} logs etcd`,
+      status: `${talosctl} etcd status`,
+      members: `${talosctl} etcd members`,
+      kernelLog: `${talosctl} dmesg`,
+    },
+  };
+}
+
+/** Reads the logs of all members, but those of the previous container only from the affected pod if that is known. */
+function inPods(cli: string, selector: string, pod: string | null, exec: string): CollectionPlan['commands'] {
+  const target = pod === null ? `"$(${cli} get pods -l ${selector} -o name | head -n 1)"` : shellLine([pod]);
+  const all = `-l ${selector} --prefix --tail=20000`;
+  return {
+    log: `${cli} logs ${all} -c etcd`,
+    previousLog: `${cli} logs ${pod === null ? all : target} -c etcd --previous`,
+    pods: `${cli} describe pods -l ${selector}`,
+    status: `${cli} exec ${target} ${exec}`,
+  };
+}
+
+function openshift({ pod }: Deployment): CollectionPlan {
+  const exec = '-c etcdctl -- etcdctl endpoint status -w json';
+  return { host: null, commands: inPods('oc -n openshift-etcd', 'app=etcd', pod, exec) };
+}
+
+/** Bitnami's chart, which those of Milvus and APISIX include. */
+function chart({ pod, namespace }: Deployment, caveats: readonly string[] = []): CollectionPlan {
+  const kubectl = shellLine(['kubectl', ...(namespace === null ? [] : ['-n', namespace])]);
+  return {
+    host: null,
+    caveats: namespace === null ? [...caveats, text.missing.namespace] : caveats,
+    commands: inPods(kubectl, 'app.kubernetes.io/name=etcd', pod, `-c etcd -- etcdctl ${status}`),
+  };
+}
+
+function chartOrCompose(deployment: Deployment): CollectionPlan {
+  return chart(deployment, deployment.namespace === null ? [text.missing.orCompose] : []);
+}
+
+const plans: Readonly<Record<Exclude<Platform, 'managed'>, (deployment: Deployment) => CollectionPlan>> = {
+  kubeadm: () => kubeadm,
+  'static-pod': () => ({ ...kubeadm, caveats: [text.missing.assumed] }),
+  k3s: () => ({ host: controlPlane, commands: { log: journal('k3s'), metrics, kernelLog } }),
+  rke2: () => ({
+    host: controlPlane,
+    commands: {
+      log: asRoot(about.rke2.log),
+      wrapperLog: journal('rke2-server'),
+      status: statusInContainer(rke2Crictl, about.rke2.certificates!),
+      metrics,
+      kernelLog,
+    },
+  }),
+  k0s: () => ({ host: controlPlane, commands: { log: journal('k0scontroller'), kernelLog } }),
+  kops: () => ({ host: controlPlane, commands: { log: `sudo ${about.kops.log}`, kernelLog } }),
+  kubespray: () => ({
+    host: text.hosts.etcd,
+    commands: {
+      log: journal('etcd'),
+      status: `sudo /usr/local/bin/etcdctl.sh ${status}`,
+      config: `sudo cat ${about.kubespray.settings}`,
+      kernelLog,
+    },
+  }),
+  compose: () => ({
+    host: text.hosts.etcd,
+    commands: {
+      log: 'docker compose logs --no-color etcd',
+      status: `docker compose exec -T etcd etcdctl ${status}`,
+      config: 'docker compose config',
+      kernelLog,
+    },
+  }),
+  talos,
+  openshift,
+  systemd,
+  patroni: unknown,
+  bitnami: chartOrCompose,
+  milvus: chartOrCompose,
+  apisix: chartOrCompose,
+};
+
+/** What the API server of a managed control plane reveals about its etcd. */
+export const managedCommands = [
+  "kubectl get --raw '/readyz?verbose'",
+  "kubectl get --raw /metrics | grep -E '^apiserver_(storage_(size_bytes|objects)|resource_objects)'",
+];
+
+/** Null for a managed control plane, whose etcd only the provider can access. */
+export function collectionPlan(deployment: Deployment): CollectionPlan | null {
+  const { platform } = deployment;
+  if (platform === 'managed') return null;
+  return platform === null ? unknown(deployment) : plans[platform](deployment);
+}

@@ -1,0 +1,97 @@
+/** What the errors of clients contribute to the diagnosis of saved files, and which commands collect the missing evidence. */
+import { describe, expect, it } from 'vitest';
+import type { Answer } from '../../src/checks/answer.ts';
+import { severityOf } from '../../src/checks/check-verdict.ts';
+import { diagnoseFindings } from '../../src/checks/diagnosis/causes.ts';
+import { clientContribution } from '../../src/checks/saved/client-errors.ts';
+import { missingEvidence } from '../../src/checks/saved/missing-evidence.ts';
+import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
+import type { SavedEvidence } from '../../src/collect/saved/saved-evidence.ts';
+import { parseClientErrors } from '../../src/outputs/client-errors.ts';
+
+function inputOf(text: string, more: Partial<SavedEvidence> = {}): SavedInput {
+  const clientErrors = parseClientErrors(text, 'paste.txt').items.map((item) => ({ ...item, file: 0 }));
+  const none = { collectors: [], files: [], etcdctl: [], scrapes: [], pods: [], hosts: [] };
+  return {
+    checkedAt: '2026-12-01T00:00:00Z',
+    saved: { ...none, collectedAt: null, ignoredFiles: 0, clientErrors, ...more },
+  };
+}
+
+function diagnosed(input: SavedInput): Pick<Answer, 'causes' | 'findings'> {
+  const { findings, clues } = clientContribution(input, []);
+  return diagnoseFindings(findings, clues);
+}
+
+function commandsFor(input: SavedInput): readonly string[] {
+  return missingEvidence(input, diagnosed(input) as Answer).flatMap(({ commands = [] }) => commands);
+}
+
+const refusedAt = (endpoint: string): string => `dial tcp ${endpoint}: connect: connection refused`;
+const refused = refusedAt('127.0.0.1:2379');
+const quota = 'Error from server: etcdserver: mvcc: database space exceeded';
+const healthy: Partial<SavedEvidence> = {
+  etcdctl: [{ kind: 'health', endpoint: '10.0.0.5:2379', isHealthy: true, tookMs: 5, error: null, file: 0 }],
+};
+
+describe('clientContribution', () => {
+  it.each([
+    [`${refused}\n${quota}`, 'quota', 'confirmed'],
+    ['Error: dial tcp: lookup etcd-0.db on 10.96.0.10:53: no such host', 'unknown-name', 'confirmed'],
+    [refused, 'no-listener', 'unknown'],
+    ['Error: context deadline exceeded', 'no-answer', 'unknown'],
+    ['ERROR etcd did something new', 'wrapper-error', 'unknown'],
+  ])('diagnoses %j', (text, trouble, confidence) => {
+    expect(diagnosed(inputOf(text)).causes).toMatchObject([{ trouble, confidence }]);
+  });
+
+  const burst = (count: number): string => `2026-03-01T10:00:00Z ERROR ${refused}\n`.repeat(count);
+  const archive: Partial<SavedEvidence> = { ...healthy, collectors: ['must-gather'] };
+  it.each<[string, string, Partial<SavedEvidence>, string]>([
+    ['a pasted error', refused, {}, 'FAIL'],
+    ['a pasted error next to a healthy status', refused, healthy, 'WARNING'],
+    ['sporadic errors in an archive', burst(2), archive, 'PASS'],
+    ['errors long before the end of a log', `${burst(400)}2026-03-01T11:00:00Z ready`, healthy, 'PASS'],
+    ['errors long before the collection', burst(20), { ...archive, collectedAt: '2026-03-02T10:00:00Z' }, 'PASS'],
+    ['persistent errors in an archive without status', burst(20), { collectors: ['must-gather'] }, 'FAIL'],
+  ])('judges %s', (_, text, more, severity) => {
+    expect(severityOf(diagnosed(inputOf(text, more)).findings)).toBe(severity);
+  });
+});
+
+describe('missingEvidence', () => {
+  it.each([
+    [`error execution phase check-etcd: ${refused}`, '/var/log/pods/kube-system_etcd-', true],
+    [`k3s[1]: ${refused}`, 'journalctl -u k3s ', true],
+    [`rke2[1]: ${refused}`, 'journalctl -u rke2-server ', true],
+    [`k0s[1]: ${refused}`, 'journalctl -u k0scontroller ', true],
+    [`TASK [etcd : Configure]\n${refused}`, 'etcdctl.sh endpoint status', true],
+    [`patroni[1]: ${refusedAt('db1:2379')}`, 'etcdctl --endpoints db1:2379 ', true],
+    [`milvus ${refusedAt('etcd:2379')}`, 'docker compose logs', true],
+    [refusedAt('x.x.x.x:2379'), 'etcdctl endpoint status', true],
+    [`[talos] ${refusedAt('10.0.0.5:2379')}`, 'talosctl -n 10.0.0.5 logs etcd', false],
+    [`EtcdMembersDegraded: ${refused}`, 'oc -n openshift-etcd logs', false],
+    [refusedAt('db-etcd-1.db-etcd-headless.prod.svc.cluster.local:2379'), 'kubectl -n prod logs db-etcd-1 ', false],
+  ])('after %j suggests %j', (text, command, hasShell) => {
+    const commands = commandsFor(inputOf(text));
+    expect(commands.join('\n')).toContain(command);
+    expect(commands[0] === 'sudo bench check --endpoints local').toBe(hasShell);
+    expect(commands.at(-1)).toMatch(/^bench check etcd\.log /);
+  });
+
+  it('asks only the API server of a managed control plane', () => {
+    const commands = commandsFor(
+      inputOf('Server Version: v1.30.4-eks-a737599\nError from server: etcdserver: request timed out'),
+    );
+    expect(commands.map((command) => command.split(' ')[0])).toEqual(['kubectl', 'kubectl']);
+  });
+
+  it('asks for nothing if the error proves the cause', () => {
+    expect(commandsFor(inputOf(quota))).toEqual([]);
+  });
+
+  it('does not overwrite an input', () => {
+    const files = [{ path: 'etcd.log', uses: [], problem: null, node: null, modifiedMs: null }];
+    expect(commandsFor(inputOf(refused, { files })).at(-1)).toMatch(/^bench check new-etcd\.log /);
+  });
+});

@@ -1,0 +1,45 @@
+# What the errors of clients and wrappers show, and which evidence saved files lack.
+rule:
+  title: Clients and wrappers report no errors about etcd
+  threshold: no current error
+  past: 'client logs have {count} {count|error|errors} about etcd, none of which is both recent and persistent'
+
+checkAsFile: Run "bench check FILE" without --log to diagnose these errors and to get the commands that collect the missing evidence.
+
+anyProgram: a client
+error:
+  cause: '{problem}: {program} reports "{message}"[ for {endpoint}][ ({times})]'
+  symptom: '{program} reports[ for {endpoint}] that {problem}: "{message}"[ ({times})]'
+  refused: '{program} could not connect to etcd[ at {endpoint}]: connection refused[ ({times})], so etcd was not listening there'
+  timeout: '{program} got no response from etcd[ at {endpoint}]: "{message}"[ ({times})]'
+  unknown: '{program} reports an error about etcd[ at {endpoint}]: "{message}"[ ({times})]'
+  times: '{count} times[, last at {time}]'
+  reason: '{program} reports that {problem}'
+
+missing:
+  title: Next step
+  fallbackTitle: If you cannot run bench there
+  lacks: 'The input does not include {evidence}.'
+  exhausted: The saved files do not show the cause.
+  live: 'Run this read-only check on {host}:'
+  collect: 'Collect the evidence with these read-only commands, and check it:'
+  assumed: The input does not identify the Kubernetes distribution, so these commands assume kubeadm. On EKS, GKE or AKS, only the provider has access to etcd.
+  otherRunner: These commands assume a systemd unit named etcd. For a container, use "docker logs" or "kubectl logs" in place of journalctl.
+  orCompose: These commands assume the Helm chart. With Docker Compose, save the output of "docker compose logs etcd" instead.
+  namespace: If etcd is not in your current namespace, add -n with its namespace.
+  managed: 'The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of these read-only commands:'
+
+hosts:
+  controlPlane: the affected control-plane node
+  etcd: the host that runs etcd
+
+evidence:
+  log: "etcd's server log[ from {member}]"
+  previousLog: the log of the previous container
+  wrapperLog: the log of the service that starts etcd
+  status: the status of the members
+  members: the member list
+  pods: the state of the etcd pods
+  config: "etcd's configuration"
+  metrics: "etcd's metrics"
+  kernelLog: the kernel log
