@@ -60,10 +60,14 @@ export function newCommands(commands: readonly string[], before: readonly Findin
   return isShown ? [] : failFast(commands);
 }
 
+const programs = ['etcd', 'etcdctl', 'kubeadm', 'kubectl', 'kubelet'];
+
 /** For the start of a sentence. What no word is stays as it is: `infra1`, `etcd`, and each of `names`. */
 export function capitalized(words: string, names: readonly string[] = []): string {
   const [first = ''] = /^[a-z]+(?=[,:]? \S)/.exec(words) ?? [];
-  return first === '' || first === 'etcd' || names.includes(first) ? words : first[0]!.toUpperCase() + words.slice(1);
+  return first === '' || programs.includes(first) || names.includes(first)
+    ? words
+    : first[0]!.toUpperCase() + words.slice(1);
 }
 
 /** With a capital and a full stop. */

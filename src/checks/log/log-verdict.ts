@@ -7,6 +7,7 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { evidence, filled, tell } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as logText } from '../../troubles/text/log.gen.ts';
+import { text as clientText } from '../../troubles/text/saved-clients.gen.ts';
 import type { Answer, TimedCause } from '../answer.ts';
 import { clocksOf, withTimesOfFirst } from './clocks.ts';
 import { type ClusterStory, clusterStoryOf } from './cluster-story.ts';
@@ -72,6 +73,7 @@ function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogS
   const meaning =
     told === undefined ? noEtcd : text.logs.client({ ...clientError(told), rest: logText.quiet.notFromServer });
   const remedies = told === undefined ? [] : [tell({ trouble: told.trouble, members: [] }).remedy];
+  const pointers = told === undefined ? [] : [clientText.checkAsFile];
   return {
     ...common,
     exitCode: ExitCode.inconclusive,
@@ -79,7 +81,7 @@ function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogS
     blocks: [{ kind: 'timeline', rows: [], otherLines }],
     ...(otherLines === 0
       ? { meaning: text.logs.empty, facts: [text.logs.emptyRemedy] }
-      : { meaning, facts: [...remedies, ...(form === undefined ? [] : [form.instead])] }),
+      : { meaning, facts: [...remedies, ...(form === undefined ? [] : [form.instead]), ...pointers] }),
   };
 }
 
