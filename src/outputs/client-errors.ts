@@ -81,13 +81,15 @@ function tally(lines: readonly string[], isExcerpt: boolean): { tallies: Tally[]
   const tallies = new Map<string, Tally>();
   const variants = new Map<string, Recognized | null>();
   const endMs = new Map<boolean, number>();
+  const isInContext = isExcerpt && lines.some((line) => line.includes('etcd'));
   for (const record of recordsIn(lines)) {
     const { atMs } = record;
     if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
     const text = [...record.lines, ...record.frames].join('\n');
     if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
-    if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text));
+    if (!variants.has(variant) && variants.size < variantsMax)
+      variants.set(variant, recognize(record, text, isInContext));
     const error = variants.get(variant);
     if (!error) continue;
     const key = `${error.trouble ?? error.message.replace(/\d+/g, '0')} ${error.endpoint}`;
@@ -99,9 +101,9 @@ function tally(lines: readonly string[], isExcerpt: boolean): { tallies: Tally[]
   return { tallies: [...tallies.values()], endMs };
 }
 
-function recognize({ lines, program }: LogRecord, text: string): Recognized | null {
+function recognize({ lines, program }: LogRecord, text: string, isInContext: boolean): Recognized | null {
   const { id: trouble = null, what = '' } = problemIn(lines) ?? {};
-  if (!isAboutEtcd(text, trouble) || (trouble === null && !isError(text))) return null;
+  if (!isAboutEtcd(text, trouble, isInContext) || (trouble === null && !isError(text))) return null;
   return {
     program: programIn(text) ?? (quotable(program) || null),
     line: quotable(lines[0]!),

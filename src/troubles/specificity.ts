@@ -6,11 +6,12 @@ import { type TroubleId, troubles } from './table.gen.ts';
  *
  * - `cause`: the error proves what is wrong.
  * - `symptom`: it shows how etcd failed, but not why.
- * - `timeout`: it only shows that no response arrived.
+ * - `wrapper`: it only names the operation that failed.
+ * - `generic`: it only shows a timeout or a wait.
  * - `unknown`: it is not in the catalogue.
  * - `routine`: clients of a healthy cluster get it too, and recover.
  */
-const specificities = ['cause', 'symptom', 'timeout', 'unknown', 'routine'] as const;
+const specificities = ['cause', 'symptom', 'wrapper', 'generic', 'unknown', 'routine'] as const;
 export type Specificity = (typeof specificities)[number];
 
 const exceptions: Readonly<Partial<Record<TroubleId, Specificity>>> = {
@@ -18,11 +19,6 @@ const exceptions: Readonly<Partial<Record<TroubleId, Specificity>>> = {
   'leader-changed': 'symptom',
   'stopped-server': 'symptom',
   'start-timeout': 'symptom',
-  'no-answer': 'timeout',
-  'k3s-own-etcd': 'timeout',
-  'patroni-alone': 'timeout',
-  'talos-service': 'timeout',
-  'compacted-revision': 'routine',
   'lease-gone': 'routine',
   'many-pings': 'routine',
   'no-users': 'routine',
@@ -33,7 +29,10 @@ const exceptions: Readonly<Partial<Record<TroubleId, Specificity>>> = {
 
 export function specificityOf(trouble: TroubleId | null): Specificity {
   if (trouble === null) return 'unknown';
-  return exceptions[trouble] ?? (troubles[trouble].symptom === true ? 'symptom' : 'cause');
+  const { client, symptom } = troubles[trouble];
+  if (client?.kind === 'wrapper' || client?.kind === 'generic') return client.kind;
+  if (client?.kind === 'harmless') return 'routine';
+  return exceptions[trouble] ?? (symptom === true ? 'symptom' : 'cause');
 }
 
 /** Lower is more specific. */

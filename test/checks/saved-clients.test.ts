@@ -90,8 +90,8 @@ describe('missingEvidence', () => {
     expect(commandsFor(inputOf(quota))).toEqual([]);
   });
 
-  it('does not overwrite an input', () => {
-    const files = [{ path: 'etcd.log', uses: [], problem: null, node: null, modifiedMs: null }];
-    expect(commandsFor(inputOf(refused, { files })).at(-1)).toMatch(/^bench check new-etcd\.log /);
+  it('checks an input again, and does not overwrite it', () => {
+    const files = [{ path: 'etcd.log', uses: [], problem: null, node: null, modifiedMs: 1 }];
+    expect(commandsFor(inputOf(refused, { files })).at(-1)).toMatch(/^bench check new-etcd\.log .* etcd\.log$/);
   });
 });

@@ -8,8 +8,7 @@ checkAsFile: Run "bench check FILE" without --log to diagnose these errors and t
 
 anyProgram: a client
 error:
-  cause: '{problem}: {program} reports "{message}"[ for {endpoint}][ ({times})]'
-  symptom: '{program} reports[ for {endpoint}] that {problem}: "{message}"[ ({times})]'
+  known: '{problem}: "{message}" (reported by {program}[ for {endpoint}][, {times}])'
   refused: '{program} could not connect to etcd[ at {endpoint}]: connection refused[ ({times})], so etcd was not listening there'
   timeout: '{program} got no response from etcd[ at {endpoint}]: "{message}"[ ({times})]'
   unknown: '{program} reports an error about etcd[ at {endpoint}]: "{message}"[ ({times})]'
@@ -19,7 +18,7 @@ error:
 missing:
   title: Next step
   fallbackTitle: If you cannot run bench there
-  lacks: 'The input does not include {evidence}.'
+  lacks: 'The input lacks {evidence}.'
   exhausted: The saved files do not show the cause.
   live: 'Run this read-only check on {host}:'
   collect: 'Collect the evidence with these read-only commands, and check it:'

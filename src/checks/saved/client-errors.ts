@@ -115,10 +115,8 @@ function symptomFor(trouble: TroubleId, { hasServerSide }: Context): TroubleId {
 function describe({ trouble, program, endpoint, message, count, lastAt }: ClientError, problem: string): string {
   const times = count > 1 ? text.error.times({ count, time: lastAt?.slice(0, 19).replace('T', ' ') }) : null;
   const facts = { program: program ?? text.anyProgram, endpoint, times };
-  const specificity = specificityOf(trouble);
   if (trouble === 'no-listener') return text.error.refused(facts);
   if (trouble === 'no-answer') return text.error.timeout({ ...facts, message });
-  if (specificity === 'unknown') return text.error.unknown({ ...facts, message });
-  const isProven = specificity === 'cause' || specificity === 'routine';
-  return text.error[isProven ? 'cause' : 'symptom']({ ...facts, problem, message });
+  if (specificityOf(trouble) === 'unknown') return text.error.unknown({ ...facts, message });
+  return text.error.known({ ...facts, problem, message });
 }

@@ -1,4 +1,6 @@
 /** What the files lack, with the commands that collect it on this distribution. */
+import { shellLine } from '../../base/shell-line.ts';
+import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import { specificityOf } from '../../troubles/specificity.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
@@ -72,7 +74,7 @@ function presentEvidence({ saved, story, config }: SavedInput, member: string | 
     pods: pods.length > 0,
     config: config !== undefined,
     metrics: scrapes.length > 0,
-    kernelLog: saved.files.some(({ path }, file) => path.includes('dmesg') && hosts.some((each) => each.file === file)),
+    kernelLog: hosts.some(({ kind }) => kind === 'kernel'),
   };
 }
 
@@ -94,6 +96,18 @@ function collectionCommands(
   const files = kinds.map((kind) => (taken.has(fileNames[kind]) ? `new-${fileNames[kind]}` : fileNames[kind]));
   return [
     ...kinds.map((kind, at) => `${plan.commands[kind]} > ${files[at]}${withStderr.has(kind) ? ' 2>&1' : ''}`),
-    `bench check ${files.join(' ')}`,
+    shellLine(['bench', 'check', ...files, ...reusableInputs(input.saved)]),
   ];
+}
+
+const inputsMax = 4;
+const plainPath = /^[\w./][\w./ -]{0,200}$/;
+const inArchive = /\.(?:tar|t?gz|t?xz|zip)\b/;
+
+/** The next check should see these files too. Standard input and the entries of an archive have no path to repeat. */
+function reusableInputs({ files, collectors }: SavedEvidence): readonly string[] {
+  if (collectors.length > 0 || files.length > inputsMax) return [];
+  return files.flatMap(({ path, modifiedMs }) =>
+    modifiedMs !== null && plainPath.test(path) && !inArchive.test(path) ? path : [],
+  );
 }

@@ -90,20 +90,24 @@ const etcdProof =
   /etcdserver(?:pb)?[:.]|\bmvcc: |etcd-client|etcd-endpoints:|retry_interceptor|:23(?:79|80)\b|port[= ]23(?:79|80)\b/i;
 /** These may also be the name of a pod or node in an error about something else. */
 const etcdMention =
-  /etcd|data ?store connection|storage (?:backend|factory)|\bDCS\b|^\s*Error: +context deadline exceeded\s*$/i;
+  /etcd|data ?store connection|storage (?:backend|factory)|\bDCS\b|auth store|latest balancer error|from cacher|Error: (?:snapshot|expected sha256)|^\s*Error: +context deadline exceeded\s*$/i;
 /** The API server, the kubelet, web servers and databases. */
 const otherService =
-  /[\w\]]:(?:1?6443|8443|443|8080|9345|102[45]\d|5432|3306|6379|9000|27017)\b(?![\]:]\d|\])|\b(?:mysql|sqlite|kine|s3)\b/i;
+  /[\w\]]:(?:1?6443|8443|443|8080|9345|102[45]\d|5432|3306|6379|9000|19530|27017)\b(?![\]:]\d|\])|\b(?:mysql|sqlite|kine|s3)\b/i;
 /** The catalogue has these programs' own messages, which need not mention etcd. */
-const wrapperProblem = /^(?:k3s|rke2|k0s|talos|kubeadm|kubespray|openshift|bitnami|patroni|apisix|milvus)-/;
+const wrapperProblem = /^(?:k3s|rke2|k0s|talos|apiserver|kubeadm|openshift|bitnami|patroni|apisix|milvus)-/;
 
 export function mentionsEtcd(text: string): boolean {
   return etcdProof.test(text) || etcdMention.test(text) || bitnamiLine.test(text);
 }
 
-export function isAboutEtcd(text: string, trouble: TroubleId | null): boolean {
+/** The TLS and gRPC libraries of Java and Python do not name the server. */
+const libraryError = /\b(?:io\.grpc|io\.netty|javax\.net\.ssl|java\.security\.cert|ssl\.SSL|grpc\._channel)/;
+
+/** `isInContext`: the record is part of an excerpt that mentions etcd. */
+export function isAboutEtcd(text: string, trouble: TroubleId | null, isInContext: boolean): boolean {
   if (etcdProof.test(text) || wrapperProblem.test(trouble ?? '')) return true;
-  return etcdMention.test(text) && !otherService.test(text);
+  return (etcdMention.test(text) || (isInContext && libraryError.test(text))) && !otherService.test(text);
 }
 
 const errorLevel =
