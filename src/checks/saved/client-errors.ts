@@ -21,20 +21,22 @@ const persistentCountMin = 5;
 const { title, threshold } = text.rule;
 const rule = { id: 'client-errors', title, threshold, why: troubles['wrapper-error'].why };
 
-export function clientContribution({ saved }: SavedInput, members: readonly KnownMember[]): Contribution {
-  if (saved.clientErrors.length === 0) return { findings: [], clues: [] };
+export function clientContribution({ saved, story }: SavedInput, members: readonly KnownMember[]): Contribution {
+  // The log reader reports what systemd says about the member whose log it has.
+  const errors = saved.clientErrors.filter(({ program }) => program !== 'systemd' || !story?.members.length);
+  if (errors.length === 0) return { findings: [], clues: [] };
   const isHealthy = showsHealthyCluster(saved);
-  const current = saved.clientErrors
+  const current = errors
     .filter((error) => isCurrent(error, saved, isHealthy))
     .sort((a, b) => specificityRank(a.trouble) - specificityRank(b.trouble));
   const context = { hasServerSide: members.length > 0, fails: !isHealthy };
   if (current.length > 0) return { findings: [], clues: mostSpecific(current).map((error) => clueOf(error, context)) };
   if (isHealthy || context.hasServerSide) {
-    const evidence = text.rule.past({ count: sum(saved.clientErrors, ({ count }) => count) });
+    const evidence = text.rule.past({ count: sum(errors, ({ count }) => count) });
     return { findings: [findingOf(rule, { status: 'pass', evidence })], clues: [] };
   }
   // Past errors are all that the input shows, so they are reported, but as a warning.
-  return { findings: [], clues: [clueOf(saved.clientErrors[0]!, { ...context, fails: false })] };
+  return { findings: [], clues: [clueOf(errors[0]!, { ...context, fails: false })] };
 }
 
 function showsHealthyCluster({ etcdctl }: SavedEvidence): boolean {
