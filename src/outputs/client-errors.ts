@@ -12,6 +12,7 @@ import {
 } from './clients/marks.ts';
 import { messageIn, problemIn, quotable } from './clients/message.ts';
 import { hasYear, type LogRecord, pastedLines, recordsIn } from './clients/records.ts';
+import { isKernelEvent } from './host/kernel-log.ts';
 import type { Parsed } from './parsed.ts';
 
 /** All occurrences of one problem at one endpoint in one file. */
@@ -60,9 +61,10 @@ interface Tally {
 
 /** Returns the most specific errors first. */
 export function parseClientErrors(text: string, path: string): Parsed<ClientError> {
-  const lines = text.split('\n');
+  // The host checks report these, and know their age.
+  const lines = text.split('\n').filter((line) => !isKernelEvent(line));
   const isExcerpt = lines.length <= excerptLinesMax && text.length <= excerptCharsMax;
-  const { tallies, endMs } = tally(isExcerpt ? pastedLines(text) : lines.slice(-linesMax), isExcerpt);
+  const { tallies, endMs } = tally(isExcerpt ? pastedLines(lines.join('\n')) : lines.slice(-linesMax), isExcerpt);
   const sample = `${text.slice(0, sampleCharsMax)}\n${path}`;
   const items = tallies
     .sort((a, b) => specificityRank(a.error.trouble) - specificityRank(b.error.trouble) || b.count - a.count)

@@ -24,6 +24,7 @@ const exceptions: Readonly<Partial<Record<TroubleId, Specificity>>> = {
   'no-users': 'routine',
   'old-token': 'routine',
   'k3s-turn': 'routine',
+  'k3s-waiting': 'routine',
   'wrapper-error': 'unknown',
 };
 

@@ -62,6 +62,11 @@ export function parseKernelLog(lines: readonly string[]): readonly KernelRecord[
 
 type Fields = Readonly<Record<string, string | undefined>>;
 
+/** Whether the kernel reports an OOM kill or a hung task in this line. */
+export function isKernelEvent(line: string): boolean {
+  return prefixOf(line.trim()) !== null && /oom-kill|out of memory|kill(?:ed)? process|blocked for more/i.test(line);
+}
+
 function prefixOf(line: string): Fields | null {
   for (const pattern of prefixes) {
     const fields = pattern.exec(line)?.groups;
