@@ -99,6 +99,8 @@ export interface MemberEvidence {
    * none did, and null if this is not known.
    */
   readonly takesConnections: boolean | null;
+  /** Only for saved files, which show the state of a member in other ways than by its status and its peers. */
+  readonly savedState?: 'up' | 'down' | 'unstarted' | 'unknown';
   readonly status: Seen<StatusEvidence>;
   /** The same a second later; null if it did not answer again. */
   readonly later: StatusEvidence | null;
