@@ -3,6 +3,7 @@ import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
+import type { Profile } from '../profiles.ts';
 
 export interface SavedInput extends Pick<Beside, 'config' | 'story'> {
   /** When `bench check` ran. Prefer `saved.collectedAt`. */
@@ -26,4 +27,4 @@ export interface Contribution {
   readonly clues: readonly Clue[];
 }
 
-export type Contributor = (input: SavedInput, members: readonly KnownMember[]) => Contribution;
+export type Contributor = (input: SavedInput, members: readonly KnownMember[], profile: Profile) => Contribution;

@@ -13,6 +13,7 @@ import { errorIn } from '../../troubles/find-trouble.ts';
 export type MemberState = 'up' | 'unreached' | 'hangs' | 'down' | 'unstarted' | 'unknown';
 
 export function memberState(member: MemberEvidence, { members }: Pick<ClusterEvidence, 'members'>): MemberState {
+  if (member.savedState !== undefined) return member.savedState;
   if (member.status.value !== null) return 'up';
   if (member.clientUrls.length === 0) return 'unstarted';
   const views = viewsOf(member, members);

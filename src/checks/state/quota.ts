@@ -29,7 +29,8 @@ export function isOutOfSpace({ alarms }: Pick<ClusterEvidence, 'alarms'>): boole
 export function isAlarmLeft(evidence: Pick<ClusterEvidence, 'alarms' | 'members'>): boolean {
   const raisedBy = evidence.alarms.value?.flatMap(({ name, memberId }) => (name === 'NOSPACE' ? [memberId] : [])) ?? [];
   const asked = evidence.members.filter((member) => statusOf(member) !== null || raisedBy.includes(member.id));
-  return raisedBy.length > 0 && asked.every((member) => (quotaShareOf(member) ?? 1) < quotaShareWarn);
+  const hasHeadroom = asked.length > 0 && asked.every((member) => (quotaShareOf(member) ?? 1) < quotaShareWarn);
+  return raisedBy.length > 0 && hasHeadroom;
 }
 
 export interface SmallQuota {

@@ -32,7 +32,7 @@ export function combine(parts: readonly Answer[], story: LogStory | undefined): 
 }
 
 /** The problems that continue until the logs end. They fail, as they do without other inputs. */
-function logFindings(logs: Answer): readonly Finding[] {
+export function logFindings(logs: Answer): readonly Finding[] {
   const ongoing = (blockOf(logs, 'members')?.causes ?? []).filter(({ holds }) => holds);
   const findings = ongoing.map((cause) => findingFor(cause, 'fail'));
   return [...new Set(findings.map(({ id }) => id))].map((id) => merged(findings.filter((each) => each.id === id)));

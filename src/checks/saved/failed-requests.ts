@@ -1,0 +1,36 @@
+/** The requests of etcdctl that failed without showing the state of a member. They count like the errors of any other client. */
+import { errorIn } from '../../troubles/find-trouble.ts';
+import { evidence as abridged, tell } from '../../troubles/tell.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/saved-cluster.gen.ts';
+import { findingOf } from '../check.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+import { errorOf, isRejection, type SavedCluster } from './saved-cluster.ts';
+import type { Contribution } from './saved-input.ts';
+
+const { title, threshold, why } = text.requests;
+const rule = { id: 'unreachable', title, threshold, why };
+
+export function failedRequests({ members, input }: SavedCluster): Contribution {
+  const failed = members.filter((member) => member.state === 'unknown' && errorOf(member) !== null);
+  const hasResponse = members.some(({ state }) => state === 'up');
+  const unplaced = input.saved.etcdctl.flatMap((each) => (each.kind === 'failure' && !each.endpoint ? each.error : []));
+  const errors = [...failed.map((member) => errorOf(member)!), ...unplaced];
+  const error = errors.find(isRejection) ?? errors[0];
+  if (error === undefined) return { findings: [], clues: [] };
+  const trouble = errorIn(error)?.id ?? 'no-answer';
+  const isProven = troubles[trouble].symptom !== true && trouble !== 'no-listener';
+  const { words, remedy } = tell({ trouble, members: [] });
+  const evidence = text.requests.failed({ failed, error: abridged(error), meaning: isProven ? words : null });
+  // Next to a response, an error may only mean that this command had the wrong flags. An expired certificate affects all clients.
+  if (hasResponse && trouble !== 'certificate-time')
+    return { findings: [findingOf(rule, { status: 'skip', evidence })], clues: [] };
+  const fails = isProven && !hasResponse;
+  const clue: Clue = {
+    ...{ state: 'abnormal', signal: rule.id, members: [], effect: 'later', fails },
+    problem: isProven ? trouble : 'no-answer',
+    reason: { member: '', from: 'probe', id: trouble, words: evidence, proof: null, remedy },
+    finding: findingOf(rule, { status: fails ? 'fail' : 'warn', trouble, evidence, remedy }),
+  };
+  return { findings: [], clues: [clue] };
+}

@@ -1,0 +1,82 @@
+/** The parts of the report that describe saved files: the table of members, and which file was used for what. */
+import { formatBytes, formatNumber } from '../../base/figures.ts';
+import { statusOf } from '../../collect/cluster-evidence.ts';
+import type { FileUse, SavedEvidence, SavedFile } from '../../collect/saved/saved-evidence.ts';
+import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
+import { text } from '../../troubles/text/saved-cluster.gen.ts';
+import type { Remarks, Table } from '../answer.ts';
+import type { ObservedMember, SavedCluster } from './saved-cluster.ts';
+
+const unknown = '–';
+
+export function savedMemberTable({ members, leader, evidence }: SavedCluster): Table {
+  const cell = (value: number | null | undefined, format: (value: number) => string): string =>
+    typeof value === 'number' && !Number.isNaN(value) ? format(value) : unknown;
+  return {
+    kind: 'table',
+    title: diagnosis.cluster.table,
+    of: 'figures',
+    columns: ['member', 'role', 'version', 'database', 'in use', 'term', 'applied index'],
+    minor: ['term', 'version'],
+    rows: members.map((member, i) => {
+      const status = statusOf(evidence.members[i]!);
+      return [
+        ...[member.name, roleOf(member, leader), status?.version || unknown],
+        ...[status?.dbSizeBytes, status?.dbSizeInUseBytes].map((bytes) => cell(bytes, formatBytes)),
+        ...[member.status?.term, status?.appliedIndex].map((value) => cell(value, formatNumber)),
+      ];
+    }),
+  };
+}
+
+function roleOf(member: ObservedMember, leader: ObservedMember | null): string {
+  const { roles } = diagnosis.cluster;
+  if (member.state === 'unstarted') return roles.unstarted;
+  if (member.state === 'down') return roles.unknown;
+  if (member === leader) return roles.leader;
+  if (member.isLearner) return roles.learner;
+  if (member.state === 'unknown') return unknown;
+  if (member.hasLeader === false) return roles.leaderless;
+  return (member.status ?? leader) === null ? text.responds : roles.follower;
+}
+
+/** More files of one kind, and more unusable files, need `--all`. */
+const filesMax = 3;
+
+export function filesUsed({ files, ignoredFiles }: SavedEvidence): Remarks {
+  const root = commonDirectory(files);
+  const pathOf = ({ path }: SavedFile): string => path.slice(root.length);
+  const groups = (Object.keys(text.files.uses) as FileUse[])
+    .map((use) => ({ use: text.files.uses[use], paths: files.filter(({ uses }) => uses.includes(use)).map(pathOf) }))
+    .filter(({ paths }) => paths.length > 0);
+  const problems = files.flatMap((file) =>
+    file.problem === null
+      ? []
+      : text.files.problem({ path: pathOf(file), problem: file.problem, isUsed: file.uses.length > 0 }),
+  );
+  const isLong = ({ paths }: (typeof groups)[number]): boolean => paths.length > filesMax;
+  return {
+    kind: 'remarks',
+    title: text.files.title,
+    isVerbatim: true,
+    lines: [
+      ...groups.map((group) =>
+        isLong(group) ? text.files.many({ use: group.use, count: group.paths.length }) : text.files.used(group),
+      ),
+      ...problems.slice(0, filesMax),
+    ],
+    more: [
+      ...problems.slice(filesMax),
+      ...groups.filter(isLong).flatMap(({ use, paths }) => paths.map((path) => text.files.used({ use, paths: path }))),
+      ...(root === '' ? [] : [text.files.root({ root })]),
+      ...(ignoredFiles === 0 ? [] : [text.files.ignored({ count: ignoredFiles })]),
+    ],
+  };
+}
+
+/** With its final slash; empty if the files have none in common. */
+function commonDirectory(files: readonly SavedFile[]): string {
+  const parts = files[0]?.path.split('/').slice(0, -1) ?? [];
+  const directories = parts.map((_, i) => `${parts.slice(0, i + 1).join('/')}/`);
+  return directories.findLast((directory) => files.every(({ path }) => path.startsWith(directory))) ?? '';
+}

@@ -1,0 +1,163 @@
+/** The findings for a saved cluster. The checks of a live cluster run wherever the files have their evidence. */
+import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
+import { unseen } from '../../collect/seen.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/saved-cluster.gen.ts';
+import { type Check, type Finding, judgeAll, warnIf } from '../check.ts';
+import { connections, watchers } from '../cluster/client-checks.ts';
+import { diskChecks } from '../cluster/latency.ts';
+import { membership } from '../cluster/setup-checks.ts';
+import { alarms, fragmentation, quotaUsed } from '../cluster/space-checks.ts';
+import { elections, roundTrip } from '../cluster/speed-checks.ts';
+import type { Measurement } from '../diagnosis/causes.ts';
+import type { Normal } from '../diagnosis/observation.ts';
+import type { Profile } from '../profiles.ts';
+import { clusterSignals } from '../signals/cluster.ts';
+import { isOutOfSpace, quotaOf, quotaShareOf } from '../state/quota.ts';
+import type { ObservedMember, SavedCluster } from './saved-cluster.ts';
+import { savedQuorumChecks, skipped } from './saved-quorum.ts';
+
+export function savedFindings(cluster: SavedCluster, profile: Profile): readonly Finding[] {
+  const { evidence, members } = cluster;
+  const sizesInUse = evidence.members.flatMap((member) => statusOf(member)?.dbSizeInUseBytes || []);
+  const ofStatus = [raisedAlarms, quotaUsed, ...(sizesInUse.length > 0 ? [fragmentation] : [])];
+  const ofScrapes = members.some(({ metrics }) => metrics !== null)
+    ? [
+        ...judgeAll([...diskChecks(profile), roundTrip], evidence).map((finding) => withPeriod(finding, cluster)),
+        ...judgeAll([connections, watchers], evidence),
+        ...judgeAll([leaderChanges, slowApplies], cluster),
+      ]
+    : [];
+  return [
+    ...judgeAll(savedQuorumChecks, cluster),
+    ...judgeAll(ofStatus, evidence),
+    ...judgeAll([knownMembership], cluster),
+    ...ofScrapes,
+  ].map(withoutRepair);
+}
+
+/** The files may be stale, so a repair is left to the commands that verify its preconditions. */
+function withoutRepair(finding: Finding): Finding {
+  const remedies: Readonly<Record<string, string>> = text.remedies;
+  const remedy = finding.remedy === null ? null : (remedies[finding.trouble ?? ''] ?? finding.remedy);
+  return { ...finding, remedy, commands: [] };
+}
+
+/** Without a member list, the number of voters is unknown, and only a learner or mixed versions count. */
+const knownMembership: Check<SavedCluster> = {
+  ...membership,
+  judge: ({ evidence, isComplete }) => {
+    const members = evidence.members.map((member) =>
+      statusOf(member)?.version === '' ? { ...member, status: unseen(text.notInFiles) } : member,
+    );
+    const judgement = membership.judge({ ...evidence, members });
+    return isComplete || (judgement.status !== 'pass' && judgement.trouble !== 'even-voters') ? judgement : skipped;
+  },
+};
+
+/** A histogram covers the time since the start, unless two scrapes have writes between them. */
+function withPeriod(finding: Finding, { evidence }: SavedCluster): Finding {
+  if (finding.status === 'skip') return finding;
+  const isIncrease = finding.id !== roundTrip.id && evidence.members.some(({ metrics }) => metrics.value?.lately);
+  return { ...finding, evidence: text.period[isIncrease ? 'between' : 'sinceStart']({ seen: finding.evidence }) };
+}
+
+interface Count {
+  readonly member: ObservedMember;
+  readonly count: number;
+  /** The count is an increase between two scrapes, and not the total since the start. */
+  readonly isIncrease: boolean;
+  /** The time between the scrapes; null if it is unknown. */
+  readonly ms: number | null;
+}
+
+/** The highest first. */
+function countsOf(counter: string, { members }: SavedCluster): readonly Count[] {
+  return members
+    .flatMap((member) => {
+      const { first, last } = member.metrics ?? {};
+      const [before = null, total = null] = [first?.sum(counter), last?.sum(counter)];
+      if (total === null) return [];
+      if (before === null || before > total) return { member, count: total, isIncrease: false, ms: null };
+      return { member, count: total - before, isIncrease: true, ms: last!.readMs - first!.readMs || null };
+    })
+    .sort((a, b) => b.count - a.count);
+}
+
+/** A total proves nothing without the uptime. */
+const leaderChanges: Check<SavedCluster> = {
+  ...elections,
+  judge: (cluster) => {
+    const [most] = countsOf('etcd_server_leader_changes_seen_total', cluster);
+    if (most === undefined) return skipped;
+    const evidence = text.leaderChanges({ ...most });
+    const hours = Math.max(1, (most.ms ?? Infinity) / 3.6e6);
+    if (most.count / hours > clusterRules.elections.limits.perHour) return { status: 'warn', evidence };
+    const sinceStart = elections.judge(cluster.evidence);
+    return sinceStart.status === 'skip' ? { status: 'skip', evidence } : sinceStart;
+  },
+};
+
+/** Every long-running member has some slow applies, so they count only as a share of its requests. */
+const slowShareMax = 0.01;
+
+const slowApplies: Check<SavedCluster> = {
+  ...clusterRules['slow-applies'],
+  threshold: text.slowApplies.threshold({ share: slowShareMax }),
+  judge: (cluster) => {
+    const [most] = countsOf('etcd_server_slow_apply_total', cluster);
+    if (most === undefined) return skipped;
+    // Slow reads are counted too.
+    const [writes, reads] = ['etcd_server_proposals_applied_total', 'etcd_mvcc_range_total'].map(
+      (counter) => countsOf(counter, cluster).find(({ member }) => member === most.member)?.count,
+    );
+    const evidence = text.slowApplies.seen({ ...most });
+    if (writes === undefined) return { status: 'skip', evidence };
+    const countMin = Math.max(clusterRules['slow-applies'].limits.countMin, slowShareMax * (writes + (reads ?? 0)));
+    return most.count < countMin ? warnIf(false, evidence) : { ...warnIf(true, evidence), members: [most.member] };
+  },
+};
+
+/** As for a live cluster, except where its headlines would claim more than the files show. */
+export function savedSignals(cluster: SavedCluster, findings: readonly Finding[]): readonly (Measurement | Normal)[] {
+  const evidenceOf = (id: string): string => findings.find((finding) => finding.id === id)!.evidence;
+  return clusterSignals(cluster.evidence, findings).map((signal) => {
+    if (signal.state === 'normal') return signal;
+    if (signal.signal === 'wal-fsync-latency')
+      return { ...signal, summary: text.slowDisk({ seen: evidenceOf(signal.signal) }) };
+    if (signal.signal === 'alarms' && signal.problem === 'unequal-data')
+      return { ...signal, summary: text.corruptAlarm({ alarms: evidenceOf('alarms') }) };
+    if (signal.signal === 'corruption') return { ...signal, summary: evidenceOf('corruption') };
+    if (signal.signal === 'space-quota') return { ...signal, summary: describeSpace(cluster) };
+    return signal;
+  });
+}
+
+const defaultQuotaBytes = 2 ** 31;
+
+/** What fills the database is unknown, apart from its free pages. Most tables lack the quota, but an alarm at 2 GiB proves the default. */
+function describeSpace({ evidence }: SavedCluster): string {
+  const sizeOf = (member: MemberEvidence): number => statusOf(member)?.dbSizeBytes ?? 0;
+  const [member] = evidence.members.toSorted(
+    (a, b) => (quotaShareOf(b) ?? 0) - (quotaShareOf(a) ?? 0) || sizeOf(b) - sizeOf(a),
+  );
+  const status = member && statusOf(member);
+  if (!status) return text.space.full({});
+  const { dbSizeBytes, dbSizeInUseBytes } = status;
+  const isDefault = quotaOf(member) === null && Math.abs(dbSizeBytes / defaultQuotaBytes - 1) < 0.05;
+  const quotaBytes = quotaShareOf(member) ? quotaOf(member) : null;
+  const facts = { member, bytes: dbSizeBytes, usedBytes: dbSizeInUseBytes || null, quotaBytes };
+  const size = text.space[isDefault ? 'sizeAtDefault' : 'size'](facts);
+  return text.space[isOutOfSpace(evidence) ? 'full' : 'near']({ size });
+}
+
+/** `endpoint health` reports an alarm without its member. */
+const raisedAlarms: Check<ClusterEvidence> = {
+  ...alarms,
+  judge: (evidence) => {
+    const raised = evidence.alarms.value ?? [];
+    const judgement = alarms.judge(evidence);
+    if (!raised.some(({ memberId }) => memberId === '0')) return judgement;
+    return { ...judgement, evidence: text.alarm({ names: raised.map(({ name }) => name) }) };
+  },
+};

@@ -1,0 +1,46 @@
+/** The clues that logs and configuration give about a saved cluster. */
+import type { MemberLog } from '../../logs/story.ts';
+import type { Beside } from '../beside.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+import { type Gathered, gatherClues } from '../signals/beside.ts';
+import { findingFor, Logs } from '../signals/logs.ts';
+import { type SavedCluster, unaskedMember } from './saved-cluster.ts';
+import { memberWithId } from './saved-members.ts';
+
+export function savedClues(cluster: SavedCluster, beside: Beside): Gathered {
+  const { evidence, isComplete } = cluster;
+  const logs = (beside.story?.members ?? []).map((log) => attributed(log, cluster));
+  const isOfMember = (log: MemberLog): boolean => evidence.members.some(({ id }) => id === log.id);
+  // Only a member list can show that a log is from another cluster.
+  const unmatched = logs.filter((log) => !isOfMember(log) && (!isComplete || log.id === null));
+  const areAllUp = isComplete && cluster.members.every(({ state }) => state === 'up');
+  const byId = new Map(unmatched.map((log) => [log.id ?? log.name, log]));
+  const members = [
+    ...evidence.members,
+    ...[...byId].map(([id, { name }]) => unaskedMember(id, name, areAllUp ? 'up' : 'unknown')),
+  ];
+  const story = beside.story && { story: { ...beside.story, members: logs } };
+  const gathered = gatherClues({ ...evidence, members }, { ...beside, ...story });
+  const unasked = members.filter(({ savedState }) => savedState === 'unknown').map(({ name }) => name);
+  const stops = gathered.stops.map((clue): Clue => {
+    // No steps for a replacement are printed, so the log's remedy, which states its own conditions, is all there is.
+    const stop = { ...clue, reason: { ...clue.reason, isOfData: false } };
+    const { member, id } = clue.reason;
+    const cause = gathered.logs.causes.find(({ trouble, members }) => trouble === id && members.includes(member));
+    if (cause === undefined || !unasked.includes(member)) return stop;
+    return { ...stop, effect: 'thin-margin', fails: true, roles: ['voter'], finding: findingFor(cause, 'fail') };
+  });
+  return { ...gathered, stops };
+}
+
+/** Gives a log the id of its member. If only one member is down, a fatal error that no other member can have logged is its own. */
+function attributed(log: MemberLog, { members, evidence, input }: SavedCluster): MemberLog {
+  const down = members.filter(({ state }) => state === 'down');
+  const mayBeDown = down.length === 1 && (log.id === null || down[0]!.id === null);
+  const hasStopped = (): boolean => new Logs([log], input, evidence.checkedAt).stopClues(log.name, false).length > 0;
+  const member =
+    memberWithId(members, log.id) ??
+    members.find(({ name, state }) => name === log.name && (log.id === null || state !== 'up')) ??
+    (mayBeDown && hasStopped() ? down[0] : undefined);
+  return member === undefined ? log : { ...log, id: member.id ?? member.name };
+}

@@ -1,0 +1,145 @@
+/** The diagnosis of saved etcdctl output and scrapes, from parsed records. */
+import { describe, expect, it } from 'vitest';
+import type { Answer } from '../../src/checks/answer.ts';
+import { checkDocument } from '../../src/checks/check-verdict.ts';
+import { profiles } from '../../src/checks/profiles.ts';
+import { judgeSavedFiles } from '../../src/checks/verdicts/saved-verdict.ts';
+import { LogStoryReader } from '../../src/logs/story.ts';
+import type { EtcdctlRecord, StatusRecord } from '../../src/outputs/etcdctl/records.ts';
+import { parseScrapes } from '../../src/outputs/scrapes.ts';
+
+const ids = ['', '8211f1d0f64f3269', '91bc3c398fb3c146', 'fd422379fda50e48'];
+const url = (n: number): string => `https://10.0.0.${n}:2379`;
+const listed = (n: number, name = `cp${n}`): EtcdctlRecord => ({
+  ...{ kind: 'member', list: 0, id: ids[n]!, isRounded: false, name, isLearner: false },
+  ...{ peerUrls: [`https://10.0.0.${n}:2380`], clientUrls: name === '' ? [] : [url(n), `unixs://10.0.0.${n}:0`] },
+});
+const list = [1, 2, 3].map((n) => listed(n));
+const status = (n: number, changes: Partial<StatusRecord> = {}): EtcdctlRecord => ({
+  ...{ kind: 'status', endpoint: url(n), id: ids[n]!, isRounded: false, clusterId: null, version: '3.5.21' },
+  ...{ dbSizeBytes: 20e6, dbSizeInUseBytes: null, quotaBytes: null, isLeader: n === 1, leaderId: null },
+  ...{ isLearner: false, term: 4, index: 50_000 + 40 * n, appliedIndex: 50_000 + 40 * n, revision: null, errors: [] },
+  ...changes,
+});
+const statuses = (changes: Partial<StatusRecord> = {}): EtcdctlRecord[] => [1, 2, 3].map((n) => status(n, changes));
+const failed = (n: number, error = 'context deadline exceeded'): EtcdctlRecord => {
+  return { kind: 'failure', command: 'status', endpoint: url(n), error };
+};
+const health = (endpoint: string, error: string | null): EtcdctlRecord => {
+  return { kind: 'health', endpoint, isHealthy: error === null, tookMs: 5, error };
+};
+const hash = (n: number, value: number, revision: number | null): EtcdctlRecord => {
+  return { kind: 'hash', endpoint: url(n), id: null, hash: value, revision, compactRevision: null };
+};
+const noSpace: EtcdctlRecord = { kind: 'alarms', alarms: [{ memberId: ids[2]!, name: 'NOSPACE' }] };
+const leaderless = { isLeader: false, errors: ['etcdserver: no leader'] };
+
+function judge(records: readonly EtcdctlRecord[], { metrics = '', log = '' } = {}): Answer {
+  const reader = new LogStoryReader();
+  log.split('\n').forEach(reader.file('etcd.log', 0));
+  const inFile = <Item>(items: readonly Item[]) => items.map((item) => ({ ...item, file: 0 }));
+  const saved = {
+    ...{ collectedAt: null, collectors: [], ignoredFiles: 0, pods: [], hosts: [], clientErrors: [] },
+    files: [{ path: 'paste.txt', uses: [], problem: null, node: null, modifiedMs: null }],
+    etcdctl: inFile(records),
+    scrapes: inFile(parseScrapes(metrics, '').items),
+  };
+  return judgeSavedFiles({ checkedAt: '2026-12-01T00:00:00Z', saved, story: reader.story }, profiles.etcd);
+}
+
+/** The verdict, with the problem and the members of the first cause. */
+function summary(answer: Answer): string {
+  const { verdict, causes, findings } = checkDocument(answer);
+  expect(findings.filter((finding) => finding.status === 'error' || finding.commands.length > 0)).toEqual([]);
+  const [first] = causes;
+  return [verdict, first?.reasons?.[0]?.id ?? first?.trouble ?? [], first?.members ?? []].flat().join(' ');
+}
+
+describe('etcdctl output', () => {
+  it.each<[string, readonly EtcdctlRecord[], string]>([
+    ['a healthy cluster', [...list, ...statuses()], 'PASS'],
+    ["OpenShift's placeholder URLs", [...list, ...statuses(), health('unixs://10.0.0.1:0', 'timeout')], 'PASS'],
+    ['members that were not asked', [...list, status(2)], 'PASS'],
+    ['followers without an errors column', [2, 3].map((n) => status(n, { errors: null })), 'INCONCLUSIVE'],
+    ['only a member list', list, 'INCONCLUSIVE'],
+    ['rounded ids', [...list, status(1), status(2, { id: '91bc3c398fb3c000', isRounded: true }), status(3)], 'PASS'],
+    ['masked addresses', statuses({ endpoint: 'x.x.x.x:2379' }), 'PASS'],
+    ['a dead member', [...list, status(1), failed(2), status(3)], 'FAIL member-down cp2'],
+    ['a dead member without a list', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
+    ['two dead members', [...list, status(1, leaderless), failed(2), failed(3)], 'FAIL member-down cp2 cp3'],
+    ['a TLS error of the client', [...list, status(1), failed(2, 'tls: bad certificate'), status(3)], 'PASS'],
+    ['only timeouts', [failed(1), failed(2), failed(3)], 'INCONCLUSIVE no-answer'],
+    ['a partitioned member', [...list, status(1), status(2, leaderless), status(3)], 'FAIL cut-off cp2'],
+    ['no leader', statuses(leaderless), 'FAIL no-leader'],
+    ['only an alarm', [noSpace], 'FAIL quota'],
+    ['an alarm and failed health checks', [noSpace, ...statuses(), health(url(1), 'timeout')], 'FAIL quota'],
+    ['an alarm in a health check', [health(url(1), 'Active Alarm(s): NOSPACE')], 'FAIL quota'],
+    ['an alarm below the quota', [...list, noSpace, ...statuses({ quotaBytes: 2 ** 31 })], 'FAIL alarm-left'],
+    ['two leaders in one term', [status(1), status(2, { isLeader: true })], 'FAIL other-cluster'],
+    ['an election between two rows', [status(1), status(2, { isLeader: true, term: 5 })], 'PASS'],
+    ['two cluster ids', [status(1, { clusterId: 'a' }), status(2, { clusterId: 'b' })], 'FAIL other-cluster'],
+    ['a large lag', [...list, ...statuses(), status(3, { appliedIndex: 7 })], 'WARNING member-behind cp3'],
+    [
+      'an unstarted member',
+      [listed(1), listed(2), listed(3, ''), status(1), status(2)],
+      'FAIL never-started 10.0.0.3:2380',
+    ],
+    ['a learner', [status(1), status(2, { isLearner: true })], 'WARNING learner-left 10.0.0.2:2379'],
+    ['hashes at unknown revisions', [...statuses(), hash(1, 1, null), hash(2, 2, null)], 'PASS'],
+    ['hashes at one revision', [...list, hash(1, 1, 9), hash(2, 2, 9), hash(3, 1, 9)], 'FAIL unequal-data cp2'],
+  ])('%s', (_, records, expected) => {
+    expect(summary(judge(records))).toBe(expected);
+  });
+});
+
+describe('a log with a fatal error', () => {
+  const log = '2026-03-01 10:00:00.000001 C | etcdmain: listen tcp 0.0.0.0:443: bind: permission denied';
+
+  it.each<[string, readonly EtcdctlRecord[], RegExp]>([
+    ['explains a dead member', [...list, status(1), failed(2), status(3)], /^FAIL port-permission cp2$/],
+    ['is a failure by itself', [], /^FAIL port-permission/],
+    ['precedes failed requests', [failed(1)], /^FAIL port-permission/],
+    ['counts for a member that was not asked', [status(1)], /^FAIL port-permission/],
+    ['is over if all members are healthy', [...list, ...statuses()], /^PASS$/],
+  ])('%s', (_, records, expected) => {
+    expect(summary(judge(records, { log }))).toMatch(expected);
+  });
+});
+
+describe('scrapes', () => {
+  const fsync = (fast: number, slow: number): string =>
+    [
+      'process_start_time_seconds 1.7e+09',
+      'etcd_server_has_leader 1',
+      'etcd_server_is_learner 0',
+      ...Object.entries({ '0.002': fast, '0.128': fast, '0.256': fast + slow, '+Inf': fast + slow }).map(
+        ([le, count]) => `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${count}`,
+      ),
+      `etcd_disk_wal_fsync_duration_seconds_sum ${fast * 0.001 + slow * 0.2}\n`,
+    ].join('\n');
+
+  it.each([
+    ['a fast disk', fsync(5_000, 0), 'PASS'],
+    ['a disk that was slow since the start', fsync(5_000, 500), 'WARNING slow-disk paste.txt'],
+    ['a disk that was slow between two scrapes', fsync(1e6, 0) + fsync(1e6, 50), 'WARNING slow-disk paste.txt'],
+    ['a disk that has recovered', fsync(5_000, 500) + fsync(6_000, 500), 'PASS'],
+    ['a quoted excerpt', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],
+    ['a total without an uptime', 'etcd_server_leader_changes_seen_total 40', 'INCONCLUSIVE'],
+    [
+      'a nearly full quota',
+      'etcd_mvcc_db_total_size_in_bytes 9e8\netcd_server_quota_backend_bytes 1e9',
+      'WARNING quota-near',
+    ],
+  ])('%s', (_, metrics, expected) => {
+    expect(summary(judge([], { metrics }))).toBe(expected);
+  });
+
+  it('reads the time from the output of date, and leaves other lines to other parsers', () => {
+    expect(
+      parseScrapes('2026-03-01T10:00:00Z\n# HELP etcd_server_is_learner\netcd_server_is_learner 0\netcd_x{a="', ''),
+    ).toEqual({
+      items: [{ atMs: Date.parse('2026-03-01T10:00:00Z'), text: 'etcd_server_is_learner 0' }],
+      rest: '2026-03-01T10:00:00Z\netcd_x{a="',
+    });
+  });
+});
