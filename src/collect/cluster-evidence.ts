@@ -23,6 +23,8 @@ export interface ClusterEvidence {
   readonly checkedAt: string;
   /** The members of the list on which most of the servers agree that were asked. */
   readonly members: readonly MemberEvidence[];
+  /** Saved files without a member list may show only some of the members. */
+  readonly isPartial?: boolean;
   /** Endpoints that did not answer and that are not a URL of any member. */
   readonly strangers: readonly { readonly endpoint: string; readonly why: string }[];
   /** Servers that answer and do not belong to this cluster, or not any more. */
