@@ -118,11 +118,22 @@ describe('scrapes', () => {
       `etcd_disk_wal_fsync_duration_seconds_sum ${fast * 0.001 + slow * 0.2}\n`,
     ].join('\n');
 
+  const distantPeer = [
+    'bucket{To="a",le="0.1"} 0',
+    'bucket{To="a",le="0.2"} 9',
+    'bucket{To="a",le="+Inf"} 9',
+    'sum{To="a"} 1.5',
+    'count{To="a"} 9',
+  ]
+    .map((sample) => `etcd_network_peer_round_trip_time_seconds_${sample}`)
+    .join('\n');
+
   it.each([
     ['a fast disk', fsync(5_000, 0), 'PASS'],
     ['a disk that was slow since the start', fsync(5_000, 500), 'WARNING slow-disk paste.txt'],
     ['a disk that was slow between two scrapes', fsync(1e6, 0) + fsync(1e6, 50), 'WARNING slow-disk paste.txt'],
     ['a disk that has recovered', fsync(5_000, 500) + fsync(6_000, 500), 'PASS'],
+    ['distant peers', distantPeer, 'WARNING far-apart'],
     ['a quoted excerpt', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],
     ['a total without an uptime', 'etcd_server_leader_changes_seen_total 40', 'INCONCLUSIVE'],
     [

@@ -7,7 +7,7 @@ headline:
   cluster: '{state}[ as of {time}]: {members}[ of etcd {versions}][, {leadership}]'
   files: '{state}[ as of {time}]'
   listed: '{count} {count|member|members}'
-  seen: 'no member list, and data for {count} {count|member|members}'
+  seen: 'at least {count} {count|member|members}'
   past: the logs show a problem that ended before they did
   partial: no problem found
   INCONCLUSIVE: these files do not show whether etcd is healthy
@@ -15,9 +15,9 @@ headline:
 
 members:
   passed: '{up} responded[; the files do not show the state of {unknown}]'
-  down: '{down} {down|is|are} down or unreachable: {down|it|they} did not respond[ ({why})], while {up} did'
+  down: '{down} {down|is|are} down or unreachable: {down|it|they} did not respond[{why}], while {up} did'
   why: A member that does not respond serves no clients, and may be missing from the quorum.
-  remedy: 'Check whether etcd is running on {down}, and why it stopped: run "bench check --endpoints local" on that host, or add its server log to these files. If etcd is running there, check the network and the firewall.'
+  remedy: 'Check whether etcd is running on {down}, and why it stopped: run "bench check --endpoints local" on that host, or read its server log. If etcd is running there, check the network and the firewall.'
 
 leader:
   unnamed: the members that responded have a leader
@@ -27,7 +27,7 @@ leader:
 health:
   threshold: '"etcdctl endpoint health" succeeds on each member that responds'
   passed: '{asked} passed the health check'
-  failed: '{failed} {failed|is|are} running, but failed the health check[ ({why})]'
+  failed: '{failed} {failed|is|are} running, but failed the health check[{why}]'
   remedy: 'The health check is a linearizable read, which needs the leader and a responsive disk. Add the server log of the member to these files, or run "bench check --endpoints local" on its host.'
 
 lag: fewer than {lagEntriesMin} entries behind the leader
@@ -50,7 +50,7 @@ requests:
   title: The requests of etcdctl succeed
   threshold: no error in place of a result
   why: The error does not show the state of the cluster or its quorum.
-  failed: 'etcdctl failed[ for {failed}][ because {meaning}]: {error}'
+  failed: 'etcdctl failed[ for {failed}][ because {meaning}]{error}'
 
 alarm: 'the {names} {names|alarm is|alarms are} raised'
 space:

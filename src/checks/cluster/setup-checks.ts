@@ -19,9 +19,10 @@ export const membership: ClusterCheck = {
   judge: (evidence) => {
     const { members } = evidence;
     const voters = members.filter((member) => !member.isLearner).length;
+    const isEven = voters % 2 === 0 && voters > 2 && evidence.isPartial !== true;
     const problems = [
       ...members.flatMap((member) => memberProblem(member, evidence) ?? []),
-      ...(voters % 2 === 0 && voters > 2 && unstartedVoters(evidence).length === 0 && !isChanging(evidence)
+      ...(isEven && unstartedVoters(evidence).length === 0 && !isChanging(evidence)
         ? [{ trouble: 'even-voters' as const, seen: describeTolerance(voters), remedy: troubles['even-voters'].remedy }]
         : []),
       ...versionProblem(evidence),

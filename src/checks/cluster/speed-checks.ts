@@ -55,7 +55,7 @@ type Trip = NonNullable<PeerEvidence['roundTrip']> & { readonly from: string; re
 
 /** Those with enough probes, the longest first. */
 export function roundTrips(evidence: ClusterEvidence): Seen<readonly Trip[]> {
-  if (evidence.members.length === 1) return alone;
+  if (evidence.members.length === 1 && evidence.isPartial !== true) return alone;
   const seen = inMetrics(evidence, ({ peers }) => peers);
   if (seen.value === null) return seen;
   const trips = seen.value.flatMap(([{ name }, peers]) =>

@@ -18,7 +18,7 @@ export function savedMemberTable({ members, leader, evidence }: SavedCluster): T
     of: 'figures',
     columns: ['member', 'role', 'version', 'database', 'in use', 'term', 'applied index'],
     minor: ['term', 'version'],
-    rows: members.map((member, i) => {
+    rows: (members.every(({ state, isListed }) => state === 'unknown' && !isListed) ? [] : members).map((member, i) => {
       const status = statusOf(evidence.members[i]!);
       return [
         ...[member.name, roleOf(member, leader), status?.version || unknown],
@@ -42,6 +42,7 @@ function roleOf(member: ObservedMember, leader: ObservedMember | null): string {
 
 /** More files of one kind, and more unusable files, need `--all`. */
 const filesMax = 3;
+const pathsLengthMax = 100;
 
 export function filesUsed({ files, ignoredFiles }: SavedEvidence): Remarks {
   const root = commonDirectory(files);
@@ -54,7 +55,8 @@ export function filesUsed({ files, ignoredFiles }: SavedEvidence): Remarks {
       ? []
       : text.files.problem({ path: pathOf(file), problem: file.problem, isUsed: file.uses.length > 0 }),
   );
-  const isLong = ({ paths }: (typeof groups)[number]): boolean => paths.length > filesMax;
+  const isLong = ({ paths }: (typeof groups)[number]): boolean =>
+    paths.length > filesMax || (paths.length > 1 && paths.join().length > pathsLengthMax);
   return {
     kind: 'remarks',
     title: text.files.title,

@@ -51,7 +51,7 @@ const knownMembership: Check<SavedCluster> = {
       statusOf(member)?.version === '' ? { ...member, status: unseen(text.notInFiles) } : member,
     );
     const judgement = membership.judge({ ...evidence, members });
-    return isComplete || (judgement.status !== 'pass' && judgement.trouble !== 'even-voters') ? judgement : skipped;
+    return isComplete || judgement.status !== 'pass' ? judgement : skipped;
   },
 };
 

@@ -47,6 +47,7 @@ export function savedCluster(input: SavedInput): SavedCluster {
       ...members.map((member) => memberEvidence(member, cluster)),
       ...unasked.map((id) => unaskedMember(id, id, 'unknown')),
     ],
+    isPartial: !cluster.isComplete,
     alarms: known(alarms, text.notInFiles),
     ...{ strangers: [], outsiders: [], history: null, contents: null, backup: null, ownCertificates: [] },
     command: ['bench', 'check'],

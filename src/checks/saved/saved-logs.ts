@@ -1,10 +1,11 @@
 /** The clues that logs and configuration give about a saved cluster. */
-import type { MemberLog } from '../../logs/story.ts';
+import type { LogStory, MemberLog } from '../../logs/story.ts';
 import type { Beside } from '../beside.ts';
 import type { Clue } from '../diagnosis/causes.ts';
 import { type Gathered, gatherClues } from '../signals/beside.ts';
 import { findingFor, Logs } from '../signals/logs.ts';
 import { type SavedCluster, unaskedMember } from './saved-cluster.ts';
+import type { SavedInput } from './saved-input.ts';
 import { memberWithId } from './saved-members.ts';
 
 export function savedClues(cluster: SavedCluster, beside: Beside): Gathered {
@@ -43,4 +44,16 @@ function attributed(log: MemberLog, { members, evidence, input }: SavedCluster):
     members.find(({ name, state }) => name === log.name && (log.id === null || state !== 'up')) ??
     (mayBeDown && hasStopped() ? down[0] : undefined);
   return member === undefined ? log : { ...log, id: member.id ?? member.name };
+}
+
+/** The logs, if there are any. A single log that names no pod belongs to the only pod that is not running. */
+export function storyOfPods({ story, saved }: SavedInput): LogStory | undefined {
+  const [log, ...others] = story?.members ?? [];
+  if (story === undefined || log === undefined) return undefined;
+  const pods = saved.pods.map(({ name, memberName, isRunning }) => ({ name: memberName ?? name, isRunning }));
+  const [name, ...more] = new Set(pods.filter(({ isRunning }) => isRunning === false).map((pod) => pod.name));
+  const isUnnamed = log.id === null && !pods.some((pod) => pod.name === log.name);
+  return name !== undefined && isUnnamed && others.length + more.length === 0
+    ? { ...story, members: [{ ...log, name }] }
+    : story;
 }

@@ -5,7 +5,7 @@
 import { groupBy } from '../../base/group-by.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
-import { evidence as abridged } from '../../troubles/tell.ts';
+import { evidence as quoted } from '../../troubles/tell.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Check, type CheckJudgement } from '../check.ts';
@@ -17,9 +17,12 @@ type Judge = (cluster: SavedCluster) => CheckJudgement;
 
 export const skipped: CheckJudgement = { status: 'skip', evidence: text.skipped };
 
-/** The catalogue's phrase, such as "connection refused", or else the error itself. */
-function shortError(error: string | null): string | null {
-  return error && (/connection refused|no route to host|no such host|i\/o timeout/.exec(error)?.[0] ?? abridged(error));
+/** The distinct errors of these members, in parentheses. A connection error says more than the timeout around it. */
+function describeErrors(members: readonly ObservedMember[]): string {
+  const innermost = (error: string): string =>
+    /connection refused|no route to host|no such host|i\/o timeout/.exec(error)?.[0] ?? error.split(': latest')[0]!;
+  const errors = new Set(members.flatMap((member) => errorOf(member) ?? []).map(innermost));
+  return errors.size === 0 ? '' : quoted([...errors].join('; '));
 }
 
 const membersRespond: Judge = ({ members }) => {
@@ -28,7 +31,7 @@ const membersRespond: Judge = ({ members }) => {
   ) as [ObservedMember[], ObservedMember[], ObservedMember[]];
   if (up.length === 0) return skipped;
   if (down.length === 0) return { status: 'pass', evidence: text.members.passed({ up, unknown }) };
-  const why = [...new Set(down.flatMap((member) => shortError(errorOf(member)) ?? []))];
+  const why = describeErrors(down);
   const areLearners = down.every(({ isLearner }) => isLearner);
   return {
     ...(areLearners ? { status: 'warn' } : { status: 'fail', effect: 'thin-margin' }),
@@ -87,7 +90,7 @@ const healthChecks: Judge = ({ members, evidence }) => {
   if (asked.length > 0 && failed.length === 0) return { status: 'pass', evidence: text.health.passed({ asked }) };
   const unexplained = failed.filter((member) => member.hasLeader !== false && !isRejection(errorOf(member) ?? ''));
   if (unexplained.length === 0 || evidence.alarms.value?.length) return skipped;
-  const seen = text.health.failed({ failed: unexplained, why: shortError(errorOf(unexplained[0]!)) });
+  const seen = text.health.failed({ failed: unexplained, why: describeErrors(unexplained) });
   return { status: 'fail', effect: 'thin-margin', members: unexplained, evidence: seen, remedy: text.health.remedy };
 };
 

@@ -1,6 +1,5 @@
 /** One diagnosis from saved files of any kind. */
 import { statusOf } from '../../collect/cluster-evidence.ts';
-import { troubles } from '../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Answer, blockOf, type Cause } from '../answer.ts';
@@ -12,17 +11,13 @@ import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurem
 import type { Normal } from '../diagnosis/observation.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
 import type { Profile } from '../profiles.ts';
-import { clientContribution } from '../saved/client-errors.ts';
-import { hostContribution } from '../saved/hosts.ts';
-import { knownMembers } from '../saved/known-members.ts';
+import { type Contributions, contributions } from '../saved/contributions.ts';
 import { missingEvidence } from '../saved/missing-evidence.ts';
-import { podContribution } from '../saved/pods.ts';
 import { filesUsed, savedMemberTable } from '../saved/saved-blocks.ts';
 import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
 import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
-import type { Contribution, Contributor, SavedInput } from '../saved/saved-input.ts';
-import { savedClues } from '../saved/saved-logs.ts';
-import { failedRequests } from '../saved/failed-requests.ts';
+import type { SavedInput } from '../saved/saved-input.ts';
+import { savedClues, storyOfPods } from '../saved/saved-logs.ts';
 import { Logs } from '../signals/logs.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { sortLogs } from '../state/whose.ts';
@@ -44,13 +39,12 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
   const own = savedFindings(cluster, profile);
   const others = contributions(cluster, logs, profile);
   const hasLeader = own.some(({ id, status }) => id === 'leader' && status === 'pass');
-  // A member that serves requests has got over what its log shows, unless that is a failure and it continues.
   const isHealthy = hasLeader && severityOf(own) === 'PASS' && cluster.members.every(({ state }) => state === 'up');
-  const current = isHealthy ? clues.filter(({ effect }) => effect === 'wrong-data') : clues;
+  // The cluster runs with its distribution's manifests, whatever they look like.
   const risks = isHealthy && beside.local ? [] : settingsFindings(beside, stops);
   const diagnosed = diagnose(
     [...own, ...risks],
-    [...stops, ...savedSignals(cluster, [...own, ...risks]), ...current],
+    [...stops, ...savedSignals(cluster, [...own, ...risks]), ...clues],
     others,
   );
   const verdict = verdictOf(diagnosed, others, hasLeader);
@@ -70,7 +64,7 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
 function judgeOtherFiles(cluster: SavedCluster, profile: Profile): Answer {
   const { input, evidence } = cluster;
   const { config, saved } = input;
-  const story = input.story?.members.length ? input.story : undefined;
+  const story = storyOfPods(input);
   const others = contributions(
     cluster,
     new Logs(sortLogs(story?.members ?? [], null).own, input, evidence.checkedAt),
@@ -128,26 +122,6 @@ function besideOf({ config, story }: SavedInput, isDiscovered: boolean): Beside 
   };
 }
 
-interface Contributions extends Contribution {
-  /** The ids of the findings that show only that a client's requests failed. */
-  readonly symptoms: ReadonlySet<string>;
-  readonly names: readonly string[];
-}
-
-function contributions(cluster: SavedCluster, logs: Logs, profile: Profile): Contributions {
-  const members = knownMembers(cluster, logs);
-  const from = (contribute: Contributor): Contribution => contribute(cluster.input, members, profile);
-  const clients = [failedRequests(cluster), from(clientContribution)];
-  const parts = [from(podContribution), from(hostContribution), ...clients];
-  const symptoms = clients.flatMap(({ clues }) => clues).filter(({ problem }) => problem && troubles[problem].symptom);
-  return {
-    findings: parts.flatMap(({ findings }) => findings),
-    clues: parts.flatMap(({ clues }) => clues),
-    symptoms: new Set(symptoms.map(({ signal }) => signal)),
-    names: members.map(({ name }) => name),
-  };
-}
-
 function diagnose(
   findings: readonly Finding[],
   observations: readonly (Measurement | Clue | Normal)[],
@@ -159,7 +133,13 @@ function diagnose(
     [...findings, ...others.findings],
     [...others.clues, ...observations, ...measured],
   );
-  return { ...diagnosed, causes: symptomsLast(diagnosed.causes, others) };
+  // A confirmed failure of etcd leaves no question about the timeouts of its clients.
+  const failed = diagnosed.findings.filter(({ status }) => status === 'fail').map(({ id }) => id);
+  const hasFailure = diagnosed.causes.some(
+    ({ confidence, explains }) => confidence === 'confirmed' && explains.some((id) => failed.includes(id)),
+  );
+  const causes = diagnosed.causes.filter(({ id }) => !(hasFailure && others.symptoms.has(id)));
+  return { ...diagnosed, causes: symptomsLast(causes, others) };
 }
 
 function symptomsLast(causes: readonly Cause[], { symptoms }: Contributions): readonly Cause[] {
@@ -186,7 +166,9 @@ function clusterHeadline({ members, isComplete, leader, evidence, input }: Saved
   return headline.cluster({
     state: states[verdict],
     time: timeOf(input),
-    members: headline[isComplete ? 'listed' : 'seen']({ count: members.length }),
+    members: headline[isComplete ? 'listed' : 'seen']({
+      count: members.filter(({ isListed }) => isListed || !isComplete).length,
+    }),
     versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version || []))].sort(),
     leadership:
       leader && members.filter(({ status }) => status?.isLeader).length < 2
