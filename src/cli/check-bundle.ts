@@ -45,6 +45,11 @@ export function readBundle(bytes: Buffer, name: string): Evidence {
       `${name} is not a bench check bundle`,
       'pass a file written by --bundle, or use --config FILE for an etcd configuration',
     );
+  return parseBundleEvidence(json, name);
+}
+
+/** `json` is the evidence.json of the bundle `name`. Throws a Failure BUNDLE. */
+export function parseBundleEvidence(json: string, name: string): Evidence {
   try {
     const { benchCheck, ...saved } = JSON.parse(json) as Evidence & { readonly benchCheck: number };
     if (!(benchCheck >= oldestVersion && benchCheck <= formatVersion)) {

@@ -35,7 +35,7 @@ const trafficMs = 30_000;
 export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   const { flags, local } = typed;
   const access = (await readClusterAccess(flags))!;
-  const given = await readGiven(flags); // first, so that a wrong path is told at once
+  const given = await readGiven(typed); // first, so that a wrong path is told at once
   const user = await readUser(flags, process.env);
   const metrics = metricsFinderOf(flags, given.config?.configurations);
   const asked = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
@@ -55,7 +55,9 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   return { ...asked, ...found, ...given, zoneMinutes };
 }
 
-async function readGiven(flags: TypedFlags): Promise<Pick<Beside, 'config' | 'story'>> {
+async function readGiven(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {
+  if (typed.positional.length > 0) return (await import('./check-saved.ts')).savedBesideCluster(typed);
+  const { flags } = typed;
   const config = flags.text('config');
   return {
     ...(config !== null && { config: await readConfig(config) }),

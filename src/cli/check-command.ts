@@ -12,7 +12,8 @@ import { checkJunit } from '../report/junit.ts';
 import { writeBundle } from './check-bundle.ts';
 import { examineCluster } from './check-cluster.ts';
 import { examineDirectories, logBeside } from './check-directories.ts';
-import { examineBackup, openBundle, readConfig } from './check-files.ts';
+import { examineBackup, readConfig } from './check-files.ts';
+import { withStandardInput } from './check-stdin.ts';
 import { type NamedCluster, readClusterAccess, withNamedCluster } from './connection-options.ts';
 import { toolName, toolVersion, type Typed, type TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -20,38 +21,28 @@ import { saveFile, textWidth } from './output.ts';
 
 /** Returns the exit code. */
 export async function checkCommand(typed: Typed, interrupts: Interrupts): Promise<number> {
+  const given = typed.positional.length > 0 ? await (await import('./check-saved.ts')).resolveFiles(typed) : typed;
+  return withStandardInput(given, interrupts, (resolved) => check(resolved, interrupts));
+}
+
+async function check(typed: Typed, interrupts: Interrupts): Promise<number> {
   const given = await withNamedCluster(typed, process.env);
-  const { flags, positional } = given;
-  demandOneSubject(given);
+  const { flags } = given;
   const trying = flags.has('try') ? await import('./check-try.ts') : null;
   trying?.demandBackup(flags);
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
-  const [bundle] = positional;
-  if (bundle === undefined && flags.has('every'))
-    return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
+  if (flags.has('every')) return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
 
   const seen =
-    bundle !== undefined && !bundle.endsWith('.tgz')
+    given.positional.length > 0 && !flags.has('endpoints')
       ? await (await import('./check-saved.ts')).gatherSaved(given)
-      : bundle === undefined
-        ? withoutSecrets(await gather(given, interrupts))
-        : await openBundle(bundle);
+      : withoutSecrets(await gather(given, interrupts));
   const evidence = trying === null ? seen : await trying.withTry(seen, interrupts);
   const answer = judgeEvidence(evidence, profile);
   print(evidence, answer, flags);
   await saveReports(evidence, answer, profile, flags);
   return answer.exitCode;
-}
-
-/** Other inputs can be combined, but a bundle is complete. */
-function demandOneSubject({ flags, positional }: Typed): void {
-  const named = ['endpoints', 'log', 'config', 'backup'].filter((name) => flags.has(name)).slice(0, 1);
-  const subjects = [...positional.slice(0, 1), ...named.map((name) => `--${name}`)];
-  if (subjects.length < 2) return;
-  throw new Failure('USAGE', `these flags cannot be combined; use only one: ${subjects.join(' or ')}`, {
-    remedy: 'see bench check --help',
-  });
 }
 
 const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic', 'no-follow-up'];

@@ -1,7 +1,8 @@
 /** The files that `bench check` is given: a bundle, settings, a backup. */
 import { stat } from 'node:fs/promises';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
-import { readWhole } from '../base/files.ts';
+import { readStdin, readWhole } from '../base/files.ts';
+import { formatBytes } from '../base/figures.ts';
 import { gatherBackup } from '../collect/backup.ts';
 import { snapshotContents } from '../collect/contents.ts';
 import { unseen } from '../collect/seen.ts';
@@ -9,6 +10,7 @@ import type { SnapshotEvidence } from '../checks/backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import { bundleBytesMax, readBundle } from './check-bundle.ts';
+import { tellWaiting } from './output.ts';
 
 export async function openBundle(path: string): Promise<Evidence> {
   return readBundle(await contentOf(path, bundleBytesMax), path);
@@ -25,6 +27,7 @@ export async function examineBackup(path: string, withContents: boolean): Promis
 
 export async function readConfig(path: string): Promise<ConfigEvidence> {
   const { configBytesMax, configurationsBelow, configurationsIn } = await import('./config-files.ts');
+  if (path === '-') return readPastedConfig();
   const isFolder = (await stat(path).catch(() => null))?.isDirectory() === true;
   const found = isFolder
     ? await configurationsBelow(path)
@@ -33,6 +36,20 @@ export async function readConfig(path: string): Promise<ConfigEvidence> {
         path,
       );
   return { checkedAt: new Date().toISOString(), name: path, ...found };
+}
+
+async function readPastedConfig(): Promise<ConfigEvidence> {
+  const { configBytesMax, configurationsIn, noOtherFiles } = await import('./config-files.ts');
+  const name = 'standard input';
+  tellWaiting('the configuration');
+  const text = await readStdin(configBytesMax);
+  if (text.length > configBytesMax) {
+    throw new Failure('CHECK_FILE', `${name} is larger than ${formatBytes(configBytesMax)}`, {
+      remedy: 'pass only the part that starts etcd',
+    });
+  }
+  const found = await configurationsIn(Buffer.from(text), name, noOtherFiles);
+  return { checkedAt: new Date().toISOString(), name, ...found };
 }
 
 /** `smaller`: what to do about a file that is too large. */

@@ -1,13 +1,11 @@
 /** `bench check --log`: what happened to a cluster, by its logs. */
-import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
-import { formatBytes } from '../base/figures.ts';
 import { readLogs } from '../collect/read-logs.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { TypedFlags } from './flags.ts';
 import { tellWaiting } from './output.ts';
-import { Progress, stderrSink } from './progress.ts';
+import { withReadProgress } from './progress.ts';
 
 const flagsForLogs: ReadonlySet<string> = new Set(['log', 'all', 'json', 'html', 'bundle', 'show-keys']);
 
@@ -21,10 +19,5 @@ export async function gatherLogs(flags: TypedFlags): Promise<Evidence> {
 /** What the files of `--log` tell. */
 export function storyOf(flags: TypedFlags): Promise<LogStory> {
   if (flags.all('log').includes('-')) tellWaiting('the log');
-  const progress = new Progress(stderrSink(), nowMs);
-  let bytes = 0;
-  return readLogs(flags.all('log'), (more) => {
-    bytes += more;
-    progress.status(`reading: ${formatBytes(bytes)}`);
-  }).finally(() => progress.clear());
+  return withReadProgress((onBytes) => readLogs(flags.all('log'), onBytes));
 }

@@ -1,30 +1,125 @@
 /** `bench check FILE…`: reads files, directories and archives, and recognizes each file by its content. */
-import { buffer } from 'node:stream/consumers';
+import { stat } from 'node:fs/promises';
 import { entriesOf } from '../archive/entries.ts';
+import { Failure, systemReason } from '../base/failure.ts';
+import type { Beside } from '../checks/beside.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import type { FromFile, SavedFile } from '../collect/saved/saved-evidence.ts';
-import { parseClientErrors } from '../outputs/client-errors.ts';
-import { parseEtcdctl } from '../outputs/etcdctl/parse-etcdctl.ts';
-import { parseHost } from '../outputs/host/parse-host.ts';
-import { parsePods } from '../outputs/kubernetes/parse-pods.ts';
-import type { Parser } from '../outputs/parsed.ts';
-import { parseScrapes } from '../outputs/scrapes.ts';
+import { withoutSecrets } from '../checks/evidence/redaction.ts';
+import type { SavedInput } from '../checks/saved/saved-input.ts';
+import { type LogSource, readLogSources } from '../collect/log-sources.ts';
+import { logsAt } from '../collect/read-logs.ts';
+import { Intake, isSnapshot, unrecognized } from '../collect/saved/intake.ts';
+import { inOrder } from '../collect/saved/log-order.ts';
+import { hasLogEvidence } from '../collect/saved/pasted.ts';
+import type { SavedEvidence } from '../collect/saved/saved-evidence.ts';
+import { peek, sniffBytes } from '../collect/saved/streams.ts';
+import { parseBundleEvidence } from './check-bundle.ts';
+import { readConfig } from './check-files.ts';
 import type { Typed } from './flags.ts';
+import { tellWaiting } from './output.ts';
+import { withReadProgress } from './progress.ts';
+import { savedConfigurations } from './saved-config.ts';
 
-export async function gatherSaved({ positional }: Typed): Promise<Evidence> {
-  const files: SavedFile[] = [];
-  const texts: string[] = [];
-  for (const given of positional)
-    for await (const entry of entriesOf(given, { wants: () => true, onUnreadable() {}, onBytes() {} })) {
-      files.push({ path: entry.path, uses: [], problem: null, node: null, modifiedMs: entry.modifiedMs });
-      texts.push((await buffer(entry.read())).toString());
-    }
-  const all = <Item>(parse: Parser<Item>): FromFile<Item>[] =>
-    texts.flatMap((text, file) => parse(text, files[file]!.path).items.map((item) => ({ ...item, file })));
-  const saved = {
-    ...{ collectedAt: null, collectors: [], files, ignoredFiles: 0 },
-    ...{ etcdctl: all(parseEtcdctl), scrapes: all(parseScrapes), pods: all(parsePods) },
-    ...{ hosts: all(parseHost), clientErrors: all(parseClientErrors) },
+const flagsForFiles = new Set(['log', 'config', 'json', 'html', 'bundle', 'junit', 'all', 'profile', 'show-keys']);
+
+/** Turns a lone snapshot into `--backup`. Throws a Failure for a missing file, and for a flag that does not apply to files. */
+export async function resolveFiles(typed: Typed): Promise<Typed> {
+  const { flags, positional } = typed;
+  for (const path of positional.filter((each) => each !== '-')) {
+    const found = await stat(path).catch((thrown: unknown) => {
+      throw new Failure('CHECK_FILE', `${path} cannot be read: ${systemReason(thrown)}`, {
+        remedy: 'pass another file, or check a cluster with --endpoints',
+      });
+    });
+    if (positional.length === 1 && !flags.has('backup') && found.isFile() && (await isSnapshotFile(path)))
+      return { ...typed, positional: [], flags: flags.with('backup', [path]) };
+  }
+  const other = flags.has('endpoints')
+    ? ['every', 'upgrade-to'].find((name) => flags.has(name))
+    : flags.names.find((name) => !flagsForFiles.has(name));
+  if (other === undefined) return typed;
+  throw new Failure('USAGE', `--${other} cannot be combined with a file argument (${positional[0]})`, {
+    remedy: `omit --${other}, or pass the files in --log and --config`,
+  });
+}
+
+async function isSnapshotFile(path: string): Promise<boolean> {
+  for await (const entry of entriesOf(path, { wants: () => true, onUnreadable() {}, onBytes() {} }))
+    return entry.isNamed && isSnapshot((await peek(entry.read(), sniffBytes)).head);
+  return false;
+}
+
+export async function gatherSaved(typed: Typed): Promise<Evidence> {
+  const { bundles, ...input } = await readInputs(typed);
+  const [bundle] = bundles;
+  if (bundle === undefined) {
+    if (!input.config && !input.story && input.saved.files.every(({ uses }) => uses.every((use) => use === 'log')))
+      throw nothingRecognized(typed.positional, input.saved);
+    return withoutSecrets({ kind: 'saved', ...input });
+  }
+  const isAlone = typed.positional.length === 1 && !typed.flags.has('log') && !typed.flags.has('config');
+  if (!isAlone || input.saved.files.some(({ uses }) => uses.length > 0)) throw bundleAmongOthers(bundle[0]);
+  return parseBundleEvidence(bundle[1], nameOf(bundle[0]));
+}
+
+/** With `--endpoints`, the cluster itself supplies everything but logs and configuration. */
+export async function savedBesideCluster(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {
+  const { bundles, config, story } = await readInputs(typed);
+  const [bundle] = bundles.keys();
+  if (bundle !== undefined) throw bundleAmongOthers(bundle);
+  if (config ?? story) return { ...(config && { config }), ...(story && { story }) };
+  throw new Failure('USAGE', `no etcd log or configuration was found in ${namesOf(typed.positional)}`, {
+    remedy: 'omit either the files or --endpoints',
+  });
+}
+
+async function readInputs({ positional, flags }: Typed): Promise<SavedInput & Pick<Intake, 'bundles'>> {
+  const checkedAt = new Date().toISOString();
+  const configPath = flags.text('config');
+  const named = configPath === null ? null : await readConfig(configPath);
+  if ([...positional, ...flags.all('log')].includes('-')) tellWaiting('the input');
+  const intake = new Intake();
+  async function* logs(onBytes: (bytes: number) => void): AsyncGenerator<LogSource> {
+    for (const path of new Set(positional)) yield* intake.read(path, onBytes);
+    yield* logsAt(flags.all('log'), onBytes);
+  }
+  const story = await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes))));
+  const found = await savedConfigurations(intake.configs);
+  const configurations = [...(named?.configurations ?? []), ...found];
+  const saved = intake.finish(story);
+  const paths = saved.files.filter(({ uses }) => uses.includes('config')).map(({ path }) => path);
+  const name = namesOf([...(named ? [named.name] : []), ...(paths.length > 3 ? positional : paths)]);
+  return {
+    checkedAt,
+    saved,
+    bundles: intake.bundles,
+    ...(configurations.length > 0 && { config: { checkedAt, name, configurations, leftOut: named?.leftOut ?? null } }),
+    ...(hasLogEvidence(story) && { story }),
   };
-  return { kind: 'saved', checkedAt: new Date().toISOString(), saved };
+}
+
+function nameOf(path: string): string {
+  return path === '-' ? 'standard input' : path;
+}
+
+function namesOf(paths: readonly string[]): string {
+  return paths.map(nameOf).join(', ');
+}
+
+function bundleAmongOthers(path: string): Failure {
+  return new Failure(
+    'USAGE',
+    `${nameOf(path)} contains a bench check bundle, which cannot be combined with other inputs`,
+    {
+      remedy: 'pass the bundle alone',
+    },
+  );
+}
+
+function nothingRecognized(paths: readonly string[], { files }: SavedEvidence): Failure {
+  const unusable = files.find(({ problem }) => problem !== null && problem !== unrecognized);
+  if (unusable !== undefined) return new Failure('CHECK_FILE', `${unusable.path} cannot be used: ${unusable.problem}`);
+  return new Failure('CHECK_FILE', `nothing about etcd was recognized in ${namesOf(paths)}`, {
+    remedy: 'pass etcd logs, etcdctl or kubectl output, saved metrics, a configuration, or a support archive',
+  });
 }

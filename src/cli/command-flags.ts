@@ -271,18 +271,18 @@ export const checkFlags: readonly Flag[] = [
       name: 'log',
       value: 'PATH',
       repeatable: true,
-      help: 'Diagnose problems from etcd server logs. PATH is a file, a directory, or "-" for standard input. Can be repeated.',
+      help: 'Diagnose problems from etcd server logs. PATH is a file, a directory, an archive, or "-" for standard input. Can be repeated.',
     },
     {
       name: 'config',
       value: 'PATH',
-      help: 'Find risky settings in an etcd configuration file, a systemd unit, a container definition or a Kubernetes manifest. PATH is a file or a directory.',
+      help: 'Find risky settings in an etcd configuration file, a systemd unit, a container definition or a Kubernetes manifest. PATH is a file, a directory, or "-" for standard input.',
     },
     {
       name: 'backup',
       value: 'PATH',
       repeatable: true,
-      help: 'Verify that a snapshot (or the newest one in a directory) is intact and recent. With --endpoints, also report how far the snapshot lags behind the cluster. PATH can also be a data directory: repeat the flag to find the best data directory to restore from.',
+      help: 'Verify that a snapshot (or the newest one in a directory) is intact and recent. With --endpoints, also report how far the snapshot lags behind the cluster. PATH can also be a data directory: repeat the flag to find the best data directory to restore from. Pass "-" to read a snapshot from standard input.',
     },
     {
       name: 'try',

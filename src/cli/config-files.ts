@@ -56,6 +56,15 @@ export function filesAround(path: string, seen = new Set<string>()): OtherFiles 
   };
 }
 
+/** For a configuration that may come from another host. */
+export const noOtherFiles: OtherFiles = {
+  read(file, unread) {
+    unread?.push({ file, why: 'it is not part of the input' });
+    return Promise.resolve(null);
+  },
+  match: () => Promise.resolve([]),
+};
+
 /** The files of this machine, by their whole paths. */
 export function machineFiles(): OtherFiles {
   return filesAround('/etc/etcd/etcd.conf');
@@ -137,8 +146,8 @@ function mayBeConfig(name: string): boolean {
 type Found = Pick<ConfigEvidence, 'configurations' | 'leftOut'>;
 
 /** Throws a Failure CONFIG for a file that starts no etcd. */
-export async function configurationsIn(bytes: Buffer, path: string): Promise<Found> {
-  const launches = await launchesIn(decodeText(bytes, path), path, filesAround(path));
+export async function configurationsIn(bytes: Buffer, path: string, others = filesAround(path)): Promise<Found> {
+  const launches = await launchesIn(decodeText(bytes, path), path, others);
   requireParsed(launches);
   // Everything else takes them as plain ones.
   const shell = /^#![^\r\n]*(?=\r\n)/.exec(bytes.toString('latin1', 0, 200))?.[0];

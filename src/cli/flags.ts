@@ -53,6 +53,11 @@ export class TypedFlags {
     );
   }
 
+  /** The same flags, with other values for one of them. */
+  with(name: string, texts: readonly string[]): TypedFlags {
+    return new TypedFlags(new Map([...this.#texts, [name, texts]]), this.#variables);
+  }
+
   /** The flag as given, for messages: `--cacert ca.crt`, or `ETCDCTL_CACERT=ca.crt`. */
   shown(name: string): string {
     const variable = this.#variables.get(name);

@@ -3,8 +3,9 @@
  * seconds. A narrow terminal shows only the figures. At the end the line is cleared.
  */
 import type { LoadProgress } from '../bench/load/load-spec.ts';
+import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import { formatCount, formatPerSecond } from '../base/figures.ts';
+import { formatBytes, formatCount, formatPerSecond } from '../base/figures.ts';
 import { columnsOf } from './output.ts';
 
 /** How often a terminal is redrawn, and how often a log gets a line. */
@@ -75,6 +76,18 @@ export class Progress {
     this.#sink.write(`\r${text.slice(0, Math.max(1, this.#sink.columns - 1))}\x1b[K`);
     this.#drawn = true;
   }
+}
+
+/** Shows on a terminal how much input has been read. */
+export function withReadProgress<Result>(read: (onBytes: (bytes: number) => void) => Promise<Result>): Promise<Result> {
+  const progress = new Progress(stderrSink(), monotonicMs);
+  let [bytes, shownMs] = [0, -Infinity];
+  return read((more) => {
+    bytes += more;
+    if (monotonicMs() - shownMs < redrawMs) return;
+    shownMs = monotonicMs();
+    progress.status(`reading: ${formatBytes(bytes)}`);
+  }).finally(() => progress.clear());
 }
 
 /** `43 %  measure  14,998/s  p99 3.1 ms  2 errors` */

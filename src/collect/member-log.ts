@@ -4,12 +4,13 @@
  */
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import { pipeline, Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import { type Host, localHost, type RunError } from './host.ts';
 import { ownPath } from './local-etcds.ts';
-import { type LogSource, readLogSources } from './read-logs.ts';
+import { type LogSource, readLogSources } from './log-sources.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
 /** What tells where a log is. */
@@ -130,7 +131,8 @@ async function endsOf(
     const bytes = isPacked ? 10 * size : size;
     if (leftBytes <= 0 || (isPacked && bytes > leftBytes)) break;
     const part = { start: Math.max(0, size - leftBytes), end: size - 1 };
-    const open = (): Readable => host.files.stream(path, part);
+    const stream = (): Readable => host.files.stream(path, part);
+    const open = isPacked ? (): Readable => pipeline(stream(), createGunzip(), () => {}) : stream;
     sources.unshift({ path, savedMs, origin, open: only === undefined ? open : () => linesMatching(open(), only) });
     leftBytes -= bytes;
   }

@@ -1,0 +1,48 @@
+/** `-` as an input of `bench check`. */
+import { createWriteStream, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { Failure, systemReason } from '../base/failure.ts';
+import type { Typed } from './flags.ts';
+import { type Interrupts, signals } from './interrupts.ts';
+
+/** Rejects a second `-`. A snapshot needs random access, so `--backup -` becomes a private temporary file while `check` runs. */
+export async function withStandardInput(
+  typed: Typed,
+  interrupts: Interrupts,
+  check: (typed: Typed) => Promise<number>,
+): Promise<number> {
+  const { flags, positional } = typed;
+  const inputs = [...positional, ...['log', 'config', 'backup'].flatMap((name) => flags.all(name))];
+  if (inputs.filter((path) => path === '-').length > 1)
+    throw new Failure('USAGE', 'standard input can be read only once', { remedy: 'pass "-" for only one input' });
+  if (!flags.all('backup').includes('-')) return check(typed);
+  if (process.stdin.isTTY || flags.all('backup').length > 1)
+    throw new Failure('USAGE', '--backup - needs a single snapshot on standard input', {
+      remedy: 'for example, run bench check --backup - < backup.db',
+    });
+
+  const directory = mkdtempSync(join(tmpdir(), 'quorumbench-'));
+  const remove = (): void => rmSync(directory, { recursive: true, force: true });
+  const onSignal = (signal: NodeJS.Signals): void => {
+    if (interrupts.watching) return; // the check stops by itself
+    remove();
+    process.off(signal, onSignal).kill(process.pid, signal);
+  };
+  process.on('exit', remove);
+  for (const signal of signals) process.on(signal, onSignal);
+  try {
+    const path = join(directory, 'standard-input.db');
+    await pipeline(process.stdin, createWriteStream(path, { mode: 0o600 })).catch((thrown: unknown) => {
+      throw new Failure('BACKUP', `standard input cannot be saved in ${tmpdir()}: ${systemReason(thrown)}`, {
+        remedy: 'pass the snapshot as a file, or set TMPDIR to another directory',
+      });
+    });
+    return await check({ ...typed, flags: flags.with('backup', [path]) });
+  } finally {
+    remove();
+    process.off('exit', remove);
+    for (const signal of signals) process.off(signal, onSignal);
+  }
+}

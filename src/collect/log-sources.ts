@@ -1,0 +1,104 @@
+/** Streams logs of any size into one story. */
+import { Failure, systemReason } from '../base/failure.ts';
+import { type Encoding, encodingOf } from '../base/text-file.ts';
+import { hasOnlyBareMessages, withBareMessages } from '../logs/bare-messages.ts';
+import { mendPaste } from '../logs/pasted-text.ts';
+import type { LogStory } from '../logs/story.ts';
+import { readStamp, stampPattern } from '../logs/timestamps.ts';
+import { LogPartsReader, type TakePart } from './log-parts.ts';
+
+/** Each thread has several of them at a time, as bytes and as text. */
+const chunkBytes = 262_144;
+
+export interface LogSource {
+  readonly path: string;
+  /** Unix time. It dates the lines that have no year. */
+  readonly savedMs: number;
+  /** The member's name, if its lines do not show one. */
+  readonly origin: string;
+  open(): AsyncIterable<Buffer> | Iterable<Buffer>;
+}
+
+/** Reads each source to its end before it requests the next. Throws a Failure LOG_FILE if one cannot be read. */
+export async function readLogSources(sources: AsyncIterable<LogSource> | Iterable<LogSource>): Promise<LogStory> {
+  const reader = new LogPartsReader();
+  let cutLines = 0;
+  try {
+    for await (const source of sources) {
+      cutLines += await cut(source, reader).catch((thrown: unknown) => {
+        throw thrown instanceof Failure ? thrown : unreadableLog(source.path, systemReason(thrown));
+      });
+    }
+    const story = await reader.finish();
+    return cutLines === 0 ? story : { ...story, cutLines };
+  } finally {
+    await reader.close();
+  }
+}
+
+export function unreadableLog(path: string, why: string, remedy = 'pass another file'): Failure {
+  return new Failure('LOG_FILE', `${path} cannot be read: ${why}`, { remedy });
+}
+
+/** Far above the lines of etcd, which have some MB at most. */
+const lineBytesMax = 16 * 2 ** 20;
+
+/** Gives the lines to the reader, in parts. Returns how many are too long. */
+async function cut(source: LogSource, reader: LogPartsReader): Promise<number> {
+  let [take, cutLines, isBare] = [null as TakePart | null, 0, false];
+  for await (const part of partsOf(decoded(source.open()), () => cutLines++)) {
+    const isAll = take === null && part.length < chunkBytes; // so short that it may be pasted
+    if (take === null && !isAll) isBare = hasOnlyBareMessages(part.toString('utf8', 0, chunkBytes));
+    const mend = isAll ? mendPaste : isBare ? withBareMessages : null;
+    const lines = mend === null ? part : Buffer.from(mend(part.toString()));
+    take ??= reader.file(source.origin, yearIn(lines, source.savedMs));
+    await take(lines);
+  }
+  return cutLines;
+}
+
+/** Parts that end with a line, and then the rest. Of a line that is too long they have only the beginning. */
+export async function* partsOf(chunks: AsyncIterable<Buffer>, onCut: () => void): AsyncGenerator<Buffer> {
+  let held: Buffer[] = [];
+  let [bytes, lineBytes] = [0, 0]; // of all that is held, and of its last line, which goes on
+  for await (const chunk of chunks) {
+    const from = lineBytes > lineBytesMax ? chunk.indexOf('\n') : 0;
+    if (from === -1) continue;
+    const more = chunk.subarray(from);
+    const end = more.lastIndexOf('\n') + 1;
+    held.push(more);
+    bytes += more.length;
+    lineBytes = end === 0 ? lineBytes + more.length : more.length - end;
+    if (lineBytes > lineBytesMax) onCut();
+    if (end === 0 || bytes - lineBytes < chunkBytes) continue;
+    held.push(held.pop()!.subarray(0, end));
+    yield Buffer.concat(held);
+    held = [more.subarray(end)];
+    bytes = lineBytes;
+  }
+  yield Buffer.concat(held);
+}
+
+const halfYearMs = 183 * 86_400_000;
+const datedPattern = new RegExp(stampPattern);
+
+/**
+ * Lines without a year are of the last one before the log was saved. If others beside them have a year, it is known better: then
+ * this is half a year after those.
+ */
+function yearIn(part: Buffer, savedMs: number): number {
+  const dated = datedPattern.exec(part.toString('latin1'))?.[0];
+  return dated === undefined ? savedMs : Math.min(savedMs, readStamp(dated).atMs + halfYearMs);
+}
+
+/** To UTF-8. */
+export async function* decoded(chunks: AsyncIterable<Buffer> | Iterable<Buffer>): AsyncGenerator<Buffer> {
+  let [encoding, decoder] = [null as Encoding | null, new TextDecoder()];
+  for await (const chunk of chunks) {
+    if (encoding === null) {
+      encoding = encodingOf(chunk);
+      decoder = new TextDecoder(encoding);
+    }
+    yield encoding === 'utf-8' ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
+  }
+}

@@ -1,0 +1,33 @@
+/** Determines when saved files were collected. */
+import { readStamp } from '../../logs/timestamps.ts';
+
+/** Go's default format, as in must-gather: `2021-08-03 12:11:56.91501602 +0200 CEST`. */
+const goTime = /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)(?:\.\d+)? ([+-]\d{4}) /gm;
+/** Rancher and troubleshoot name their archives by the local time. */
+const timeInName = /-(\d{4}-\d\d-\d\d)[_T](\d\d)_(\d\d)_(\d\d)/;
+
+/** The newest time of each kind of source, as Unix time; 0 if there is none. */
+export class CollectionTime {
+  #clockMs = 0;
+  #nameMs = 0;
+  #entryMs = 0;
+
+  /** A file in which the collector saved the time. Of the output of `date`, only UTC is unambiguous. */
+  addClock(text: string): void {
+    for (const [, time, zone] of text.matchAll(goTime))
+      this.#clockMs = Math.max(this.#clockMs, readStamp(`${time}${zone}`).atMs);
+    if (/ (?:UTC|GMT)\b/.test(text)) this.#clockMs = Math.max(this.#clockMs, Date.parse(text.trim()) || 0);
+  }
+
+  addArchiveEntry(path: string, modifiedMs: number | null): void {
+    const [, day, ...time] = timeInName.exec(path) ?? [];
+    if (day !== undefined) this.#nameMs = Math.max(this.#nameMs, Date.parse(`${day}T${time.join(':')}Z`) || 0);
+    this.#entryMs = Math.max(this.#entryMs, modifiedMs ?? 0);
+  }
+
+  /** `evidenceMs` is the newest time inside the evidence. Entry times come last, because repacking an archive changes them. */
+  resolve(evidenceMs: number): string | null {
+    const atMs = this.#clockMs || Math.max(this.#nameMs, evidenceMs) || this.#entryMs;
+    return atMs > 0 ? new Date(atMs).toJSON() : null;
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Routes each file of the inputs by its content, in one pass. Short texts go through the parsers, and what remains is yielded as a
+ * log. Long logs are streamed. Configurations are only set aside, because their readers are in a higher layer.
+ */
+import { stat } from 'node:fs/promises';
+import { entriesOf } from '../../archive/entries.ts';
+import type { Entry } from '../../archive/entry.ts';
+import { formatBytes } from '../../base/figures.ts';
+import { magic } from '../../bolt/format.ts';
+import type { LogStory } from '../../logs/story.ts';
+import { decoded, type LogSource } from '../log-sources.ts';
+import { isDump, splitDump } from './cluster-info-dump.ts';
+import { CollectionTime } from './collected-at.ts';
+import { collectorOf, containerPlace, type Place, placeOf } from './layouts.ts';
+import { configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } from './pasted.ts';
+import type { Collector, SavedEvidence } from './saved-evidence.ts';
+import { type OpenFile, printable, SavedRecords } from './saved-records.ts';
+import { peek, sniffBytes, Tail } from './streams.ts';
+
+/** A longer file is streamed as a log, unless it begins like a document. */
+const textBytesMax = 2 ** 20;
+/** For metrics, and for the JSON and YAML of kubectl. */
+const documentBytesMax = 32 * 2 ** 20;
+const bundleBytesMax = 256 * 2 ** 20;
+/** The end of a long log that is searched for client errors and kernel messages. */
+const tailBytes = 2 ** 20;
+const configCharsMax = 2 ** 20;
+const configsMax = 200;
+
+const documentStart =
+  /^(?:# (?:HELP|TYPE) |(?:etcd|grpc|go)_\w+[{ ]|apiVersion: |\{\r?\n +"(?:apiVersion|kind)"|\{"(?:apiVersion|kind)")/m;
+/** In a directory of unknown layout, other files are not read beyond their head. */
+const relevant = /etcd|raft|:23(?:79|80)\b|IS LEADER|^Filesystem |Linux version|fdatasync|^\[ *\d+\.\d+\] |kernel: /im;
+const logError =
+  /^(?:Request log error|unable to retrieve container logs|Error from server|error: |Error response from daemon)/;
+
+/** A text that may be a configuration. */
+export interface ConfigText {
+  readonly file: OpenFile;
+  /** The directory or archive that contains it. Null if the user named the file. */
+  readonly container: string | null;
+  readonly text: string;
+}
+
+/** A file, or the log of one container in a dump. */
+interface Item {
+  readonly file: OpenFile;
+  readonly place: Place;
+  readonly container: string | null;
+}
+
+type Logs = AsyncGenerator<LogSource>;
+
+export class Intake {
+  readonly configs: ConfigText[] = [];
+  /** The evidence.json of each bundle of `--bundle`. It is empty if the bundle is corrupt. */
+  readonly bundles = new Map<string, string>();
+  readonly #records = new SavedRecords();
+  readonly #time = new CollectionTime();
+  readonly #collectors = new Set<Collector>();
+  #fileCount = 0;
+
+  /** Reads one argument, and yields its logs. Throws a Failure if it cannot be opened. */
+  async *read(input: string, onBytes: (bytes: number) => void): Logs {
+    const isDirectory = (await stat(input).catch(() => null))?.isDirectory() === true;
+    const wants = (path: string, sizeBytes: number | null): boolean => {
+      const collector = collectorOf(path);
+      if (collector !== null) this.#collectors.add(collector);
+      if (path.endsWith('/bench-check/README.txt')) this.bundles.set(input, this.bundles.get(input) ?? '');
+      const isWanted = sizeBytes !== 0 && placeOf(path, input).role !== 'skip';
+      if (!isWanted) this.#fileCount++;
+      return isWanted;
+    };
+    const onUnreadable = ({ path, why }: { readonly path: string; readonly why: string }): void => {
+      if (this.bundles.has(input)) this.bundles.set(input, '');
+      this.#records.addProblem(path, printable(why, 300));
+    };
+    for await (const entry of entriesOf(input, { wants, onUnreadable, onBytes })) {
+      this.#fileCount++;
+      if (!entry.isNamed) this.#time.addArchiveEntry(entry.path, isDirectory ? null : entry.modifiedMs);
+      yield* this.#readEntry(entry, input);
+    }
+  }
+
+  finish(story: LogStory): SavedEvidence {
+    const found = this.#records.finish();
+    const times = [
+      ...story.members.map(({ toMs }) => toMs),
+      ...found.scrapes.map(({ atMs }) => atMs ?? 0),
+      ...found.pods.map(({ seenAt }) => Date.parse(seenAt ?? '') || 0),
+    ];
+    return {
+      collectedAt: this.#time.resolve(times.reduce((a, b) => Math.max(a, b), 0)),
+      collectors: [...this.#collectors],
+      ignoredFiles: Math.max(0, this.#fileCount - found.files.length),
+      ...found,
+    };
+  }
+
+  async *#readEntry(entry: Entry, input: string): Logs {
+    const found = placeOf(entry.path, input);
+    const place: Place = entry.isNamed && found.role !== 'member' ? { ...found, role: 'unknown' } : found;
+    const file = this.#records.open(entry.path, place.node, entry.modifiedMs);
+    const item = { file, place, container: entry.isNamed ? null : input };
+    const raw = await peek(entry.read(), sniffBytes);
+    if (isSnapshot(raw.head)) {
+      file.problem = 'it is a snapshot; use --backup to check it';
+      return;
+    }
+    const { head, chunks } = await peek(decoded(raw.chunks), sniffBytes);
+    const start = head.toString();
+    if (/^\{\s*"benchCheck":/.test(start))
+      this.bundles.set(input, (await peek(chunks, bundleBytesMax)).head.toString());
+    else if (place.role === 'clock') this.#time.addClock(start);
+    else if (isDump(start)) yield* this.#readDump(item, chunks);
+    else if (entry.isNamed || place.role !== 'unknown' || (relevant.test(start) && !head.subarray(0, 512).includes(0)))
+      yield* this.#readContent(item, chunks);
+  }
+
+  async *#readDump(dump: Item, chunks: AsyncIterable<Buffer>): Logs {
+    const { path, modifiedMs } = dump.file;
+    for await (const part of splitDump(chunks)) {
+      if (part.kind === 'truncated') dump.file.problem = 'it is truncated';
+      else if (part.kind === 'text')
+        yield* this.#readText({ ...dump, place: { ...dump.place, role: 'context' } }, part.text);
+      else {
+        this.#collectors.add('cluster-info');
+        const place = containerPlace(part.pod, part.container);
+        if (place.role === 'skip') continue;
+        const file = this.#records.open(path.includes(part.pod) ? path : `${path}/${part.pod}`, place.node, modifiedMs);
+        yield* this.#readContent({ ...dump, file, place }, part.chunks);
+      }
+    }
+  }
+
+  async *#readContent(item: Item, stream: AsyncIterable<Buffer>): Logs {
+    const { file, place } = item;
+    const { head, isComplete, chunks } = await peek(stream, textBytesMax);
+    const start = head.toString();
+    if (place.role === 'member' || place.role === 'client') {
+      if (isComplete && start.trim() === '') return;
+      if (!logError.test(start)) yield* this.#readLog(item, start, chunks);
+      else if (!start.includes('previous terminated container')) file.problem = errorInsteadOfData(start);
+    } else if (isComplete) {
+      yield* this.#readText(item, start);
+    } else if (documentStart.test(start.slice(0, 1000))) {
+      const whole = await peek(chunks, documentBytesMax);
+      if (whole.isComplete) yield* this.#readText(item, whole.head.toString());
+      else file.problem = `it is larger than ${formatBytes(documentBytesMax)}`;
+    } else {
+      yield* this.#readLog(item, start, chunks);
+    }
+  }
+
+  async *#readLog(item: Item, start: string, chunks: AsyncIterable<Buffer>): Logs {
+    const { file, place } = item;
+    if (place.role === 'member' || (place.role !== 'client' && previewLog(start.slice(0, sniffBytes)).lines > 0))
+      return yield logOf(item, chunks);
+    const tail = new Tail(tailBytes);
+    if (place.role === 'client') for await (const chunk of chunks) tail.add(chunk);
+    else yield logOf(item, tail.follow(chunks)); // etcd's lines, an OOM kill or a failed probe may come later
+    this.#records.parse(file, plainLines(tail.text).join('\n'), ['hosts', 'clientErrors']);
+  }
+
+  *#readText(item: Item, text: string): Generator<LogSource> {
+    const { file, place, container } = item;
+    const lines = plainLines(text);
+    const rest = this.#records.parse(file, withoutFences(lines), [
+      'scrapes',
+      'etcdctl',
+      'pods',
+      'hosts',
+      'clientErrors',
+    ]);
+    if (hasLogEvidence(previewLog(rest))) yield logOf(item, [Buffer.from(rest)]);
+    if (place.role !== 'journal' && text.length <= configCharsMax) {
+      const blocks = /\.service\.d\/[^/]+$/.test(file.path) ? [text] : configBlocks(lines);
+      for (const block of blocks.slice(0, configsMax - this.configs.length))
+        this.configs.push({ file, container, text: block });
+    }
+    if (file.uses.size > 0 || this.configs.at(-1)?.file === file) return;
+    if (place.role === 'output' && text.trim() !== '') file.problem ??= errorInsteadOfData(lines.join('\n'));
+    else if (container === null && place.role === 'unknown')
+      file.problem ??= text.trim() === '' ? 'it is empty' : unrecognized;
+  }
+}
+
+export const unrecognized = 'its content was not recognized';
+
+function logOf({ file, place }: Item, chunks: AsyncIterable<Buffer> | Iterable<Buffer>): LogSource {
+  file.uses.add('log');
+  return { path: file.path, savedMs: file.modifiedMs ?? Date.now(), origin: place.origin, open: () => chunks };
+}
+
+function errorInsteadOfData(text: string): string {
+  return `it contains an error instead of data: ${printable(text.trim().split('\n', 1)[0]!, 160)}`;
+}
+
+/** The magic number of bbolt follows the header of the first page. */
+export function isSnapshot(head: Buffer): boolean {
+  return head.length >= 20 && head.readUInt32LE(16) === magic;
+}

@@ -1,0 +1,69 @@
+/**
+ * Puts the logs of each member in chronological order, and drops duplicates. Archives list `current.log` before `previous.log`,
+ * and collectors often save one log twice.
+ */
+import { createHash } from 'node:crypto';
+import { groupBy } from '../../base/group-by.ts';
+import { readStamp, stampPattern } from '../../logs/timestamps.ts';
+import { Unwrapper } from '../../logs/wrappings.ts';
+import type { LogSource } from '../log-sources.ts';
+import { peek, sniffBytes } from './streams.ts';
+
+/** Logs wait in memory within these limits. Others are streamed as they come. */
+const logBytesMax = 12 * 2 ** 20;
+const heldBytesMax = 48 * 2 ** 20;
+const comparedLines = 20;
+const stamp = new RegExp(stampPattern);
+
+interface Held {
+  readonly source: LogSource;
+  readonly startMs: number;
+  readonly bytes: number;
+}
+
+export async function* inOrder(sources: AsyncIterable<LogSource>): AsyncGenerator<LogSource> {
+  const held = new Map<string, Held>();
+  const streamed = new Set<string>();
+  /** By origin. */
+  const streamedStartMs = new Map<string, number>();
+  let heldBytes = 0;
+  for await (const source of sources) {
+    const room = Math.max(sniffBytes, Math.min(logBytesMax, heldBytesMax - heldBytes));
+    const { head, isComplete, chunks } = await peek(source.open(), room);
+    const { key, startMs } = identify(head, source.savedMs);
+    if (streamed.has(key) || (isComplete && head.length <= (held.get(key)?.bytes ?? -1))) continue;
+    if (isComplete && heldBytes + head.length <= heldBytesMax) {
+      held.set(key, { source: { ...source, open: () => [head] }, startMs, bytes: head.length });
+      heldBytes += head.length;
+      continue;
+    }
+    held.delete(key);
+    streamed.add(key);
+    yield* release(held, (log) => log.source.origin === source.origin && log.startMs <= startMs);
+    // It is too late to put this log first. Under another origin, it joins its member by the member ID.
+    const isLate = startMs < (streamedStartMs.get(source.origin) ?? -Infinity);
+    if (!isLate) streamedStartMs.set(source.origin, startMs);
+    yield { ...source, origin: isLate ? `${source.origin} (previous)` : source.origin, open: () => chunks };
+  }
+  yield* release(held, () => true);
+}
+
+function* release(held: Map<string, Held>, isDue: (log: Held) => boolean): Generator<LogSource> {
+  const due = [...held].filter(([, log]) => isDue(log));
+  for (const [key] of due) held.delete(key);
+  for (const logs of groupBy(due, ([, log]) => log.source.origin).values())
+    yield* logs.sort(([, a], [, b]) => a.startMs - b.startMs).map(([, log]) => log.source);
+}
+
+/** Two copies of a log begin with the same timestamped lines, even if their wrappings and lengths differ. */
+function identify(head: Buffer, savedMs: number): { readonly key: string; readonly startMs: number } {
+  const unwrapper = new Unwrapper(savedMs);
+  const lines = head
+    .toString('utf8', 0, sniffBytes)
+    .split('\n', 10 * comparedLines)
+    .flatMap((line) => unwrapper.unwrap(line) ?? []);
+  const dated = lines.map(({ text }) => text).filter((text) => stamp.test(text));
+  const first = dated[0] === undefined ? lines.find((line) => line.stamp)?.stamp : readStamp(stamp.exec(dated[0])![0]);
+  const compared = dated.length < comparedLines ? head : dated.slice(0, comparedLines).join('\n');
+  return { key: createHash('sha256').update(compared).digest('hex'), startMs: first?.atMs ?? savedMs };
+}

@@ -1,0 +1,48 @@
+/** Prepares a short text for the parsers, and finds the logs and configurations in it. */
+import { stripVTControlCharacters } from 'node:util';
+import { mendPaste } from '../../logs/pasted-text.ts';
+import { type LogStory, LogStoryReader } from '../../logs/story.ts';
+
+const fence = /^[ \t>]*(?:```|~~~)[\w+-]*[ \t]*$/;
+const prompt = /^(?:\$|[\w.-]+@[\w.-]+:\S*[$#]|\[[\w.-]+@[^\]]{1,100}\][$#]) /;
+/** The log reader treats only shorter texts as pasted. */
+const pastedCharsMax = 262_144;
+
+/** Without a byte-order mark, terminal escapes and carriage returns. */
+export function plainLines(text: string): readonly string[] {
+  return stripVTControlCharacters(text.replace(/^\ufeff/, '')).split(/\r*\n|\r/);
+}
+
+/** Markdown fences become empty lines, so that line numbers stay valid. */
+export function withoutFences(lines: readonly string[]): string {
+  return lines.map((line) => (fence.test(line) ? '' : line)).join('\n');
+}
+
+/** What the log reader finds in this text alone. */
+export function previewLog(text: string): LogStory {
+  const reader = new LogStoryReader();
+  const take = reader.file('', Date.now());
+  for (const line of (text.length < pastedCharsMax ? mendPaste(text) : text).split('\n')) take(line);
+  return reader.story;
+}
+
+/** Whether the log reader found lines of etcd, or lines about it. */
+export function hasLogEvidence({ lines, members, otherTold }: LogStory): boolean {
+  return lines > 0 || members.length > 0 || otherTold !== undefined;
+}
+
+const setting =
+  /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$/m;
+/** `kubectl describe` and `systemctl status` show flags, but abridged and without the rest of the configuration. */
+const description = /^(?:Containers:$| *Loaded: )/m;
+
+/** The parts between fences and shell prompts that may be configurations. Leading empty lines keep the line numbers. */
+export function configBlocks(lines: readonly string[]): readonly string[] {
+  const borders = [-1, ...lines.flatMap((line, i) => (fence.test(line) || prompt.test(line) ? [i] : [])), lines.length];
+  return borders.slice(1).flatMap((end, i) => {
+    const start = borders[i]! + 1;
+    const block = lines.slice(start, end).join('\n');
+    const isConfig = setting.test(block) && !description.test(block) && previewLog(block).lines === 0;
+    return isConfig ? ['\n'.repeat(start) + block] : [];
+  });
+}

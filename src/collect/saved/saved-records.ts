@@ -1,0 +1,75 @@
+/** Accumulates what the parsers find in saved files, and which file it came from. */
+import { shortened } from '../../base/failure.ts';
+import { parseClientErrors } from '../../outputs/client-errors.ts';
+import { parseEtcdctl } from '../../outputs/etcdctl/parse-etcdctl.ts';
+import { parseHost } from '../../outputs/host/parse-host.ts';
+import { parsePods } from '../../outputs/kubernetes/parse-pods.ts';
+import type { Parser } from '../../outputs/parsed.ts';
+import { parseScrapes } from '../../outputs/scrapes.ts';
+import type { FileUse, SavedEvidence, SavedFile } from './saved-evidence.ts';
+
+export type RecordKind = Exclude<FileUse, 'log' | 'config'>;
+
+const parsers: Readonly<Record<RecordKind, Parser<object>>> = {
+  scrapes: parseScrapes,
+  etcdctl: parseEtcdctl,
+  pods: parsePods,
+  hosts: parseHost,
+  clientErrors: parseClientErrors,
+};
+
+/** A file whose uses are still being determined. */
+export interface OpenFile extends Omit<SavedFile, 'uses' | 'problem'> {
+  readonly uses: Set<FileUse>;
+  problem: string | null;
+}
+
+export class SavedRecords {
+  readonly #files: OpenFile[] = [];
+  readonly #found: { readonly kind: RecordKind; readonly file: OpenFile; readonly items: readonly object[] }[] = [];
+
+  open(path: string, node: string | null, modifiedMs: number | null): OpenFile {
+    const file = { path, node, modifiedMs, uses: new Set<FileUse>(), problem: null };
+    this.#files.push(file);
+    return file;
+  }
+
+  addProblem(path: string, problem: string): void {
+    (this.#files.findLast((file) => file.path === path) ?? this.open(path, null, null)).problem = problem;
+  }
+
+  /** Runs these parsers in sequence. Returns the text that none of them consumed. */
+  parse(file: OpenFile, text: string, kinds: readonly RecordKind[]): string {
+    return kinds.reduce((input, kind) => {
+      const { items, rest } = parsers[kind](input, file.path);
+      if (items.length > 0) {
+        file.uses.add(kind);
+        this.#found.push({ kind, file, items });
+      }
+      return rest;
+    }, text);
+  }
+
+  /** Omits the files that have neither a use nor a problem. */
+  finish(): Pick<SavedEvidence, 'files' | RecordKind> {
+    const listed = this.#files.filter(({ uses, problem }) => uses.size > 0 || problem !== null);
+    const indexes = new Map(listed.map((file, index) => [file, index]));
+    const all = <Kind extends RecordKind>(wanted: Kind): SavedEvidence[Kind] =>
+      this.#found
+        .filter(({ kind }) => kind === wanted)
+        .flatMap(({ file, items }) => items.map((item) => ({ ...item, file: indexes.get(file)! }))) as never;
+    return {
+      files: listed.map((file) => ({ ...file, path: printable(file.path, 1000), uses: [...file.uses] })),
+      scrapes: all('scrapes'),
+      etcdctl: all('etcdctl'),
+      pods: all('pods'),
+      hosts: all('hosts'),
+      clientErrors: all('clientErrors'),
+    };
+  }
+}
+
+/** Text from a file or an archive, made safe for a report. */
+export function printable(text: string, charsMax: number): string {
+  return shortened(text, charsMax).replace(/\p{Cc}/gu, ' ');
+}
