@@ -11,6 +11,7 @@ none: no backup was found
 
 age:
   file: '{file} is {age} old'
+  unknown: the snapshot has no modification time, so its age is unknown
   minutes: '{count} {count|minute|minutes}'
   hours: '{count} {count|hour|hours}'
   days: '{count} days'
@@ -53,4 +54,5 @@ restore:
   alarmWhy: A restore preserves alarms, so the restored cluster rejects writes.
   pass: '{restored}; all keys match the file[; {whyNoEtcd}]'
   withNewestKey: 'restores in {tookMs} with {server}: {keys} {keys|key|keys}, the newest from {time} UTC'
+  undated: 'restores in {tookMs} with {server}: {keys} {keys|key|keys}'
   withFileDate: 'restores in {tookMs} with {server}: {keys} {keys|key|keys}, in a file dated {time} UTC'

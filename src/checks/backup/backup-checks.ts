@@ -33,12 +33,18 @@ const age: BackupCheck = {
   judge: ({ backup, checkedAt, saveCommand }) => {
     const commands = [saveCommand];
     if (backup.value === null) return { status: 'fail', evidence: backup.missing, commands };
+    if (!isDated(backup.value)) return { status: 'skip', evidence: text.age.unknown };
     const hours = hoursBetween(backup.value.savedAt, checkedAt);
     const evidence = text.age.file({ file: backup.value.file, age: formatAge(hours) });
     if (hours <= hoursWarn) return { status: 'pass', evidence };
     return { status: hours <= 24 * daysFail ? 'warn' : 'fail', evidence, commands };
   },
 };
+
+/** A snapshot that was piped to standard input has no modification time. */
+export function isDated({ savedAt }: Pick<BackupEvidence, 'savedAt'>): boolean {
+  return Date.parse(savedAt) > 0;
+}
 
 export function hoursBetween(from: string, to: string): number {
   return (Date.parse(to) - Date.parse(from)) / 3.6e6;

@@ -5,6 +5,7 @@ import type { Restored } from '../../collect/tried-restore.ts';
 import { backupRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/backup.gen.ts';
 import { type Check, type CheckJudgement, type Finding, judgeAll } from '../check.ts';
+import { isDated } from './backup-checks.ts';
 
 const rule = backupRules['backup-restore'];
 
@@ -48,6 +49,7 @@ export function restoreWords(backup: BackupEvidence | null): string | null {
   if (backup?.tried?.outcome !== 'restored' || !backup.tried.isSame) return null;
   const { server, restoreMs, keys, newestAt } = backup.tried;
   const tookMs = restoreMs < 10_000 ? Math.ceil(restoreMs / 100) * 100 : Math.round(restoreMs / 1e3) * 1e3;
+  if (newestAt === null && !isDated(backup)) return text.restore.undated({ tookMs, server, keys });
   // etcd keys have no timestamps, and the file's may be that of a copy.
   const say = newestAt === null ? text.restore.withFileDate : text.restore.withNewestKey;
   return say({ tookMs, server, keys, time: (newestAt ?? backup.savedAt).slice(0, 19).replace('T', ' ') });

@@ -7,7 +7,7 @@ import type { ContentsEvidence } from '../../collect/contents.ts';
 import type { Seen } from '../../collect/seen.ts';
 import { text } from '../../troubles/text/backup.gen.ts';
 import type { Answer } from '../answer.ts';
-import { saveWords, snapshotChecks } from './backup-checks.ts';
+import { saveWords, snapshotChecks, isDated } from './backup-checks.ts';
 import { restoreFindings, restoreWords } from './backup-restore.ts';
 import { judgeAll } from '../check.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
@@ -30,7 +30,12 @@ export function judgeBackup({ checkedAt, backup, contents }: SnapshotEvidence): 
   const isUnknown = value !== null && (value.unread !== null || value.tried?.outcome === 'untried');
   const verdict = isUnknown && severity !== 'FAIL' ? 'INCONCLUSIVE' : severity;
   const rows = (value === null ? [] : [value]).map(({ file, savedAt, bytes, revision }) => {
-    return [file, savedAt, formatBytes(bytes), revision === null ? '–' : formatNumber(revision)];
+    return [
+      file,
+      isDated({ savedAt }) ? savedAt : '–',
+      formatBytes(bytes),
+      revision === null ? '–' : formatNumber(revision),
+    ];
   });
   const columns = ['file', 'saved', 'size', 'revision'];
   return checkAnswer({

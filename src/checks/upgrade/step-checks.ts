@@ -1,11 +1,12 @@
 /** Checks of the step itself: the upgrade path, the users, and the backup. */
 import { comment } from '../../base/shell-line.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
+import { text as backupText } from '../../troubles/text/backup.gen.ts';
 import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
 import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
-import { formatAge, hoursBetween, saveWords } from '../backup/backup-checks.ts';
+import { formatAge, hoursBetween, saveWords, isDated } from '../backup/backup-checks.ts';
 import { allOf, check, type CheckJudgement, type Problem } from '../check.ts';
 import { asked } from '../cluster/needs.ts';
 import { answering, etcdctl } from '../repairs/print-steps.ts';
@@ -104,6 +105,7 @@ export function judgeBackupAge(backup: Seen<BackupEvidence> | null, now: string,
   const { limits, remedy } = upgradeRules['upgrade-backup'];
   if (backup === null) return { status: 'skip', evidence: text.backup.none, remedy, commands };
   if (backup.value === null) return { status: 'warn', evidence: backup.missing, commands };
+  if (!isDated(backup.value)) return { status: 'skip', evidence: backupText.age.unknown, remedy, commands };
   const hours = hoursBetween(backup.value.savedAt, now);
   const evidence = text.backup.age({ file: backup.value.file, age: formatAge(hours) });
   return hours * 60 <= limits.minutes ? { status: 'pass', evidence } : { status: 'warn', evidence, commands };
