@@ -1,5 +1,5 @@
 /** `-` as an input of `bench check`. */
-import { createWriteStream, mkdtempSync, rmSync } from 'node:fs';
+import { createWriteStream, fstatSync, mkdtempSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -39,6 +39,8 @@ export async function withStandardInput(
         remedy: 'pass the snapshot as a file, or set TMPDIR to another directory',
       });
     });
+    const source = fstatSync(0);
+    utimesSync(path, new Date(), source.isFile() ? source.mtime : 0); // the age of a piped snapshot is unknown
     return await check({ ...typed, flags: flags.with('backup', [path]) });
   } finally {
     remove();

@@ -1,6 +1,8 @@
 /** Reads the inputs of `--log`: files, directories, archives and standard input. */
+import { stat } from 'node:fs/promises';
 import { entriesOf } from '../archive/entries.ts';
 import type { Unreadable } from '../archive/entry.ts';
+import { systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
 import { decoded, type LogSource, readLogSources, unreadableLog } from './log-sources.ts';
 import { isDump, splitDump } from './saved/cluster-info-dump.ts';
@@ -23,6 +25,10 @@ export async function* logsAt(paths: readonly string[], onBytes: OnBytes): Async
 }
 
 async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSource> {
+  if (input !== '-')
+    await stat(input).catch((thrown: unknown) => {
+      throw unreadableLog(input, systemReason(thrown));
+    });
   const wants = (path: string): boolean => {
     const { role } = placeOf(path, input);
     return role === 'member' || role === 'journal' || (role === 'unknown' && logName.test(path));

@@ -74,8 +74,7 @@ it('reads only the beginning of a line that is far too long, says so, and needs 
 describe('refuses in one line', () => {
   it.each([
     ['what is not there', 'nothing.log', null, 'no such file or directory'],
-    ['another packer', 'a.xz', Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0]), 'it is compressed \\(xz\\)'],
-    ['a cut archive', 'b.gz', gzipSync(text).subarray(0, 60), 'unexpected end of file'],
+    ['a cut archive', 'b.gz', gzipSync(text).subarray(0, 60), 'the gzip data is truncated'],
   ])('%s', async (_, name, content, why) => {
     const path = content === null ? join(folder, name) : saved(name, content);
     await expect(answer(path)).rejects.toThrow(new RegExp(`^${path} cannot be read: ${why}`));

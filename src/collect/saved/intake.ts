@@ -4,7 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { entriesOf } from '../../archive/entries.ts';
-import type { Entry } from '../../archive/entry.ts';
+import type { Entry, Unreadable } from '../../archive/entry.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { magic } from '../../bolt/format.ts';
 import type { LogStory } from '../../logs/story.ts';
@@ -14,7 +14,7 @@ import { CollectionTime } from './collected-at.ts';
 import { collectorOf, containerPlace, type Place, placeOf } from './layouts.ts';
 import { configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } from './pasted.ts';
 import type { Collector, SavedEvidence } from './saved-evidence.ts';
-import { type OpenFile, printable, SavedRecords } from './saved-records.ts';
+import { type OpenFile, printable, type RecordKind, SavedRecords } from './saved-records.ts';
 import { peek, sniffBytes, Tail } from './streams.ts';
 
 /** A longer file is streamed as a log, unless it begins like a document. */
@@ -27,12 +27,14 @@ const tailBytes = 2 ** 20;
 const configCharsMax = 2 ** 20;
 const configsMax = 200;
 
-const documentStart =
-  /^(?:# (?:HELP|TYPE) |(?:etcd|grpc|go)_\w+[{ ]|apiVersion: |\{\r?\n +"(?:apiVersion|kind)"|\{"(?:apiVersion|kind)")/m;
+const metricsLine = /^(?:# (?:HELP|TYPE) |(?:etcd|grpc|go)_\w+[{ ])/m;
+const kubernetesObject = /^(?:apiVersion: |\{\s{0,10}"(?:apiVersion|kind)":)/m;
 /** In a directory of unknown layout, other files are not read beyond their head. */
 const relevant = /etcd|raft|:23(?:79|80)\b|IS LEADER|^Filesystem |Linux version|fdatasync|^\[ *\d+\.\d+\] |kernel: /im;
 const logError =
   /^(?:Request log error|unable to retrieve container logs|Error from server|error: |Error response from daemon)/;
+
+export const unrecognized = 'its content was not recognized';
 
 /** A text that may be a configuration. */
 export interface ConfigText {
@@ -71,7 +73,7 @@ export class Intake {
       if (!isWanted) this.#fileCount++;
       return isWanted;
     };
-    const onUnreadable = ({ path, why }: { readonly path: string; readonly why: string }): void => {
+    const onUnreadable = ({ path, why }: Unreadable): void => {
       if (this.bundles.has(input)) this.bundles.set(input, '');
       this.#records.addProblem(path, printable(why, 300));
     };
@@ -143,7 +145,7 @@ export class Intake {
       else if (!start.includes('previous terminated container')) file.problem = errorInsteadOfData(start);
     } else if (isComplete) {
       yield* this.#readText(item, start);
-    } else if (documentStart.test(start.slice(0, 1000))) {
+    } else if ([metricsLine, kubernetesObject].some((pattern) => pattern.test(start.slice(0, 1000)))) {
       const whole = await peek(chunks, documentBytesMax);
       if (whole.isComplete) yield* this.#readText(item, whole.head.toString());
       else file.problem = `it is larger than ${formatBytes(documentBytesMax)}`;
@@ -165,13 +167,7 @@ export class Intake {
   *#readText(item: Item, text: string): Generator<LogSource> {
     const { file, place, container } = item;
     const lines = plainLines(text);
-    const rest = this.#records.parse(file, withoutFences(lines), [
-      'scrapes',
-      'etcdctl',
-      'pods',
-      'hosts',
-      'clientErrors',
-    ]);
+    const rest = this.#records.parse(file, withoutFences(lines), parsersFor(place, text));
     if (hasLogEvidence(previewLog(rest))) yield logOf(item, [Buffer.from(rest)]);
     if (place.role !== 'journal' && text.length <= configCharsMax) {
       const blocks = /\.service\.d\/[^/]+$/.test(file.path) ? [text] : configBlocks(lines);
@@ -185,7 +181,11 @@ export class Intake {
   }
 }
 
-export const unrecognized = 'its content was not recognized';
+/** Start scripts and termination messages in a pod can contain etcdctl commands and their old output. */
+function parsersFor({ role }: Place, text: string): readonly RecordKind[] {
+  if (!kubernetesObject.test(text.slice(0, 1000))) return ['scrapes', 'etcdctl', 'pods', 'hosts', 'clientErrors'];
+  return role === 'context' ? ['pods'] : ['pods', 'scrapes', 'etcdctl', 'hosts', 'clientErrors'];
+}
 
 function logOf({ file, place }: Item, chunks: AsyncIterable<Buffer> | Iterable<Buffer>): LogSource {
   file.uses.add('log');

@@ -1,0 +1,154 @@
+/** `bench check FILE…`: which file is used for what. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it } from 'vitest';
+import { writeTar } from '../../src/base/tar.ts';
+import { valueOf } from '../../src/checks/config/settings.ts';
+import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import type { SavedInput } from '../../src/checks/saved/saved-input.ts';
+import { writeBundle } from '../../src/cli/check-bundle.ts';
+import { gatherSaved, resolveFiles } from '../../src/cli/check-saved.ts';
+import { checkFlags } from '../../src/cli/command-flags.ts';
+import { parseWords, type Typed } from '../../src/cli/flags.ts';
+import { readLogs } from '../../src/collect/read-logs.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'qb-saved-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, content: string | Buffer): string {
+  const path = join(folder, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content);
+  return path;
+}
+
+const archive = (name: string, files: Record<string, string>): string =>
+  file(name, gzipSync(writeTar(new Map(Object.entries(files)), new Date('2026-03-09T00:00:00Z'))));
+const typed = (...words: string[]): Typed => ({ ...parseWords(words, checkFlags), words });
+const gather = async (...words: string[]): Promise<Evidence> => gatherSaved(await resolveFiles(typed(...words)));
+const read = (...words: string[]): Promise<SavedInput> => gather(...words) as Promise<SavedInput>;
+
+const compaction = (minute: number): string =>
+  `2026-03-01 10:${minute}:00.000000 I | mvcc: finished scheduled compaction at 5 (took 1.2ms)\n`;
+const log = (name: string): string =>
+  `2026-03-01 10:00:00.155001 I | etcdmain: etcd Version: 3.4.23\n2026-03-01 10:00:00.156002 I | embed: name = ${name}\n${compaction(10)}`;
+const pod = (name: string): object => ({
+  metadata: { name: `etcd-${name}`, namespace: 'kube-system' },
+  spec: { containers: [{ name: 'etcd', image: 'registry.k8s.io/etcd:3.5.21-0', command: ['etcd', `--name=${name}`] }] },
+});
+const list = (kind: string, items: object[]): string =>
+  `${JSON.stringify({ kind, apiVersion: 'v1', metadata: {}, items }, null, 4)}\n`;
+const section = (container: string, name: string, text: string): string =>
+  ['START', 'END']
+    .map((mark) => `==== ${mark} logs for container ${container} of pod kube-system/${name} ====\n`)
+    .join(text);
+const dump = [
+  list('NodeList', [{ metadata: { name: 'cp1' } }]),
+  list('EventList', []),
+  list('PodList', [pod('cp1'), { metadata: { name: 'coredns' } }, pod('cp2')]),
+  section('coredns', 'coredns', log('other')),
+  section('etcd', 'etcd-cp1', log('cp1').trimEnd()),
+  section('etcd-metrics', 'etcd-cp1', log('sidecar')),
+  section('etcd', 'etcd-cp2', log('cp2')),
+].join('');
+
+describe('a cluster-info dump', () => {
+  it('is split into pods and the logs of members', async () => {
+    const { story, config, saved } = await read(file('dump', dump));
+    expect(story?.members.map(({ name, lines }) => [name, lines])).toEqual([
+      ['cp1', 3],
+      ['cp2', 3],
+    ]);
+    expect(config?.configurations.map((each) => valueOf(each, 'name'))).toEqual(['cp1', 'cp2']);
+    expect(saved.collectors).toEqual(['cluster-info']);
+  });
+
+  it('is split for --log too', async () => {
+    expect(await readLogs([file('dump.gz', gzipSync(dump))], () => {})).toMatchObject({ lines: 6, otherLines: 0 });
+  });
+
+  it('loses only its end if it is truncated', async () => {
+    const { story, saved } = await read(file('cut', dump.slice(0, -70)));
+    expect([story?.members.length, saved.files[0]?.problem]).toEqual([2, 'it is truncated']);
+  });
+});
+
+describe('an archive', () => {
+  const logs = 'namespaces/openshift-etcd/pods/etcd-cp1/etcd/etcd/logs';
+  const files = {
+    [`${logs}/current.log`]: compaction(20),
+    [`${logs}/previous.log`]: log('cp1'),
+    [`${logs}/previous.insecure.log`]: log('cp1'),
+    'etcd_info/member_list.json': 'command terminated with exit code 137\n',
+    'namespaces/default/core/configmaps.yaml': 'etcd',
+  };
+
+  it('has its logs ordered and counted once', async () => {
+    const { story, saved } = await read(archive('a.tgz', files));
+    expect(story?.members).toMatchObject([{ name: 'cp1', lines: 4, lives: [{}] }]);
+    expect(saved).toMatchObject({ collectedAt: '2026-03-01T10:20:00.000Z', ignoredFiles: 1 });
+    expect(saved.files.at(-1)?.problem).toBe(
+      'it contains an error instead of data: command terminated with exit code 137',
+    );
+  });
+
+  it("is dated by the collector's mark", async () => {
+    const timestamp = '2026-03-01 12:30:00.91501602 +0200 CEST m=+1.651641915\n';
+    expect((await read(archive('b.tgz', { ...files, timestamp }))).saved.collectedAt).toBe('2026-03-01T10:30:00.000Z');
+  });
+
+  it('resolves the paths in a unit only inside itself', async () => {
+    const outside = file('outside.env', 'ETCD_NAME=outside\n');
+    const { config } = await read(
+      archive('c.tgz', {
+        'etc/systemd/system/etcd.service': `[Service]\nEnvironmentFile=/etc/etcd.env\nEnvironmentFile=${outside}\nExecStart=/usr/bin/etcd\n`,
+        'etc/etcd.env': 'ETCD_NAME=inside\n',
+      }),
+    );
+    expect(config?.configurations.map((each) => valueOf(each, 'name'))).toEqual(['inside']);
+  });
+});
+
+it('reads a configuration and a log from one UTF-16 paste', async () => {
+  const paste = `My settings:\n\`\`\`yaml\nname: cp1\ndata-dir: /d\n\`\`\`\n\`\`\`\n\u001b[1m${log('cp1')}\`\`\`\n`;
+  const { saved, story } = await read(file('paste', Buffer.from(`\ufeff${paste.replaceAll('\n', '\r\n')}`, 'utf16le')));
+  expect([saved.files[0]?.uses, story?.lines]).toEqual([['log', 'config'], 3]);
+});
+
+it('does not check a masked configuration', async () => {
+  const { config, saved } = await read(
+    file('m.env', 'ETCD_LISTEN_PEER_URLS=https://x.x.x.x:2380\n'),
+    file('m.log', log('a')),
+  );
+  expect([config, saved.files[0]?.problem]).toEqual([undefined, expect.stringContaining('masked') as string]);
+});
+
+it('checks a lone snapshot as a backup, and lists one among other files', async () => {
+  const snapshot = file('s.db', Buffer.concat([Buffer.alloc(16), Buffer.from('edda0ced', 'hex')]));
+  expect((await resolveFiles(typed(snapshot, '--try'))).flags.all('backup')).toEqual([snapshot]);
+  expect((await read(snapshot, file('s.log', log('a')))).saved.files[0]?.problem).toContain('use --backup');
+});
+
+it('replays a bundle of any name, but only alone', async () => {
+  const logFile = file('r.log', log('a'));
+  const evidence = { kind: 'log', story: await readLogs([logFile], () => {}) } as const;
+  const bytes = writeBundle(evidence, judgeEvidence(evidence));
+  const bundle = file('attachment', bytes);
+  expect(await gather(bundle)).toEqual(evidence);
+  await expect(gather(bundle, logFile)).rejects.toThrow('cannot be combined with other inputs');
+  await expect(gather(file('half', bytes.subarray(0, bytes.length / 2)))).rejects.toThrow('is corrupt');
+});
+
+it.each([
+  [() => [file('web.log', 'GET / 200\n')], 'nothing about etcd was recognized'],
+  [() => [file('empty', '')], 'it is empty'],
+  [() => [join(folder, 'missing')], 'no such file or directory'],
+  [() => [file('f.log', log('a')), '--hash'], '--hash cannot be combined with a file argument'],
+])('rejects unusable input (%#)', async (words, message) => {
+  await expect(gather(...words())).rejects.toMatchObject({
+    exitCode: 2,
+    message: expect.stringContaining(message) as string,
+  });
+});

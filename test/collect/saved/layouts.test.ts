@@ -1,0 +1,58 @@
+/** Which files of a support archive are read, and as what. */
+import { expect, it } from 'vitest';
+import { collectorOf, placeOf } from '../../../src/collect/saved/layouts.ts';
+
+const openshift = 'mg/image/namespaces/openshift-etcd/pods';
+const rancher = 'cp1-2026-01-05_10_00_00';
+const sos = 'sosreport-cp1-2026-01-05-abcdefg';
+const uid = '0123456789abcdef0123456789abcdef';
+
+it.each([
+  [`${openshift}/etcd-cp1/etcd/etcd/logs/previous.log`, 'member', 'cp1'],
+  [`${openshift}/etcd-cp1/etcd-cp1.yaml`, 'context', null],
+  ['mg/image/etcd_info/alarm_list.json', 'output', null],
+  ['mg/timestamp', 'clock', null],
+  [`${rancher}/rke2/podlogs/kube-system-etcd-cp1-previous`, 'member', 'cp1'],
+  [`${rancher}/rke2/podlogs/kube-system-kube-apiserver-cp1`, 'client', 'cp1'],
+  [`${rancher}/rke/containerlogs/etcd`, 'member', 'cp1'],
+  [`${rancher}/journald/k3s`, 'journal', 'cp1'],
+  [`${rancher}/etcd/etcd-metrics-10.0.0.1:2379.txt`, 'output', 'cp1'],
+  ['10.5.0.2/service-logs/etcd.log', 'member', '10.5.0.2'],
+  [`${sos}/var/log/pods/kube-system_etcd-cp1_${uid}/etcd/3.log`, 'member', 'cp1'],
+  [`${sos}/etc/etcd/etcd.conf`, 'context', 'cp1'],
+  ['b/cluster-resources/pods/logs/milvus/milvus-etcd-0/etcd-previous.log', 'member', null],
+  ['b/host-collectors/run-host/journalctl-k0s.txt', 'journal', null],
+  ['notes/status.txt', 'unknown', null],
+])('reads %s as %s', (path, role, node) => {
+  expect(placeOf(`a.tgz/${path}`, 'a.tgz')).toMatchObject({ role, node });
+});
+
+it.each([
+  `${openshift}/etcd-cp1/etcd-metrics/etcd-metrics/logs/current.log`,
+  `${openshift}/etcd-cp1/etcd-health-monitor/etcd-health-monitor/logs/current.log`,
+  `${openshift}/etcd-cp1/etcdctl/etcdctl/logs/current.log`,
+  `${openshift}/etcd-quorum-guard-85b4/etcd-quorum-guard-85b4.yaml`,
+  'mg/image/namespaces/openshift-etcd-operator/pods/etcd-operator-1/etcd-operator/etcd-operator/logs/current.log',
+  'mg/image/namespaces/openshift-etcd/core/secrets.yaml',
+  `${rancher}/rke2/podlogs/kube-system-coredns-1`,
+  `${rancher}/rke/containerlogs/etcd-rolling-snapshots`,
+  `${sos}/proc/1/status`,
+  'dump/kube-system/coredns-1/logs.txt',
+  'pki/etcd/server.key',
+])('skips %s', (path) => {
+  expect(placeOf(`a.tgz/${path}`, 'a.tgz').role).toBe('skip');
+});
+
+it('ignores the names of the directories above the input', () => {
+  expect(placeOf('/home/sys/namespaces/case/a.log', '/home/sys/namespaces/case').role).toBe('unknown');
+});
+
+it.each([
+  [`${openshift}/x`, 'must-gather'],
+  [`${rancher}/systeminfo/date`, 'rancher'],
+  ['10.5.0.2/service-logs/etcd.log', 'talos'],
+  [`${sos}/sos_commands/etcd/x`, 'sos'],
+  ['notes/status.txt', null],
+])('attributes %s to %s', (path, collector) => {
+  expect(collectorOf(path)).toBe(collector);
+});
