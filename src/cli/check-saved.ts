@@ -8,6 +8,7 @@ import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { SavedInput } from '../checks/saved/saved-input.ts';
 import { type LogSource, readLogSources } from '../collect/log-sources.ts';
 import { logsAt } from '../collect/read-logs.ts';
+import { withHostEvents } from '../collect/saved/host-events.ts';
 import { Intake, isSnapshot, unrecognized } from '../collect/saved/intake.ts';
 import { inOrder } from '../collect/saved/log-order.ts';
 import { hasLogEvidence } from '../collect/saved/pasted.ts';
@@ -83,7 +84,7 @@ async function readInputs({ positional, flags }: Typed): Promise<SavedInput & Pi
     for (const path of new Set(positional)) yield* intake.read(path, onBytes);
     yield* logsAt(flags.all('log'), onBytes);
   }
-  const story = await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes))));
+  const story = withHostEvents(await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes)))));
   const found = await savedConfigurations(intake.configs);
   const configurations = [...(named?.configurations ?? []), ...found];
   const saved = intake.finish(story);

@@ -45,16 +45,22 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
   return configurations;
 }
 
-async function launchesOf({ file, text }: ConfigText, others: OtherFiles): Promise<readonly Launch[]> {
+async function launchesOf({ file, text, isExcerpt }: ConfigText, others: OtherFiles): Promise<readonly Launch[]> {
   // Pasting breaks indentation, so a syntax error counts only in an original file.
   const isOriginal = /\.(?:ya?ml|json)$/.test(file.path) && file.uses.size === 0;
   try {
     const launches = await launchesIn(text, file.path, others);
-    return launches.filter(({ format, rejected }) => (rejected === undefined ? format !== plainSight : isOriginal));
+    return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
+      rejected === undefined ? format !== plainSight : isOriginal,
+    );
   } catch (thrown) {
     if (thrown instanceof Failure) return [];
     throw thrown;
   }
+}
+
+function withoutLineNumbers(launch: Launch): Launch {
+  return JSON.parse(JSON.stringify(launch), (key, value: unknown) => (key === 'line' ? null : value)) as Launch;
 }
 
 /** `included` receives the files that become part of this configuration. */

@@ -12,6 +12,8 @@ import { peek, sniffBytes } from './saved/streams.ts';
 
 type OnBytes = (bytes: number) => void;
 
+/** Unlike the logs of the kernel and the kubelet, these journals contain etcd's lines. */
+const etcdJournal = /(?:k3s|k0s|etcd)[^/]*$/;
 const logName = /\.(log|txt|json|gz|out)$|\.log\b/;
 
 /** `-` is standard input. Throws a Failure if an input cannot be read. */
@@ -31,7 +33,9 @@ async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSourc
     });
   const wants = (path: string): boolean => {
     const { role } = placeOf(path, input);
-    return role === 'member' || role === 'journal' || (role === 'unknown' && logName.test(path));
+    return (
+      role === 'member' || (role === 'journal' && etcdJournal.test(path)) || (role === 'unknown' && logName.test(path))
+    );
   };
   const unreadable: Unreadable[] = [];
   let [count, isPlainFile] = [0, false];

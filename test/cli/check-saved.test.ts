@@ -117,6 +117,18 @@ it('reads a configuration and a log from one UTF-16 paste', async () => {
   expect([saved.files[0]?.uses, story?.lines]).toEqual([['log', 'config'], 3]);
 });
 
+it.each([
+  ['10:10:30', true],
+  ['10:05:00', false],
+  ['08:00:00', false],
+])('attributes an OOM kill at %s to the member only if its log ends there', async (time, isAttributed) => {
+  const kill = `2026-03-01T${time}+00:00 cp1 kernel: Out of memory: Killed process 812 (etcd) total-vm:9kB, anon-rss:3kB\n`;
+  const { story } = await read(file('kern.log', kill), file('etcd.log', log('cp1')));
+  expect(story?.members.map(({ entries }) => entries.some(({ kind }) => kind === 'out-of-memory'))).toEqual([
+    isAttributed,
+  ]);
+});
+
 it('does not check a masked configuration', async () => {
   const { config, saved } = await read(
     file('m.env', 'ETCD_LISTEN_PEER_URLS=https://x.x.x.x:2380\n'),

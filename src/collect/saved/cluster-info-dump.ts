@@ -22,7 +22,7 @@ const chunkChars = 65_536;
 
 /** Also true for the single lists and logs that `--output-directory` writes. */
 export function isDump(head: string): boolean {
-  return /^\{\r?\n {2,4}"kind": "(?:Node|Pod|Event)List",/m.test(head) || logStart.test(head);
+  return /^\{\r?\n {2,4}"kind": "(?:Node|Pod|Event)List",|^kind: NodeList\r?$/m.test(head) || logStart.test(head);
 }
 
 export async function* splitDump(chunks: AsyncIterable<Buffer>): AsyncGenerator<DumpPart> {

@@ -42,6 +42,8 @@ export interface ConfigText {
   /** The directory or archive that contains it. Null if the user named the file. */
   readonly container: string | null;
   readonly text: string;
+  /** It was extracted from a dump, so its line numbers are not those of the file. */
+  readonly isExcerpt: boolean;
 }
 
 /** A file, or the log of one container in a dump. */
@@ -124,7 +126,7 @@ export class Intake {
     for await (const part of splitDump(chunks)) {
       if (part.kind === 'truncated') dump.file.problem = 'it is truncated';
       else if (part.kind === 'text')
-        yield* this.#readText({ ...dump, place: { ...dump.place, role: 'context' } }, part.text);
+        yield* this.#readText({ ...dump, place: { ...dump.place, role: 'context' } }, part.text, true);
       else {
         this.#collectors.add('cluster-info');
         const place = containerPlace(part.pod, part.container);
@@ -164,7 +166,7 @@ export class Intake {
     this.#records.parse(file, plainLines(tail.text).join('\n'), ['hosts', 'clientErrors']);
   }
 
-  *#readText(item: Item, text: string): Generator<LogSource> {
+  *#readText(item: Item, text: string, isExcerpt = false): Generator<LogSource> {
     const { file, place, container } = item;
     const lines = plainLines(text);
     const rest = this.#records.parse(file, withoutFences(lines), parsersFor(place, text));
@@ -172,7 +174,7 @@ export class Intake {
     if (place.role !== 'journal' && text.length <= configCharsMax) {
       const blocks = /\.service\.d\/[^/]+$/.test(file.path) ? [text] : configBlocks(lines);
       for (const block of blocks.slice(0, configsMax - this.configs.length))
-        this.configs.push({ file, container, text: block });
+        this.configs.push({ file, container, text: block, isExcerpt });
     }
     if (file.uses.size > 0 || this.configs.at(-1)?.file === file) return;
     if (place.role === 'output' && text.trim() !== '') file.problem ??= errorInsteadOfData(lines.join('\n'));

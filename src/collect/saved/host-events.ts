@@ -1,0 +1,48 @@
+/**
+ * Attributes the events of kernel and kubelet logs to members. Read from a separate file, they appear as a member without log lines,
+ * which would seem never to have restarted after an OOM kill.
+ */
+import type { LogEntry } from '../../logs/process-log.ts';
+import type { LogStory, MemberLog } from '../../logs/story.ts';
+
+/** An idle etcd can be silent for this long before it is killed. */
+const silenceMs = 600_000;
+/** Probes fail for this long before the kubelet restarts a container. */
+const probingMs = 300_000;
+/** Syslog truncates times to seconds. */
+const roundingMs = 1_000;
+
+/** Keeps the events that coincide with the end of a process. The others are old, or in another time zone. */
+export function withHostEvents(story: LogStory): LogStory {
+  const members = story.members.filter(({ lines }) => lines > 0);
+  const hosts = story.members.filter(({ lines }) => lines === 0);
+  if (members.length === 0 || hosts.length === 0) return story;
+  const isOnlyPair = members.length === 1 && hosts.length === 1;
+  return {
+    ...story,
+    members: members.map((member) => {
+      const events = hosts
+        .filter((host) => isOnlyPair || runsOn(member, host.name))
+        .flatMap(({ entries }) => entries.filter((event) => endsProcess(event, member)));
+      return events.reduce(withEvent, member);
+    }),
+  };
+}
+
+/** k3s and RKE2 append a hash to the name of the node. */
+function runsOn({ name }: MemberLog, host: string): boolean {
+  const short = (hostname: string): string => hostname.replace(/^etcd-|-[\da-f]{8}$|\.[a-z].*/g, '');
+  return short(name) === short(host);
+}
+
+function endsProcess({ kind, toMs: atMs }: LogEntry, { lives }: MemberLog): boolean {
+  const earlyMs = kind === 'failed-probe' ? probingMs : roundingMs;
+  return lives.some(
+    ({ toMs }, i) => atMs >= toMs - earlyMs && atMs <= Math.min(toMs + silenceMs, lives[i + 1]?.fromMs ?? Infinity),
+  );
+}
+
+function withEvent(member: MemberLog, event: LogEntry): MemberLog {
+  const at = member.entries.findLastIndex(({ fromMs }) => fromMs <= event.fromMs) + 1;
+  return { ...member, toMs: Math.max(member.toMs, event.toMs), entries: member.entries.toSpliced(at, 0, event) };
+}
