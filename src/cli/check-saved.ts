@@ -84,10 +84,11 @@ async function readInputs({ positional, flags }: Typed): Promise<SavedInput & Pi
     for (const path of new Set(positional)) yield* intake.read(path, onBytes);
     yield* logsAt(flags.all('log'), onBytes);
   }
-  const story = withHostEvents(await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes)))));
+  const logged = await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes))));
   const found = await savedConfigurations(intake.configs);
   const configurations = [...(named?.configurations ?? []), ...found];
-  const saved = intake.finish(story);
+  const saved = intake.finish(logged);
+  const story = withHostEvents(logged, saved);
   const paths = saved.files.filter(({ uses }) => uses.includes('config')).map(({ path }) => path);
   const name = namesOf([...(named ? [named.name] : []), ...(paths.length > 3 ? positional : paths)]);
   return {

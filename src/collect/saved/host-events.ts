@@ -4,6 +4,7 @@
  */
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { LogStory, MemberLog } from '../../logs/story.ts';
+import type { SavedEvidence } from './saved-evidence.ts';
 
 /** An idle etcd can be silent for this long before it is killed. */
 const silenceMs = 600_000;
@@ -12,11 +13,14 @@ const probingMs = 300_000;
 /** Syslog truncates times to seconds. */
 const roundingMs = 1_000;
 
-/** Keeps the events that coincide with the end of a process. The others are old, or in another time zone. */
-export function withHostEvents(story: LogStory): LogStory {
+/**
+ * Keeps the events that coincide with the end of a process. The others are old, or in another time zone. Without any etcd log, the
+ * events are kept only if no other file shows the state of the members.
+ */
+export function withHostEvents(story: LogStory, { etcdctl, scrapes, pods }: SavedEvidence): LogStory {
   const members = story.members.filter(({ lines }) => lines > 0);
   const hosts = story.members.filter(({ lines }) => lines === 0);
-  if (members.length === 0 || hosts.length === 0) return story;
+  if (members.length + etcdctl.length + scrapes.length + pods.length === 0) return story;
   const isOnlyPair = members.length === 1 && hosts.length === 1;
   return {
     ...story,

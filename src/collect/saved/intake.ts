@@ -89,7 +89,7 @@ export class Intake {
   finish(story: LogStory): SavedEvidence {
     const found = this.#records.finish();
     const times = [
-      ...story.members.map(({ toMs }) => toMs),
+      ...story.members.map(({ lines, toMs }) => (lines > 0 ? toMs : 0)), // a kernel event may be old
       ...found.scrapes.map(({ atMs }) => atMs ?? 0),
       ...found.pods.map(({ seenAt }) => Date.parse(seenAt ?? '') || 0),
     ];

@@ -44,7 +44,7 @@ it.each([
 });
 
 it('ignores the names of the directories above the input', () => {
-  expect(placeOf('/home/sys/namespaces/case/a.log', '/home/sys/namespaces/case').role).toBe('unknown');
+  expect(placeOf('/data/sys/namespaces/case/a.log', '/data/sys/namespaces/case').role).toBe('unknown');
 });
 
 it.each([
