@@ -13,6 +13,7 @@ export const text = {
   "none": "no backup was found",
   "age": {
     "file": template<'file' | 'age', never>("{file} is {age} old"),
+    "unknown": "the snapshot has no modification time, so its age is unknown",
     "minutes": template<'count', never>("{count} {count|minute|minutes}"),
     "hours": template<'count', never>("{count} {count|hour|hours}"),
     "days": template<'count', never>("{count} days"),
@@ -58,6 +59,7 @@ export const text = {
     "alarmWhy": "A restore preserves alarms, so the restored cluster rejects writes.",
     "pass": template<'restored', 'whyNoEtcd'>("{restored}; all keys match the file[; {whyNoEtcd}]"),
     "withNewestKey": template<'tookMs' | 'server' | 'keys' | 'time', never>("restores in {tookMs} with {server}: {keys} {keys|key|keys}, the newest from {time} UTC"),
+    "undated": template<'tookMs' | 'server' | 'keys', never>("restores in {tookMs} with {server}: {keys} {keys|key|keys}"),
     "withFileDate": template<'tookMs' | 'server' | 'keys' | 'time', never>("restores in {tookMs} with {server}: {keys} {keys|key|keys}, in a file dated {time} UTC"),
   },
 };
