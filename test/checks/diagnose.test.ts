@@ -16,7 +16,7 @@ const edges: Record<string, Scope> = {
 };
 
 const graph: Graph = {
-  scopesOf: (cause, effect) => [edges[`${cause} > ${effect}`] ?? []].flat(),
+  scopesOf: (cause, effect) => [edges[[cause, effect].join(' > ')] ?? []].flat(),
   isSymptom: (problem) => problem === 'elections',
   suspectsOf: () => ['cpu', 'slow-disk'],
   observersOf: (problem) => [problem],

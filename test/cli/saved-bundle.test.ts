@@ -5,14 +5,16 @@ import { expect, it } from 'vitest';
 import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
+import { parseClientErrors } from '../../src/outputs/client-errors.ts';
 import { collectedAt, df, hostFiles } from '../checks/saved/host-files.ts';
 
 const path = '/srv/canary/case/host.txt';
 const host = hostFiles(df('/dev/sda1 50G 50G 0 100% /var', '/dev/sdb 5G 1G 4G 20% /mnt/canary'), 'cp1', path);
 
 function withError(line: string): Evidence {
-  const saved = { ...host.saved, clientErrors: [{ file: 0, program: null, count: 1, line }] };
-  return { kind: 'saved', ...host, saved } as Evidence;
+  const [error] = parseClientErrors('Error: etcdserver: request timed out', path).items;
+  const saved = { ...host.saved, clientErrors: [{ ...error!, file: 0, line, message: line }] };
+  return { kind: 'saved', ...host, saved };
 }
 
 function bundleOf(evidence: Evidence): Buffer {

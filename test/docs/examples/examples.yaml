@@ -55,6 +55,9 @@ fix-space:
 check-log:
   command: bench check --log etcd.log
   source: inputs
+check-files:
+  command: bench check etcdctl.txt infra2.log
+  source: inputs
 check-config:
   command: bench check --config etcd.yaml
   source: inputs
