@@ -12,15 +12,18 @@ const silenceMs = 600_000;
 const probingMs = 300_000;
 /** Syslog truncates times to seconds. */
 const roundingMs = 1_000;
+const recentMs = 3_600_000;
 
 /**
  * Keeps the events that coincide with the end of a process. The others are old, or in another time zone. Without any etcd log, the
  * events are kept only if no other file shows the state of the members.
  */
-export function withHostEvents(story: LogStory, { etcdctl, scrapes, pods }: SavedEvidence): LogStory {
+export function withHostEvents(story: LogStory, saved: SavedEvidence): LogStory {
+  const { etcdctl, scrapes, pods } = saved;
   const members = story.members.filter(({ lines }) => lines > 0);
   const hosts = story.members.filter(({ lines }) => lines === 0);
-  if (members.length + etcdctl.length + scrapes.length + pods.length === 0) return story;
+  if (members.length + etcdctl.length + scrapes.length + pods.length === 0)
+    return { ...story, members: hosts.filter((host) => !endsWithOldKill(host, saved)) };
   const isOnlyPair = members.length === 1 && hosts.length === 1;
   return {
     ...story,
@@ -31,6 +34,14 @@ export function withHostEvents(story: LogStory, { etcdctl, scrapes, pods }: Save
       return events.reduce(withEvent, member);
     }),
   };
+}
+
+/** If the kernel log continues long after an OOM kill, nothing shows that etcd is still down. The host checks report the kill with its age. */
+function endsWithOldKill({ entries }: MemberLog, { hosts }: SavedEvidence): boolean {
+  const events = hosts.flatMap((record) => (record.kind === 'kernel' ? record.events : []));
+  const kills = events.filter(({ kind }) => kind === 'oom-kill');
+  const isOld = kills.length > 0 && kills.every(({ beforeEndMs }) => beforeEndMs > recentMs);
+  return isOld && entries.at(-1)?.kind !== 'failed-probe';
 }
 
 /** k3s and RKE2 append a hash to the name of the node. */
