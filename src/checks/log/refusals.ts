@@ -28,7 +28,7 @@ interface Refusal {
 
 /** A member that dials gets the same error from a plain port as a TLS port gets from a plain caller. */
 function isPlainPeer({ entry, trouble }: Refusal): boolean {
-  return trouble === 'no-tls' && entry.kind !== 'refused-connection';
+  return (trouble === 'no-tls' || trouble === 'tls-to-plain') && entry.kind !== 'refused-connection';
 }
 
 /** Peers that are listed with an https:// URL, but serve plain HTTP. */
