@@ -1,5 +1,5 @@
 told: the etcd container keeps exiting
-why: The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff). The status does not show why the container exits.
+why: The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff).
 remedy: Run "kubectl -n NAMESPACE logs POD --previous", and pass the output to "bench check".
 effect: away
 symptom: true

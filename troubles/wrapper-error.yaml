@@ -1,5 +1,5 @@
 told: an error that bench does not recognize
-why: The line was written by a program that starts or uses etcd, not by etcd.
+why: The line was written by a program that starts or uses etcd. The reason is usually in etcd's own log.
 remedy: Fix the problem in that message. If etcd did start, provide its own log too.
 effect: none
 symptom: true

@@ -14,6 +14,7 @@ error:
   unknown: '{program} reports an error about etcd[ at {endpoint}]: "{message}"[ ({times})]'
   times: '{count} times[, last at {time}]'
   reason: '{program} reports that {problem}'
+  start: '{member} does not start: {problem}'
 
 missing:
   title: Next step
@@ -27,6 +28,11 @@ missing:
   orCompose: These commands assume the Helm chart. With Docker Compose, save the output of "docker compose logs etcd" instead.
   namespace: If etcd is not in your current namespace, add -n with its namespace.
   managed: 'The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of these read-only commands:'
+
+unseen:
+  title: Not checked
+  live: 'The input lacks {evidence}. For a full check, run this on a host that runs etcd:'
+  collect: 'The input lacks {evidence}. To check more, run:'
 
 hosts:
   controlPlane: the affected control-plane node

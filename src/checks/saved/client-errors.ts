@@ -29,7 +29,8 @@ export function clientContribution({ saved, story }: SavedInput, members: readon
   const current = errors
     .filter((error) => isCurrent(error, saved, isHealthy))
     .sort((a, b) => specificityRank(a.trouble) - specificityRank(b.trouble));
-  const context = { hasServerSide: members.length > 0, fails: !isHealthy };
+  const stopped = members.filter(({ isRunning }) => isRunning === false).map(({ name }) => name);
+  const context = { hasServerSide: members.length > 0, fails: !isHealthy, stopped };
   if (current.length > 0) return { findings: [], clues: mostSpecific(current).map((error) => clueOf(error, context)) };
   if (isHealthy || context.hasServerSide) {
     const evidence = text.rule.past({ count: sum(errors, ({ count }) => count) });
@@ -74,6 +75,8 @@ interface Context {
   /** Status, pods or server logs show the members. */
   readonly hasServerSide: boolean;
   readonly fails: boolean;
+  /** The members that are not running. */
+  readonly stopped: readonly string[];
 }
 
 function clueOf(error: ClientError, context: Context): Clue {
@@ -87,16 +90,20 @@ function clueOf(error: ClientError, context: Context): Clue {
   // The next step for a symptom is to collect evidence, which `missingEvidence` describes.
   const remedy = isProven ? filled(troubles[trouble].remedy, { what: error.what }) : null;
   const effect = isProven ? effectOf(trouble) : 'later';
-  const id = `client-${trouble}`;
+  const id = `client-${trouble.replace(/^client-/, '')}`;
   const words = text.error.reason({ program: error.program ?? text.anyProgram, problem });
+  // Bitnami's script runs in the member's own container, so its failure explains why the only stopped member does not start.
+  const isOfStart = isProven && trouble.startsWith('bitnami-') && context.stopped.length === 1;
+  const member = isOfStart ? context.stopped[0]! : null;
   return {
     state: 'abnormal',
     signal: id,
     problem: isProven ? trouble : symptomFor(trouble, context),
-    members: [],
+    members: member === null ? [] : [member],
+    ...(member !== null && { summary: text.error.start({ member, problem }) }),
     effect,
     fails,
-    reason: { member: '', from: 'log', id: trouble, words, proof: evidence, remedy },
+    reason: { member: member ?? '', from: 'log', id: trouble, words, proof: evidence, remedy },
     finding: findingOf({ ...rule, id, why }, { status: fails ? 'fail' : 'warn', evidence, trouble, effect, remedy }),
   };
 }

@@ -1,4 +1,5 @@
 /** Joins what pods, host output and the errors of clients contribute to the diagnosis. */
+import { specificityOf } from '../../troubles/specificity.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import type { Profile } from '../profiles.ts';
 import type { Logs } from '../signals/logs.ts';
@@ -19,7 +20,10 @@ export interface Contributions extends Contribution {
 export function contributions(cluster: SavedCluster, logs: Logs, profile: Profile): Contributions {
   const members = knownMembers(cluster, logs);
   const from = (contribute: Contributor): Contribution => contribute(cluster.input, members, profile);
-  const clients = [failedRequests(cluster), from(clientContribution)];
+  const requests = failedRequests(cluster);
+  const errors = from(clientContribution);
+  // The error of etcdctl says more than that of the program that ran it.
+  const clients = [requests, requests.clues.length > 0 ? withoutWrappers(errors) : errors];
   const parts = [from(podContribution), from(hostContribution), ...clients];
   const symptoms = clients.flatMap(({ clues }) => clues).filter(({ problem }) => problem && troubles[problem].symptom);
   return {
@@ -28,6 +32,10 @@ export function contributions(cluster: SavedCluster, logs: Logs, profile: Profil
     symptoms: new Set(symptoms.map(({ signal }) => signal)),
     names: members.map(({ name }) => name),
   };
+}
+
+function withoutWrappers({ findings, clues }: Contribution): Contribution {
+  return { findings, clues: clues.filter(({ finding }) => specificityOf(finding?.trouble ?? null) !== 'wrapper') };
 }
 
 /** A member list is complete. Without one, the logs and the pods may show further members. */

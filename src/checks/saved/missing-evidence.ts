@@ -2,7 +2,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import { specificityOf } from '../../troubles/specificity.ts';
-import { troubles } from '../../troubles/table.gen.ts';
+import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
 import type { Answer, Cause, Remarks } from '../answer.ts';
 import { type CollectionPlan, collectionPlan, type EvidenceKind, managedCommands } from './collection-plans.ts';
@@ -29,13 +29,14 @@ const fileNames: Readonly<Record<EvidenceKind, string>> = {
 const withStderr: ReadonlySet<EvidenceKind> = new Set(['status', 'members'] as const);
 
 /** Empty if the cause is confirmed, or if more evidence would not change the result. */
-export function missingEvidence(input: SavedInput, { causes }: Answer): readonly Remarks[] {
+export function missingEvidence(input: SavedInput, { causes, verdict }: Answer): readonly Remarks[] {
   const [cause] = causes;
   const member = cause?.members[0];
   const has = presentEvidence(input, member);
   if (isSettled(cause, has)) return [];
   const deployment = deploymentOf(input, member);
   const plan = collectionPlan(deployment);
+  if (verdict === 'PASS') return plan === null ? [] : afterPass(plan, has);
   if (plan === null) return [remarks(text.missing.title, [text.missing.managed], managedCommands)];
   const kinds = (Object.keys(plan.commands) as EvidenceKind[]).filter((kind) => !has[kind]).slice(0, commandsMax);
   const evidence = kinds.map((kind) => (kind === 'log' ? text.evidence.log({ member }) : text.evidence[kind]));
@@ -50,6 +51,16 @@ export function missingEvidence(input: SavedInput, { causes }: Answer): readonly
     [liveCheck],
   );
   return kinds.length === 0 ? [live] : [live, remarks(text.missing.fallbackTitle, howToCollect, commands)];
+}
+
+/** A healthy result only names what was not seen, with one command. */
+function afterPass(plan: CollectionPlan, has: Present): readonly Remarks[] {
+  const kinds = (['status', 'log'] as const).filter((kind) => !has[kind]);
+  const evidence = kinds.map((kind) => (kind === 'log' ? text.evidence.log({}) : text.evidence[kind]));
+  const command = plan.host === null ? plan.commands[kinds[0]!] : liveCheck;
+  if (kinds.length === 0 || command === undefined) return [];
+  const line = plan.host === null ? text.unseen.collect({ evidence }) : text.unseen.live({ evidence });
+  return [remarks(text.unseen.title, [line], [plan.host === null ? `${command} | bench check -` : command])];
 }
 
 function remarks(title: string, lines: readonly string[], commands: readonly string[]): Remarks {
@@ -78,9 +89,20 @@ function presentEvidence({ saved, story, config }: SavedInput, member: string | 
   };
 }
 
+/** The error states the whole cause, and etcd's log would add nothing. */
+const selfExplanatory: ReadonlySet<TroubleId> = new Set([
+  'certificate-ca',
+  'certificate-name',
+  'certificate-time',
+  'k3s-address-changed',
+  'plain-to-tls',
+  'tls-to-plain',
+] as const);
+
 function isSettled(cause: Cause | undefined, has: Present): boolean {
   if (cause === undefined) return has.log && has.status;
   if (cause.confidence !== 'confirmed' || specificityOf(cause.trouble ?? null) === 'routine') return false;
+  if (cause.trouble && selfExplanatory.has(cause.trouble)) return true;
   // That a member is down, unreachable or slow can be confirmed while only its log shows why.
   const effect = cause.trouble ? troubles[cause.trouble].effect : 'none';
   return has.log || !['does-not-start', 'away', 'slow'].includes(effect);

@@ -1,11 +1,12 @@
 /** The parts of the report that describe saved files: the table of members, and which file was used for what. */
 import { formatBytes, formatNumber } from '../../base/figures.ts';
 import { statusOf } from '../../collect/cluster-evidence.ts';
-import type { FileUse, SavedEvidence, SavedFile } from '../../collect/saved/saved-evidence.ts';
+import type { FileUse, SavedFile } from '../../collect/saved/saved-evidence.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import type { Remarks, Table } from '../answer.ts';
 import type { ObservedMember, SavedCluster } from './saved-cluster.ts';
+import type { SavedInput } from './saved-input.ts';
 
 const unknown = '–';
 
@@ -44,7 +45,12 @@ function roleOf(member: ObservedMember, leader: ObservedMember | null): string {
 const filesMax = 3;
 const pathsLengthMax = 100;
 
-export function filesUsed({ files, ignoredFiles }: SavedEvidence): Remarks {
+export function filesUsed({ saved, story }: SavedInput): Remarks {
+  const { ignoredFiles } = saved;
+  // The log reader is also given the logs of clients, in which it may find nothing about a member.
+  const files = saved.files.map((file) =>
+    story?.members.length || file.uses.length < 2 ? file : { ...file, uses: file.uses.filter((use) => use !== 'log') },
+  );
   const root = commonDirectory(files);
   const pathOf = ({ path }: SavedFile): string => path.slice(root.length);
   const groups = (Object.keys(text.files.uses) as FileUse[])
@@ -70,7 +76,7 @@ export function filesUsed({ files, ignoredFiles }: SavedEvidence): Remarks {
     more: [
       ...problems.slice(filesMax),
       ...groups.filter(isLong).flatMap(({ use, paths }) => paths.map((path) => text.files.used({ use, paths: path }))),
-      ...(root === '' ? [] : [text.files.root({ root })]),
+      ...(root === '' || files.length === 1 ? [] : [text.files.root({ root })]),
       ...(ignoredFiles === 0 ? [] : [text.files.ignored({ count: ignoredFiles })]),
     ],
   };

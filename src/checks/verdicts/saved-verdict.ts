@@ -1,5 +1,6 @@
 /** One diagnosis from saved files of any kind. */
 import { statusOf } from '../../collect/cluster-evidence.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Answer, blockOf, type Cause } from '../answer.ts';
@@ -29,7 +30,7 @@ export function judgeSavedFiles(input: SavedInput, profile: Profile): Answer {
   const { members, isComplete, evidence } = cluster;
   const showsCluster = isComplete || members.some(({ state }) => state === 'up') || !!evidence.alarms.value?.length;
   const answer = (showsCluster ? judgeSavedCluster : judgeOtherFiles)(cluster, profile);
-  return { ...answer, blocks: [...answer.blocks, filesUsed(input.saved), ...missingEvidence(input, answer)] };
+  return { ...answer, blocks: [...answer.blocks, filesUsed(input), ...missingEvidence(input, answer)] };
 }
 
 function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
@@ -60,53 +61,67 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
   return { ...answer, blocks: [...remarksOn(answer.causes, { ...beside, logs, foreign, names }), ...answer.blocks] };
 }
 
-/** Without the state of a cluster, logs and configuration are judged as by `--log` and `--config`. */
+/** Without the state of a cluster, logs and configuration are judged as by `--log` and `--config`, unless other files add to them. */
 function judgeOtherFiles(cluster: SavedCluster, profile: Profile): Answer {
   const { input, evidence } = cluster;
   const { config, saved } = input;
   const story = storyOfPods(input);
-  const others = contributions(
-    cluster,
-    new Logs(sortLogs(story?.members ?? [], null).own, input, evidence.checkedAt),
-    profile,
-  );
   const logged = story && judgeLogs(story);
   // Nobody has asked about the manifests in an archive, so only their serious risks count.
-  const asked = config && saved.collectors.length === 0 ? judgeSettings(config) : undefined;
-  const risks = asked?.findings ?? settingsFindings(besideOf(input, true), []);
+  const configured = config && saved.collectors.length === 0 ? judgeSettings(config) : undefined;
   const ongoing = logged ? logFindings(logged) : [];
-  const measured = [...ongoing, ...risks].flatMap((finding) => measurementsOf(finding));
-  const joined = diagnose([...ongoing, ...risks], measured, others);
-  const isJoined = joined.causes.some(({ explains, reasons }) => {
-    return (
-      reasons !== undefined ||
-      explains.some((id) => ![...ongoing, ...(asked?.findings ?? [])].some((each) => each.id === id))
-    );
-  });
-  const alone = asked && story ? combine([asked], story) : (asked ?? logged);
-  const checkedAt = saved.collectedAt ?? input.checkedAt;
-  const blocks = [...(asked?.blocks ?? [savedMemberTable(cluster)]), ...(logged?.blocks ?? [])];
-  if (alone !== undefined && !isJoined) {
-    const findings = [...alone.findings, ...others.findings];
-    return { ...alone, ...(alone.verdict === null && withVerdict(alone, input)), checkedAt, findings, blocks };
-  }
+  const findings = [...ongoing, ...(configured?.findings ?? settingsFindings(besideOf(input, true), []))];
+
+  const logs = new Logs(sortLogs(story?.members ?? [], null).own, input, evidence.checkedAt);
+  const others = withoutRepeats(contributions(cluster, logs, profile), ongoing);
+  const measured = findings.flatMap((finding) => measurementsOf(finding));
+  const joined = diagnose(findings, measured, others);
+
+  const alone = configured && story ? combine([configured], story) : (configured ?? logged);
+  const answer =
+    alone === undefined || addsTo([...ongoing, ...(configured?.findings ?? [])], joined)
+      ? joinedAnswer(cluster, joined, others, logged)
+      : { ...alone, ...withVerdict(alone, input), findings: [...alone.findings, ...others.findings] };
+  const blocks = [...(configured?.blocks ?? [savedMemberTable(cluster)]), ...(logged?.blocks ?? [])];
+  return { ...answer, checkedAt: saved.collectedAt ?? input.checkedAt, blocks };
+}
+
+/** A client's error adds nothing to a server log that shows the same problem. */
+function withoutRepeats(others: Contributions, logged: readonly Finding[]): Contributions {
+  const isRepeat = ({ reason }: Clue): boolean =>
+    reason.from === 'log' && logged.some(({ trouble }) => trouble === reason.id);
+  return { ...others, clues: others.clues.filter((clue) => !isRepeat(clue)) };
+}
+
+/** Whether the diagnosis has a reason or a problem beyond these findings. */
+function addsTo(findings: readonly Finding[], { causes }: Diagnosed): boolean {
+  const known = new Set(findings.map(({ id }) => id));
+  return causes.some(({ explains, reasons }) => reasons !== undefined || explains.some((id) => !known.has(id)));
+}
+
+function joinedAnswer(cluster: SavedCluster, joined: Diagnosed, others: Contributions, logged?: Answer): Answer {
+  const { saved, checkedAt } = cluster.input;
   const past = (logged && blockOf(logged, 'members')?.causes.filter(({ holds }) => !holds)) ?? [];
-  const causes = symptomsLast([...joined.causes, ...past], others);
+  const hasSymptoms = others.symptoms.size > 0;
   const isRunning = saved.pods.length > 0 && saved.pods.every((pod) => pod.isRunning === true);
   const isChecked = isRunning || saved.hosts.some(({ kind }) => kind === 'fio');
-  const verdict = verdictOf(joined, others, isChecked && others.symptoms.size === 0);
-  const inconclusive = others.symptoms.size > 0 ? text.headline.symptom : text.headline.INCONCLUSIVE;
-  const state = verdict === 'INCONCLUSIVE' ? inconclusive : diagnosis.files[verdict];
-  const meaning = text.headline.files({ state, time: timeOf(input) });
-  const names = [...others.names, ...(logged?.names ?? [])];
-  return {
-    ...checkAnswer({ ...joined, causes, verdict, meaning, checkedAt, names, table: savedMemberTable(cluster) }),
-    blocks,
-  };
+  const verdict = verdictOf(joined, others, isChecked && !hasSymptoms);
+  const states = { ...diagnosis.files, INCONCLUSIVE: text.headline[hasSymptoms ? 'symptom' : 'INCONCLUSIVE'] };
+  return checkAnswer({
+    findings: joined.findings,
+    causes: symptomsLast([...joined.causes, ...past], others),
+    verdict,
+    meaning: text.headline.files({ state: states[verdict], time: timeOf(cluster.input) }),
+    checkedAt,
+    names: [...others.names, ...(logged?.names ?? [])],
+    table: savedMemberTable(cluster),
+  });
 }
 
 /** Logs alone have no verdict, and their first cause is their headline. */
-function withVerdict({ exitCode, causes, meaning }: Answer, input: SavedInput): Pick<Answer, 'verdict' | 'meaning'> {
+function withVerdict(answer: Answer, input: SavedInput): Pick<Answer, 'verdict' | 'meaning'> {
+  const { exitCode, causes, meaning } = answer;
+  if (answer.verdict !== null) return answer;
   if (causes.length === 0) return { verdict: 'PASS', meaning: meaning.replace(/\.$/, '') };
   const verdict = exitCode === exitCodes.FAIL ? 'FAIL' : 'WARNING';
   const state = verdict === 'FAIL' ? diagnosis.files.FAIL : text.headline.past;
@@ -139,7 +154,26 @@ function diagnose(
     ({ confidence, explains }) => confidence === 'confirmed' && explains.some((id) => failed.includes(id)),
   );
   const causes = diagnosed.causes.filter(({ id }) => !(hasFailure && others.symptoms.has(id)));
-  return { ...diagnosed, causes: symptomsLast(causes, others) };
+  return { findings: withoutAnsweredAdvice(diagnosed), causes: symptomsLast(causes, others) };
+}
+
+/** The advice for a pod's symptom is to find its cause, which is pointless once another finding states that cause. */
+function withoutAnsweredAdvice({ causes, findings }: Diagnosed): readonly Finding[] {
+  const isAnswered = ({ id, members = [] }: Finding): boolean =>
+    id.startsWith('pod-') &&
+    causes.some(
+      (cause) =>
+        cause.confidence === 'confirmed' &&
+        cause.id !== id &&
+        cause.explains.includes(id) &&
+        (cause.reasons !== undefined || cause.id.startsWith('log-')) &&
+        members.every((name) => cause.members.includes(name)),
+    );
+  return findings.map((finding) =>
+    finding.trouble && troubles[finding.trouble].symptom === true && isAnswered(finding)
+      ? { ...finding, remedy: null }
+      : finding,
+  );
 }
 
 function symptomsLast(causes: readonly Cause[], { symptoms }: Contributions): readonly Cause[] {

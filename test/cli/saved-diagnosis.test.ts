@@ -1,0 +1,122 @@
+/** `bench check FILE…` from the file to the diagnosis: a small must-gather, and pastes that mix several kinds of evidence. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, describe, expect, it } from 'vitest';
+import { writeTar } from '../../src/base/tar.ts';
+import type { Answer, Remarks } from '../../src/checks/answer.ts';
+import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { gatherSaved } from '../../src/cli/check-saved.ts';
+import { checkFlags } from '../../src/cli/command-flags.ts';
+import { parseWords } from '../../src/cli/flags.ts';
+import { errorIn } from '../../src/troubles/find-trouble.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'qb-diagnosis-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function check(name: string, content: string | Buffer): Promise<Answer> {
+  const words = [join(folder, name)];
+  writeFileSync(words[0]!, content);
+  return judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words }));
+}
+
+const paste = (...lines: string[]): Promise<Answer> => check('paste.txt', `${lines.join('\n')}\n`);
+const remarksOf = ({ blocks }: Answer): Remarks[] => blocks.filter((block) => block.kind === 'remarks');
+const commandsOf = (answer: Answer): string[] => remarksOf(answer).flatMap(({ commands = [] }) => commands);
+
+describe('a must-gather', () => {
+  const ids = [1, 2, 3];
+  const url = (id: number, port = 2379): string => `https://10.0.0.${id}:${port}`;
+  const header = (id: number): object => ({ cluster_id: 7, member_id: id, revision: 900, raft_term: 4 });
+  const member = (id: number): object => ({
+    ID: id,
+    name: `cp${id}`,
+    peerURLs: [url(id, 2380)],
+    clientURLs: [url(id)],
+  });
+  const status = { version: '3.5.21', dbSize: 9e7, dbSizeInUse: 8e7, leader: 1, raftIndex: 1000, raftTerm: 4 };
+
+  function mustGather(up: number[], alarms: object[]): Promise<Answer> {
+    const outputs = {
+      member_list: { header: header(1), members: ids.map(member) },
+      endpoint_status: up.map((id) => ({ Endpoint: url(id), Status: { header: header(id), ...status } })),
+      endpoint_health: ids.map((id) => ({
+        endpoint: url(id),
+        health: up.includes(id),
+        took: '9ms',
+        ...(!up.includes(id) && { error: 'context deadline exceeded' }),
+      })),
+      alarm_list: { header: header(1), ...(alarms.length > 0 && { alarms }) },
+    };
+    const files = new Map(
+      Object.entries(outputs).map(([name, json]) => [`mg/image/etcd_info/${name}.json`, JSON.stringify(json)]),
+    );
+    return check('must-gather.tar.gz', gzipSync(writeTar(files, new Date('2026-03-09T00:00:00Z'))));
+  }
+
+  it('passes if the cluster is healthy', async () => {
+    const answer = await mustGather(ids, []);
+    expect(answer).toMatchObject({ verdict: 'PASS', causes: [] });
+    expect(commandsOf(answer)).toHaveLength(1);
+  });
+
+  it('names a NOSPACE alarm and its effect first', async () => {
+    const { verdict, causes } = await mustGather(ids, [{ memberID: 2, alarm: 1 }]);
+    expect(verdict).toBe('FAIL');
+    expect(causes[0]?.words).toMatch(/^all puts are rejected because .*NOSPACE alarm/);
+  });
+
+  it('names a dead member, and asks for its log', async () => {
+    const answer = await mustGather([1, 2], []);
+    expect(answer).toMatchObject({ verdict: 'FAIL', causes: [{ members: ['cp3'] }] });
+    expect(commandsOf(answer)[0]).toMatch(/^oc -n openshift-etcd logs /);
+  });
+});
+
+describe('a paste', () => {
+  it('gets one command if it is healthy', async () => {
+    const answer = await paste('https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 9.1ms');
+    expect([answer.verdict, commandsOf(answer)]).toEqual(['PASS', ['sudo bench check --endpoints local']]);
+  });
+
+  it.each([
+    ['Feb 20 10:01:09', 'FAIL'],
+    ['Feb 20 15:00:00', 'WARNING'],
+    ['Mar 12 10:01:02', 'INCONCLUSIVE'],
+  ])('of a kernel log that continues after an OOM kill until %s gets %s', async (end, verdict) => {
+    const answer = await paste(
+      'Feb 20 10:01:02 cp1 kernel: Out of memory: Killed process 1234 (etcd) total-vm:11234567kB, anon-rss:3456789kB',
+      `${end} cp1 kernel: IPv6: ADDRCONF(NETDEV_CHANGE): cali123: link becomes ready`,
+    );
+    expect(answer.verdict).toBe(verdict);
+  });
+
+  it.each([
+    '{"level":"fatal","ts":"2026-03-12T10:01:02.100Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"walpb: crc mismatch"}',
+    'Error: bad member ID arg (strconv.ParseUint: parsing "": invalid syntax), expecting ID in Hex',
+  ])('does not ask for the log that explains a crash loop: %s', async (line) => {
+    const { causes, findings } = await paste(
+      'NAME     READY   STATUS             RESTARTS      AGE',
+      'etcd-1   0/1     CrashLoopBackOff   12 (2m ago)   40m',
+      '$ kubectl logs etcd-1',
+      line,
+    );
+    expect(causes).toMatchObject([{ confidence: 'confirmed', members: ['etcd-1'] }]);
+    expect(findings.map(({ remedy }) => remedy).join()).not.toContain('--previous');
+  });
+
+  it('reports a problem once if both a log and a client show it', async () => {
+    const error = 'etcdserver: mvcc: database space exceeded';
+    const { causes } = await paste(`[WARN] ["failed to update tso"] [error="${error}"]`, `panic: ${error}`);
+    expect(causes.map(({ trouble }) => trouble)).toEqual(['quota']);
+  });
+
+  it('needs no more evidence if a client uses TLS on a plain port', async () => {
+    const error = 'Get "https://10.0.0.1:2379/health": http: server gave HTTP response to HTTPS client';
+    const answer = await paste(error);
+    expect([answer.causes[0]?.trouble, errorIn(error)?.id]).toEqual(['tls-to-plain', 'tls-to-plain']);
+    expect(commandsOf(answer)).toEqual([]);
+    expect(remarksOf(answer)[0]?.lines).toEqual(['client errors: paste.txt']);
+  });
+});
