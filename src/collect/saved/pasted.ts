@@ -32,7 +32,7 @@ export function hasLogEvidence({ lines, members, otherTold }: LogStory): boolean
 }
 
 const setting =
-  /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$/m;
+  /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$|\/cluster\/etcd\b|^ *- name: etcd$/m;
 /** `kubectl describe` and `systemctl status` show flags, but abridged and without the rest of the configuration. */
 const description = /^(?:Containers:$| *Loaded: )/m;
 
