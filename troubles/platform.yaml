@@ -6,7 +6,7 @@ log:
   only-at-end: true
   last-words:
     - unsupported platform
-    - ETCD_UNSUPPORTED_ARCH
+    - since ETCD_UNSUPPORTED_ARCH
   follows:
     - Refusing to run etcd on unsupported architecture since ETCD_UNSUPPORTED_ARCH is not set
 examples:

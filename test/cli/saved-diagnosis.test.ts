@@ -106,6 +106,21 @@ describe('a paste', () => {
     expect(findings.map(({ remedy }) => remedy).join()).not.toContain('--previous');
   });
 
+  it('states why etcdctl was rejected', async () => {
+    const { causes } = await paste(
+      '$ etcdctl member list',
+      'Error: etcdserver: authentication failed, invalid user ID or password',
+    );
+    expect(causes[0]?.words).toMatch(/^etcdctl failed because a client tried to authenticate/);
+  });
+
+  it.each([
+    'services:\n  etcd:\n    image: quay.io/coreos/etcd:v3.5.21\n    environment:\n      ETCD_UNSUPPORTED_ARCH: arm64',
+    '- op: add\n  path: /cluster/etcd/extraArgs\n  value:\n    listen-metrics-urls: http://0.0.0.0:2381',
+  ])('is read as a configuration only: %j', async (config) => {
+    expect(remarksOf(await paste(config))[0]?.lines).toEqual(['configuration: paste.txt']);
+  });
+
   it('reports a problem once if both a log and a client show it', async () => {
     const error = 'etcdserver: mvcc: database space exceeded';
     const { causes } = await paste(`[WARN] ["failed to update tso"] [error="${error}"]`, `panic: ${error}`);

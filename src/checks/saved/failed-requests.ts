@@ -1,6 +1,6 @@
 /** The requests of etcdctl that failed without showing the state of a member. They count like the errors of any other client. */
 import { errorIn } from '../../troubles/find-trouble.ts';
-import { evidence as quoted, tell } from '../../troubles/tell.ts';
+import { evidence as quoted, filled } from '../../troubles/tell.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { findingOf } from '../check.ts';
@@ -20,7 +20,8 @@ export function failedRequests({ members, input }: SavedCluster): Contribution {
   if (error === undefined) return { findings: [], clues: [] };
   const trouble = errorIn(error)?.id ?? 'no-answer';
   const isProven = troubles[trouble].symptom !== true && trouble !== 'no-listener';
-  const { words, remedy } = tell({ trouble, members: [] });
+  const words = filled(troubles[trouble].told, {});
+  const remedy = filled(troubles[trouble].remedy, {});
   const evidence = text.requests.failed({ failed, error: quoted(error), meaning: isProven ? words : null });
   // Next to a response, an error may only mean that this command had the wrong flags. An expired certificate affects all clients.
   if (hasResponse && trouble !== 'certificate-time')
