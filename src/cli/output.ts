@@ -7,6 +7,7 @@ import { basename } from 'node:path';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import { checkFolderOf, writeFileWhole } from '../bench/result/run-directory.ts';
 import type { Log } from '../bench/targets/target.ts';
+import { printable } from '../report/text.ts';
 import type { TypedFlags } from './flags.ts';
 
 /** Why the write to stdout has failed; null if it has not, or if the reader has left. */
@@ -118,7 +119,7 @@ export function textWidth(): number {
 
 /** The line of a failure or a warning: `bench: …`. */
 export function printLine(line: string): void {
-  process.stderr.write(`bench: ${line}\n`);
+  process.stderr.write(`bench: ${printable(line)}\n`);
 }
 
 /** For `-`: says what is read from standard input, if that is a terminal, where a command would seem to hang. */

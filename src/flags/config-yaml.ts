@@ -34,7 +34,9 @@ export function parseConfigYaml(text: string, lineCounter?: LineCounter): Parsed
   const [error] = document.errors;
   if (error !== undefined) return { fault: yamlFault(error) };
   try {
-    return { document, root: document.toJS({ maxAliasCount: aliasesMax }) as unknown };
+    const root: unknown = document.toJS({ maxAliasCount: aliasesMax });
+    JSON.stringify(root); // throws if an anchor contains itself
+    return { document, root };
   } catch (thrown) {
     const reason = yamlLimit(messageOf(thrown)) ?? excessive;
     return { fault: { message: `error converting YAML to JSON: yaml: ${reason}`, line: 1, isLimit: true } };
@@ -54,6 +56,7 @@ const excessive = 'document contains excessive aliasing'; // as go-yaml says it
 /** Which limit of the parser this is: too many levels, or aliases that multiply. Null for another error. */
 export function yamlLimit(message: string): string | null {
   if (message.startsWith('Maximum call stack size exceeded')) return 'it is nested too deeply';
+  if (message.startsWith('Converting circular structure')) return 'an anchor contains itself';
   return message.startsWith('Excessive alias count') ? excessive : null;
 }
 

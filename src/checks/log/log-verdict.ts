@@ -88,7 +88,7 @@ function nothingRead(otherLines: number, form: LogStory['otherForm'], told: LogS
 /** What stands before the words themselves: the time, the program, the level. */
 const beforeWords = /^.*?\b(?:msg="|"error":"|"msg":"|error: )/i;
 
-const behindWords = /["'}\s]+$/;
+const behindWords = /(?<!["'}\s])["'}\s]+$/;
 
 function clientError({ trouble, what, line }: NonNullable<LogStory['otherTold']>) {
   const message = line.replace(beforeWords, '').replace(behindWords, '');
