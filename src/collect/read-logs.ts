@@ -27,10 +27,13 @@ export async function* logsAt(paths: readonly string[], onBytes: OnBytes): Async
 }
 
 async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSource> {
-  if (input !== '-')
-    await stat(input).catch((thrown: unknown) => {
-      throw unreadableLog(input, systemReason(thrown));
-    });
+  const isDirectory =
+    input !== '-' &&
+    (
+      await stat(input).catch((thrown: unknown) => {
+        throw unreadableLog(input, systemReason(thrown));
+      })
+    ).isDirectory();
   const wants = (path: string): boolean => {
     const { role } = placeOf(path, input);
     return (
@@ -56,6 +59,7 @@ async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSourc
     }
   }
   const [first] = unreadable;
-  if (first !== undefined && (isPlainFile || count === 0)) throw unreadableLog(first.path, first.why);
+  // Only an archive may be incomplete. A log that is silently left out could turn a failure into a pass.
+  if (first !== undefined && (isPlainFile || isDirectory || count === 0)) throw unreadableLog(first.path, first.why);
   if (count === 0) throw unreadableLog(input, 'it contains no log files', 'pass the log files by name');
 }

@@ -12,7 +12,9 @@ import { writeBundle } from '../../src/cli/check-bundle.ts';
 import { gatherSaved, resolveFiles } from '../../src/cli/check-saved.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';
+import { readLogAt } from '../../src/collect/member-log.ts';
 import { readLogs } from '../../src/collect/read-logs.ts';
+import { SavedRecords } from '../../src/collect/saved/saved-records.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-saved-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -156,11 +158,46 @@ it('replays a bundle of any name, but only alone', async () => {
 it.each([
   [() => [file('web.log', 'GET / 200\n')], 'nothing about etcd was recognized'],
   [() => [file('empty', '')], 'it is empty'],
+  [() => [file('cycle.yaml', 'data-dir: /d\nname: &a [*a]\n')], 'nothing about etcd was recognized'],
+  [
+    () => [
+      file('deep', list('PodList', [{ name: 'etcd', x: 0 }]).replace(': 0', `: ${'['.repeat(5e4)}${']'.repeat(5e4)}`)),
+    ],
+    'nothing about etcd was recognized',
+  ],
   [() => [join(folder, 'missing')], 'no such file or directory'],
   [() => [file('f.log', log('a')), '--hash'], '--hash cannot be combined with a file argument'],
 ])('rejects unusable input (%#)', async (words, message) => {
   await expect(gather(...words())).rejects.toMatchObject({
     exitCode: 2,
     message: expect.stringContaining(message) as string,
+  });
+});
+
+it('limits the records of all files together', () => {
+  const records = new SavedRecords(100);
+  const parse = (): string => records.parse(records.open('m', null, null), 'etcd_server_has_leader 1', ['scrapes']);
+  parse();
+  expect(() => [parse(), parse()]).toThrow('of metrics and command output');
+});
+
+it.each(['-u root:canary', '--user root:canary'])('hides the password in a quoted etcdctl %s', async (flag) => {
+  const { saved } = await read(file('failed.txt', `command etcdctl ${flag} failed: etcdserver: no leader\n`));
+  expect(saved.clientErrors).toHaveLength(1);
+  expect(JSON.stringify(saved)).not.toContain('canary');
+});
+
+describe('a rotated log that is compressed', () => {
+  const packed = gzipSync(log('cp1'));
+
+  it("is read as part of a local member's log", async () => {
+    const files = [file('pod/0.log.gz', packed), file('pod/0.log', compaction(20))];
+    expect((await readLogAt({ shown: 'pod', files }, 'cp1')).value?.lines).toBe(4);
+  });
+
+  it('is reported if it is truncated', async () => {
+    const files = [file('cut-pod/0.log.gz', packed.subarray(0, 60)), file('cut-pod/0.log', compaction(20))];
+    expect(JSON.stringify(await readLogAt({ shown: 'pod', files }, 'cp1'))).toContain('0.log.gz cannot be read');
+    await expect(readLogs([join(folder, 'cut-pod')], () => {})).rejects.toThrow('the gzip data is truncated');
   });
 });

@@ -18,6 +18,8 @@ const listKind = /^ {2,4}"kind": "(\w+)List",$/;
 const namesEtcd = /"(?:name|image)": "[^"]{0,200}etcd/;
 /** The limit for one item, for the kept items of one list, and for the remaining text. */
 const charsMax = 8 * 2 ** 20;
+/** Kubernetes objects have about 15 levels. Thousands would overflow the stack of `JSON.stringify`. */
+const depthMax = 64;
 const chunkChars = 65_536;
 
 /** Also true for the single lists and logs that `--output-directory` writes. */
@@ -92,7 +94,7 @@ async function etcdItems(lines: Lines, kind: string): Promise<readonly object[]>
       if (item.length < charsMax) item += line;
     } else {
       const parsed = keptChars < charsMax && namesEtcd.test(item) ? objectIn(`${item}}`) : null;
-      if (parsed !== null) {
+      if (parsed !== null && !isNestedDeeperThan(depthMax, parsed)) {
         items.push({ apiVersion: 'v1', kind, ...parsed });
         keptChars += item.length;
       }
@@ -100,4 +102,9 @@ async function etcdItems(lines: Lines, kind: string): Promise<readonly object[]>
     }
   }
   return items;
+}
+
+function isNestedDeeperThan(levels: number, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((each) => isNestedDeeperThan(levels - 1, each));
 }

@@ -1,5 +1,6 @@
 /** Accumulates what the parsers find in saved files, and which file it came from. */
-import { shortened } from '../../base/failure.ts';
+import { Failure, shortened } from '../../base/failure.ts';
+import { formatBytes } from '../../base/figures.ts';
 import { parseClientErrors } from '../../outputs/client-errors.ts';
 import { parseEtcdctl } from '../../outputs/etcdctl/parse-etcdctl.ts';
 import { parseHost } from '../../outputs/host/parse-host.ts';
@@ -18,6 +19,9 @@ const parsers: Readonly<Record<RecordKind, Parser<object>>> = {
   clientErrors: parseClientErrors,
 };
 
+/** Of all records together, as JSON. A scrape has about 150 kB, and other records are far smaller. */
+const recordBytesMax = 64 * 2 ** 20;
+
 /** A file whose uses are still being determined. */
 export interface OpenFile extends Omit<SavedFile, 'uses' | 'problem'> {
   readonly uses: Set<FileUse>;
@@ -27,6 +31,11 @@ export interface OpenFile extends Omit<SavedFile, 'uses' | 'problem'> {
 export class SavedRecords {
   readonly #files: OpenFile[] = [];
   readonly #found: { readonly kind: RecordKind; readonly file: OpenFile; readonly items: readonly object[] }[] = [];
+  #freeBytes: number;
+
+  constructor(bytesMax = recordBytesMax) {
+    this.#freeBytes = bytesMax;
+  }
 
   open(path: string, node: string | null, modifiedMs: number | null): OpenFile {
     const file = { path, node, modifiedMs, uses: new Set<FileUse>(), problem: null };
@@ -38,16 +47,27 @@ export class SavedRecords {
     (this.#files.findLast((file) => file.path === path) ?? this.open(path, null, null)).problem = problem;
   }
 
-  /** Runs these parsers in sequence. Returns the text that none of them consumed. */
+  /** Runs these parsers in sequence. Returns the text that none of them consumed. Throws a Failure if there are too many records. */
   parse(file: OpenFile, text: string, kinds: readonly RecordKind[]): string {
     return kinds.reduce((input, kind) => {
       const { items, rest } = parsers[kind](input, file.path);
       if (items.length > 0) {
         file.uses.add(kind);
-        this.#found.push({ kind, file, items });
+        this.#found.push({ kind, file, items: this.#copy(items) });
       }
       return rest;
     }, text);
+  }
+
+  /** A substring keeps the whole text of its file in memory; a copy does not. */
+  #copy(items: readonly object[]): readonly object[] {
+    const json = JSON.stringify(items);
+    this.#freeBytes -= json.length;
+    if (this.#freeBytes >= 0) return JSON.parse(json) as object[];
+    const limit = formatBytes(recordBytesMax);
+    throw new Failure('CHECK_FILE', `the files contain more than ${limit} of metrics and command output`, {
+      remedy: 'pass only the files from the time of the problem',
+    });
   }
 
   /** Omits the files that have neither a use nor a problem. */

@@ -44,7 +44,7 @@ export function messageIn(lines: readonly string[], trouble: TroubleId | null): 
 
 const secrets = [
   /(:\/\/[^\s:/@]{1,100}:)[^\s@/]{1,200}(?=@)/g,
-  /(--user["',= ]{1,4}[^\s:]{1,100}:)[^\s"']+/g,
+  /((?:--user|(?<![\w-])-u)["',= ]{1,4}[^\s:]{1,100}:)[^\s"']+/g,
   /((?:password|passwd|secret|token|certificate-key)(?:=|["']: ?)["']?)[^\s"',]+/gi,
   /((?:--[\w-]{0,30}(?:password|token|certificate-key)["',]{0,2}|Bearer|Authorization:(?: Basic)?|password:) ["']?)[^\s"',]+/gi,
 ];
