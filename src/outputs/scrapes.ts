@@ -60,8 +60,15 @@ function sampleIn(line: string): { readonly series: string; readonly atMs: numbe
     return null; // a truncated line, or prose that begins with the name of a metric
   }
   const end = line.includes('}') ? line.lastIndexOf('}') + 1 : line.search(/\s/);
-  const [, stamp] = line.slice(end).trim().split(/\s+/);
+  const [value, stamp] = line.slice(end).trim().split(/\s+/);
+  const bound = /\ble="(\d[^"]*)"/.exec(line)?.[1] ?? '0';
+  if (!isPlausible(Number(value)) || !isPlausible(Number(bound))) return null;
   return { series: line.slice(0, end), atMs: stamp === undefined ? null : epochMs(stamp) };
+}
+
+/** etcd's metrics are counts, sizes and durations. Other values come from a corrupt or edited file. */
+function isPlausible(value: number): boolean {
+  return value >= 0 && value <= 2 ** 64;
 }
 
 /** A line that is only the output of `date`, `date -Is` or `date +%s`. */
