@@ -1461,7 +1461,7 @@ export const podsRules = {
   },
   "pod-crash-loop": {
     "id": "pod-crash-loop",
-    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff). The status does not show why the container exits.",
+    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff).",
     "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
     "title": "No etcd pod is in a crash loop",
     "threshold": "no exited container",

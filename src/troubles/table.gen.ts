@@ -1106,7 +1106,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "crash-loop": {
     "told": "the etcd container keeps exiting",
-    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff). The status does not show why the container exits.",
+    "why": "The kubelet restarts a container that exits, with a growing delay (CrashLoopBackOff).",
     "remedy": "Run \"kubectl -n NAMESPACE logs POD --previous\", and pass the output to \"bench check\".",
     "effect": "away",
     "symptom": true,
@@ -3656,8 +3656,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "error": [
       "first record does not look like a TLS handshake",
       "tls: oversized record received",
-      "client sent an HTTP request to an HTTPS server",
-      "server gave HTTP response"
+      "client sent an HTTP request to an HTTPS server"
     ],
     "client": {
       "messages": [
@@ -4434,7 +4433,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ],
       "last-words": [
         "unsupported platform",
-        "ETCD_UNSUPPORTED_ARCH"
+        "since ETCD_UNSUPPORTED_ARCH"
       ],
       "only-at-end": true
     }
@@ -5454,14 +5453,14 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "remedy": "Use http:// in the client's endpoints or, better, give etcd a certificate (--cert-file, --key-file) and an https:// URL.",
     "effect": "away",
     "error": [
-      "authentication handshake failed: tls: first record does not look like a TLS handshake"
+      "authentication handshake failed: tls: first record does not look like a TLS handshake",
+      "server gave HTTP response"
     ],
     "client": {
       "messages": [
         "not an SSL/TLS record",
         "WRONG_VERSION_NUMBER",
-        "wrong version number",
-        "server gave HTTP response to HTTPS client"
+        "wrong version number"
       ]
     },
     "log": {
@@ -5954,7 +5953,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "wrapper-error": {
     "told": "an error that bench does not recognize",
-    "why": "The line was written by a program that starts or uses etcd, not by etcd.",
+    "why": "The line was written by a program that starts or uses etcd. The reason is usually in etcd's own log.",
     "remedy": "Fix the problem in that message. If etcd did start, provide its own log too.",
     "effect": "none",
     "symptom": true

@@ -16,6 +16,7 @@ export const text = {
     "unknown": template<'program' | 'message', 'endpoint' | 'times'>("{program} reports an error about etcd[ at {endpoint}]: \"{message}\"[ ({times})]"),
     "times": template<'count', 'time'>("{count} times[, last at {time}]"),
     "reason": template<'program' | 'problem', never>("{program} reports that {problem}"),
+    "start": template<'member' | 'problem', never>("{member} does not start: {problem}"),
   },
   "missing": {
     "title": "Next step",
@@ -29,6 +30,11 @@ export const text = {
     "orCompose": "These commands assume the Helm chart. With Docker Compose, save the output of \"docker compose logs etcd\" instead.",
     "namespace": "If etcd is not in your current namespace, add -n with its namespace.",
     "managed": "The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of these read-only commands:",
+  },
+  "unseen": {
+    "title": "Not checked",
+    "live": template<'evidence', never>("The input lacks {evidence}. For a full check, run this on a host that runs etcd:"),
+    "collect": template<'evidence', never>("The input lacks {evidence}. To check more, run:"),
   },
   "hosts": {
     "controlPlane": "the affected control-plane node",

@@ -10,10 +10,10 @@ export const text = {
     "files": template<'state', 'time'>("{state}[ as of {time}]"),
     "listed": template<'count', never>("{count} {count|member|members}"),
     "seen": template<'count', never>("at least {count} {count|member|members}"),
-    "past": "the logs show a problem that ended before they did",
+    "past": "the logs show a past problem",
     "partial": "no problem found",
     "INCONCLUSIVE": "these files do not show whether etcd is healthy",
-    "symptom": "these files show failed requests, but not the state of etcd",
+    "symptom": "these files show errors about etcd, but not their cause",
   },
   "members": {
     "passed": template<'up', 'unknown'>("{up} responded[; the files do not show the state of {unknown}]"),
