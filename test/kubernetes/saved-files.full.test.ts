@@ -26,16 +26,40 @@ async function checkSaved(): Promise<CheckVerdict> {
   return check('cp1', '/tmp/dump.txt /tmp/etcdctl.txt');
 }
 
-/** Waits until the live check on `node` states `cause`, then expects the files to state it too. */
-async function expectAgreement(node: NodeName, cause: RegExp): Promise<void> {
-  await eventually(async () => expect((await check(node, '--endpoints local')).causes[0]?.words).toMatch(cause), 120_000);
-  const saved = await checkSaved();
-  expect(saved.causes[0]?.words, JSON.stringify(saved.causes)).toMatch(cause);
+function waitForLiveCause(node: NodeName, cause: RegExp): Promise<void> {
+  return eventually(
+    async () => expect((await check(node, '--endpoints local')).causes[0]?.words).toMatch(cause),
+    120_000,
+  );
 }
 
-async function withEditedManifest(members: readonly NodeName[], edit: string, test: () => Promise<void>): Promise<void> {
+async function expectAgreement(node: NodeName, cause: RegExp): Promise<void> {
+  await waitForLiveCause(node, cause);
+  const { causes } = await checkSaved();
+  expect(causes[0]?.words, JSON.stringify(causes)).toMatch(cause);
+}
+
+/** A kubelet reports to its own API server, which fails with the local etcd. The dump may then lack that member's log and pod status. */
+async function expectCauseOrMissingLog(node: NodeName, cause: RegExp): Promise<void> {
+  await waitForLiveCause(node, cause);
+  const [first] = (await checkSaved()).causes;
+  expect(first?.members).toEqual([node]);
+  if (cause.test(first!.words)) return;
+  const { stdout } = await on('cp1', 'bench check /tmp/dump.txt /tmp/etcdctl.txt');
+  expect(stdout).toContain(`The input lacks etcd's server log from ${node}`);
+  const collectLog = /^ +sudo (.* > etcd\.log)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
+  await mustRun(node, `cd /tmp && ${collectLog} && test -f etcd.log`);
+}
+
+async function withEditedManifest(
+  members: readonly NodeName[],
+  edit: string,
+  test: () => Promise<void>,
+): Promise<void> {
   const original = '/etc/kubernetes/original.yaml';
-  await Promise.all(members.map((node) => withEtcdStopped(node, `cp ${manifest} ${original}; sed -i '${edit}' ${manifest}`)));
+  await Promise.all(
+    members.map((node) => withEtcdStopped(node, `cp ${manifest} ${original}; sed -i '${edit}' ${manifest}`)),
+  );
   try {
     await test();
   } finally {
@@ -44,7 +68,8 @@ async function withEditedManifest(members: readonly NodeName[], edit: string, te
 }
 
 it('passes a healthy cluster', async () => {
-  expect(await checkSaved()).toMatchObject({ verdict: 'PASS', causes: [] });
+  // The start of the lab, or an earlier test, leaves slow requests in the logs.
+  await eventually(async () => expect(await checkSaved()).toMatchObject({ verdict: 'PASS', causes: [] }), 400_000);
 });
 
 it('names a member whose manifest was removed', async () => {
@@ -58,13 +83,15 @@ it('names a member whose manifest was removed', async () => {
 });
 
 it('names the misspelled flag of a member in a crash loop', async () => {
-  await withEditedManifest(['cp3'], 's/--snapshot-count/--snapshot-cuont/', () => expectAgreement('cp3', /snapshot-cuont/));
+  await withEditedManifest(['cp3'], 's/--snapshot-count/--snapshot-cuont/', () =>
+    expectCauseOrMissingLog('cp3', /snapshot-cuont/),
+  );
   await waitUntilHealthy();
 });
 
 it('names the OOM kill of a member', async () => {
   const limit = String.raw`s/^        memory: 100Mi$/        memory: 12Mi/; s/^    resources:$/&\n      limits:\n        memory: 12Mi/`;
-  await withEditedManifest(['cp3'], limit, () => expectAgreement('cp3', /OOM|out of memory/));
+  await withEditedManifest(['cp3'], limit, () => expectCauseOrMissingLog('cp3', /OOM|out of memory/));
   await waitUntilHealthy();
 });
 

@@ -49,7 +49,7 @@ hashes:
 requests:
   title: The requests of etcdctl succeed
   threshold: no error in place of a result
-  why: The error does not show the state of the cluster or its quorum.
+  why: Without a response, the state of the member is unknown.
   failed: 'etcdctl failed[ for {failed}][ because {meaning}]{error}'
 
 alarm: 'the {names} {names|alarm is|alarms are} raised'

@@ -15,6 +15,8 @@ const causesMax = 3;
 /** An error in a full log is current if it occurred this recently before the log ends, and before the log was collected. */
 const recentMs = 5 * 60_000;
 const collectionMs = 30 * 60_000;
+/** Replaces both if the status is healthy. */
+const healthyRecentMs = 60_000;
 /** In the logs of an archive or of a healthy cluster, fewer occurrences are sporadic. */
 const persistentCountMin = 5;
 
@@ -27,10 +29,12 @@ export function clientContribution({ saved, story }: SavedInput, members: readon
   if (errors.length === 0) return { findings: [], clues: [] };
   const isHealthy = showsHealthyCluster(saved);
   const current = errors
-    .filter((error) => isCurrent(error, saved, isHealthy))
+    .filter((error) => isCurrent(error, saved, isHealthy) && !isDisproved(error, saved))
     .sort((a, b) => specificityRank(a.trouble) - specificityRank(b.trouble));
   const stopped = members.filter(({ isRunning }) => isRunning === false).map(({ name }) => name);
-  const context = { hasServerSide: members.length > 0, fails: !isHealthy, stopped };
+  // The status is newer than most of a long log, so what it shows comes first.
+  const isSecondary = saved.etcdctl.some(({ kind }) => kind === 'status') && !current.some((each) => each.isExcerpt);
+  const context = { hasServerSide: members.length > 0, fails: !isHealthy && !isSecondary, stopped };
   if (current.length > 0) return { findings: [], clues: mostSpecific(current).map((error) => clueOf(error, context)) };
   if (isHealthy || context.hasServerSide) {
     const evidence = text.rule.past({ count: sum(errors, ({ count }) => count) });
@@ -54,12 +58,24 @@ function isCurrent(error: ClientError, { collectors, collectedAt }: SavedEvidenc
   const isArchive = collectors.length > 0;
   if (isExcerpt && !isArchive) return true;
   const specificity = specificityOf(trouble);
-  if (specificity === 'routine' || (quietMs ?? 0) > recentMs) return false;
+  if (specificity === 'routine' || (quietMs ?? 0) > (isHealthy ? healthyRecentMs : recentMs)) return false;
   if (!isArchive && !isHealthy) return true;
   const ageMs = collectedAt === null || lastAt === null ? 0 : Date.parse(collectedAt) - Date.parse(lastAt);
   // Without times, nothing shows that the error outlasted the healthy status.
   if (isHealthy && quietMs === null) return false;
-  return specificity !== 'unknown' && count >= persistentCountMin && ageMs <= collectionMs;
+  return (
+    specificity !== 'unknown' && count >= persistentCountMin && ageMs <= (isHealthy ? healthyRecentMs : collectionMs)
+  );
+}
+
+/** etcd rejects writes for its quota only while NOSPACE is raised, so a log's errors are over if the status shows no such alarm. */
+function isDisproved({ trouble, isExcerpt }: ClientError, { etcdctl }: SavedEvidence): boolean {
+  if (trouble !== 'quota' || isExcerpt) return false;
+  const alarms = etcdctl.flatMap((record) => {
+    if (record.kind === 'alarms') return [record.alarms.map(({ name }) => name).join()];
+    return record.kind === 'status' && record.errors !== null ? [record.errors.join()] : [];
+  });
+  return alarms.length > 0 && !alarms.some((each) => each.includes('NOSPACE'));
 }
 
 /** One error for each proven cause. The other errors are probably their effects, so one is reported only if no cause is proven. */
@@ -89,7 +105,7 @@ function clueOf(error: ClientError, context: Context): Clue {
   const evidence = describe(error, problem);
   // The next step for a symptom is to collect evidence, which `missingEvidence` describes.
   const remedy = isProven ? filled(troubles[trouble].remedy, { what: error.what }) : null;
-  const effect = isProven ? effectOf(trouble) : 'later';
+  const effect = isProven && context.fails ? effectOf(trouble) : 'later';
   const id = `client-${trouble.replace(/^client-/, '')}`;
   const words = text.error.reason({ program: error.program ?? text.anyProgram, problem });
   // Bitnami's script runs in the member's own container, so its failure explains why the only stopped member does not start.

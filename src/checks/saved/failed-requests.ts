@@ -1,5 +1,5 @@
 /** The requests of etcdctl that failed without showing the state of a member. They count like the errors of any other client. */
-import { errorIn } from '../../troubles/find-trouble.ts';
+import { errorIn, troubleIn } from '../../troubles/find-trouble.ts';
 import { evidence as quoted, filled } from '../../troubles/tell.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
@@ -18,15 +18,15 @@ export function failedRequests({ members, input }: SavedCluster): Contribution {
   const errors = [...failed.map((member) => errorOf(member)!), ...unplaced];
   const error = errors.find(isRejection) ?? errors[0];
   if (error === undefined) return { findings: [], clues: [] };
-  const trouble = errorIn(error)?.id ?? 'no-answer';
+  const trouble = (troubleIn(error) ?? errorIn(error))?.id ?? 'no-answer';
   const isProven = troubles[trouble].symptom !== true && trouble !== 'no-listener';
   const words = filled(troubles[trouble].told, {});
   const remedy = filled(troubles[trouble].remedy, {});
   const evidence = text.requests.failed({ failed, error: quoted(error), meaning: isProven ? words : null });
-  // Next to a response, an error may only mean that this command had the wrong flags. An expired certificate affects all clients.
-  if (hasResponse && trouble !== 'certificate-time')
+  // Next to a response, an error may only mean that this command had the wrong flags, unless a listed member never responded.
+  if (hasResponse && !failed.some(({ isListed }) => isListed) && trouble !== 'certificate-time')
     return { findings: [findingOf(rule, { status: 'skip', evidence })], clues: [] };
-  const fails = isProven && !hasResponse;
+  const fails = isProven && (!hasResponse || trouble === 'certificate-time');
   const clue: Clue = {
     ...{ state: 'abnormal', signal: rule.id, members: [], effect: 'later', fails },
     problem: isProven ? trouble : 'no-answer',

@@ -50,7 +50,7 @@ export const text = {
   "requests": {
     "title": "The requests of etcdctl succeed",
     "threshold": "no error in place of a result",
-    "why": "The error does not show the state of the cluster or its quorum.",
+    "why": "Without a response, the state of the member is unknown.",
     "failed": template<'error', 'failed' | 'meaning'>("etcdctl failed[ for {failed}][ because {meaning}]{error}"),
   },
   "alarm": template<'names', never>("the {names} {names|alarm is|alarms are} raised"),
