@@ -67,7 +67,24 @@ describe('etcdctl output', () => {
     ['a dead member', [...list, status(1), failed(2), status(3)], 'FAIL member-down cp2'],
     ['a dead member without a list', [status(1), failed(2), status(3)], 'FAIL member-down 10.0.0.2:2379'],
     ['two dead members', [...list, status(1, leaderless), failed(2), failed(3)], 'FAIL member-down cp2 cp3'],
-    ['a TLS error of the client', [...list, status(1), failed(2, 'tls: bad certificate'), status(3)], 'PASS'],
+    [
+      'a TLS error at one member',
+      [...list, status(1), failed(2, 'tls: bad certificate'), status(3)],
+      'WARNING certificate',
+    ],
+    [
+      'an expired certificate behind a timeout',
+      [
+        ...list,
+        status(1),
+        failed(
+          2,
+          'context deadline exceeded: authentication handshake failed: tls: failed to verify certificate: x509: certificate has expired or is not yet valid',
+        ),
+        status(3),
+      ],
+      'FAIL certificate-time',
+    ],
     ['only timeouts', [failed(1), failed(2), failed(3)], 'INCONCLUSIVE no-answer'],
     ['a partitioned member', [...list, status(1), status(2, leaderless), status(3)], 'FAIL cut-off cp2'],
     ['no leader', statuses(leaderless), 'FAIL no-leader'],

@@ -135,3 +135,18 @@ describe('a paste', () => {
     expect(remarksOf(answer)[0]?.lines).toEqual(['client errors: paste.txt']);
   });
 });
+
+it('does not blame the quota for the errors in a long log if the status shows no alarm', async () => {
+  const rejected =
+    'E0304 11:59:50.000000 1 status.go:71] apiserver received an error: etcdserver: mvcc: database space exceeded';
+  const [log, status] = [join(folder, 'apiserver.log'), join(folder, 'status.txt')];
+  writeFileSync(log, `${rejected}\n`.repeat(400));
+  writeFileSync(
+    status,
+    '$ etcdctl alarm list\n$ etcdctl endpoint health\n10.0.0.1:2379 is healthy: successfully committed proposal: took = 9ms\n',
+  );
+  const troublesIn = async (...words: string[]) =>
+    judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words })).causes.map(({ trouble }) => trouble);
+  expect(await troublesIn(log)).toEqual(['quota']);
+  expect(await troublesIn(log, status)).toEqual([]);
+});
