@@ -93,7 +93,39 @@ describe('etcdctl output', () => {
     ['an alarm in a health check', [health(url(1), 'Active Alarm(s): NOSPACE')], 'FAIL quota'],
     ['an alarm below the quota', [...list, noSpace, ...statuses({ quotaBytes: 2 ** 31 })], 'FAIL alarm-left'],
     ['two leaders in one term', [status(1), status(2, { isLeader: true })], 'FAIL other-cluster'],
-    ['an election between two rows', [status(1), status(2, { isLeader: true, term: 5 })], 'PASS'],
+    ['an election between two rows', [status(1), status(2, { isLeader: true, term: 5 })], 'WARNING other-cluster'],
+    ['two leaders, many terms apart', [status(1), status(2, { isLeader: true, term: 9 })], 'FAIL other-cluster'],
+    [
+      'two leaders, many entries apart',
+      [status(1, { index: 90 }), status(2, { isLeader: true, term: 5 })],
+      'FAIL other-cluster',
+    ],
+    ['followers of two leaders', [status(2, { leaderId: 'a' }), status(3, { leaderId: 'b' })], 'FAIL other-cluster'],
+    ['a term far ahead', [...list, ...statuses(), status(3, { term: 70 })], 'WARNING cut-off cp3'],
+    ['revisions that follow the index', [1, 2, 3].map((n) => status(n, { revision: 30 * n })), 'PASS'],
+    [
+      'revisions that outrun the index',
+      [...list, ...statuses({ revision: 9 }), status(3, { revision: 900 })],
+      'FAIL unequal-data cp3',
+    ],
+    [
+      'two revisions at one index',
+      [
+        ...list,
+        ...statuses({ appliedIndex: 50_100, revision: 900 }),
+        status(2, { appliedIndex: 50_100, revision: 700 }),
+      ],
+      'FAIL unequal-data cp2',
+    ],
+    [
+      'a write during the request',
+      [
+        ...list,
+        ...statuses({ appliedIndex: 50_100, revision: 900 }),
+        status(2, { appliedIndex: 50_100, revision: 899 }),
+      ],
+      'WARNING unequal-data cp2',
+    ],
     ['two cluster ids', [status(1, { clusterId: 'a' }), status(2, { clusterId: 'b' })], 'FAIL other-cluster'],
     ['a large lag', [...list, ...statuses(), status(3, { appliedIndex: 7 })], 'WARNING member-behind cp3'],
     [

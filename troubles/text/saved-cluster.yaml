@@ -23,6 +23,7 @@ leader:
   unnamed: the members that responded have a leader
   partitioned: '{leaderless} {leaderless|is|are} partitioned: {leaderless|it has|they have} no leader, while other members have one[ ({leader})]'
   none: '{leaderless} {leaderless|has|have} no leader, so writes through {leaderless|it|them} fail'
+  terms: '{apart} may be partitioned from the leader: {apart|its Raft term is|their Raft terms are} {terms}, while {leader} leads in term {term}'
 
 health:
   threshold: '"etcdctl endpoint health" succeeds on each member that responds'
@@ -35,7 +36,13 @@ lag: fewer than {lagEntriesMin} entries behind the leader
 separate:
   passed: the statuses are consistent with one cluster
   ids: '{members} belong to separate clusters: their cluster IDs differ'
-  leaders: 'the members have formed separate clusters: {leaders} each report that they are the leader'
+  leaders: '{leaders} each report that they are the leader ({positions})'
+  position: '{member}: term {term}, index {index}'
+  split: 'the members have formed separate clusters (split brain): {seen}'
+  followers: 'the members have formed separate clusters (split brain): {members} report different leaders in term {term}'
+  election: 'the members may have formed separate clusters: {seen}'
+  electionWhy: A cluster has one leader. Either an election happened between the two requests, or these members belong to separate clusters.
+  askAgain: 'Run "etcdctl endpoint status -w json" again with all endpoints, and check its output. Different cluster IDs, or two leaders again, confirm separate clusters.'
   lists: 'the members have formed separate clusters: one member list has {one}, and another has {other}'
   unlisted: '{unlisted} responded, but {unlisted|is|are} not in the member list: {unlisted|it was|they were} removed, or {unlisted|belongs|belong} to a separate cluster'
   defaults: '{urls} are separate clusters with the same member ID: each was started alone, with the default peer URL'
@@ -45,6 +52,13 @@ hashes:
   equal: '{group} have the same hash at revision {revision}'
   differ: 'members have different data at revision {revision}: {hashes}'
   side: '{side} {side|has|have} the hash {hash}'
+
+revisions:
+  differ: 'members have different data, because the same Raft log gave them different revisions: {sides}'
+  mayDiffer: 'members may have different data, unless a write coincided with the request (run "etcdctl endpoint status -w json" again): {sides}'
+  side: '{side} {side|has|have} revision {revision} at applied index {index}'
+
+unstartedWithoutQuorum: 'Start the new member with exactly the peer URL that was added, and with --initial-cluster-state=existing. "etcdctl member remove" and "member update" cannot work now, because they need quorum. If the member cannot start, for example because its peer URL is wrong, run "bench fix restore": it prints the steps to recover from the data directory of a running member.'
 
 requests:
   title: The requests of etcdctl succeed

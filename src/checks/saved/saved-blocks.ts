@@ -34,7 +34,7 @@ function roleOf(member: ObservedMember, leader: ObservedMember | null): string {
   const { roles } = diagnosis.cluster;
   if (member.state === 'unstarted') return roles.unstarted;
   if (member.state === 'down') return roles.unknown;
-  if (member === leader) return roles.leader;
+  if (member === leader || (member.status?.isLeader && member.error === null)) return roles.leader;
   if (member.isLearner) return roles.learner;
   if (member.state === 'unknown') return unknown;
   if (member.hasLeader === false) return roles.leaderless;

@@ -28,12 +28,17 @@ export function savedFindings(cluster: SavedCluster, profile: Profile): readonly
         ...judgeAll([leaderChanges, slowApplies], cluster),
       ]
     : [];
-  return [
+  const findings = [
     ...judgeAll(savedQuorumChecks, cluster),
     ...judgeAll(ofStatus, evidence),
     ...judgeAll([knownMembership], cluster),
     ...ofScrapes,
   ].map(withoutRepair);
+  // Removing a member is a write, which needs quorum.
+  const isStuck = findings.some(({ trouble }) => trouble === 'no-majority');
+  return findings.map((finding) =>
+    isStuck && finding.trouble === 'never-started' ? { ...finding, remedy: text.unstartedWithoutQuorum } : finding,
+  );
 }
 
 /** The files may be stale, so a repair is left to the commands that verify its preconditions. */

@@ -18,7 +18,7 @@ export interface SavedMember {
   peerUrls: readonly string[];
   /** Those of the member list, and those at which it was asked. */
   clientUrls: readonly string[];
-  status: StatusRecord | null;
+  status: (StatusRecord & { readonly file: number }) | null;
   health: HealthRecord | null;
   hash: HashRecord | null;
   /** Of a request that failed. */
@@ -87,6 +87,11 @@ type ListedMember = Extract<SavedInput['saved']['etcdctl'][number], { kind: 'mem
 export function memberLists({ saved }: SavedInput): readonly (readonly ListedMember[])[] {
   const rows = saved.etcdctl.filter((record) => record.kind === 'member');
   return [...groupBy(rows, ({ file, list }) => `${file} ${list}`).values()];
+}
+
+/** A member that never started has no name. */
+export function listedName({ name, peerUrls: [url], id }: ListedMember): string {
+  return name || (url === undefined ? id : placeOf(url));
 }
 
 /** Tools that read JSON numbers as doubles round the last digits of an id. */

@@ -11,7 +11,8 @@ import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Check, type CheckJudgement } from '../check.ts';
 import { describeTolerance } from '../cluster/member-words.ts';
 import { errorOf, isRejection, type ObservedMember, type SavedCluster } from './saved-cluster.ts';
-import { isSameId, memberLists } from './saved-members.ts';
+import { isSameId, listedName, memberLists } from './saved-members.ts';
+import { describeLeaders, judgeRevisions, judgeTerms, separation } from './saved-statuses.ts';
 
 type Judge = (cluster: SavedCluster) => CheckJudgement;
 
@@ -70,10 +71,16 @@ const quorumMargin: Judge = ({ members, isComplete }) => {
 };
 
 const oneLeader: Judge = ({ members, leader, isComplete }) => {
+  if (describeLeaders(members) !== null && members.every(({ hasLeader }) => hasLeader !== false)) return skipped;
   const leaderless = members.filter(({ hasLeader }) => hasLeader === false);
   if (members.some(({ hasLeader }) => hasLeader === true)) {
     if (leaderless.length === 0)
-      return { status: 'pass', evidence: leader ? quorum.leader.passed({ leader }) : text.leader.unnamed };
+      return (
+        judgeTerms(members) ?? {
+          status: 'pass',
+          evidence: leader ? quorum.leader.passed({ leader }) : text.leader.unnamed,
+        }
+      );
     const evidence = text.leader.partitioned({ leaderless, leader });
     return { status: 'fail', effect: 'thin-margin', trouble: 'cut-off', members: leaderless, evidence };
   }
@@ -109,20 +116,6 @@ const memberBehind: Judge = ({ members, leader }) => {
   return { status: 'warn', members: behind, evidence: lags.join(', '), threshold: text.lag({ lagEntriesMin }) };
 };
 
-/** How the statuses show that they are from several clusters; null if they do not. */
-function separation(members: readonly ObservedMember[]): string | null {
-  const rows = members.flatMap(({ name, status }) => (status === null ? [] : { name, ...status }));
-  const identified = rows.filter(({ clusterId }) => clusterId !== null);
-  const other = identified.find(({ clusterId }) => !isSameId(clusterId!, identified[0]!.clusterId!));
-  if (other !== undefined) return text.separate.ids({ members: [identified[0]!, other] });
-  const leaders = rows.filter(({ isLeader }) => isLeader).sort((a, b) => a.term - b.term);
-  const [older, newer] = leaders;
-  if (older === undefined || newer === undefined) return null;
-  // An election between two requests makes two leaders, but not in one term, and the new leader has the old one's entries.
-  const isElection = leaders.length === 2 && older.term < newer.term && older.index < newer.index + lagEntriesMin;
-  return isElection ? null : text.separate.leaders({ leaders });
-}
-
 /** The id of every etcd that is started alone with the default peer URL. */
 const defaultId = '8e9e05c52164694d';
 
@@ -136,13 +129,21 @@ const oneCluster: Judge = ({ members, input, isComplete }) => {
     ?.clientUrls.filter((url) => !/localhost|127\.0\.0\.1/.test(url));
   const evidence =
     separation(members) ??
-    (apart && text.separate.lists({ one: apart, other: lists.at(-1)! })) ??
+    (apart && text.separate.lists({ one: apart.map(listedName), other: lists.at(-1)!.map(listedName) })) ??
     (unlisted.length > 0 ? text.separate.unlisted({ unlisted }) : null) ??
     (twins && new Set(twins.map((url) => url.replace(/^\w+:\/\//, ''))).size > 2
       ? text.separate.defaults({ urls: twins })
       : null);
   if (evidence !== null)
     return { status: 'fail', effect: 'wrong-data', trouble: 'other-cluster', evidence, remedy: text.separate.remedy };
+  const seen = describeLeaders(members);
+  if (seen !== null)
+    return {
+      status: 'warn',
+      evidence: text.separate.election({ seen }),
+      why: text.separate.electionWhy,
+      remedy: text.separate.askAgain,
+    };
   return members.filter(({ status }) => status).length > 1
     ? { status: 'pass', evidence: text.separate.passed }
     : skipped;
@@ -164,12 +165,17 @@ const equalHashes: Judge = ({ members }) => {
   return { status: 'fail', members: odd, evidence: text.hashes.differ({ revision, hashes: hashes.join('; ') }) };
 };
 
+const equalData: Judge = (cluster) => {
+  const hashes = equalHashes(cluster);
+  return hashes.status === 'fail' ? hashes : (judgeRevisions(cluster.members) ?? hashes);
+};
+
 export const savedQuorumChecks: readonly Check<SavedCluster>[] = [
   { ...clusterRules.members, judge: membersRespond },
   { ...clusterRules['quorum-margin'], judge: quorumMargin },
   { ...clusterRules.leader, judge: oneLeader },
   { ...clusterRules.reads, threshold: text.health.threshold, judge: healthChecks },
   { ...clusterRules.outsiders, judge: oneCluster },
-  { ...clusterRules.corruption, judge: equalHashes },
+  { ...clusterRules.corruption, judge: equalData },
   { ...clusterRules['member-behind'], judge: memberBehind },
 ];
