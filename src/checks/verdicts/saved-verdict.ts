@@ -19,6 +19,7 @@ import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
 import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { savedClues, storyOfPods } from '../saved/saved-logs.ts';
+import { memberLists, memberWithId } from '../saved/saved-members.ts';
 import { Logs } from '../signals/logs.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { sortLogs } from '../state/whose.ts';
@@ -197,12 +198,14 @@ function clusterHeadline({ members, isComplete, leader, evidence, input }: Saved
     INCONCLUSIVE: headline.INCONCLUSIVE,
   };
   if (members.length === 0) return headline.files({ state: states[verdict], time: timeOf(input) });
+  const count = members.filter(({ isListed }) => isListed || !isComplete).length;
+  // With separate clusters, the last member list is only one side.
+  const everListed = new Set(memberLists(input).flatMap((list) => list.map(({ id }) => id))).size;
+  const isSplit = memberLists(input).some((list) => !list.some(({ id }) => memberWithId(members, id)?.isListed));
   return headline.cluster({
     state: states[verdict],
     time: timeOf(input),
-    members: headline[isComplete ? 'listed' : 'seen']({
-      count: members.filter(({ isListed }) => isListed || !isComplete).length,
-    }),
+    members: headline[isComplete ? 'listed' : 'seen']({ count: isSplit ? everListed : count }),
     versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version || []))].sort(),
     leadership:
       leader && members.filter(({ status }) => status?.isLeader).length < 2
