@@ -61,7 +61,7 @@ describe('clientContribution', () => {
 
 describe('missingEvidence', () => {
   it.each([
-    [`error execution phase check-etcd: ${refused}`, '/var/log/pods/kube-system_etcd-', true],
+    [`error execution phase upgrade: ${refused}`, '/var/log/pods/kube-system_etcd-', true],
     [`k3s[1]: ${refused}`, 'journalctl -u k3s ', true],
     [`rke2[1]: ${refused}`, 'journalctl -u rke2-server ', true],
     [`k0s[1]: ${refused}`, 'journalctl -u k0scontroller ', true],
@@ -77,6 +77,17 @@ describe('missingEvidence', () => {
     expect(commands.join('\n')).toContain(command);
     expect(commands[0] === 'sudo bench check --endpoints local').toBe(hasShell);
     expect(commands.at(-1)).toMatch(/^bench check etcd\.log /);
+  });
+
+  it.each([
+    [`error execution phase check-etcd: ${refusedAt('10.0.0.5:2379')}`, /^sudo crictl exec .* member list/],
+    ['etcdctl: rpc error: desc = "error reading server preface: EOF"', /--endpoints https:\S+ --cacert CA_FILE/],
+    ['cp1  etcd  Running  Fail  2m ago  Health check failed: context deadline exceeded', /^talosctl -n cp1 logs/],
+    [refusedAt('kv-2.kv.prod.svc.cluster.local:2379'), /^kubectl -n prod logs kv-2 --tail/],
+    ['ERROR dial tcp 10.0.0.5:2379: i/o timeout', /curl -sS -m 5 http:\/\/10.0.0.5:2379\/version$/],
+    ['[error] [lua] config_etcd.lua:1: failed to fetch data from etcd', /v3\/maintenance\/status$/],
+  ])('fits the commands to %j', (text, commands) => {
+    expect(commandsFor(inputOf(text)).join('\n')).toMatch(commands);
   });
 
   it('asks only the API server of a managed control plane', () => {

@@ -26,13 +26,17 @@ const journal = (unit: string): string => `sudo journalctl -u ${unit} -n 20000 -
 const asRoot = (command: string): string => shellLine(['sudo', 'sh', '-c', command]);
 
 /** kubectl is useless while etcd is down, so this goes through the container runtime. */
-function statusInContainer(crictl: string, [ca, certificate, key]: readonly [string, string, string]): string {
+function inContainer(
+  crictl: string,
+  [ca, certificate, key]: readonly [string, string, string],
+  request = status,
+): string {
   return [
     `sudo ${crictl} exec "$(sudo ${crictl} ps -q --name '^etcd$')" etcdctl`,
     `--cacert ${ca}`,
     `--cert ${certificate}`,
     `--key ${key}`,
-    status,
+    request,
   ].join(' ');
 }
 
@@ -40,7 +44,7 @@ const kubeadm: CollectionPlan = {
   host: controlPlane,
   commands: {
     log: asRoot(about.kubeadm.log),
-    status: statusInContainer('crictl', about.kubeadm.certificates),
+    status: inContainer('crictl', about.kubeadm.certificates),
     config: `sudo cat ${about.kubeadm.settings}`,
     metrics,
     kernelLog,
@@ -48,6 +52,12 @@ const kubeadm: CollectionPlan = {
 };
 
 const rke2Crictl = '/var/lib/rancher/rke2/bin/crictl -r unix:///run/k3s/containerd/containerd.sock';
+
+/** Lists the members on a control-plane node that works. */
+export const memberLists: Readonly<Partial<Record<Platform | 'pod', string>>> = {
+  kubeadm: inContainer('crictl', about.kubeadm.certificates, 'member list -w table'),
+  rke2: inContainer(rke2Crictl, about.rke2.certificates!, 'member list -w table'),
+};
 
 function systemd({ endpoint }: Deployment): CollectionPlan {
   const etcdctl = shellLine([
@@ -104,11 +114,26 @@ function chart({ pod, namespace }: Deployment, caveats: readonly string[] = []):
   };
 }
 
+/** Assumes no labels, and the default container. */
+function singlePod({ pod, namespace }: Deployment): CollectionPlan {
+  const kubectl = shellLine(['kubectl', '-n', namespace ?? 'NAMESPACE']);
+  const name = shellLine([pod ?? 'POD']);
+  return {
+    host: null,
+    caveats: [text.missing.eachPod],
+    commands: {
+      log: `${kubectl} logs ${name} --tail=20000`,
+      pods: `${kubectl} describe pod ${name}`,
+      status: `${kubectl} exec ${name} -- etcdctl ${status}`,
+    },
+  };
+}
+
 function chartOrCompose(deployment: Deployment): CollectionPlan {
   return chart(deployment, deployment.namespace === null ? [text.missing.orCompose] : []);
 }
 
-const plans: Readonly<Record<Exclude<Platform, 'managed'>, (deployment: Deployment) => CollectionPlan>> = {
+const plans: Readonly<Record<Exclude<Platform, 'managed'> | 'pod', (deployment: Deployment) => CollectionPlan>> = {
   kubeadm: () => kubeadm,
   'static-pod': () => ({ ...kubeadm, caveats: [text.missing.assumed] }),
   k3s: () => ({ host: controlPlane, commands: { log: journal('k3s'), metrics, kernelLog } }),
@@ -117,7 +142,7 @@ const plans: Readonly<Record<Exclude<Platform, 'managed'>, (deployment: Deployme
     commands: {
       log: asRoot(about.rke2.log),
       wrapperLog: journal('rke2-server'),
-      status: statusInContainer(rke2Crictl, about.rke2.certificates!),
+      status: inContainer(rke2Crictl, about.rke2.certificates!),
       metrics,
       kernelLog,
     },
@@ -142,6 +167,7 @@ const plans: Readonly<Record<Exclude<Platform, 'managed'>, (deployment: Deployme
       kernelLog,
     },
   }),
+  pod: singlePod,
   talos,
   openshift,
   systemd,

@@ -3,8 +3,10 @@ import { errorIn, troubleIn } from '../../troubles/find-trouble.ts';
 import { evidence as quoted, filled } from '../../troubles/tell.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
+import { text as clients } from '../../troubles/text/saved-clients.gen.ts';
 import { findingOf } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
+import { isClosedConnection } from './client-steps.ts';
 import { errorOf, isRejection, type SavedCluster } from './saved-cluster.ts';
 import type { Contribution } from './saved-input.ts';
 
@@ -16,13 +18,14 @@ export function failedRequests({ members, input }: SavedCluster): Contribution {
   const hasResponse = members.some(({ state }) => state === 'up');
   const unplaced = input.saved.etcdctl.flatMap((each) => (each.kind === 'failure' && !each.endpoint ? each.error : []));
   const errors = [...failed.map((member) => errorOf(member)!), ...unplaced];
-  const error = errors.find(isRejection) ?? errors[0];
+  const error = errors.find(isRejection) ?? errors.find(isClosedConnection) ?? errors[0];
   if (error === undefined) return { findings: [], clues: [] };
   const trouble = (troubleIn(error) ?? errorIn(error))?.id ?? 'no-answer';
   const isProven = troubles[trouble].symptom !== true && trouble !== 'no-listener';
   const words = filled(troubles[trouble].told, {});
   const remedy = filled(troubles[trouble].remedy, {});
-  const evidence = text.requests.failed({ failed, error: quoted(error), meaning: isProven ? words : null });
+  const failure = text.requests.failed({ failed, error: quoted(error), meaning: isProven ? words : null });
+  const evidence = trouble === 'connection-closed' && !hasResponse ? clients.tls.likely({ failure }) : failure;
   // Next to a response, an error may only mean that this command had the wrong flags, unless a listed member never responded.
   if (hasResponse && !failed.some(({ isListed }) => isListed) && trouble !== 'certificate-time')
     return { findings: [findingOf(rule, { status: 'skip', evidence })], clues: [] };

@@ -6,7 +6,8 @@ import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
 import type { Answer, Cause, Remarks } from '../answer.ts';
 import { type CollectionPlan, collectionPlan, type EvidenceKind, managedCommands } from './collection-plans.ts';
-import { deploymentOf } from './deployment.ts';
+import { type Deployment, deploymentOf } from './deployment.ts';
+import { connectionTest, joinStep, tlsRetry } from './client-steps.ts';
 import type { SavedInput } from './saved-input.ts';
 
 /** With the `bench check` line that follows them, five commands. */
@@ -31,13 +32,31 @@ const withStderr: ReadonlySet<EvidenceKind> = new Set(['status', 'members'] as c
 /** Empty if the cause is confirmed, or if more evidence would not change the result. */
 export function missingEvidence(input: SavedInput, { causes, verdict }: Answer): readonly Remarks[] {
   const [cause] = causes;
-  const member = cause?.members[0];
-  const has = presentEvidence(input, member);
+  // A scrape names its member after its file.
+  const member = cause?.members.find((name) => !input.saved.files.some(({ path }) => path.endsWith(name)));
+  const has = presentEvidence(input, cause?.members[0]);
   if (isSettled(cause, has)) return [];
   const deployment = deploymentOf(input, member);
   const plan = collectionPlan(deployment);
   if (verdict === 'PASS') return plan === null ? [] : afterPass(plan, has);
   if (plan === null) return [remarks(text.missing.title, [text.missing.managed], managedCommands)];
+  const isOfClient = cause !== undefined && (cause.id.startsWith('client-') || cause.id === 'unreachable');
+  const decisive =
+    isOfClient && !has.status && !has.members && (joinStep(input, deployment) ?? tlsRetry(input, deployment));
+  if (decisive) return [decisive];
+  const test = isOfClient && cause.confidence !== 'confirmed' ? connectionTest(input, deployment) : [];
+  const collection = collectionSteps(input, plan, deployment, has, member);
+  // If the members respond to etcdctl, the client's side is the more likely cause.
+  return has.status ? [...test, ...collection] : [...collection, ...test];
+}
+
+function collectionSteps(
+  input: SavedInput,
+  plan: CollectionPlan,
+  deployment: Deployment,
+  has: Present,
+  member: string | undefined,
+): readonly Remarks[] {
   const kinds = (Object.keys(plan.commands) as EvidenceKind[]).filter((kind) => !has[kind]).slice(0, commandsMax);
   const evidence = kinds.map((kind) => (kind === 'log' ? text.evidence.log({ member }) : text.evidence[kind]));
   const lack = kinds.length === 0 ? text.missing.exhausted : text.missing.lacks({ evidence });
@@ -95,6 +114,7 @@ const selfExplanatory: ReadonlySet<TroubleId> = new Set([
   'certificate-name',
   'certificate-time',
   'k3s-address-changed',
+  'k3s-duplicate-name',
   'plain-to-tls',
   'tls-to-plain',
 ] as const);
@@ -103,6 +123,8 @@ function isSettled(cause: Cause | undefined, has: Present): boolean {
   if (cause === undefined) return has.log && has.status;
   if (cause.confidence !== 'confirmed' || specificityOf(cause.trouble ?? null) === 'routine') return false;
   if (cause.trouble && selfExplanatory.has(cause.trouble)) return true;
+  // The error does not show why the member is still a learner.
+  if (cause.trouble === 'learner-asked') return has.log;
   // That a member is down, unreachable or slow can be confirmed while only its log shows why.
   const effect = cause.trouble ? troubles[cause.trouble].effect : 'none';
   return has.log || !['does-not-start', 'away', 'slow'].includes(effect);

@@ -154,8 +154,17 @@ function diagnose(
   const hasFailure = diagnosed.causes.some(
     ({ confidence, explains }) => confidence === 'confirmed' && explains.some((id) => failed.includes(id)),
   );
-  const causes = diagnosed.causes.filter(({ id }) => !(hasFailure && others.symptoms.has(id)));
+  const causes = diagnosed.causes
+    .filter(({ id }) => !(hasFailure && others.symptoms.has(id)))
+    .map((cause) => (others.symptoms.has(cause.id) ? withoutSuspects(cause) : cause));
   return { findings: withoutAnsweredAdvice(diagnosed), causes: symptomsLast(causes, others) };
+}
+
+/** Almost any failure can cause a client's error, so the next step replaces the list of suspects. */
+function withoutSuspects(cause: Cause): Cause {
+  if (cause.confidence !== 'unknown') return cause;
+  const ruledOut = cause.ruledOut?.filter(({ trouble }) => trouble === 'member-down' || trouble === 'no-majority');
+  return { ...cause, suspects: [], ruledOut: ruledOut ?? [] };
 }
 
 /** The advice for a pod's symptom is to find its cause, which is pointless once another finding states that cause. */
