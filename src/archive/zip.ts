@@ -25,7 +25,10 @@ export interface ZipOnDisk {
 export async function* zipMembers(source: Chunks, onDisk: ZipOnDisk | null, budget: Budget): AsyncGenerator<Member> {
   if (onDisk !== null) {
     const zip = await yauzl.openPromise(onDisk.path, zipOptions).catch(() => null);
-    if (zip !== null) return yield* indexedMembers(zip, budget, onDisk.onBytes);
+    if (zip !== null) {
+      yield* indexedMembers(zip, budget, onDisk.onBytes);
+      return;
+    }
   }
   const buffer = await buffered(source, (bytes) => {
     if (onDisk === null) budget.checkBufferedZip(bytes);

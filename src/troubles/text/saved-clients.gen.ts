@@ -28,8 +28,20 @@ export const text = {
     "assumed": "The input does not identify the Kubernetes distribution, so these commands assume kubeadm. On EKS, GKE or AKS, only the provider has access to etcd.",
     "otherRunner": "These commands assume a systemd unit named etcd. For a container, use \"docker logs\" or \"kubectl logs\" in place of journalctl.",
     "orCompose": "These commands assume the Helm chart. With Docker Compose, save the output of \"docker compose logs etcd\" instead.",
+    "eachPod": "Repeat these commands for the other etcd pods.",
     "namespace": "If etcd is not in your current namespace, add -n with its namespace.",
     "managed": "The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of these read-only commands:",
+  },
+  "join": "A join often fails because the member list still has a stale member, left by a node that was reset or deleted. On a control-plane node that works, look for a member whose node is gone or down, with these read-only commands:",
+  "tls": {
+    "likely": template<'failure', never>("etcd probably requires TLS, and --cacert, --cert or --key is missing or wrong: {failure}"),
+    "files": "A TLS port needs the CA in etcd's --trusted-ca-file, and a client certificate and key that this CA has signed. With kubeadm, they are ca.crt, healthcheck-client.crt and healthcheck-client.key in /etc/kubernetes/pki/etcd.",
+    "retry": "Repeat the request with TLS. If it still fails, the server log of etcd shows why:",
+  },
+  "connection": {
+    "title": "Test from the client",
+    "run": "A timeout points to the network or to a stalled member; a TLS error shows that the port is reachable. Run this on the client's host, or in its pod:",
+    "gateway": template<'program', never>("{program} uses the HTTP gateway of etcd, which etcdctl does not need. If only the second command returns 404, set \"enable-grpc-gateway: true\" in the etcd configuration (etcd 3.4 or later)."),
   },
   "unseen": {
     "title": "Not checked",

@@ -25,6 +25,7 @@ export const text = {
     "unnamed": "the members that responded have a leader",
     "partitioned": template<'leaderless', 'leader'>("{leaderless} {leaderless|is|are} partitioned: {leaderless|it has|they have} no leader, while other members have one[ ({leader})]"),
     "none": template<'leaderless', never>("{leaderless} {leaderless|has|have} no leader, so writes through {leaderless|it|them} fail"),
+    "terms": template<'apart' | 'terms' | 'leader' | 'term', never>("{apart} may be partitioned from the leader: {apart|its Raft term is|their Raft terms are} {terms}, while {leader} leads in term {term}"),
   },
   "health": {
     "threshold": "\"etcdctl endpoint health\" succeeds on each member that responds",
@@ -36,7 +37,13 @@ export const text = {
   "separate": {
     "passed": "the statuses are consistent with one cluster",
     "ids": template<'members', never>("{members} belong to separate clusters: their cluster IDs differ"),
-    "leaders": template<'leaders', never>("the members have formed separate clusters: {leaders} each report that they are the leader"),
+    "leaders": template<'leaders' | 'positions', never>("{leaders} each report that they are the leader ({positions})"),
+    "position": template<'member' | 'term' | 'index', never>("{member}: term {term}, index {index}"),
+    "split": template<'seen', never>("the members have formed separate clusters (split brain): {seen}"),
+    "followers": template<'members' | 'term', never>("the members have formed separate clusters (split brain): {members} report different leaders in term {term}"),
+    "election": template<'seen', never>("the members may have formed separate clusters: {seen}"),
+    "electionWhy": "A cluster has one leader. Either an election happened between the two requests, or these members belong to separate clusters.",
+    "askAgain": "Run \"etcdctl endpoint status -w json\" again with all endpoints, and check its output. Different cluster IDs, or two leaders again, confirm separate clusters.",
     "lists": template<'one' | 'other', never>("the members have formed separate clusters: one member list has {one}, and another has {other}"),
     "unlisted": template<'unlisted', never>("{unlisted} responded, but {unlisted|is|are} not in the member list: {unlisted|it was|they were} removed, or {unlisted|belongs|belong} to a separate cluster"),
     "defaults": template<'urls', never>("{urls} are separate clusters with the same member ID: each was started alone, with the default peer URL"),
@@ -47,6 +54,12 @@ export const text = {
     "differ": template<'revision' | 'hashes', never>("members have different data at revision {revision}: {hashes}"),
     "side": template<'side' | 'hash', never>("{side} {side|has|have} the hash {hash}"),
   },
+  "revisions": {
+    "differ": template<'sides', never>("members have different data, because the same Raft log gave them different revisions: {sides}"),
+    "mayDiffer": template<'sides', never>("members may have different data, unless a write coincided with the request (run \"etcdctl endpoint status -w json\" again): {sides}"),
+    "side": template<'side' | 'revision' | 'index', never>("{side} {side|has|have} revision {revision} at applied index {index}"),
+  },
+  "unstartedWithoutQuorum": "Start the new member with exactly the peer URL that was added, and with --initial-cluster-state=existing. \"etcdctl member remove\" and \"member update\" cannot work now, because they need quorum. If the member cannot start, for example because its peer URL is wrong, run \"bench fix restore\": it prints the steps to recover from the data directory of a running member.",
   "requests": {
     "title": "The requests of etcdctl succeed",
     "threshold": "no error in place of a result",
