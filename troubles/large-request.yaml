@@ -23,4 +23,4 @@ client:
     - 'gRPC message exceeds maximum size'
     - 'Sent message larger than max'
   examples:
-    - 'io.grpc.StatusRuntimeException: RESOURCE_EXHAUSTED: gRPC message exceeds maximum size 4194304: 5000000'
+    - 'io.grpc.StatusRuntimeException: RESOURCE_EXHAUSTED: gRPC message exceeds maximum size 2097152: 5000000'

@@ -7,3 +7,8 @@ error:
   - 'service[etcd](Waiting): Waiting for etcd spec'
 examples:
   - '[talos] service[etcd](Waiting): Waiting for etcd spec'
+client:
+  messages:
+    - 'Waiting for etcd spec'
+  examples:
+    - 'cp1   etcd   Waiting   ?   5m ago   Waiting for etcd spec'

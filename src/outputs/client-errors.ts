@@ -1,6 +1,7 @@
 /** Finds errors about etcd in the output of its clients and wrappers. It leaves their lines in the text, for the log reader. */
 import { specificityRank } from '../troubles/specificity.ts';
 import type { TroubleId } from '../troubles/table.gen.ts';
+import { isDocumentOrSource, isHint } from './clients/hints.ts';
 import {
   endpointIn,
   isAboutEtcd,
@@ -12,6 +13,7 @@ import {
 } from './clients/marks.ts';
 import { messageIn, problemIn, quotable } from './clients/message.ts';
 import { hasYear, type LogRecord, pastedLines, recordsIn } from './clients/records.ts';
+import { refined } from './clients/refine.ts';
 import { isKernelEvent } from './host/kernel-log.ts';
 import type { Parsed } from './parsed.ts';
 
@@ -52,6 +54,8 @@ const sampleCharsMax = 50_000;
 
 type Recognized = Pick<ClientError, 'program' | 'line' | 'message' | 'trouble' | 'what' | 'endpoint'>;
 
+type Filter = (text: string, trouble: TroubleId | null) => boolean;
+
 interface Tally {
   readonly error: Recognized;
   readonly firstMs: number | null;
@@ -61,10 +65,21 @@ interface Tally {
 
 /** Returns the most specific errors first. */
 export function parseClientErrors(text: string, path: string): Parsed<ClientError> {
+  // A manual quotes errors that have not occurred.
+  return /(?:^|\/)(?:README|CHANGELOG)[^/]*$/.test(path) ? { items: [], rest: text } : parse(text, path, false);
+}
+
+/** The last resort for a file that the user named: in a short text, weak signs of a problem count too. */
+export function parseClientHints(text: string, path: string): Parsed<ClientError> {
+  return parse(text, path, !isDocumentOrSource(path));
+}
+
+function parse(text: string, path: string, acceptsHints: boolean): Parsed<ClientError> {
   // The host checks report these, and know their age.
   const lines = text.split('\n').filter((line) => !isKernelEvent(line));
   const isExcerpt = lines.length <= excerptLinesMax && text.length <= excerptCharsMax;
-  const { tallies, endMs } = tally(isExcerpt ? pastedLines(lines.join('\n')) : lines.slice(-linesMax), isExcerpt);
+  const selected = isExcerpt ? pastedLines(lines.join('\n')) : lines.slice(-linesMax);
+  const { tallies, endMs } = tally(selected, isExcerpt, acceptsHints && isExcerpt);
   const sample = `${text.slice(0, sampleCharsMax)}\n${path}`;
   const items = tallies
     .sort((a, b) => specificityRank(a.error.trouble) - specificityRank(b.error.trouble) || b.count - a.count)
@@ -79,19 +94,25 @@ export function parseClientErrors(text: string, path: string): Parsed<ClientErro
 }
 
 /** `endMs` is the latest time in the log, separately for times with and without a year. */
-function tally(lines: readonly string[], isExcerpt: boolean): { tallies: Tally[]; endMs: Map<boolean, number> } {
+function tally(
+  lines: readonly string[],
+  isExcerpt: boolean,
+  acceptsHints: boolean,
+): { tallies: Tally[]; endMs: Map<boolean, number> } {
   const tallies = new Map<string, Tally>();
   const variants = new Map<string, Recognized | null>();
   const endMs = new Map<boolean, number>();
   const isInContext = isExcerpt && lines.some((line) => line.includes('etcd'));
+  const accepts: Filter = (text, trouble) =>
+    (isAboutEtcd(text, trouble, isInContext) && (trouble !== null || isError(text))) ||
+    (acceptsHints && isHint(text, trouble, lines.length));
   for (const record of recordsIn(lines)) {
     const { atMs } = record;
     if (atMs !== null) endMs.set(hasYear(atMs), Math.max(atMs, endMs.get(hasYear(atMs)) ?? atMs));
     const text = [...record.lines, ...record.frames].join('\n');
     if (!isExcerpt && !(mentionsEtcd(text) && isError(text))) continue;
     const variant = `${endpointIn(text)} ${text.replace(/\d[\da-fx]*/g, '0')}`;
-    if (!variants.has(variant) && variants.size < variantsMax)
-      variants.set(variant, recognize(record, text, isInContext));
+    if (!variants.has(variant) && variants.size < variantsMax) variants.set(variant, recognize(record, text, accepts));
     const error = variants.get(variant);
     if (!error) continue;
     const key = `${error.trouble ?? error.message.replace(/\d+/g, '0')} ${error.endpoint}`;
@@ -103,14 +124,14 @@ function tally(lines: readonly string[], isExcerpt: boolean): { tallies: Tally[]
   return { tallies: [...tallies.values()], endMs };
 }
 
-function recognize({ lines, program }: LogRecord, text: string, isInContext: boolean): Recognized | null {
+function recognize({ lines, program }: LogRecord, text: string, accepts: Filter): Recognized | null {
   const { id: trouble = null, what = '' } = problemIn(lines) ?? {};
-  if (!isAboutEtcd(text, trouble, isInContext) || (trouble === null && !isError(text))) return null;
+  if (!accepts(text, trouble)) return null;
   return {
     program: programIn(text) ?? (quotable(program) || null),
     line: quotable(lines[0]!),
     message: messageIn(lines, trouble),
-    trouble,
+    trouble: refined(trouble, text),
     what: quotable(what),
     endpoint: endpointIn(text),
   };

@@ -1,7 +1,7 @@
 /** Errors about etcd are found in the output of its clients and wrappers, and nothing else is. */
 import { describe, expect, it } from 'vitest';
 import { Unwrapper } from '../../src/logs/wrappings.ts';
-import { type ClientError, parseClientErrors } from '../../src/outputs/client-errors.ts';
+import { type ClientError, parseClientErrors, parseClientHints } from '../../src/outputs/client-errors.ts';
 
 const errorsIn = (text: string): readonly ClientError[] => parseClientErrors(text, 'paste.txt').items;
 
@@ -29,6 +29,16 @@ describe('parseClientErrors', () => {
       'kubectl',
       'Error from server: error when creating "milvus.yaml": etcdserver: mvcc: database space exceeded',
       { program: 'kubectl', trouble: 'quota', platform: 'static-pod' },
+    ],
+    [
+      'a certificate that is valid for the dialled address',
+      'grpc: addrConn.createTransport failed to connect to {10.0.0.6:2379 0}: x509: certificate is valid for 10.0.0.6, not 10.0.0.5',
+      { trouble: 'client-server-name' },
+    ],
+    [
+      'a learner on Talos',
+      'cp1   etcd   Running   Fail   9m ago   Health check failed: etcdserver: rpc not supported for learner',
+      { trouble: 'learner-not-promoted', platform: 'talos' },
     ],
     ['a bare error', 'etcdserver: request is too large', { trouble: 'large-request' }],
     [
@@ -115,3 +125,17 @@ it.each(['{"log":"ready\\n"}', '{"log":"ready","stream":"stderr"}', 'kube.etcd\t
     });
   },
 );
+
+describe('parseClientHints', () => {
+  it.each([
+    ['transport: authentication handshake failed: x509: certificate has expired', 'a.txt', ['certificate-time']],
+    ['etcd-0   Unhealthy   HTTP probe returned 503', 'a.txt', [null]],
+    ['[FIRING:1] etcdHighFsyncDurations', 'a.txt', [null]],
+    ['etcd-0   Healthy   ok', 'a.txt', []],
+    ['Unable to connect to the server: x509: certificate has expired', 'a.txt', []],
+    ['https://10.0.0.5:6443: x509: certificate has expired', 'a.txt', []],
+    ['Finds out why etcd is slow.', 'README.md', []],
+  ])('reads %s in %s', (text, path, expected) => {
+    expect(parseClientHints(text, path).items.map(({ trouble }) => trouble)).toEqual(expected);
+  });
+});

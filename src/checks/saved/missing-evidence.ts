@@ -113,6 +113,7 @@ const selfExplanatory: ReadonlySet<TroubleId> = new Set([
   'certificate-ca',
   'certificate-name',
   'certificate-time',
+  'client-server-name',
   'k3s-address-changed',
   'k3s-duplicate-name',
   'plain-to-tls',

@@ -177,6 +177,8 @@ export class Intake {
         this.configs.push({ file, container, text: block, isExcerpt });
     }
     if (file.uses.size > 0 || this.configs.at(-1)?.file === file) return;
+    if (container === null && !kubernetesObject.test(text.slice(0, 1000))) this.#records.parseHints(file, rest);
+    if (file.uses.size > 0) return;
     if (place.role === 'output' && text.trim() !== '') file.problem ??= errorInsteadOfData(lines.join('\n'));
     else if (container === null && place.role === 'unknown')
       file.problem ??= text.trim() === '' ? 'it is empty' : unrecognized;

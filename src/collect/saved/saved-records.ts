@@ -1,7 +1,7 @@
 /** Accumulates what the parsers find in saved files, and which file it came from. */
 import { Failure, shortened } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
-import { parseClientErrors } from '../../outputs/client-errors.ts';
+import { parseClientErrors, parseClientHints } from '../../outputs/client-errors.ts';
 import { parseEtcdctl } from '../../outputs/etcdctl/parse-etcdctl.ts';
 import { parseHost } from '../../outputs/host/parse-host.ts';
 import { parsePods } from '../../outputs/kubernetes/parse-pods.ts';
@@ -51,12 +51,20 @@ export class SavedRecords {
   parse(file: OpenFile, text: string, kinds: readonly RecordKind[]): string {
     return kinds.reduce((input, kind) => {
       const { items, rest } = parsers[kind](input, file.path);
-      if (items.length > 0) {
-        file.uses.add(kind);
-        this.#found.push({ kind, file, items: this.#copy(items) });
-      }
+      this.#add(file, kind, items);
       return rest;
     }, text);
+  }
+
+  /** For a named file in which no parser found anything. */
+  parseHints(file: OpenFile, text: string): void {
+    this.#add(file, 'clientErrors', parseClientHints(text, file.path).items);
+  }
+
+  #add(file: OpenFile, kind: RecordKind, items: readonly object[]): void {
+    if (items.length === 0) return;
+    file.uses.add(kind);
+    this.#found.push({ kind, file, items: this.#copy(items) });
   }
 
   /** A substring keeps the whole text of its file in memory; a copy does not. */

@@ -10,6 +10,9 @@ type Marks<Name> = readonly (readonly [name: Name, mark: RegExp])[];
 /** `etcd 10:02:11.35 ERROR ==> …`, also with the remains of colours. */
 export const bitnamiLine = /\d\d:\d\d:\d\d\.\d\d .{0,40}(?:INFO|WARN|ERROR|DEBUG).{0,12}==> /;
 
+/** A row of `talosctl services`. */
+const talosService = /\betcd +(?:Running|Waiting|Preparing|Failed|Finished|Stopping) +(?:OK|Fail|\?) /;
+
 /** The first match wins, so wrappers precede the components and libraries that they embed. */
 const programs: Marks<string> = [
   ['kubectl', /^\s*Error from server\b/],
@@ -20,6 +23,7 @@ const programs: Marks<string> = [
   ['k3s', /\bk3s\[\d+\]/],
   ['k0s', /\bk0s\[\d+\]/],
   ['Talos', /\[talos\]|service\[etcd\]|\[(?:Running|Waiting|Preparing|Failed)\]: /],
+  ['Talos', talosService],
   ['cluster-etcd-operator', /etcd-operator|\bEtcd\w+Degraded\b/],
   ["Bitnami's start script", bitnamiLine],
   [
@@ -27,7 +31,7 @@ const programs: Marks<string> = [
     /patroni|\d,\d{3} (?:ERROR|WARNING): (?:Failed to get list of machines|Request to server|Error communicating with DCS)/i,
   ],
   ['APISIX', /\.lua:\d+|\[lua\]/],
-  ['Milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\//i],
+  ['Milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\/|etcd_kv\.go/i],
   [
     'kube-apiserver',
     /apiserver|\[-\]etcd|storage (?:backend|factory)|\b(?:storage_decorator|cacher|healthz)\.go|\[core\] .*addrConn/,
@@ -51,7 +55,7 @@ const kubernetesPrograms: ReadonlySet<string | null> = new Set([
 
 /** An application brings its own etcd, whichever Kubernetes it runs on. */
 const applications: Marks<Platform> = [
-  ['milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\//i],
+  ['milvus', /milvus|\b(?:root|data|query|mix)coord\b|sessionutil\/|etcd_kv\.go/i],
   ['apisix', /apisix|config_etcd\.lua|resty\/etcd/i],
   ['patroni', /patroni|Failed to get list of machines from|communicating with DCS/i],
   ['bitnami', new RegExp(`${bitnamiLine.source}|bitnami/etcd|etcd-headless\\b`)],
@@ -63,6 +67,7 @@ const distributions: Marks<Platform> = [
   ['k3s', /\bk3s\b|Failed to test (?:data store|etcd) connection/i],
   ['k0s', /\bk0s/],
   ['talos', /\btalos|service\[etcd\]|etcd is waiting to join|\[(?:Running|Waiting|Preparing|Failed)\]: /i],
+  ['talos', talosService],
   ['kubespray', /kubespray|(?:TASK|HANDLER) \[etcd|\/etc\/ssl\/etcd\/ssl\//],
   ['kops', /\bkops\b|etcd-manager/],
   ['kubeadm', /kubeadm|error execution phase|\[check-etcd\]/],
@@ -108,6 +113,10 @@ const libraryError = /\b(?:io\.grpc|io\.netty|javax\.net\.ssl|java\.security\.ce
 export function isAboutEtcd(text: string, trouble: TroubleId | null, isInContext: boolean): boolean {
   if (etcdProof.test(text) || wrapperProblem.test(trouble ?? '')) return true;
   return (etcdMention.test(text) || (isInContext && libraryError.test(text))) && !otherService.test(text);
+}
+
+export function namesOtherService(text: string): boolean {
+  return otherService.test(text);
 }
 
 const errorLevel =
