@@ -79,7 +79,7 @@ async function readInputs({ positional, flags }: Typed): Promise<SavedInput & Pi
   const configPath = flags.text('config');
   const named = configPath === null ? null : await readConfig(configPath);
   if ([...positional, ...flags.all('log')].includes('-')) tellWaiting('the input');
-  const intake = new Intake();
+  const intake = new Intake(positional.length === 1 && !flags.has('log'));
   async function* logs(onBytes: (bytes: number) => void): AsyncGenerator<LogSource> {
     for (const path of new Set(positional)) yield* intake.read(path, onBytes);
     yield* logsAt(flags.all('log'), onBytes);

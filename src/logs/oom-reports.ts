@@ -22,18 +22,40 @@ export function oomReportsIn(lines: readonly string[]): readonly OomReport[] {
     reports.push({
       line: index,
       process,
-      of: /Memory cgroup|CONSTRAINT_MEMCG/.test(report)
-        ? 'cgroup'
-        : /Out of memory|global_oom/.test(report)
-          ? 'host'
-          : null,
-      limitBytes: bytesIn(report, /memory: usage \d+kB, limit (\d+)kB/),
+      ...exhaustedIn(report),
       anonymousBytes: bytesIn(line, /anon-rss:(\d+)kB/),
       cgroup: /(?:task_memcg=|Task in )([^,\s]+)/.exec(report)?.[1] ?? null,
     });
     report = '';
   }
   return reports;
+}
+
+/** The report at the end of an excerpt that lacks the "Killed process" line. `process` is null if no line names the victim. */
+export function truncatedOomReportIn(
+  lines: readonly string[],
+): (Pick<OomReport, 'line' | 'of' | 'limitBytes'> & { readonly process: string | null }) | null {
+  const line = lines.findLastIndex((each) => reportLine.test(each));
+  const previous = lines.findLastIndex((each) => /Killed process \d+ \([^)]{0,64}\)/.test(each));
+  if (line <= previous) return null;
+  const start = Math.max(
+    previous + 1,
+    lines.findLastIndex((each) => each.includes('invoked oom-killer')),
+  );
+  const report = lines.slice(start, line + 1).join('\n');
+  const victim = /,task=([^,]{1,64}),|Kill process \d+ \(([^)]{1,64})\)/.exec(report);
+  return { line, process: victim?.slice(1).find(Boolean) ?? null, ...exhaustedIn(report) };
+}
+
+const reportLine =
+  /invoked oom-killer|memory: usage \d+kB, limit |oom-kill:|killed as a result of limit|[Oo]ut of memory: Kill/;
+
+function exhaustedIn(report: string): Pick<OomReport, 'of' | 'limitBytes'> {
+  const isCgroup = /Memory cgroup|CONSTRAINT_MEMCG|as a result of limit|memory: usage /.test(report);
+  return {
+    of: isCgroup ? 'cgroup' : /Out of memory|global_oom/.test(report) ? 'host' : null,
+    limitBytes: bytesIn(report, /memory: usage \d+kB, limit (\d+)kB/),
+  };
 }
 
 function bytesIn(text: string, kibibytes: RegExp): number | null {

@@ -179,8 +179,8 @@ describe('scrapes', () => {
 
   it.each([
     ['a fast disk', fsync(5_000, 0), 'PASS'],
-    ['a disk that was slow since the start', fsync(5_000, 500), 'WARNING slow-disk paste.txt'],
-    ['a disk that was slow between two scrapes', fsync(1e6, 0) + fsync(1e6, 50), 'WARNING slow-disk paste.txt'],
+    ['a disk that was slow since the start', fsync(5_000, 500), 'WARNING slow-disk etcd'],
+    ['a disk that was slow between two scrapes', fsync(1e6, 0) + fsync(1e6, 50), 'WARNING slow-disk etcd'],
     ['a disk that has recovered', fsync(5_000, 500) + fsync(6_000, 500), 'PASS'],
     ['distant peers', distantPeer, 'WARNING far-apart'],
     ['a quoted excerpt', '> etcd_server_has_leader 0\r\n', 'FAIL no-leader'],

@@ -8,7 +8,7 @@ headline:
   files: '{state}[ as of {time}]'
   listed: '{count} {count|member|members}'
   seen: 'at least {count} {count|member|members}'
-  past: the logs show a past problem
+  past: the logs need attention
   partial: no problem found
   INCONCLUSIVE: these files do not show whether etcd is healthy
   symptom: these files show errors about etcd, but not their cause

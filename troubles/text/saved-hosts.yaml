@@ -9,6 +9,7 @@ kernel:
     cgroup: '{process}[ on {host}] was OOM-killed at its cgroup memory limit[ of {limitBytes}]'
     host: '{process}[ on {host}] was OOM-killed because the host ran out of memory[, while {user} used {anonymousBytes}]'
     unknown: '{process}[ on {host}] was OOM-killed[ while it used {anonymousBytes}]'
+    unnamed: 'the OOM killer ran[ on {host}][ because a cgroup reached its memory limit of {limitBytes}]; the excerpt does not show whether it killed etcd'
   hung-task: '{process}[ on {host}] was blocked in the kernel for more than {blockedMs}'
   io-error: 'the kernel[ on {host}] logged I/O errors on {device}'
   filesystem-error: 'the kernel[ on {host}] logged file system errors on {device}'
@@ -16,6 +17,7 @@ kernel:
   conntrack-full: 'the kernel[ on {host}] dropped packets because its connection tracking table was full'
   ownDisk: "{event}, the disk of etcd's data directory"
   unknownDisk: "{event}; the files do not show whether etcd's data is on that device"
+  findVictim: 'On that host, run "sudo journalctl -k | grep ''Killed process''" to see which process was killed. If it was etcd: {fix}'
   findDevice: On that host, run "findmnt -T {directory}" and "lsblk" to see whether etcd's data directory is on {device}.
   event: '{event} ([{count} messages, the last ]{when})'
   when:

@@ -92,7 +92,7 @@ export class PodDiagnosis {
 
   #fromEventsAlone(): Explanation | null {
     const isCrashing = this.#event(/^BackOff: Back-off restarting/) !== undefined;
-    return this.#probeKill(recentMs) ?? (isCrashing ? this.#crashLoop() : this.#obstacle());
+    return this.#probeKill(recentMs) ?? this.#sandboxRestarts() ?? (isCrashing ? this.#crashLoop() : this.#obstacle());
   }
 
   #pastRestart(): Explanation | null {

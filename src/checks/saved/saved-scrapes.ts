@@ -1,5 +1,6 @@
 /** Sorts saved scrapes by member, and works out when they were taken. */
 import { groupBy } from '../../base/group-by.ts';
+import { isAnonymous } from '../../collect/saved/layouts.ts';
 import type { FromFile, SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import { type Exposition, parseExposition } from '../../metrics/exposition.ts';
 import type { SavedScrape } from '../../outputs/scrapes.ts';
@@ -7,7 +8,7 @@ import type { SavedScrape } from '../../outputs/scrapes.ts';
 export interface MemberScrapes {
   /** Null for an excerpt that lacks it. */
   readonly id: string | null;
-  /** The address in the name of the file, or else its node, or else that name. */
+  /** The address in the name of the file, or else its node, or else that name, or `etcd` if the only name is meaningless. */
   readonly origin: string;
   /** The earliest scrape of the same process; null if there is only one. `readMs` is NaN where the time is unknown. */
   readonly first: Exposition | null;
@@ -17,12 +18,13 @@ export interface MemberScrapes {
 const startTime = 'process_start_time_seconds';
 
 export function scrapesByMember(saved: SavedEvidence): readonly MemberScrapes[] {
+  const isOnlyFile = new Set(saved.scrapes.map(({ file }) => file)).size === 1;
   const all = saved.scrapes.map((scrape, i) => {
     const { path, node } = saved.files[scrape.file]!;
     const last = timed(scrape, saved);
     const id = last.labelValue('etcd_server_id', 'server_id') ?? last.labelValue('etcd_network_active_peers', 'Local');
     const name = path.slice(path.lastIndexOf('/') + 1);
-    const origin = /\d{1,3}(\.\d{1,3}){3}/.exec(name)?.[0] ?? node ?? name;
+    const origin = /\d{1,3}(\.\d{1,3}){3}/.exec(name)?.[0] ?? node ?? (isOnlyFile && isAnonymous(name) ? 'etcd' : name);
     // Excerpts without an id or a start time may be from different members, so they are never compared.
     return { id, origin, last, key: id ?? last.value(startTime) ?? `#${i}` };
   });

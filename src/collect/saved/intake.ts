@@ -11,7 +11,7 @@ import type { LogStory } from '../../logs/story.ts';
 import { decoded, type LogSource } from '../log-sources.ts';
 import { isDump, splitDump } from './cluster-info-dump.ts';
 import { CollectionTime } from './collected-at.ts';
-import { collectorOf, containerPlace, type Place, placeOf } from './layouts.ts';
+import { collectorOf, containerPlace, isAnonymous, type Place, placeOf } from './layouts.ts';
 import { configBlocks, hasLogEvidence, plainLines, previewLog, withoutFences } from './pasted.ts';
 import type { Collector, SavedEvidence } from './saved-evidence.ts';
 import { type OpenFile, printable, type RecordKind, SavedRecords } from './saved-records.ts';
@@ -62,7 +62,13 @@ export class Intake {
   readonly #records = new SavedRecords();
   readonly #time = new CollectionTime();
   readonly #collectors = new Set<Collector>();
+  readonly #hasOneInput: boolean;
   #fileCount = 0;
+
+  /** With several inputs, even a meaningless file name distinguishes the members. */
+  constructor(hasOneInput = false) {
+    this.#hasOneInput = hasOneInput;
+  }
 
   /** Reads one argument, and yields its logs. Throws a Failure if it cannot be opened. */
   async *read(input: string, onBytes: (bytes: number) => void): Logs {
@@ -103,7 +109,8 @@ export class Intake {
 
   async *#readEntry(entry: Entry, input: string): Logs {
     const found = placeOf(entry.path, input);
-    const place: Place = entry.isNamed && found.role !== 'member' ? { ...found, role: 'unknown' } : found;
+    const origin = this.#hasOneInput && isAnonymous(found.origin) ? 'etcd' : found.origin;
+    const place: Place = entry.isNamed && found.role !== 'member' ? { ...found, role: 'unknown', origin } : found;
     const file = this.#records.open(entry.path, place.node, entry.modifiedMs);
     const item = { file, place, container: entry.isNamed ? null : input };
     const raw = await peek(entry.read(), sniffBytes);

@@ -147,3 +147,12 @@ function originOf(path: string): string {
     .replace(/[-.]pre(?:vious)?$/, '');
   return /^(?:current|previous|etcd|logs|)$/.test(name) && parts.length > 1 ? parts.at(-2)! : name;
 }
+
+/** Whether a file name such as `29`, `output.txt` or `paste-2.log` says nothing about a member. */
+export function isAnonymous(name: string): boolean {
+  const words = name.toLowerCase().match(/[a-z]+/g) ?? [];
+  return !/\d{1,3}(?:\.\d{1,3}){3}/.test(name) && words.every((word) => genericWord.test(word));
+}
+
+const genericWord =
+  /^(?:txt|text|logs?|json|prom|out|output|input|paste|case|issue|errors?|debug|dump|file|tmp|metrics|scrape|journal|untitled)$/;

@@ -1,5 +1,5 @@
 /** Finds the events that can affect etcd in the output of `dmesg`, `journalctl -k` and `talosctl dmesg`. */
-import { oomReportsIn } from '../../logs/oom-reports.ts';
+import { oomReportsIn, truncatedOomReportIn } from '../../logs/oom-reports.ts';
 import { readStamp, stampPattern } from '../../logs/timestamps.ts';
 import type { KernelEvent, KernelRecord, KernelTime } from './records.ts';
 
@@ -41,7 +41,7 @@ const messages: readonly (readonly [KernelEvent['kind'], RegExp])[] = [
 
 /** Recognizes the lines of a paste that omits their prefixes. */
 const bareMessage =
-  /^(?:kernel: )?(?:Out of memory|Memory cgroup out of|Killed process \d|oom-kill:|memory: usage \d|INFO: task |EXT\d-fs |XFS \(|blk_update_request: |(?:Buffer )?I\/O error(?:,| on) dev|nf_conntrack: )/;
+  /^(?:kernel: )?(?:\S{1,64} invoked oom-killer|Task in \/|Out of memory|Memory cgroup out of|Killed process \d|oom-kill:|memory: usage \d|INFO: task |EXT\d-fs |XFS \(|blk_update_request: |(?:Buffer )?I\/O error(?:,| on) dev|nf_conntrack: )/;
 
 interface Line {
   readonly text: string;
@@ -94,7 +94,7 @@ type Occurrence = Omit<KernelEvent, 'count' | 'beforeEndMs'>;
 function eventsIn(lines: readonly Line[]): readonly KernelEvent[] {
   const end = lines.findLast(({ time }) => time !== null)?.time;
   const events = new Map<string, KernelEvent>();
-  for (const each of [...killsIn(lines), ...lines.flatMap(messageIn)]) {
+  for (const each of [...killsIn(lines), ...truncatedKillIn(lines), ...lines.flatMap(messageIn)]) {
     const key = `${each.kind} ${each.process} ${each.device}`;
     const count = (events.get(key)?.count ?? 0) + 1;
     const beforeEndMs = end && each.time?.clock === end.clock ? Math.max(0, end.ms - each.time.ms) : 0;
@@ -115,6 +115,14 @@ function killsIn(lines: readonly Line[]): readonly Occurrence[] {
         oom: { of, limitBytes, anonymousBytes },
       };
     });
+}
+
+function truncatedKillIn(lines: readonly Line[]): readonly Occurrence[] {
+  const report = truncatedOomReportIn(lines.map(({ text }) => text));
+  if (report === null || (report.process !== null && !etcdProcess.test(report.process))) return [];
+  const { line, process, of, limitBytes } = report;
+  const oom = { of, limitBytes, anonymousBytes: null };
+  return [{ kind: 'oom-kill', process, device: null, time: lines[line]!.time, oom }];
 }
 
 function messageIn({ text, time }: Line): readonly Occurrence[] {

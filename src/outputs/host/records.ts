@@ -14,7 +14,7 @@ export interface KernelRecord {
 export interface KernelEvent {
   readonly kind: 'oom-kill' | 'hung-task' | 'io-error' | 'filesystem-error' | 'read-only' | 'conntrack-full';
   readonly count: number;
-  /** Only etcd and k3s are recorded. */
+  /** Only etcd and k3s are recorded. Null for an OOM report that is truncated before it names the victim. */
   readonly process: string | null;
   /** Without `/dev/`. */
   readonly device: string | null;

@@ -1,8 +1,8 @@
-/** Reads `kubectl describe pod`, or an excerpt that starts at its containers or events, by rebuilding the Pod object that it shows. */
+/** Reads `kubectl describe pod`, or an excerpt that starts at its containers, by rebuilding the Pod object that it shows. */
 import { type Block, indentOf } from './block.ts';
 import { relevantEvent } from './messages.ts';
 import { fromPod } from './objects.ts';
-import { type EtcdPod, type PodEvent, podWith, unnamedPod } from './pod.ts';
+import { type EtcdPod, type PodEvent, unnamedPod } from './pod.ts';
 import { parseAgeMs } from './tables.ts';
 
 /** A `Key: value` line, with the lines that are indented below it. */
@@ -26,7 +26,7 @@ export function describeBlocks(lines: readonly string[]): readonly Block[] {
     const next = lines[start + 1] ?? '';
     const isContainer = line === 'etcd:' && /^\s*Container ID:/.test(next);
     const isPod = line.startsWith('Name:') && /^\s*Namespace:/.test(next);
-    if (!isPod && !isContainer && line !== 'Containers:' && line !== 'Events:') continue;
+    if (!isPod && !isContainer && line !== 'Containers:') continue;
     const { fields, end } = readFields(lines, start);
     const pod = podOf(fields, isContainer ? fields.slice(0, 1) : childrenOf(fields, 'Containers'));
     if (pod !== null) blocks.push({ start, end, pods: [pod] });
@@ -70,12 +70,6 @@ function childrenOf(fields: readonly Field[], key: string): readonly Field[] {
 
 function podOf(fields: readonly Field[], containers: readonly Field[]): EtcdPod | null {
   const events = childrenOf(fields, 'Events').flatMap(({ line }) => eventOf(line));
-  if (fields[0]!.key === 'Events') {
-    const isOfEtcd = events.some(({ message }) => /\bcontainer:? "?etcd(?![\w-])/i.test(message));
-    const [, name = unnamedPod, namespace = null] =
-      /\bpod ([a-z\d.-]+)_([a-z\d-]+)\(/.exec(events.map(({ message }) => message).join(' ')) ?? [];
-    return isOfEtcd ? podWith({ source: 'events', name, namespace, events }) : null;
-  }
   const pod = fromPod({
     metadata: {
       name: valueOf(fields, 'Name') ?? unnamedPod,
@@ -131,9 +125,14 @@ function statusOf({ key: name, children }: Field): object {
 }
 
 /** Before Kubernetes 1.19, the source of an event is `kubelet, NODE`. */
-const eventColumns = /^(?:Normal|Warning) (\w+) (\S+)(?: \(x(\d{1,9}) over \S+\))? (?:\S+, )?\S+ (.*)/;
+const eventColumns = /^(?:Normal|Warning) (\w+) (\d\w*|<\w+>)(?: \(x(\d{1,9}) over \S+\))? (?:\S+, )?\S+ (.*)/;
 
-function eventOf(line: string): readonly PodEvent[] {
+/** Expects single spaces between the columns. */
+export function isEventRow(line: string): boolean {
+  return eventColumns.test(line);
+}
+
+export function eventOf(line: string): readonly PodEvent[] {
   const [, reason = '', age = '', count = 1, message = ''] = eventColumns.exec(line.replace(/\s+/g, ' ')) ?? [];
   return relevantEvent(reason, message, Number(count), { at: null, ageMs: parseAgeMs(age) });
 }

@@ -4,6 +4,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { Parsed } from '../parsed.ts';
 import { describeBlocks } from './describe.ts';
 import { jsonBlocks, yamlBlocks } from './documents.ts';
+import { eventExcerptBlocks } from './event-excerpts.ts';
 import type { EtcdPod } from './pod.ts';
 import { tableBlocks } from './tables.ts';
 
@@ -12,14 +13,16 @@ const podsMax = 5_000;
 const eventsPerPodMax = 200;
 
 /** Saves splitting a server log into lines. */
-const mayHavePods = /\bmetadata"?:|Namespace:|Container ID:|Events:|\s\d+\/\d+\s+[A-Z]|\s[Pp]od\/| ago\s/;
+const mayHavePods =
+  /\bmetadata"?:|Namespace:|Container ID:|\b(?:Normal|Warning)\s|\s\d+\/\d+\s+[A-Z]|\s[Pp]od\/| ago\s/;
 
 export function parsePods(text: string, _path: string): Parsed<EtcdPod> {
   if (!text.includes('etcd') || !mayHavePods.test(text)) return { items: [], rest: text };
   const original = text.split('\n');
   const lines = original.map(withoutDecoration);
   const documents = [jsonBlocks, yamlBlocks, describeBlocks].flatMap((read) => read(lines));
-  const blocks = [...documents.filter(({ pods }) => pods.length > 0), ...tableBlocks(lines)];
+  const described = documents.filter(({ pods }) => pods.length > 0);
+  const blocks = [...described, ...eventExcerptBlocks(lines, described), ...tableBlocks(lines)];
   const pods = blocks.sort((a, b) => a.start - b.start).flatMap((block) => block.pods);
   if (pods.length === 0) return { items: [], rest: text };
   const isRecognized = new Uint8Array(lines.length);

@@ -53,17 +53,18 @@ function judgeEvent(id: CheckId, event: KernelEvent, host: SavedHost, collectedA
   if (age === 'old') return { finding: findingOf(rule, { status: 'pass', evidence }), isCurrent: false };
   const problem =
     event.kind === 'read-only' && ({ trouble: 'read-only-disk', why: troubles['read-only-disk'].why } as const);
+  const scope = event.oom && (event.oom.of ?? 'unknown');
+  const fix = scope === undefined || scope === 'host' ? rule.remedy : hostsRules['kernel-oom-kill'].remedies[scope];
   if (!isCertain) {
-    const remedy = text.kernel.findDevice({
-      directory: host.dataDirectory ?? usualDirectories[0],
-      device: event.device!,
-    });
+    const directory = host.dataDirectory ?? usualDirectories[0];
+    const remedy =
+      event.device === null
+        ? text.kernel.findVictim({ fix })
+        : text.kernel.findDevice({ directory, device: event.device });
     // Nodes attach and detach the volumes of other pods all the time.
     const status = host.member?.isRunning === true ? 'skip' : 'warn';
     return { finding: findingOf(rule, { ...problem, status, evidence, remedy, effect: 'later' }), isCurrent: false };
   }
-  const scope = event.oom && (event.oom.of ?? 'unknown');
-  const fix = scope === undefined || scope === 'host' ? rule.remedy : hostsRules['kernel-oom-kill'].remedies[scope];
   const isCurrent = age === 'recent';
   const finding = findingOf(rule, {
     ...problem,
@@ -77,12 +78,14 @@ function judgeEvent(id: CheckId, event: KernelEvent, host: SavedHost, collectedA
 function describeEvent({ kind, oom, blockedMs = 0, ...event }: KernelEvent, host: string | null): string {
   const values = { host, process: event.process ?? '', device: event.device ?? '', blockedMs };
   if (kind !== 'oom-kill') return text.kernel[kind](values);
+  if (event.process === null) return text.kernel.oom.unnamed({ host, limitBytes: oom?.limitBytes });
   const memory = { user: event.process, limitBytes: oom?.limitBytes, anonymousBytes: oom?.anonymousBytes };
   return text.kernel.oom[oom?.of ?? 'unknown']({ ...values, ...memory });
 }
 
-/** Null if the files do not show which disk etcd uses. */
-function concernsEtcd({ device, process }: KernelEvent, host: SavedHost): boolean | null {
+/** Null if the files do not show which disk etcd uses, or which process was killed. */
+function concernsEtcd({ kind, device, process }: KernelEvent, host: SavedHost): boolean | null {
+  if (kind === 'oom-kill' && process === null) return null;
   if (device === null || process !== null) return true;
   const own = host.records
     .flatMap((record) => (record.kind === 'filesystems' && dataMountIn(record.mounts, host)?.device) || [])

@@ -1,0 +1,41 @@
+/** Excerpts of pod events and of kernel OOM reports, and file names that identify no member. */
+import { describe, expect, it } from 'vitest';
+import { hostContribution } from '../../../src/checks/saved/hosts.ts';
+import { isAnonymous } from '../../../src/collect/saved/layouts.ts';
+import { parsePods } from '../../../src/outputs/kubernetes/parse-pods.ts';
+import { hostFiles } from './host-files.ts';
+
+describe('events without their pod', () => {
+  const pending = 'Warning FailedScheduling 2m default-scheduler 0/1 nodes are available';
+  it.each([
+    ['Normal Killing 1m (x9 over 1h) kubelet Stopping container etcd', ['null/POD']],
+    [`$ kubectl -n db describe po/etcd-1\n${pending}`, ['db/etcd-1']],
+    [`Name: etcd-1\nNamespace: db\nEvents:\nType Reason Age From Message\n${pending}`, ['db/etcd-1']],
+    [`kubectl describe pod etcd-1\nkubectl describe pod web-0\n${pending}`, []],
+    [`kubectl describe pod etcd-backup-1\n${pending}`, []],
+    ['Normal Started 1m kubelet Started container wait-etcd', []],
+  ])('attributes %j', (text, expected) => {
+    const pods = parsePods(text, '').items.filter(({ events }) => events.length > 0);
+    expect(pods.map(({ namespace, name }) => `${namespace}/${name}`)).toEqual(expected);
+  });
+});
+
+describe('a truncated OOM report', () => {
+  const usage = 'memory: usage 262144kB, limit 262144kB, failcnt 7';
+  it.each([
+    [usage, /limit of 256 MiB; the excerpt does not show whether it killed etcd/],
+    ['etcd invoked oom-killer: gfp_mask=0xd0, order=0', /does not show whether it killed etcd/],
+    [`${usage}\noom-kill:constraint=CONSTRAINT_MEMCG,task=etcd,pid=7,uid=0`, /^etcd was OOM-killed at its cgroup/],
+    ['Out of memory: Kill process 7 (etcd) score 900 or sacrifice child', /^etcd was OOM-killed because the host/],
+    [`${usage}\noom-kill:constraint=CONSTRAINT_MEMCG,task=java,pid=7,uid=0`, /^$/],
+    [`${usage}\nKilled process 7 (java) total-vm:1kB`, /^$/],
+  ])('reports %j', (text, expected) => {
+    const { clues } = hostContribution(hostFiles(text), []);
+    expect(clues.map(({ summary }) => summary).join()).toMatch(expected);
+  });
+});
+
+it('distinguishes meaningless file names from those of members', () => {
+  const names = ['7', '12.txt', 'paste-2.log', 'cp1.log', '10.0.0.1.txt'];
+  expect(names.filter(isAnonymous)).toEqual(['7', '12.txt', 'paste-2.log']);
+});
