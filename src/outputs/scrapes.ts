@@ -19,7 +19,7 @@ const comment = /^# (HELP|TYPE|EOF)\b/;
 /** A Markdown quote, indentation, or the line number of `grep -n`. */
 const margin = /^[>\s]*(\d+:)?/;
 
-export function parseScrapes(text: string, _path: string): Parsed<SavedScrape> {
+export function parseScrapes(text: string): Parsed<SavedScrape> {
   if (!etcdMetric.test(text)) return { items: [], rest: text };
   const scrapes: { atMs: number | null; lines: Map<string, string> }[] = [];
   const rest: string[] = [];

@@ -10,6 +10,7 @@ export type TroubleId =
   | 'apiserver-cannot-decrypt'
   | 'apiserver-storage-failing'
   | 'apiserver-watch-cache'
+  | 'apisix-gateway'
   | 'auth-token'
   | 'auto-tls'
   | 'away-peer'
@@ -30,6 +31,9 @@ export type TroubleId =
   | 'certificate'
   | 'cipher-suites'
   | 'client-cannot-connect'
+  | 'client-receive-limit'
+  | 'client-server-name'
+  | 'client-slow-operations'
   | 'clock-or-network'
   | 'clocks'
   | 'clusters-of-one'
@@ -128,6 +132,7 @@ export type TroubleId =
   | 'learner-asked'
   | 'learner-behind'
   | 'learner-left'
+  | 'learner-not-promoted'
   | 'lease-gone'
   | 'leases-stay'
   | 'left-stopped'
@@ -416,6 +421,20 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "messages": [
         "unexpected ListAndWatch error",
         "Terminating all watchers from cacher"
+      ]
+    },
+    "symptom": true
+  },
+  "apisix-gateway": {
+    "told": "APISIX gets no usable response from etcd's gRPC gateway, which is probably disabled",
+    "why": "APISIX needs the gRPC gateway, which etcdctl does not use. Some etcd versions disable it when they read a configuration file. If \"curl -X POST http://HOST:2379/v3/maintenance/status\" returns 404, set \"enable-grpc-gateway: true\" in that file.",
+    "remedy": "Set \"enable-grpc-gateway: true\" in the etcd configuration, and restart the members one at a time.",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "failed to read etcd dir",
+        "failed to fetch data from etcd: …invalid response code: 404",
+        "failed to fetch data from etcd: …404 page not found"
       ]
     },
     "symptom": true
@@ -863,6 +882,37 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "all SubConns are in TransientFailure",
         "failed to connect to all addresses",
         "UNAVAILABLE: io exception"
+      ]
+    },
+    "symptom": true
+  },
+  "client-receive-limit": {
+    "told": "a response exceeds the 4 MiB receive limit of the gRPC client",
+    "why": "Most gRPC clients reject responses of more than 4 MiB by default. The server's --max-request-bytes does not affect this limit.",
+    "remedy": "Paginate the read, or raise the limit in the client (grpc.max_receive_message_length in Python, maxInboundMessageSize in Java, MaxCallRecvMsgSize in Go).",
+    "effect": "none",
+    "client": {
+      "messages": [
+        "received message larger than max (… vs. 4194304)",
+        "gRPC message exceeds maximum size 4194304"
+      ]
+    }
+  },
+  "client-server-name": {
+    "told": "the client verifies the certificate against a different name than the address that it dialled",
+    "why": "The certificate is valid for the dialled address. The etcd client in Kubernetes before 1.16.3 verifies every endpoint against the name of the first one. A configured TLS server name has the same effect.",
+    "remedy": "Upgrade the client (for kube-apiserver, to 1.16.3 or later), or remove its TLS server name setting. The certificate does not need to be reissued.",
+    "effect": "none"
+  },
+  "client-slow-operations": {
+    "told": "requests to etcd are slow",
+    "why": "The client measured slow requests, but cannot see why. The most common cause is a slow disk, which etcd logs as \"slow fdatasync\". CPU starvation and network latency are also possible.",
+    "remedy": "Run \"bench check --endpoints ...\" to measure the disk, CPU and network latency of the members.",
+    "effect": "slow",
+    "client": {
+      "kind": "wrapper",
+      "messages": [
+        "Slow etcd operation"
       ]
     },
     "symptom": true
@@ -2742,6 +2792,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "A learner does not vote, and rejects most requests.",
     "remedy": "Promote the learner once it has caught up. Until then, point clients at voting members.",
     "effect": "later"
+  },
+  "learner-not-promoted": {
+    "told": "the member is still a learner, so it fails its health check",
+    "why": "Talos and kubeadm add a member as a learner, and promote it once it has caught up with the leader. This is normal for a short time after a join. A learner that stays behind often cannot be reached at its peer URL.",
+    "remedy": "List the members from another control-plane node (\"talosctl etcd members\" or \"etcdctl member list\"), and check that the other members can reach the peer URL of the learner. Then read the etcd log of the learner.",
+    "effect": "away"
   },
   "lease-gone": {
     "told": "the lease has expired or was revoked, and its keys have been deleted",
@@ -5345,7 +5401,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "check": "\"talosctl get addresses\" shows no address in these subnets, or \"talosctl get etcdspec\" is empty.",
     "error": [
       "service[etcd](Waiting): Waiting for etcd spec"
-    ]
+    ],
+    "client": {
+      "messages": [
+        "Waiting for etcd spec"
+      ]
+    }
   },
   "thin-margin": {
     "told": "the cluster loses quorum if one more member fails",

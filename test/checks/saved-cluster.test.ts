@@ -42,7 +42,7 @@ function judge(records: readonly EtcdctlRecord[], { metrics = '', log = '' } = {
     ...{ collectedAt: null, collectors: [], ignoredFiles: 0, pods: [], hosts: [], clientErrors: [] },
     files: [{ path: 'paste.txt', uses: [], problem: null, node: null, modifiedMs: null }],
     etcdctl: inFile(records),
-    scrapes: inFile(parseScrapes(metrics, '').items),
+    scrapes: inFile(parseScrapes(metrics).items),
   };
   return judgeSavedFiles({ checkedAt: '2026-12-01T00:00:00Z', saved, story: reader.story }, profiles.etcd);
 }
@@ -196,7 +196,7 @@ describe('scrapes', () => {
 
   it('reads the time from the output of date, and leaves other lines to other parsers', () => {
     expect(
-      parseScrapes('2026-03-01T10:00:00Z\n# HELP etcd_server_is_learner\netcd_server_is_learner 0\netcd_x{a="', ''),
+      parseScrapes('2026-03-01T10:00:00Z\n# HELP etcd_server_is_learner\netcd_server_is_learner 0\netcd_x{a="'),
     ).toEqual({
       items: [{ atMs: Date.parse('2026-03-01T10:00:00Z'), text: 'etcd_server_is_learner 0' }],
       rest: '2026-03-01T10:00:00Z\netcd_x{a="',

@@ -8,5 +8,5 @@ it.each([
   ...['NaN', '+Inf', '-1', '1e999'].map((value) => `etcd_mvcc_db_total_size_in_bytes ${value}`),
   'etcd_disk_wal_fsync_duration_seconds_bucket{le="1e308"} 5',
 ])('drops only the sample %s', (line) => {
-  expect(parseScrapes(`${valid}\n${line}`, '').items).toEqual([{ atMs: null, text: valid }]);
+  expect(parseScrapes(`${valid}\n${line}`).items).toEqual([{ atMs: null, text: valid }]);
 });

@@ -165,8 +165,10 @@ export class Intake {
 
   async *#readLog(item: Item, start: string, chunks: AsyncIterable<Buffer>): Logs {
     const { file, place } = item;
-    if (place.role === 'member' || (place.role !== 'client' && previewLog(start.slice(0, sniffBytes)).lines > 0))
-      return yield logOf(item, chunks);
+    if (place.role === 'member' || (place.role !== 'client' && previewLog(start.slice(0, sniffBytes)).lines > 0)) {
+      yield logOf(item, chunks);
+      return;
+    }
     const tail = new Tail(tailBytes);
     if (place.role === 'client') for await (const chunk of chunks) tail.add(chunk);
     else yield logOf(item, tail.follow(chunks)); // etcd's lines, an OOM kill or a failed probe may come later

@@ -9,7 +9,7 @@ import type { HostRecord } from './records.ts';
 /** These programs print much shorter lines. Compact JSON is the exception, so fio's parser gets whole lines. */
 const lineCharsMax = 1_000;
 
-export function parseHost(text: string, _path: string): Parsed<HostRecord> {
+export function parseHost(text: string): Parsed<HostRecord> {
   const original = text.split('\n');
   const whole = original.map(withoutPasteMarks);
   const lines = whole.map((line) => line.slice(0, lineCharsMax));

@@ -16,7 +16,7 @@ const eventsPerPodMax = 200;
 const mayHavePods =
   /\bmetadata"?:|Namespace:|Container ID:|\b(?:Normal|Warning)\s|\s\d+\/\d+\s+[A-Z]|\s[Pp]od\/| ago\s/;
 
-export function parsePods(text: string, _path: string): Parsed<EtcdPod> {
+export function parsePods(text: string): Parsed<EtcdPod> {
   if (!text.includes('etcd') || !mayHavePods.test(text)) return { items: [], rest: text };
   const original = text.split('\n');
   const lines = original.map(withoutDecoration);

@@ -10,7 +10,7 @@ export const text = {
     "files": template<'state', 'time'>("{state}[ as of {time}]"),
     "listed": template<'count', never>("{count} {count|member|members}"),
     "seen": template<'count', never>("at least {count} {count|member|members}"),
-    "past": "the logs show a past problem",
+    "past": "the logs need attention",
     "partial": "no problem found",
     "INCONCLUSIVE": "these files do not show whether etcd is healthy",
     "symptom": "these files show errors about etcd, but not their cause",

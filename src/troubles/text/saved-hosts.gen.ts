@@ -13,6 +13,7 @@ export const text = {
       "cgroup": template<'process', 'host' | 'limitBytes'>("{process}[ on {host}] was OOM-killed at its cgroup memory limit[ of {limitBytes}]"),
       "host": template<'process', 'host' | 'user' | 'anonymousBytes'>("{process}[ on {host}] was OOM-killed because the host ran out of memory[, while {user} used {anonymousBytes}]"),
       "unknown": template<'process', 'host' | 'anonymousBytes'>("{process}[ on {host}] was OOM-killed[ while it used {anonymousBytes}]"),
+      "unnamed": template<never, 'host' | 'limitBytes'>("the OOM killer ran[ on {host}][ because a cgroup reached its memory limit of {limitBytes}]; the excerpt does not show whether it killed etcd"),
     },
     "hung-task": template<'process' | 'blockedMs', 'host'>("{process}[ on {host}] was blocked in the kernel for more than {blockedMs}"),
     "io-error": template<'device', 'host'>("the kernel[ on {host}] logged I/O errors on {device}"),
@@ -21,6 +22,7 @@ export const text = {
     "conntrack-full": template<never, 'host'>("the kernel[ on {host}] dropped packets because its connection tracking table was full"),
     "ownDisk": template<'event', never>("{event}, the disk of etcd's data directory"),
     "unknownDisk": template<'event', never>("{event}; the files do not show whether etcd's data is on that device"),
+    "findVictim": template<'fix', never>("On that host, run \"sudo journalctl -k | grep 'Killed process'\" to see which process was killed. If it was etcd: {fix}"),
     "findDevice": template<'directory' | 'device', never>("On that host, run \"findmnt -T {directory}\" and \"lsblk\" to see whether etcd's data directory is on {device}."),
     "event": template<'event' | 'when', 'count'>("{event} ([{count} messages, the last ]{when})"),
     "when": {

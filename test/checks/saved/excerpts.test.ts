@@ -15,7 +15,7 @@ describe('events without their pod', () => {
     [`kubectl describe pod etcd-backup-1\n${pending}`, []],
     ['Normal Started 1m kubelet Started container wait-etcd', []],
   ])('attributes %j', (text, expected) => {
-    const pods = parsePods(text, '').items.filter(({ events }) => events.length > 0);
+    const pods = parsePods(text).items.filter(({ events }) => events.length > 0);
     expect(pods.map(({ namespace, name }) => `${namespace}/${name}`)).toEqual(expected);
   });
 });

@@ -10,7 +10,7 @@ import { parsePods } from '../../../src/outputs/kubernetes/parse-pods.ts';
 const collectedAt = '2026-03-01T10:05:00Z';
 
 function contribution(texts: readonly string[], members: readonly KnownMember[] = []): Contribution {
-  const pods = texts.flatMap((text, file) => parsePods(text, '').items.map((pod) => ({ ...pod, file })));
+  const pods = texts.flatMap((text, file) => parsePods(text).items.map((pod) => ({ ...pod, file })));
   const saved = { collectedAt, pods } as Partial<SavedEvidence> as SavedEvidence;
   return podContribution({ checkedAt: '2030-01-01T00:00:00Z', saved }, members);
 }
@@ -100,7 +100,7 @@ describe('parsePods', () => {
     ['a YAML list', stringify(list(manifest, oomKilled), { indentSeq: false, aliasDuplicateObjects: false })],
     ['a quote with CRLF', stringify(oomKilled).replace(/^(.*)\n/gm, '>   $1\r\n')],
   ])('reads %s', (_, text) => {
-    const { items } = parsePods(text, '');
+    const { items } = parsePods(text);
     expect(items).toMatchObject([{ memberName: 'cp1', addresses: ['10.0.0.1'], restarts: 7, memoryLimit: '256Mi' }]);
     expect(JSON.stringify(items)).not.toContain('hunter2');
   });
@@ -118,12 +118,12 @@ describe('parsePods', () => {
       'kube-apiserver-etcd-1',
     ].map((name) => [name, `${name}  0/1  Error  3  5d`]),
   ])('ignores %s', (_, text) => {
-    expect(parsePods(text, '')).toEqual({ items: [], rest: text });
+    expect(parsePods(text)).toEqual({ items: [], rest: text });
   });
 
   it('leaves other output in the text', () => {
     const other = 'Error: context deadline exceeded';
-    expect(parsePods(`${described(crashed)}${other}\n${json(oomKilled)}`, '').rest).toBe(other);
+    expect(parsePods(`${described(crashed)}${other}\n${json(oomKilled)}`).rest).toBe(other);
   });
 });
 

@@ -19,7 +19,7 @@ it.each([
   ['a run without fdatasync', fixture('without-sync'), null],
   ['large blocks', fixture('normal').replaceAll('2300B', '1024KiB'), null],
 ])('reads the p99 of fio from %s', (_, text, syncP99Ms) => {
-  const { items, rest } = parseHost(text, '');
+  const { items, rest } = parseHost(text);
   expect(items).toEqual([{ kind: 'fio', syncP99Ms }]);
   expect(rest.replace(/[>\s]/g, '')).toBe('');
 });
@@ -34,7 +34,7 @@ it.each([
   ['wrapped', 'Filesystem Size Used Avail Use% Mounted on\n/dev/sda1\n     2G 1G 1G 50% /', 'bytes', 2 * gib, gib],
   ['without a header', '/dev/sda1 2G 1G 1G 50% /', 'bytes', 2 * gib, gib],
 ])('reads df %s', (_, text, of, total, free) => {
-  const { items, rest } = parseHost(`$ df\n${text}`, '');
+  const { items, rest } = parseHost(`$ df\n${text}`);
   expect(items).toMatchObject([{ of, mounts: [{ device: 'sda1', mountPoint: '/', total, free }] }]);
   expect(rest).toBe('$ df');
 });
@@ -48,7 +48,7 @@ it.each([
   ['10.0.0.2: kern:     err: [2026-03-01T10:00:00.000Z]: ', '10.0.0.2', { clock: 'utc' }],
   ['', null, null],
 ])('reads a kernel line that starts with "%s", and leaves it in the text', (prefix, host, time) => {
-  const { items, rest } = parseHost(prefix + kill, '');
+  const { items, rest } = parseHost(prefix + kill);
   expect(items).toMatchObject([
     { host, events: [{ kind: 'oom-kill', time, oom: { of: 'cgroup', anonymousBytes: 2 ** 20 } }] },
   ]);
@@ -57,5 +57,5 @@ it.each([
 
 it.each(['', 'Filesystem Size Used Avail Use% Mounted on', '{"level":"info","msg":"ready"}', '1 /'.repeat(100_000)])(
   'finds nothing in other text (%#)',
-  (text) => expect(parseHost(text, '')).toEqual({ items: [], rest: text }),
+  (text) => expect(parseHost(text)).toEqual({ items: [], rest: text }),
 );
