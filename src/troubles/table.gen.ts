@@ -427,7 +427,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   },
   "apisix-gateway": {
     "told": "APISIX gets no usable response from etcd's gRPC gateway, which is probably disabled",
-    "why": "APISIX needs the gRPC gateway, which etcdctl does not use. Some etcd versions disable it when they read a configuration file. If \"curl -X POST http://HOST:2379/v3/maintenance/status\" returns 404, set \"enable-grpc-gateway: true\" in that file.",
+    "why": "APISIX needs the gRPC gateway, which etcdctl does not use. Some etcd versions disable it when they read a configuration file. If \"curl -X POST http://127.0.0.1:2379/v3/maintenance/status\" on the etcd host returns 404, set \"enable-grpc-gateway: true\" in that file.",
     "remedy": "Set \"enable-grpc-gateway: true\" in the etcd configuration, and restart the members one at a time.",
     "effect": "none",
     "client": {

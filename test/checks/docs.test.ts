@@ -24,7 +24,7 @@ import { newSettings } from '../../src/checks/upgrade/new-settings.ts';
 import { replayedLog, v2Keys } from '../../src/checks/upgrade/replay-checks.ts';
 import { freshBackup, route, users } from '../../src/checks/upgrade/step-checks.ts';
 import { storedMembers } from '../../src/checks/upgrade/stored-members.ts';
-import { clusterRules, podsRules } from '../../src/troubles/rules.gen.ts';
+import { clusterRules, hostsRules, podsRules } from '../../src/troubles/rules.gen.ts';
 
 it('docs/checks.md has a row for each check', async () => {
   const text = await readFile(join(import.meta.dirname, '../../docs/checks.md'), 'utf8');
@@ -45,7 +45,11 @@ it('docs/checks.md has a row for each check', async () => {
     ...[route, storedMembers, replayedLog, v2Keys, newSettings, users, freshBackup],
     ...[...configChecks, ...comparisonChecks, ...directoryChecks],
   ];
-  const ids = new Set([...checks.map(({ id }) => id), ...Object.keys(clusterRules), ...Object.keys(podsRules)]);
+  const ids = new Set([
+    ...checks.map(({ id }) => id),
+    ...Object.keys(clusterRules),
+    ...Object.keys({ ...podsRules, ...hostsRules }),
+  ]);
   // A member's host and a machine under test share some ids, each with a row in its own table.
   expect(new Set(told)).toEqual(ids);
 });
