@@ -70,7 +70,7 @@ describe('etcdctl output', () => {
     [
       'a TLS error at one member',
       [...list, status(1), failed(2, 'tls: bad certificate'), status(3)],
-      'WARNING certificate',
+      'WARNING client-certificate-rejected',
     ],
     [
       'an expired certificate behind a timeout',

@@ -9,6 +9,7 @@ import { filled } from '../../troubles/tell.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
 import { findingOf } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
+import { clientRemedy, defragRemedy } from './client-remedy.ts';
 import type { Contribution, KnownMember, SavedInput } from './saved-input.ts';
 
 const causesMax = 3;
@@ -104,7 +105,7 @@ function clueOf(error: ClientError, context: Context): Clue {
   const problem = filled(told, { what: error.what });
   const evidence = describe(error, problem);
   // The next step for a symptom is to collect evidence, which `missingEvidence` describes.
-  const remedy = isProven ? filled(troubles[trouble].remedy, { what: error.what }) : null;
+  const remedy = isProven ? clientRemedy(trouble, error.what) : defragRemedy(error.message);
   const effect = isProven && context.fails ? effectOf(trouble) : 'later';
   const id = `client-${trouble.replace(/^client-/, '')}`;
   const words = text.error.reason({ program: error.program ?? text.anyProgram, problem });

@@ -1,4 +1,5 @@
 /** The requests of etcdctl that failed without showing the state of a member. They count like the errors of any other client. */
+import { fromClientSide } from '../../outputs/clients/refine.ts';
 import { errorIn, troubleIn } from '../../troubles/find-trouble.ts';
 import { evidence as quoted, filled } from '../../troubles/tell.ts';
 import { troubles } from '../../troubles/table.gen.ts';
@@ -6,6 +7,7 @@ import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { text as clients } from '../../troubles/text/saved-clients.gen.ts';
 import { findingOf } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
+import { clientRemedy, defragRemedy } from './client-remedy.ts';
 import { isClosedConnection } from './client-steps.ts';
 import { errorOf, isRejection, type SavedCluster } from './saved-cluster.ts';
 import type { Contribution } from './saved-input.ts';
@@ -20,10 +22,10 @@ export function failedRequests({ members, input }: SavedCluster): Contribution {
   const errors = [...failed.map((member) => errorOf(member)!), ...unplaced];
   const error = errors.find(isRejection) ?? errors.find(isClosedConnection) ?? errors[0];
   if (error === undefined) return { findings: [], clues: [] };
-  const trouble = (troubleIn(error) ?? errorIn(error))?.id ?? 'no-answer';
+  const trouble = fromClientSide((troubleIn(error) ?? errorIn(error))?.id ?? 'no-answer', error);
   const isProven = troubles[trouble].symptom !== true && trouble !== 'no-listener';
   const words = filled(troubles[trouble].told, {});
-  const remedy = filled(troubles[trouble].remedy, {});
+  const remedy = (isProven ? null : defragRemedy(error)) ?? clientRemedy(trouble);
   const failure = text.requests.failed({ failed, error: quoted(error), meaning: isProven ? words : null });
   const evidence = trouble === 'connection-closed' && !hasResponse ? clients.tls.likely({ failure }) : failure;
   // Next to a response, an error may only mean that this command had the wrong flags, unless a listed member never responded.

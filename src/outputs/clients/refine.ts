@@ -5,7 +5,29 @@ import { endpointIn, programIn } from './marks.ts';
 export function refined(trouble: TroubleId | null, text: string): TroubleId | null {
   if (trouble === 'certificate-name' && isValidForEndpoint(text)) return 'client-server-name';
   if (trouble === 'learner-asked' && /^(?:Talos|kubeadm)$/.test(programIn(text) ?? '')) return 'learner-not-promoted';
-  return trouble;
+  return trouble === null ? null : fromClientSide(trouble, text);
+}
+
+/** A fragment of etcd's own log, in which the remote side is the client. */
+const serverSide = /rejected connection|client didn't provide a certificate/;
+const hostProblems: ReadonlySet<TroubleId> = new Set([
+  'disk-failed',
+  'disk-full',
+  'no-memory',
+  'open-files',
+  'read-only-disk',
+] as const);
+/** Opening a connection, or writing the temporary file of `etcdctl snapshot save`. */
+const localOperation = /\bdial tcp|\.part\b/;
+
+/** The catalogue describes these errors as etcd logs them. At a client, the two sides are swapped. */
+export function fromClientSide(trouble: TroubleId, text: string): TroubleId {
+  if (serverSide.test(text)) return trouble;
+  if (trouble === 'plain-to-tls') return 'client-without-tls';
+  if (trouble === 'no-tls') return /first record|oversized record/.test(text) ? 'tls-to-plain' : 'client-without-tls';
+  if (trouble === 'certificate' || trouble === 'no-client-certificate') return 'client-certificate-rejected';
+  if (trouble === 'certificate-ca' && text.includes('remote error: tls: ')) return 'client-certificate-rejected';
+  return hostProblems.has(trouble) && localOperation.test(text) ? 'client-host-error' : trouble;
 }
 
 /** Only gRPC's connection errors name the address that was dialled. Other messages may list all endpoints. */
