@@ -1,9 +1,9 @@
-told: the host ran out of memory
-says: '{who} ran out of memory, which invoked the OOM killer'
+told: etcd triggered the OOM killer
+says: '{who} triggered the OOM killer'
 cause: no-memory
-why: The OOM killer picks the process that uses the most memory, which may be etcd.
+why: The OOM killer runs when a container or service reaches its memory limit, or when the host has no free memory. It may kill etcd.
 check: '"journalctl -k" on that host shows "invoked oom-killer" at that time.'
-remedy: Give etcd more memory, or find out what else uses the host's memory.
+remedy: Raise etcd's memory limit if it has one. Otherwise find out what else uses the host's memory.
 effect: later
 log:
   outside:

@@ -48,8 +48,11 @@ export async function savedConfigurations(texts: readonly ConfigText[]): Promise
 async function launchesOf({ file, text, isExcerpt }: ConfigText, others: OtherFiles): Promise<readonly Launch[]> {
   // Pasting breaks indentation, so a syntax error counts only in an original file.
   const isOriginal = /\.(?:ya?ml|json)$/.test(file.path) && file.uses.size === 0;
+  // Other output lists flags one per line too, which would look like a script without backslashes.
+  const listsFlags = file.uses.size > 0 && /^[ \t]*--\w/m.test(text) && !/^#!|\\[ \t]*$/m.test(text);
   try {
-    const launches = await launchesIn(text, file.path, others);
+    const all = await launchesIn(text, file.path, others);
+    const launches = all.filter(({ format }) => !listsFlags || format !== 'a shell script');
     return (isExcerpt ? launches.map(withoutLineNumbers) : launches).filter(({ format, rejected }) =>
       rejected === undefined ? format !== plainSight : isOriginal,
     );

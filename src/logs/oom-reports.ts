@@ -11,12 +11,17 @@ export interface OomReport {
   readonly cgroup: string | null;
 }
 
+/** The call trace comes first in a report, so it may be all that an excerpt shows. */
+const cgroupMark =
+  /Memory cgroup (?:out of|stats)|CONSTRAINT_MEMCG|oom_memcg=|as a result of limit|(?:memory|swap|kmem): usage |mem_cgroup_out_of_memory/;
+const hostMark = /Out of memory|global_oom/;
+
 export function oomReportsIn(lines: readonly string[]): readonly OomReport[] {
   const reports: OomReport[] = [];
   let report = '';
   for (const [index, line] of lines.entries()) {
     if (line.includes('invoked oom-killer')) report = '';
-    if (/memory: usage |oom-kill:|Task in |Memory cgroup out of memory|Out of memory/.test(line)) report += `${line}\n`;
+    if (/oom-kill:|Task in /.test(line) || cgroupMark.test(line) || hostMark.test(line)) report += `${line}\n`;
     const process = /Killed process \d+ \(([^)]{0,64})\)/.exec(line)?.[1];
     if (process === undefined) continue;
     reports.push({
@@ -35,7 +40,7 @@ export function oomReportsIn(lines: readonly string[]): readonly OomReport[] {
 export function truncatedOomReportIn(
   lines: readonly string[],
 ): (Pick<OomReport, 'line' | 'of' | 'limitBytes'> & { readonly process: string | null }) | null {
-  const line = lines.findLastIndex((each) => reportLine.test(each));
+  const line = lines.findLastIndex((each) => reportLine.test(each) || cgroupMark.test(each));
   const previous = lines.findLastIndex((each) => /Killed process \d+ \([^)]{0,64}\)/.test(each));
   if (line <= previous) return null;
   const start = Math.max(
@@ -47,13 +52,11 @@ export function truncatedOomReportIn(
   return { line, process: victim?.slice(1).find(Boolean) ?? null, ...exhaustedIn(report) };
 }
 
-const reportLine =
-  /invoked oom-killer|memory: usage \d+kB, limit |oom-kill:|killed as a result of limit|[Oo]ut of memory: Kill/;
+const reportLine = /invoked oom-killer|oom-kill:|[Oo]ut of memory: Kill/;
 
 function exhaustedIn(report: string): Pick<OomReport, 'of' | 'limitBytes'> {
-  const isCgroup = /Memory cgroup|CONSTRAINT_MEMCG|as a result of limit|memory: usage /.test(report);
   return {
-    of: isCgroup ? 'cgroup' : /Out of memory|global_oom/.test(report) ? 'host' : null,
+    of: cgroupMark.test(report) ? 'cgroup' : hostMark.test(report) ? 'host' : null,
     limitBytes: bytesIn(report, /memory: usage \d+kB, limit (\d+)kB/),
   };
 }

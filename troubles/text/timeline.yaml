@@ -43,7 +43,7 @@ events:
   unknown-error: 'logged[: {why}]'
   unknown-warning: 'logged[: {why}]'
   out-of-memory: was OOM-killed
-  no-memory: ran out of memory, which invoked the OOM killer
+  no-memory: triggered the OOM killer
   killed: was killed[ ({why})]
   failed-probe: failed its[ {why}] probe
   blocked-by-disk: was blocked on disk I/O[ for {tookMs}]

@@ -119,11 +119,13 @@ export class PodDiagnosis {
   }
 
   #oomKill(): Explanation {
-    const { name: pod, memoryLimit: limit, container, lastExit, source } = this.#pod;
+    const { name: pod, memoryLimit: limit, container, lastExit, source, restarts } = this.#pod;
     const words = text.oomKilled({ pod, container, at: lastExit?.at?.replace('.000', ''), limit });
     if (limit !== null) return { rule: 'pod-oom-kill', words, remedy: text.remedy.raiseLimit({ limit }) };
     const describe = this.#kubectl('describe', 'pod');
-    const remedy = source === 'table' ? text.remedy.findLimit({ describe }) : text.remedy.nodeMemory;
+    // `kubectl describe` prints the limits after the restart count, so an excerpt without the count may omit them.
+    const remedy =
+      source === 'table' || restarts === null ? text.remedy.findLimit({ describe }) : text.remedy.nodeMemory;
     return { rule: 'pod-oom-kill', words, remedy };
   }
 

@@ -33,8 +33,9 @@ export function hasLogEvidence({ lines, members, otherTold }: LogStory): boolean
 
 const setting =
   /(?:listen|advertise)-(?:client|peer)-urls|initial-cluster|quota-backend-bytes|etcd-arg|\bETCD_[A-Z_]+ ?[=:]|^data-dir:|^ExecStart=.{0,200}etcd|\bimage"?: .{0,200}etcd|^etcd:$|\/cluster\/etcd\b|^ *- name: etcd$/m;
-/** `kubectl describe` and `systemctl status` show flags, but abridged and without the rest of the configuration. */
-const description = /^(?:Containers:$| *Loaded: )/m;
+/** `kubectl describe` and `systemctl status` show flags, but abridged and without the rest of the configuration. Excerpts count too. */
+const description =
+  /^[ \t>]{0,40}(?:(?:Init )?Containers:$|(?:Container ID|Image ID|Host Ports?|Last State|Restart Count|Loaded|Main PID|CGroup|Drop-In): |State: +(?:Running|Waiting|Terminated)|Active: +[a-z]+ \(|Process: \d+ Exec|(?:Command|Args):\n[ \t>]{0,40}(?:--|[\w/]+$))/m;
 
 /** The parts between fences and shell prompts that may be configurations. Leading empty lines keep the line numbers. */
 export function configBlocks(lines: readonly string[]): readonly string[] {

@@ -41,7 +41,7 @@ const messages: readonly (readonly [KernelEvent['kind'], RegExp])[] = [
 
 /** Recognizes the lines of a paste that omits their prefixes. */
 const bareMessage =
-  /^(?:kernel: )?(?:\S{1,64} invoked oom-killer|Task in \/|Out of memory|Memory cgroup out of|Killed process \d|oom-kill:|memory: usage \d|INFO: task |EXT\d-fs |XFS \(|blk_update_request: |(?:Buffer )?I\/O error(?:,| on) dev|nf_conntrack: )/;
+  /^(?:kernel: )?(?:\S{1,64} invoked oom-killer|Task in \/|Out of memory|Memory cgroup (?:out of|stats)| *(?:\[<\w+>\] )?mem_cgroup_out_of_memory|Killed process \d|oom-kill:|memory: usage \d|INFO: task |EXT\d-fs |XFS \(|blk_update_request: |(?:Buffer )?I\/O error(?:,| on) dev|nf_conntrack: )/;
 
 interface Line {
   readonly text: string;

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { hostContribution } from '../../../src/checks/saved/hosts.ts';
 import { isAnonymous } from '../../../src/collect/saved/layouts.ts';
+import { configBlocks } from '../../../src/collect/saved/pasted.ts';
 import { parsePods } from '../../../src/outputs/kubernetes/parse-pods.ts';
 import { hostFiles } from './host-files.ts';
 
@@ -24,7 +25,9 @@ describe('a truncated OOM report', () => {
   const usage = 'memory: usage 262144kB, limit 262144kB, failcnt 7';
   it.each([
     [usage, /limit of 256 MiB; the excerpt does not show whether it killed etcd/],
-    ['etcd invoked oom-killer: gfp_mask=0xd0, order=0', /does not show whether it killed etcd/],
+    ['etcd invoked oom-killer: gfp_mask=0xd0, order=0', /^the OOM killer ran; the excerpt does not show/],
+    ['etcd invoked oom-killer: order=0\n mem_cgroup_out_of_memory+0x1/0x2', /reached its cgroup memory limit;/],
+    ['[ 1.000000] mem_cgroup_out_of_memory+0x1/0x2\nKilled process 7 (etcd)', /^etcd was OOM-killed at its cgroup/],
     [`${usage}\noom-kill:constraint=CONSTRAINT_MEMCG,task=etcd,pid=7,uid=0`, /^etcd was OOM-killed at its cgroup/],
     ['Out of memory: Kill process 7 (etcd) score 900 or sacrifice child', /^etcd was OOM-killed because the host/],
     [`${usage}\noom-kill:constraint=CONSTRAINT_MEMCG,task=java,pid=7,uid=0`, /^$/],
@@ -33,6 +36,15 @@ describe('a truncated OOM report', () => {
     const { clues } = hostContribution(hostFiles(text), []);
     expect(clues.map(({ summary }) => summary).join()).toMatch(expected);
   });
+});
+
+it.each([
+  ['    Command:\n      etcd\n      --listen-peer-urls=http://a:2380', 0],
+  ['      --listen-peer-urls=http://a:2380\n    State:  Running', 0],
+  ['  Main PID: 7 (etcd)\n    7 /usr/bin/etcd --listen-peer-urls=http://a:2380', 0],
+  ['command:\n  - etcd\n  - --listen-peer-urls=http://a:2380', 1],
+])('distinguishes command output from a configuration in %j', (text, count) => {
+  expect(configBlocks(text.split('\n'))).toHaveLength(count);
 });
 
 it('distinguishes meaningless file names from those of members', () => {

@@ -78,7 +78,10 @@ function judgeEvent(id: CheckId, event: KernelEvent, host: SavedHost, collectedA
 function describeEvent({ kind, oom, blockedMs = 0, ...event }: KernelEvent, host: string | null): string {
   const values = { host, process: event.process ?? '', device: event.device ?? '', blockedMs };
   if (kind !== 'oom-kill') return text.kernel[kind](values);
-  if (event.process === null) return text.kernel.oom.unnamed({ host, limitBytes: oom?.limitBytes });
+  if (event.process === null)
+    return oom?.of === 'cgroup'
+      ? text.kernel.oom.unnamedInCgroup({ host, limitBytes: oom.limitBytes })
+      : text.kernel.oom.unnamed({ host });
   const memory = { user: event.process, limitBytes: oom?.limitBytes, anonymousBytes: oom?.anonymousBytes };
   return text.kernel.oom[oom?.of ?? 'unknown']({ ...values, ...memory });
 }
