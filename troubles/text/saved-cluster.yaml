@@ -73,6 +73,7 @@ space:
   size: 'the database file of {member} is {bytes}[, of which {usedBytes} is in use][, and its quota is {quotaBytes}]'
   sizeAtDefault: 'the database file of {member} is {bytes}, which is the default quota[, and {usedBytes} of it is in use]'
 slowDisk: 'the disk is slow: {seen}'
+fsyncStalls: '{count} of {total} WAL fsyncs on {member} stalled for more than {stallMs}'
 corruptAlarm: 'etcd rejects all writes because it detected that members have different data: {alarms}'
 
 period:

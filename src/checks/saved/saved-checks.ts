@@ -3,7 +3,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
-import { type Check, type Finding, judgeAll, warnIf } from '../check.ts';
+import { type Check, type Finding, findingOf, judgeAll, warnIf } from '../check.ts';
 import { connections, watchers } from '../cluster/client-checks.ts';
 import { diskChecks } from '../cluster/latency.ts';
 import { membership } from '../cluster/setup-checks.ts';
@@ -14,6 +14,7 @@ import type { Normal } from '../diagnosis/observation.ts';
 import type { Profile } from '../profiles.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { isOutOfSpace, quotaOf, quotaShareOf } from '../state/quota.ts';
+import { fsyncStalls } from './fsync-stalls.ts';
 import type { ObservedMember, SavedCluster } from './saved-cluster.ts';
 import { savedQuorumChecks, skipped } from './saved-quorum.ts';
 
@@ -23,7 +24,9 @@ export function savedFindings(cluster: SavedCluster, profile: Profile): readonly
   const ofStatus = [raisedAlarms, quotaUsed, ...(sizesInUse.length > 0 ? [fragmentation] : [])];
   const ofScrapes = members.some(({ metrics }) => metrics !== null)
     ? [
-        ...judgeAll([...diskChecks(profile), roundTrip], evidence).map((finding) => withPeriod(finding, cluster)),
+        ...judgeAll([...diskChecks(profile), roundTrip], evidence).map((finding) =>
+          withPeriod(withStalls(finding, cluster), cluster),
+        ),
         ...judgeAll([connections, watchers], evidence),
         ...judgeAll([leaderChanges, slowApplies], cluster),
       ]
@@ -59,6 +62,13 @@ const knownMembership: Check<SavedCluster> = {
     return isComplete || judgement.status !== 'pass' ? judgement : skipped;
   },
 };
+
+/** A good p99 does not clear a disk that stalls. */
+function withStalls(finding: Finding, { members }: SavedCluster): Finding {
+  const stalls = finding.id === 'wal-fsync-latency' && finding.status === 'pass' ? fsyncStalls(members) : [];
+  if (stalls.length === 0) return finding;
+  return findingOf(clusterRules['wal-fsync-latency'], { status: 'warn', evidence: stalls.join('; ') });
+}
 
 /** A histogram covers the time since the start, unless two scrapes have writes between them. */
 function withPeriod(finding: Finding, { evidence }: SavedCluster): Finding {
