@@ -54,10 +54,11 @@ function withoutRepair(finding: Finding): Finding {
 /** Without a member list, the number of voters is unknown, and only a learner or mixed versions count. */
 const knownMembership: Check<SavedCluster> = {
   ...membership,
-  judge: ({ evidence, isComplete }) => {
-    const members = evidence.members.map((member) =>
-      statusOf(member)?.version === '' ? { ...member, status: unseen(text.notInFiles) } : member,
-    );
+  judge: ({ evidence, isComplete, members: observed }) => {
+    // An endpoint that matches no listed URL is another address of a listed member, or an outsider.
+    const members = evidence.members
+      .filter((_, i) => !isComplete || observed[i]?.isListed)
+      .map((member) => (statusOf(member)?.version === '' ? { ...member, status: unseen(text.notInFiles) } : member));
     const judgement = membership.judge({ ...evidence, members });
     return isComplete || judgement.status !== 'pass' ? judgement : skipped;
   },

@@ -17,6 +17,7 @@ import { missingEvidence } from '../saved/missing-evidence.ts';
 import { filesUsed, savedMemberTable } from '../saved/saved-blocks.ts';
 import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
 import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
+import { doubtsAbout } from '../saved/saved-doubts.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { savedClues, storyOfPods } from '../saved/saved-logs.ts';
 import { memberLists, memberWithId } from '../saved/saved-members.ts';
@@ -30,8 +31,17 @@ export function judgeSavedFiles(input: SavedInput, profile: Profile): Answer {
   const cluster = savedCluster(input);
   const { members, isComplete, evidence } = cluster;
   const showsCluster = isComplete || members.some(({ state }) => state === 'up') || !!evidence.alarms.value?.length;
-  const answer = (showsCluster ? judgeSavedCluster : judgeOtherFiles)(cluster, profile);
+  const answer = withDoubts((showsCluster ? judgeSavedCluster : judgeOtherFiles)(cluster, profile), cluster);
   return { ...answer, blocks: [...answer.blocks, filesUsed(input), ...missingEvidence(input, answer)] };
+}
+
+function withDoubts(answer: Answer, cluster: SavedCluster): Answer {
+  const lines = doubtsAbout(cluster, answer.causes.length > 0);
+  if (lines.length === 0) return answer;
+  const blocks: Answer['blocks'] = [...answer.blocks, { kind: 'remarks', title: text.doubts.title, lines, more: [] }];
+  if (answer.verdict !== 'PASS') return { ...answer, blocks };
+  const verdict = 'INCONCLUSIVE';
+  return { ...answer, blocks, verdict, exitCode: exitCodes[verdict], meaning: clusterHeadline(cluster, verdict) };
 }
 
 function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {

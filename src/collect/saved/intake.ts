@@ -26,6 +26,8 @@ const bundleBytesMax = 256 * 2 ** 20;
 const tailBytes = 2 ** 20;
 const configCharsMax = 2 ** 20;
 const configsMax = 200;
+/** Somebody has selected the lines of so short a text, so each error in it matters. */
+const pasteLinesMax = 300;
 
 const metricsLine = /^(?:# (?:HELP|TYPE) |(?:etcd|grpc|go)_\w+[{ ])/m;
 const kubernetesObject = /^(?:apiVersion: |\{\s{0,10}"(?:apiVersion|kind)":)/m;
@@ -179,6 +181,7 @@ export class Intake {
     const { file, place, container } = item;
     const lines = plainLines(text);
     const rest = this.#records.parse(file, withoutFences(lines), parsersFor(place, text));
+    this.#records.noteLeftovers(file, rest, container === null && lines.length <= pasteLinesMax);
     if (hasLogEvidence(previewLog(rest))) yield logOf(item, [Buffer.from(rest)]);
     if (place.role !== 'journal' && text.length <= configCharsMax) {
       const blocks = /\.service\.d\/[^/]+$/.test(file.path) ? [text] : configBlocks(lines);

@@ -2,11 +2,13 @@
 import { Failure, shortened } from '../../base/failure.ts';
 import { formatBytes } from '../../base/figures.ts';
 import { parseClientErrors, parseClientHints } from '../../outputs/client-errors.ts';
+import { unreadError, unreadOutput } from '../../outputs/etcdctl/leftovers.ts';
 import { parseEtcdctl } from '../../outputs/etcdctl/parse-etcdctl.ts';
 import { parseHost } from '../../outputs/host/parse-host.ts';
 import { parsePods } from '../../outputs/kubernetes/parse-pods.ts';
 import type { Parser } from '../../outputs/parsed.ts';
 import { parseScrapes } from '../../outputs/scrapes.ts';
+import { quotable } from '../../outputs/clients/message.ts';
 import type { FileUse, SavedEvidence, SavedFile } from './saved-evidence.ts';
 
 export type RecordKind = Exclude<FileUse, 'log' | 'config'>;
@@ -26,6 +28,7 @@ const recordBytesMax = 64 * 2 ** 20;
 export interface OpenFile extends Omit<SavedFile, 'uses' | 'problem'> {
   readonly uses: Set<FileUse>;
   problem: string | null;
+  errorLine?: string;
 }
 
 export class SavedRecords {
@@ -59,6 +62,18 @@ export class SavedRecords {
   /** For a named file in which no parser found anything. */
   parseHints(file: OpenFile, text: string): void {
     this.#add(file, 'clientErrors', parseClientHints(text, file.path).items);
+  }
+
+  /** Notes the output and the error that remain in `rest` after all parsers have run. */
+  noteLeftovers(file: OpenFile, rest: string, isPaste: boolean): void {
+    const hasEtcdctl = file.uses.has('etcdctl');
+    const output = hasEtcdctl ? unreadOutput(rest) : undefined;
+    if (output) file.problem ??= `this output is truncated or unreadable: ${printable(output, 80)}`;
+    const isExplained = this.#found.some(
+      (found) => found.file === file && ['clientErrors', 'pods'].includes(found.kind),
+    );
+    const error = isPaste && !isExplained ? unreadError(rest, hasEtcdctl) : undefined;
+    if (error) file.errorLine = quotable(error);
   }
 
   #add(file: OpenFile, kind: RecordKind, items: readonly object[]): void {

@@ -11,16 +11,16 @@ const stringOrLongNumber = /"(?:[^"\\]|\\.)*"|\d(?:\.\d+)?[eE]\+\d+|\d{16,}/g;
 export function readJson(lines: readonly string[], at: number, invocation: Invocation): Block | null {
   if (!/^[[{]/.test(lines[at]!)) return null;
   if (!opening.test(lines[at]!) && !opening.test(lines.slice(at, at + 3).join(''))) return null;
-  const { objects, lineCount } = outermostObjects(lines.slice(at, at + blockLinesMax));
+  const { objects, lineCount, isCut } = outermostObjects(lines.slice(at, at + blockLinesMax));
   const records = objects.flatMap((text) => {
     const response = decode(text);
     return response === null ? [] : recordsOfResponse(response, invocation);
   });
-  return records.length === 0 ? null : { records, lineCount };
+  return records.length === 0 ? null : { records, lineCount, isCut };
 }
 
 /** The object, or the objects of the array, that the lines start with. A truncated array yields its complete objects. */
-function outermostObjects(lines: readonly string[]): { objects: string[]; lineCount: number } {
+function outermostObjects(lines: readonly string[]): { objects: string[]; lineCount: number; isCut: boolean } {
   const text = lines.join('\n').slice(0, blockCharsMax);
   const objectDepth = text.startsWith('[') ? 1 : 0;
   const objects: string[] = [];
@@ -39,7 +39,8 @@ function outermostObjects(lines: readonly string[]): { objects: string[]; lineCo
       if (depth === 0) break;
     }
   }
-  return { objects, lineCount: text.slice(0, end).split('\n').length };
+  const isCut = depth > 0 && /^,? ?\{[^\n]/.test(text.slice(end + 1));
+  return { objects, lineCount: text.slice(0, end).split('\n').length, isCut };
 }
 
 /** Long numbers become strings, so that ids keep all 64 bits. */

@@ -15,6 +15,8 @@ export interface Invocation {
 export interface Block {
   readonly records: readonly EtcdctlRecord[];
   readonly lineCount: number;
+  /** The last line continues with output that could not be read. */
+  readonly isCut?: boolean;
 }
 
 const lineCharsMax = 65_536;

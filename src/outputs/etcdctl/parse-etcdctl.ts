@@ -99,10 +99,10 @@ class Transcript {
     return failure?.error.startsWith(line.slice('Error: '.length)) === true;
   }
 
-  #accept({ records, lineCount }: Block, at: number): void {
+  #accept({ records, lineCount, isCut }: Block, at: number): void {
     if (records.length === 0 || (this.#invocation.isDisarm === true && records[0]!.kind === 'alarms')) return;
     this.#recognize(this.#prompt.at, this.#prompt.lineCount);
-    this.#recognize(at, lineCount);
+    this.#recognize(at, isCut ? lineCount - 1 : lineCount);
     const members = records.filter((record) => record.kind === 'member');
     this.#records.push(...(members.length > 0 ? this.#numbered(members) : records.map((one) => this.#explained(one))));
     // What follows the data may come from a command whose prompt was not pasted. talosctl prints one error per node.

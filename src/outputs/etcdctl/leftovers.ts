@@ -1,0 +1,32 @@
+/** Finds what the parsers left unread beside the output of etcdctl, and what a healthy result must not hide. */
+
+const linesMax = 2_000;
+const lineCharsMax = 1_000;
+/** A field of a response, a row of a table or of the simple format, or the start of a health result. */
+const outputFragment =
+  /^(?!.*"level":)[[{,\s]*"(?:Endpoint|endpoint|header|member_id|raftIndex|peerURLs|MemberID)" ?:|^[|│]?\s*(?:\S+:\d{4,5}\/?\s*[,|│]\s*[\da-f]{8}|[\da-f]{12,16}\s*[,|│]\s*(?:un)?sta|\S+:\d{4,5} is (?:un|h))|^[|│]\s*(?:https?:\/\/|\S+:2379)/;
+const errorLine = /^(?:Error|ERROR|error|FATAL|[Ff]atal|panic)(?::| from )|^Failed to /;
+const failureWords =
+  /\b(?:ERROR|FATAL|FAILED)\b|\b(?:[Ee]rror:|[Ff]ailed (?:to|with)|[Pp]ermission denied|[Nn]o space left|[Cc]ould not|[Uu]nable to|timed out|connection refused|deadline exceeded)/;
+/** Commands, comments, and the lines of etcd's log, which the log checks judge. */
+const notOutput = /^[$#{]|^\S+@\S+.{0,80}[$#] | [DINWEC] \| /;
+
+function firstLine(text: string, matches: (line: string) => boolean): string | undefined {
+  return text
+    .split('\n', linesMax)
+    .map((line) => line.slice(0, lineCharsMax).replace(/^[>\s]+/, ''))
+    .find(matches);
+}
+
+/** The first line that looks like the output of etcdctl, in a text from which all readable output was removed. */
+export function unreadOutput(rest: string): string | undefined {
+  return firstLine(rest, (line) => outputFragment.test(line));
+}
+
+/** The first line that reports a failure. Beside the output of etcdctl, the failure may be anywhere in the line. */
+export function unreadError(rest: string, isBesideEtcdctl: boolean): string | undefined {
+  return firstLine(
+    rest,
+    (line) => errorLine.test(line) || (isBesideEtcdctl && failureWords.test(line) && !notOutput.test(line)),
+  );
+}

@@ -1,0 +1,36 @@
+/** A healthy line must not hide an error, unreadable output or unequal sizes beside it. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { profiles } from '../../src/checks/profiles.ts';
+import { judgeSavedFiles } from '../../src/checks/verdicts/saved-verdict.ts';
+import { Intake } from '../../src/collect/saved/intake.ts';
+import { LogStoryReader } from '../../src/logs/story.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'doubts-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const healthy = 'https://10.0.0.1:2379 is healthy: successfully committed proposal: took = 2ms\n';
+const row = (n: number, size: string): string =>
+  `https://10.0.0.${n}:2379, ${n}211f1d0f64f3269, 3.3.25, ${size}, ${n === 1}, 4, 5000\n`;
+const json = '[{"endpoint":"10.0.0.1:2379","health":true,"took":"2ms"},{"endpoint":"10.0.0.2:2379","hea';
+
+it.each([
+  [healthy, 'PASS', ''],
+  [`${healthy}Error: could not rename db.part`, 'INCONCLUSIVE', 'could not rename db.part'],
+  [`${healthy}cp: db: Permission denied`, 'INCONCLUSIVE', 'cp: db: Permission denied'],
+  [json, 'INCONCLUSIVE', 'truncated'],
+  [row(1, '90 MB') + row(2, '90 MB').slice(0, 45), 'INCONCLUSIVE', 'truncated'],
+  [row(1, '900 MB') + row(2, '880 MB'), 'PASS', ''],
+  [row(1, '900 MB') + row(2, '500 MB'), 'INCONCLUSIVE', 'hashkv'],
+])('judges %j as %s', async (paste, verdict, remark) => {
+  const path = join(directory, 'paste.txt');
+  writeFileSync(path, paste);
+  const intake = new Intake();
+  for await (const log of intake.read(path, () => {})) expect(log.path).toBe(path);
+  const { story } = new LogStoryReader();
+  const answer = judgeSavedFiles({ checkedAt: '2026-12-01T00:00:00Z', saved: intake.finish(story) }, profiles.etcd);
+  expect(answer.verdict).toBe(verdict);
+  expect(JSON.stringify(answer.blocks)).toContain(remark);
+});
