@@ -31,9 +31,12 @@ export type TroubleId =
   | 'certificate'
   | 'cipher-suites'
   | 'client-cannot-connect'
+  | 'client-certificate-rejected'
+  | 'client-host-error'
   | 'client-receive-limit'
   | 'client-server-name'
   | 'client-slow-operations'
+  | 'client-without-tls'
   | 'clock-or-network'
   | 'clocks'
   | 'clusters-of-one'
@@ -886,6 +889,18 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     },
     "symptom": true
   },
+  "client-certificate-rejected": {
+    "told": "etcd rejected the client's certificate, or the client sent none",
+    "why": "With --client-cert-auth or --trusted-ca-file, etcd accepts only clients that present a valid certificate signed by the trusted CA.",
+    "remedy": "Check that the client is configured with a certificate and key (etcdctl --cert and --key; kube-apiserver --etcd-certfile and --etcd-keyfile), signed by the CA in etcd's --trusted-ca-file. etcd logs the reason as \"rejected connection\".",
+    "effect": "none"
+  },
+  "client-host-error": {
+    "told": "the client could not open a socket or write a file on its own host",
+    "why": "The error comes from the operating system of the client, not from etcd.",
+    "remedy": "Check the resource that the error names (open file limit, memory or disk) where the client runs.",
+    "effect": "none"
+  },
   "client-receive-limit": {
     "told": "a response exceeds the 4 MiB receive limit of the gRPC client",
     "why": "Most gRPC clients reject responses of more than 4 MiB by default. The server's --max-request-bytes does not affect this limit.",
@@ -916,6 +931,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       ]
     },
     "symptom": true
+  },
+  "client-without-tls": {
+    "told": "the client sent plain HTTP to a port that expects TLS",
+    "why": "The client's endpoint starts with http:// or has no scheme, and the server responded with a TLS error.",
+    "remedy": "Use https:// in the client's endpoints, and give it the CA and a client certificate (etcdctl --cacert, --cert and --key; with the v2 API, --ca-file, --cert-file and --key-file). etcd needs no change.",
+    "effect": "none"
   },
   "clock-or-network": {
     "told": "etcd measured a small clock difference to a peer",
@@ -4842,12 +4863,12 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     }
   },
   "scarce-memory": {
-    "told": "the host ran out of memory",
-    "why": "The OOM killer picks the process that uses the most memory, which may be etcd.",
-    "remedy": "Give etcd more memory, or find out what else uses the host's memory.",
+    "told": "etcd triggered the OOM killer",
+    "why": "The OOM killer runs when a container or service reaches its memory limit, or when the host has no free memory. It may kill etcd.",
+    "remedy": "Raise etcd's memory limit if it has one. Otherwise find out what else uses the host's memory.",
     "effect": "later",
     "check": "\"journalctl -k\" on that host shows \"invoked oom-killer\" at that time.",
-    "says": "{who} ran out of memory, which invoked the OOM killer",
+    "says": "{who} triggered the OOM killer",
     "cause": "no-memory",
     "log": {
       "outside": [

@@ -63,4 +63,11 @@ export const text = {
     "metrics": "etcd's metrics",
     "kernelLog": "the kernel log",
   },
+  "remedy": {
+    "ca": "Check that the client uses the CA that signed etcd's server certificate (etcdctl --cacert; kube-apiserver --etcd-cafile). In Kubernetes, etcd usually has its own CA.",
+    "name": "Connect with a hostname or IP address that the server certificate lists. If the client must use this address, the certificate needs it in subjectAltName.",
+    "use": "Check that the client is configured with a client certificate (extended key usage clientAuth), and that its endpoint is etcd's client port.",
+    "server": "Run \"bench check\" on a host that runs etcd before you change anything. A client's error does not show which member is affected.",
+    "defrag": "Defragmentation often outlasts etcdctl's --command-timeout (5 s by default), and then continues on the server. If the member responds to \"etcdctl endpoint status\", check whether its database has shrunk before you retry with --command-timeout=5m.",
+  },
 };

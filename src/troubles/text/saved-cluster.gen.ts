@@ -60,6 +60,15 @@ export const text = {
     "side": template<'side' | 'revision' | 'index', never>("{side} {side|has|have} revision {revision} at applied index {index}"),
   },
   "unstartedWithoutQuorum": "Start the new member with exactly the peer URL that was added, and with --initial-cluster-state=existing. \"etcdctl member remove\" and \"member update\" cannot work now, because they need quorum. If the member cannot start, for example because its peer URL is wrong, run \"bench fix restore\": it prints the steps to recover from the data directory of a running member.",
+  "doubts": {
+    "title": "Open questions",
+    "error": template<'path' | 'line', never>("{path} contains an error that these checks do not explain: {line}"),
+    "unread": template<'path', never>("Part of the etcdctl output in {path} could not be read, so a member or its problem may be missing here. Check the complete output."),
+    "sizesInUse": template<'small' | 'smallBytes' | 'large' | 'largeBytes', never>("The members may have different data: at about the same Raft index, {small} has {smallBytes} in use, and {large} has {largeBytes}. A compaction in progress can also cause this."),
+    "fileSizes": template<'small' | 'smallBytes' | 'large' | 'largeBytes', never>("The members may have different data: at about the same Raft index, the database file of {small} is {smallBytes}, and that of {large} is {largeBytes}. This is harmless if only some members were defragmented or restored."),
+    "compare": "Compare their revisions and hashes with these read-only commands (before etcd 3.3, only the first exists): \"etcdctl endpoint status -w json\" and \"etcdctl endpoint hashkv -w json\", each with all members in --endpoints. Then check the output.",
+    "learners": template<'learners', never>("{learners} {learners|is a learner|are learners}: a learner does not vote, and adds no fault tolerance until it is promoted. If this persists, check its server log."),
+  },
   "requests": {
     "title": "The requests of etcdctl succeed",
     "threshold": "no error in place of a result",
@@ -74,6 +83,7 @@ export const text = {
     "sizeAtDefault": template<'member' | 'bytes', 'usedBytes'>("the database file of {member} is {bytes}, which is the default quota[, and {usedBytes} of it is in use]"),
   },
   "slowDisk": template<'seen', never>("the disk is slow: {seen}"),
+  "fsyncStalls": template<'count' | 'total' | 'member' | 'stallMs', never>("{count} of {total} WAL fsyncs on {member} stalled for more than {stallMs}"),
   "corruptAlarm": template<'alarms', never>("etcd rejects all writes because it detected that members have different data: {alarms}"),
   "period": {
     "sinceStart": template<'seen', never>("{seen}, measured since etcd started"),

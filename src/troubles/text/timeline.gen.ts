@@ -46,7 +46,7 @@ export const text = {
     "unknown-error": template<never, 'why'>("logged[: {why}]"),
     "unknown-warning": template<never, 'why'>("logged[: {why}]"),
     "out-of-memory": "was OOM-killed",
-    "no-memory": "ran out of memory, which invoked the OOM killer",
+    "no-memory": "triggered the OOM killer",
     "killed": template<never, 'why'>("was killed[ ({why})]"),
     "failed-probe": template<never, 'why'>("failed its[ {why}] probe"),
     "blocked-by-disk": template<never, 'tookMs'>("was blocked on disk I/O[ for {tookMs}]"),
