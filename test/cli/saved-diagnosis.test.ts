@@ -150,3 +150,37 @@ it('does not blame the quota for the errors in a long log if the status shows no
   expect(await troublesIn(log)).toEqual(['quota']);
   expect(await troublesIn(log, status)).toEqual([]);
 });
+
+it('asks for the log of a member that is down, if a dump has an error in its place', async () => {
+  const section = (pod: string, container: string, lines: string): string => {
+    const name = `logs for container ${container} of pod kube-system/${pod} ====`;
+    return `==== START ${name}\n${lines}\n==== END ${name}\n`;
+  };
+  const learner =
+    'E0304 11:59:50.000000 1 status.go:71] apiserver received an error: etcdserver: rpc not supported for learner';
+  const [dump, status] = [join(folder, 'dump.txt'), join(folder, 'members.txt')];
+  writeFileSync(
+    dump,
+    '{\n    "kind": "NodeList",\n    "apiVersion": "v1",\n    "items": []\n}\n' +
+      section(
+        'etcd-cp3',
+        'etcd',
+        'Request log error: the server rejected our request for an unknown reason (get pods etcd-cp3)',
+      ) +
+      section('kube-apiserver-cp3', 'kube-apiserver', Array(9).fill(learner).join('\n')),
+  );
+  const rows = [1, 2, 3].map(
+    (id) => `8e9e05c52164694${id}, started, cp${id}, http://10.0.0.${id}:2380, http://10.0.0.${id}:2379, false`,
+  );
+  const health = [1, 2].map((id) => `http://10.0.0.${id}:2379 is healthy: successfully committed proposal: took = 9ms`);
+  const down = 'http://10.0.0.3:2379 is unhealthy: failed to commit proposal: context deadline exceeded';
+  writeFileSync(status, `${[...rows, ...health, down].join('\n')}\n`);
+  const words = [dump, status];
+  const answer = judgeEvidence(await gatherSaved({ ...parseWords(words, checkFlags), words }));
+  expect(answer.causes.map(({ trouble, members }) => [trouble, members])).toEqual([['member-down', ['cp3']]]);
+  expect(
+    remarksOf(answer)
+      .flatMap(({ lines }) => lines)
+      .join(),
+  ).toContain("etcd's server log from cp3");
+});

@@ -1,5 +1,5 @@
 /** For real faults, `bench check FILE…` on a cluster-info dump and pasted etcdctl output agrees with the live check. */
-import { expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { etcdctl, eventually, mustRun, type NodeName, nodes, on, ownApiServer, waitUntilHealthy } from './lab.ts';
 import { withEtcdStopped } from './operator.ts';
@@ -67,6 +67,8 @@ async function withEditedManifest(
   }
 }
 
+afterEach(() => waitUntilHealthy());
+
 it('finds no failure in a healthy cluster', async () => {
   // A busy host really does slow the lab down, and an earlier test leaves client errors in the logs for a minute.
   const slowness = ['slow-requests', 'slow-disk', 'cpu-or-disk', 'late-heartbeats'];
@@ -84,20 +86,17 @@ it('names a member whose manifest was removed', async () => {
   } finally {
     await mustRun('cp3', `mv ${manifest} /etc/kubernetes/manifests/`);
   }
-  await waitUntilHealthy();
 });
 
 it('names the misspelled flag of a member in a crash loop', async () => {
   await withEditedManifest(['cp3'], 's/--snapshot-count/--snapshot-cuont/', () =>
     expectCauseOrMissingLog('cp3', /snapshot-cuont/),
   );
-  await waitUntilHealthy();
 });
 
 it('names the OOM kill of a member', async () => {
   const limit = String.raw`s/^        memory: 100Mi$/        memory: 12Mi/; s/^    resources:$/&\n      limits:\n        memory: 12Mi/`;
   await withEditedManifest(['cp3'], limit, () => expectCauseOrMissingLog('cp3', /OOM|out of memory/));
-  await waitUntilHealthy();
 });
 
 it('names an expired server certificate', async () => {
@@ -113,7 +112,6 @@ it('names an expired server certificate', async () => {
   } finally {
     await mustRun('cp2', `mv ${pki}/valid.crt ${pki}/server.crt`);
   }
-  await waitUntilHealthy();
 });
 
 it('names a full quota', async () => {
@@ -130,5 +128,4 @@ it('names a full quota', async () => {
       await mustRun('cp1', 'bench fix space --endpoints local --yes');
     }
   });
-  await waitUntilHealthy();
 });

@@ -26,7 +26,10 @@ const rule = { id: 'client-errors', title, threshold, why: troubles['wrapper-err
 
 export function clientContribution({ saved, story }: SavedInput, members: readonly KnownMember[]): Contribution {
   // The log reader reports what systemd says about the member whose log it has.
-  const errors = saved.clientErrors.filter(({ program }) => program !== 'systemd' || !story?.members.length);
+  const errors = saved.clientErrors
+    .filter(({ program }) => program !== 'systemd' || !story?.members.length)
+    // Nobody has selected the lines of a log in an archive, however short it is.
+    .map((error) => ({ ...error, isExcerpt: error.isExcerpt && saved.collectors.length === 0 }));
   if (errors.length === 0) return { findings: [], clues: [] };
   const isHealthy = showsHealthyCluster(saved);
   const current = errors
@@ -57,7 +60,7 @@ function showsHealthyCluster({ etcdctl }: SavedEvidence): boolean {
 function isCurrent(error: ClientError, { collectors, collectedAt }: SavedEvidence, isHealthy: boolean): boolean {
   const { trouble, isExcerpt, count, quietMs, lastAt } = error;
   const isArchive = collectors.length > 0;
-  if (isExcerpt && !isArchive) return true;
+  if (isExcerpt) return true;
   const specificity = specificityOf(trouble);
   if (specificity === 'routine' || (quietMs ?? 0) > (isHealthy ? healthyRecentMs : recentMs)) return false;
   if (!isArchive && !isHealthy) return true;
@@ -69,9 +72,12 @@ function isCurrent(error: ClientError, { collectors, collectedAt }: SavedEvidenc
   );
 }
 
-/** etcd rejects writes for its quota only while NOSPACE is raised, so a log's errors are over if the status shows no such alarm. */
+/** A log's errors are over if the status shows that their cause is gone: there is no learner, or no NOSPACE alarm. */
 function isDisproved({ trouble, isExcerpt }: ClientError, { etcdctl }: SavedEvidence): boolean {
-  if (trouble !== 'quota' || isExcerpt) return false;
+  if (isExcerpt) return false;
+  const members = etcdctl.filter((record) => record.kind === 'member');
+  if (trouble === 'learner-asked') return members.length > 0 && members.every(({ isLearner }) => isLearner === false);
+  if (trouble !== 'quota') return false;
   const alarms = etcdctl.flatMap((record) => {
     if (record.kind === 'alarms') return [record.alarms.map(({ name }) => name).join()];
     return record.kind === 'status' && record.errors !== null ? [record.errors.join()] : [];

@@ -33,7 +33,7 @@ const withStderr: ReadonlySet<EvidenceKind> = new Set(['status', 'members'] as c
 export function missingEvidence(input: SavedInput, { causes, verdict }: Answer): readonly Remarks[] {
   const [cause] = causes;
   // A scrape names its member after its file.
-  const member = cause?.members.find((name) => !input.saved.files.some(({ path }) => path.endsWith(name)));
+  const member = cause?.members.find((name) => !input.saved.files.some(({ path }) => path.split('/').at(-1) === name));
   const has = presentEvidence(input, cause?.members[0]);
   if (isSettled(cause, has)) return [];
   const deployment = deploymentOf(input, member);
