@@ -224,7 +224,7 @@ it('prints what starts the cluster anew from a snapshot', async () => {
     expect(Buffer.from(kvs[0]!.value).toString()).toBe('saved');
   });
   expect((await bench('fix', 'restore', '/etc/passwd')).stderr).toMatch(
-    /^bench: \/etc\/passwd cannot be restored: it is text/,
+    /^bench: \/etc\/passwd cannot be restored: the file contains text/,
   );
   rmSync(folder, { recursive: true });
 });
