@@ -52,7 +52,7 @@ const rows = [
     ...healthOf34,
     id: 'replayed-log',
     cause: 'old-api-entry',
-    says: /the WAL has \d+ v2 API reads? \(every GET \/health/,
+    says: /the WAL has \d+ v2 API reads? \(in 3\.4, or with --enable-v2, every GET \/health/,
   },
   {
     ...startOf35,
