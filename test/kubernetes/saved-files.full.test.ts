@@ -48,7 +48,8 @@ async function expectCauseOrMissingLog(node: NodeName, cause: RegExp): Promise<v
   const { stdout } = await on('cp1', 'bench check /tmp/dump.txt /tmp/etcdctl.txt');
   expect(stdout).toContain(`The input lacks etcd's server log from ${node}`);
   const collectLog = /^ +sudo (.* > etcd\.log)$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
-  await mustRun(node, `cd /tmp && ${collectLog} && test -f etcd.log`);
+  // The log directory is briefly absent while the kubelet replaces the pod.
+  await eventually(() => mustRun(node, `cd /tmp && ${collectLog}`), 60_000);
 }
 
 async function withEditedManifest(

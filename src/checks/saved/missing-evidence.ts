@@ -34,7 +34,10 @@ export function missingEvidence(input: SavedInput, { causes, verdict }: Answer):
   const [cause] = causes;
   // A scrape names its member after its file.
   const member = cause?.members.find((name) => !input.saved.files.some(({ path }) => path.split('/').at(-1) === name));
-  const has = presentEvidence(input, cause?.members[0]);
+  const present = presentEvidence(input, cause?.members[0]);
+  // A log that does not show why its member is down probably ends before the failure.
+  const isUnexplained = cause?.trouble === 'member-down' && cause.reasons === undefined;
+  const has = { ...present, log: present.log && !isUnexplained };
   if (isSettled(cause, has)) return [];
   const deployment = deploymentOf(input, member);
   const plan = collectionPlan(deployment);
