@@ -2,7 +2,7 @@
 # A real three-node kubeadm control plane with stacked etcd on one Linux host, without a registry and without systemd.
 #
 #   lab.sh up                   start cp1..cp3 (192.0.2.11..13) and the load balancer api.lab:6443 (192.0.2.1)
-#   lab.sh on NODE COMMAND...   run COMMAND as root on that node
+#   lab.sh on NODE COMMAND...   run COMMAND as root on that node, or on `laptop`, which reaches only api.lab and sshd
 #   lab.sh logs                 print the state and the latest logs of all nodes
 #   lab.sh down                 kill all processes of the lab, and remove its cgroups and files
 #   lab.sh supervise            up, then print "ready" or "failed", then down as soon as stdin closes
@@ -115,6 +115,10 @@ mount_node_kernel() {
   echo 1 >/proc/sys/net/ipv4/ip_forward
 }
 
+write_hosts() {
+  printf '%s\n' '127.0.0.1 localhost' '192.0.2.1 api.lab' '192.0.2.11 cp1' '192.0.2.12 cp2' '192.0.2.13 cp3' >/etc/hosts
+}
+
 configure_node() {
   local number=$1
   # A kubeadm node has no etcd package, and nothing of a Kubernetes that the host may run.
@@ -122,7 +126,7 @@ configure_node() {
   rm -rf /etc/{hosts,resolv.conf,machine-id,kubernetes,cni,containerd}
   mkdir -p /etc/kubernetes/manifests /etc/cni/net.d /etc/containerd
   cp -P --remove-destination "$lab"/bin/* /usr/local/bin
-  printf '%s\n' '127.0.0.1 localhost' '192.0.2.1 api.lab' '192.0.2.11 cp1' '192.0.2.12 cp2' '192.0.2.13 cp3' >/etc/hosts
+  write_hosts
   : >/etc/resolv.conf
   tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
   cat >/etc/cni/net.d/lab.conflist <<END
@@ -139,6 +143,15 @@ version = 2
 END
 }
 
+# The user ops may use sudo without a password, and the user guest may not use it.
+start_sshd() {
+  useradd -m -p '*' ops && useradd -m -p '*' guest
+  echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
+  cp "$lab/ssh/user.pub" /etc/ssh/authorized_keys
+  mkdir /run/sshd
+  /usr/sbin/sshd -f /dev/null -h "$lab/ssh/host" -o AuthorizedKeysFile=/etc/ssh/authorized_keys -E /var/log/sshd.log
+}
+
 pod_subnet() { echo "192.0.2.$((32 + 32 * $1))/27"; }
 
 # PID 1 of a node: runs containerd, and the kubelet as its systemd unit would (Restart=always).
@@ -150,6 +163,7 @@ init_node() {
   cd /
   export PATH=$node_path
   env -i PATH=$PATH containerd >/var/log/containerd.log 2>&1 &
+  start_sshd
   touch "$lab/cp$1/booted"
   set +eu
   while sleep 0.3; do
@@ -265,6 +279,38 @@ init_hub() {
   exec node "$here/load-balancer.mjs" 192.0.2.1 192.0.2.1{1,2,3}
 }
 
+# An operator's workstation, with a kubeconfig and an ssh key. It cannot reach etcd's ports.
+init_laptop() {
+  hostname laptop
+  mount_node_files laptop
+  rm -f /etc/{hosts,resolv.conf} && write_hosts && : >/etc/resolv.conf
+  cp -P --remove-destination "$lab"/bin/{bench,kubectl} /usr/local/bin
+  mkdir -p /root/.ssh /root/.kube
+  cp "$lab/ssh/user" /root/.ssh/id_ed25519
+  echo "cp1,cp2,cp3 $(<"$lab/ssh/host.pub")" >/root/.ssh/known_hosts
+  echo 'User ops' >/root/.ssh/config
+  nft 'add table ip laptop; add chain ip laptop out { type filter hook output priority 0; }
+    add rule ip laptop out oifname eth0 tcp dport != { 22, 6443 } drop'
+  touch "$lab/laptop/booted"
+  # As PID 1, this shell reaps the orphans.
+  while sleep 3600; do :; done
+}
+
+start_laptop() {
+  start laptop "$self" _init_laptop
+  wait_for_boot laptop
+  connect laptop 192.0.2.2
+  (on cp1 cat /etc/kubernetes/admin.conf) >"$lab/laptop/root/.kube/config"
+}
+
+# connect NAME ADDRESS: plugs NAME into the hub's bridge.
+connect() {
+  local pid
+  pid=$(pid_of "$1")
+  nsenter -t "$(pid_of hub)" -n ip link add "$1" up master br0 type veth peer name eth0 netns "$pid"
+  printf '%s\n' 'link set lo up' 'link set eth0 up' "address add $2/26 dev eth0" | nsenter -t "$pid" -n ip -batch -
+}
+
 wait_for_boot() {
   until [ -e "$lab/$1/booted" ]; do
     pid_of "$1" >/dev/null || fail "$1 did not boot: $(<"$lab/$1/init.log")"
@@ -273,15 +319,14 @@ wait_for_boot() {
 }
 
 start_node() {
-  local number=$1 pid other
+  local number=$1 other
   start "cp$number" "$self" _init_node "$number"
   wait_for_boot "cp$number"
-  pid=$(pid_of "cp$number")
-  nsenter -t "$(pid_of hub)" -n ip link add "cp$number" up master br0 type veth peer name eth0 netns "$pid"
+  connect "cp$number" "192.0.2.1$number"
   {
-    printf '%s\n' 'link set lo up' 'link set eth0 up' "address add 192.0.2.1$number/26 dev eth0" 'route add default via 192.0.2.1'
+    echo 'route add default via 192.0.2.1'
     for other in 1 2 3; do [ "$other" = "$number" ] || echo "route add $(pod_subnet "$other") via 192.0.2.1$other"; done
-  } | nsenter -t "$pid" -n ip -batch -
+  } | nsenter -t "$(pid_of "cp$number")" -n ip -batch -
 }
 
 import_images() {
@@ -301,7 +346,7 @@ check_host() {
   local program
   [ "$(id -u)" = 0 ] || fail 'run as root, to create namespaces and cgroups'
   [ -e /sys/fs/cgroup/memory/cgroup.procs ] || fail 'this host has no cgroup v1 controllers, which the lab needs'
-  for program in ip pgrep openssl node; do command -v $program >/dev/null || fail "$program is not in PATH"; done
+  for program in ip nft pgrep openssl node sshd sudo; do command -v $program >/dev/null || fail "$program is not in PATH"; done
   [ -e "$prefix/installed" ] || fail 'Kubernetes is not installed: run test/kubernetes/install.sh'
   [ -x "$etcd_bin/etcd" ] || fail 'etcd 3.6 is not installed: run test/peers/install-etcd.sh'
   [ -e "$checkout/dist/cli/main.js" ] || fail 'dist is missing: run npm run build'
@@ -309,7 +354,7 @@ check_host() {
 }
 
 up() {
-  local controller own number importing join
+  local controller own key number importing join
   export prefix
   prefix=$("$here/install.sh" --prefix)
   check_host
@@ -324,6 +369,8 @@ up() {
 
   write_commands
   write_kubeadm_config
+  mkdir "$lab/ssh"
+  for key in host user; do ssh-keygen -q -t ed25519 -N '' -C "$key" -f "$lab/ssh/$key"; done
   start hub "$self" _init_hub
   wait_for_boot hub
   for number in 1 2 3; do start_node "$number"; done
@@ -338,6 +385,7 @@ up() {
   # One after the other: etcd accepts only one learner at a time.
   run_kubeadm cp2 "${join[@]:1}"
   run_kubeadm cp3 "${join[@]:1}"
+  start_laptop
   (on cp1 kubectl wait --for=condition=Ready nodes --all --timeout=2m >/dev/null)
 }
 
@@ -390,6 +438,6 @@ supervise() {
 [[ $KUBERNETES_LAB =~ ^[A-Za-z0-9_-]+$ ]] || fail 'KUBERNETES_LAB must be a name of letters, digits, "-" and "_"'
 case ${1:-} in
   up | on | logs | down | supervise) "$@" ;;
-  _init_hub | _init_node) "${1#_}" "${@:2}" ;;
+  _init_hub | _init_laptop | _init_node) "${1#_}" "${@:2}" ;;
   *) sed -n '2,11s/^# \?//p' "$self" && exit 2 ;;
 esac

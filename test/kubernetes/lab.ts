@@ -11,6 +11,8 @@ import { shellLine } from '../../src/base/shell-line.ts';
 
 export const nodes = ['cp1', 'cp2', 'cp3'] as const;
 export type NodeName = (typeof nodes)[number];
+/** The laptop has an administrator's kubeconfig and an ssh login on the nodes, but cannot reach etcd's ports. */
+export type Machine = NodeName | 'laptop';
 export const addresses = { cp1: '192.0.2.11', cp2: '192.0.2.12', cp3: '192.0.2.13' } as const;
 export const labScript = join(import.meta.dirname, 'lab.sh');
 /** The only image for test pods. Its default command sleeps. Pods must tolerate the control-plane taint. */
@@ -58,7 +60,7 @@ export interface Running {
 const runningScripts = new Set<Running>();
 
 /** Starts a bash script as root on a node. Like a pasted one, it does not run with `set -e`. */
-export function start(node: NodeName, script: string, options: StartOptions = {}): Running {
+export function start(node: Machine, script: string, options: StartOptions = {}): Running {
   const { terminal = false, timeoutMs = defaultTimeoutMs, onOutput } = options;
   const inTerminal = ['env', 'SHELL=/bin/bash', 'TERM=dumb', 'script', '-qec', `stty cols 120\n${script}`, '/dev/null'];
   const command = terminal ? inTerminal : ['bash', '-c', script];
@@ -122,21 +124,21 @@ export function killRunningScripts(): void {
 }
 
 /** Runs a bash script as root on a node, and resolves whatever its exit code. Redirect the output of background jobs. */
-export function on(node: NodeName, script: string, { input, ...options }: RunOptions = {}): Promise<Result> {
+export function on(node: Machine, script: string, { input, ...options }: RunOptions = {}): Promise<Result> {
   const running = start(node, script, options);
   running.stdin.end(input);
   return running.exited;
 }
 
 /** Like `on`, but stops at the first failing command and rejects. Resolves with stdout, without the final newline. */
-export async function mustRun(node: NodeName, script: string, options?: RunOptions): Promise<string> {
+export async function mustRun(node: Machine, script: string, options?: RunOptions): Promise<string> {
   const { code, stdout, stderr } = await on(node, `set -eo pipefail\n${script}`, options);
   if (code !== 0) throw new Error(`exit code ${code} on ${node}: ${script}\n${stdout}${stderr}`);
   return stdout.trimEnd();
 }
 
 /** Uses the node's admin.conf, which points to the load balancer. Add `ownApiServer(node)` to bypass it. */
-export function kubectl(node: NodeName, args: readonly string[], options?: RunOptions): Promise<string> {
+export function kubectl(node: Machine, args: readonly string[], options?: RunOptions): Promise<string> {
   return mustRun(node, shellLine(['kubectl', ...args]), options);
 }
 

@@ -1,11 +1,10 @@
 /** For real faults, `bench check FILE…` on a cluster-info dump and pasted etcdctl output agrees with the live check. */
 import { afterEach, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
-import { etcdctl, eventually, mustRun, type NodeName, nodes, on, ownApiServer, waitUntilHealthy } from './lab.ts';
-import { withEtcdStopped } from './operator.ts';
+import { expiredServerCertificate, fullQuota, misspelledFlag, oomKilled, removedManifest } from './faults.ts';
+import { eventually, mustRun, type NodeName, on, ownApiServer, waitUntilHealthy } from './lab.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
-const manifest = '/etc/kubernetes/etcd.yaml';
 
 /** What an operator on cp1 would send, with prompts and errors. */
 const collect = `
@@ -52,22 +51,6 @@ async function expectCauseOrMissingLog(node: NodeName, cause: RegExp): Promise<v
   await eventually(() => mustRun(node, `cd /tmp && ${collectLog}`), 60_000);
 }
 
-async function withEditedManifest(
-  members: readonly NodeName[],
-  edit: string,
-  test: () => Promise<void>,
-): Promise<void> {
-  const original = '/etc/kubernetes/original.yaml';
-  await Promise.all(
-    members.map((node) => withEtcdStopped(node, `cp ${manifest} ${original}; sed -i '${edit}' ${manifest}`)),
-  );
-  try {
-    await test();
-  } finally {
-    await Promise.all(members.map((node) => withEtcdStopped(node, `mv ${original} ${manifest}`)));
-  }
-}
-
 afterEach(() => waitUntilHealthy());
 
 it('finds no failure in a healthy cluster', async () => {
@@ -80,53 +63,15 @@ it('finds no failure in a healthy cluster', async () => {
   }, 120_000);
 });
 
-it('names a member whose manifest was removed', async () => {
-  await mustRun('cp3', `mv /etc/kubernetes/manifests/etcd.yaml ${manifest}`);
-  try {
-    await expectAgreement('cp1', /cp3 (is down|does not respond)/);
-  } finally {
-    await mustRun('cp3', `mv ${manifest} /etc/kubernetes/manifests/`);
-  }
-});
+it('names a member whose manifest was removed', () =>
+  removedManifest('cp3')(() => expectAgreement('cp1', /cp3 (is down|does not respond)/)));
 
-it('names the misspelled flag of a member in a crash loop', async () => {
-  await withEditedManifest(['cp3'], 's/--snapshot-count/--snapshot-cuont/', () =>
-    expectCauseOrMissingLog('cp3', /snapshot-cuont/),
-  );
-});
+it('names the misspelled flag of a member in a crash loop', () =>
+  misspelledFlag('cp3')(() => expectCauseOrMissingLog('cp3', /snapshot-cuont/)));
 
-it('names the OOM kill of a member', async () => {
-  const limit = String.raw`s/^        memory: 100Mi$/        memory: 12Mi/; s/^    resources:$/&\n      limits:\n        memory: 12Mi/`;
-  await withEditedManifest(['cp3'], limit, () => expectCauseOrMissingLog('cp3', /OOM|out of memory/));
-});
+it('names the OOM kill of a member', () => oomKilled('cp3')(() => expectCauseOrMissingLog('cp3', /OOM|out of memory/)));
 
-it('names an expired server certificate', async () => {
-  await mustRun(
-    'cp2',
-    `cd ${pki}
-     cp server.crt valid.crt
-     openssl x509 -x509toreq -in valid.crt -key server.key -copy_extensions copy |
-       faketime '10 days ago' openssl x509 -req -CA ca.crt -CAkey ca.key -copy_extensions copy -days 5 -out server.crt`,
-  );
-  try {
-    await expectAgreement('cp2', /certificate.*expired|expired.*certificate/);
-  } finally {
-    await mustRun('cp2', `mv ${pki}/valid.crt ${pki}/server.crt`);
-  }
-});
+it('names an expired server certificate', () =>
+  expiredServerCertificate('cp2')(() => expectAgreement('cp2', /certificate.*expired|expired.*certificate/)));
 
-it('names a full quota', async () => {
-  await withEditedManifest(nodes, String.raw`s/^    - etcd$/&\n    - --quota-backend-bytes=48000000/`, async () => {
-    await waitUntilHealthy();
-    const fill = async (): Promise<void> => {
-      for (let i = 0; i < 100; i++) await etcdctl('cp1', ['put', 'filler'], { input: 'x'.repeat(1_400_000) });
-    };
-    await expect(fill()).rejects.toThrow('database space exceeded');
-    try {
-      await expectAgreement('cp1', /reached its quota/);
-    } finally {
-      await etcdctl('cp1', ['del', 'filler']);
-      await mustRun('cp1', 'bench fix space --endpoints local --yes');
-    }
-  });
-});
+it('names a full quota', () => fullQuota()(() => expectAgreement('cp1', /reached its quota/)));
