@@ -109,7 +109,8 @@ export type Block =
   | { readonly kind: 'outages'; readonly outages: readonly ToldOutage[] }
   | Remarks
   | Members
-  | Timeline;
+  | Timeline
+  | Period;
 
 /** Additional observations that do not affect the verdict. */
 export interface Remarks {
@@ -139,6 +140,34 @@ export interface Timeline {
   readonly rows: readonly TimelineRow[];
   /** The number of lines from other processes in the same logs. */
   readonly otherLines: number;
+}
+
+/** Incidents and metrics on one time axis. Times are Unix milliseconds. */
+export interface Period {
+  readonly kind: 'period';
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** In the order of `Answer.causes`, one for each cause. */
+  readonly incidents: readonly Incident[];
+  /** Only for the HTML report, most relevant first. */
+  readonly charts: readonly PeriodChart[];
+}
+
+export interface Incident {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** It lasts until the end of the period. */
+  readonly isOngoing: boolean;
+  readonly members: readonly string[];
+  readonly title: string;
+  readonly status: 'warn' | 'fail';
+}
+
+export interface PeriodChart {
+  readonly title: string;
+  readonly unit: 'ms' | 'bytes' | 'share' | 'count' | 'per-second';
+  /** The values are evenly spaced from `fromMs` to `toMs`. Null is a gap. */
+  readonly lines: readonly { readonly member: string; readonly values: readonly (number | null)[] }[];
 }
 
 export interface Table {

@@ -1,5 +1,6 @@
 /** What is seen beside a cluster's own answers: settings, logs, and the machine of a member. Plain data, as all evidence. */
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
+import type { KubeEvidence } from '../collect/kube/kube-evidence.ts';
 import type { StartupEvidence } from '../collect/network/startup-evidence.ts';
 import type { Obstacle } from '../collect/obstacles.ts';
 import type { ProcessDrift } from '../collect/process-drift.ts';
@@ -17,8 +18,10 @@ export interface Beside {
   readonly story?: LogStory;
   /** Of the machine that has looked, in minutes east of Greenwich. Before 3.5 etcd writes its times without a zone. */
   readonly zoneMinutes?: number;
-  /** Only with `--endpoints local`. */
+  /** Only with `--endpoints local` and `--ssh`. */
   readonly local?: LocalEvidence;
+  /** Only with `--kube`. */
+  readonly kube?: KubeEvidence;
 }
 
 export interface LocalEvidence {

@@ -32,6 +32,8 @@ async function check(typed: Typed, interrupts: Interrupts): Promise<number> {
   trying?.demandBackup(flags);
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
+  if (flags.has('every') && flags.has('kube'))
+    return (await import('./check-kube.ts')).watchKube(given, profile, interrupts);
   if (flags.has('every')) return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
 
   const seen =
@@ -54,6 +56,10 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   const [config, backup] = [flags.text('config'), flags.text('backup')];
   if (flags.has('metrics-listen'))
     throw new Failure('USAGE', '--metrics-listen needs --every', { remedy: 'add --every 30s' });
+  if (flags.has('prometheus') && !flags.has('endpoints'))
+    return (await import('./check-period.ts')).examinePeriod(typed);
+  if (flags.has('kube')) return (await import('./check-kube.ts')).examineKube(typed);
+  if (flags.has('ssh')) return (await import('./check-ssh.ts')).examineOverSsh(typed);
   if (flags.all('backup').length > 1) return examineDirectories(flags);
   if (flags.has('upgrade-to')) return (await import('./check-upgrade.ts')).gatherForUpgrade(typed);
   if (flags.has('endpoints')) return examineCluster(typed);

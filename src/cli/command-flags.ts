@@ -266,6 +266,35 @@ export const checkFlags: readonly Flag[] = [
     },
   ]),
   ...accessFlags,
+  ...group('Diagnose a cluster through Kubernetes', [
+    {
+      name: 'kube',
+      value: null,
+      help: "Check the control plane's etcd through your kubectl or oc. No object is created or changed.",
+    },
+    { name: 'context', value: 'NAME', help: 'With --kube: the kubeconfig context. Default: the current context.' },
+    {
+      name: 'kubeconfig',
+      value: 'FILE',
+      help: 'With --kube: the kubeconfig file. Default: the one that kubectl uses.',
+    },
+    { name: 'namespace', value: 'NAME', help: "With --kube: check an application's etcd in this namespace." },
+    {
+      name: 'selector',
+      value: 'LABELS',
+      help: 'With --kube: a label selector for the etcd pods, if the namespace has several clusters.',
+    },
+  ]),
+  ...group('Diagnose a cluster through ssh', [
+    {
+      name: 'ssh',
+      value: 'HOSTS',
+      help: 'Check the members on these comma-separated hosts through your ssh, including their logs, configuration and resources. Nothing is installed on the hosts.',
+    },
+  ]),
+  ...group('Diagnose a past incident from Prometheus', [
+    { name: 'since', value: 'TIME', help: 'With --prometheus: the start of the period, such as 12h.' },
+  ]),
   ...group('Check logs, configuration and backups (with or without --endpoints)', [
     {
       name: 'log',

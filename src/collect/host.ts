@@ -11,6 +11,8 @@ import { promisify } from 'node:util';
 import { type Dial, dialDirectly } from '../client/dial.ts';
 
 export interface Host {
+  /** Set if `dial` goes through ssh or a port-forward. The time that a request takes then says little about the member. */
+  readonly isTunneled?: boolean;
   readonly dial: Dial;
   /** The addresses of a hostname. Rejects with the resolver's error code. */
   resolve(name: string): Promise<readonly string[]>;

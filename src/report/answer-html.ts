@@ -213,6 +213,7 @@ function blockSection(block: Block, names: readonly string[]): Markup | null {
       return lanesSection(block);
     case 'timeline':
       return tableSection(timelineTable(block.rows));
+    case 'period':
     // Only runs have these, and their page has parts of its own.
     case 'targets':
     case 'warnings':

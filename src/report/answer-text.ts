@@ -150,6 +150,7 @@ function blockLines(block: Block, options: BlockOptions): readonly string[] {
     case 'timeline':
       return timelineLines(block, options);
     case 'targets': // told above
+    case 'period':
     case 'members': // a picture
       return [];
   }

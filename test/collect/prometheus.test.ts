@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Prometheus } from '../../src/collect/cluster-history.ts';
+import { Prometheus } from '../../src/collect/prometheus/client.ts';
 
 const series = { metric: { instance: 'db-1' }, value: [7, '5'] };
 const answers: Readonly<Record<string, readonly [status: number, text: string]>> = {

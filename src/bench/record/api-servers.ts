@@ -1,6 +1,6 @@
 /** What API servers ask of etcd by kind, and how many objects they see, from a Prometheus that scrapes them. */
 import type { Labels } from '../../metrics/exposition.ts';
-import { Prometheus } from '../../collect/cluster-history.ts';
+import { Prometheus } from '../../collect/prometheus/client.ts';
 import { kindInLabel } from './kinds.ts';
 
 /** Per second, but for `objects`. */

@@ -4,6 +4,8 @@ import type { BackupEvidence } from '../../collect/backup.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
+import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
+import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
@@ -17,6 +19,9 @@ import type { Beside, LocalEvidence, SilenceEvidence } from '../beside.ts';
 import { risksIn } from '../signals/settings.ts';
 import { combine } from '../verdicts/files-verdict.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
+import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
+import { judgePeriod } from '../verdicts/period-verdict.ts';
+import { judgePods, type PodsInput } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
 import type { Finding } from '../check.ts';
@@ -49,6 +54,9 @@ export type Evidence =
   | { readonly kind: 'directories'; readonly evidence: DirectoriesEvidence }
   | { readonly kind: 'log'; readonly story: LogStory }
   | (SavedInput & { readonly kind: 'saved' })
+  | (PodsInput & { readonly kind: 'pods' })
+  | { readonly kind: 'api-server'; readonly evidence: ApiServerEvidence }
+  | { readonly kind: 'period'; readonly evidence: PeriodEvidence }
   | FilesEvidence;
 
 /** Several inputs without a cluster, such as `--log` with `--config`, or `--upgrade-to` with `--backup`. */
@@ -88,6 +96,12 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
       return judgeFiles(of);
     case 'saved':
       return judgeSavedFiles(of, profile);
+    case 'pods':
+      return judgePods(of, profile);
+    case 'api-server':
+      return judgeApiServer(of.evidence);
+    case 'period':
+      return judgePeriod(of.evidence, profile);
     default:
       return unreachable(of);
   }

@@ -78,6 +78,10 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
       return { ...of, evidence: sharedConfig(of.evidence) };
     case 'saved':
       return { kind: 'saved', ...sharedFiles(of) };
+    case 'pods':
+      return of;
+    case 'api-server':
+    case 'period':
     case 'log':
     case 'silence':
     case 'machine':
