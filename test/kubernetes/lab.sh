@@ -8,6 +8,7 @@
 #   lab.sh supervise            up, then print "ready" or "failed", then down as soon as stdin closes
 #
 # KUBERNETES_LAB names the lab; several labs can run at once. Needs root, cgroup v1, install.sh and a built checkout.
+# LAB_BENCH names the dist/cli/main.js of another checkout, for `on` to use as `bench`.
 # Each node has its own namespaces and cgroups. No network interface leads out. There is no kube-proxy and no DNS.
 set -euo pipefail
 self=$(realpath "$0")
@@ -66,7 +67,7 @@ on() {
   local pid
   pid=$(pid_of "$1") || fail "node $1 of lab $KUBERNETES_LAB is not running"
   enter_cgroup "$1" login
-  exec nsenter -t "$pid" -n -m -p -u -i -C env -i -C /root HOME=/root PATH=$node_path "${@:2}"
+  exec nsenter -t "$pid" -n -m -p -u -i -C env -i -C /root HOME=/root PATH=$node_path LAB_BENCH="${LAB_BENCH:-}" "${@:2}"
 }
 
 # --- Inside a node
@@ -216,7 +217,7 @@ write_commands() {
   cp "$etcd_bin/etcdctl" "$lab/bin"
   cat >"$lab/bin/bench" <<END
 #!/bin/bash
-exec "$lab/\$HOSTNAME/bench/node" "$lab/\$HOSTNAME/bench/checkout/dist/cli/main.js" "\$@"
+exec "$lab/\$HOSTNAME/bench/node" "\${LAB_BENCH:-$lab/\$HOSTNAME/bench/checkout/dist/cli/main.js}" "\$@"
 END
   cat >"$lab/bin/kubeadm" <<END
 #!/bin/bash
@@ -439,5 +440,5 @@ supervise() {
 case ${1:-} in
   up | on | logs | down | supervise) "$@" ;;
   _init_hub | _init_laptop | _init_node) "${1#_}" "${@:2}" ;;
-  *) sed -n '2,11s/^# \?//p' "$self" && exit 2 ;;
+  *) sed -n '2,12s/^# \?//p' "$self" && exit 2 ;;
 esac
