@@ -2,7 +2,7 @@
 import { Failure, systemReason } from '../base/failure.ts';
 import { type Encoding, encodingOf } from '../base/text-file.ts';
 import { hasOnlyBareMessages, withBareMessages } from '../logs/bare-messages.ts';
-import { mendPaste } from '../logs/pasted-text.ts';
+import { normalizePaste } from '../logs/pasted-text.ts';
 import type { LogStory } from '../logs/story.ts';
 import { readStamp, stampPattern } from '../logs/timestamps.ts';
 import { LogPartsReader, type TakePart } from './log-parts.ts';
@@ -49,8 +49,8 @@ async function cut(source: LogSource, reader: LogPartsReader): Promise<number> {
   for await (const part of partsOf(decoded(source.open()), () => cutLines++)) {
     const isAll = take === null && part.length < chunkBytes; // so short that it may be pasted
     if (take === null && !isAll) isBare = hasOnlyBareMessages(part.toString('utf8', 0, chunkBytes));
-    const mend = isAll ? mendPaste : isBare ? withBareMessages : null;
-    const lines = mend === null ? part : Buffer.from(mend(part.toString()));
+    const normalize = isAll ? normalizePaste : isBare ? withBareMessages : null;
+    const lines = normalize === null ? part : Buffer.from(normalize(part.toString()));
     take ??= reader.file(source.origin, yearIn(lines, source.savedMs));
     await take(lines);
   }

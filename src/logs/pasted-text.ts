@@ -49,7 +49,7 @@ function withoutArray(text: string): string {
 }
 
 /** One line for each line of the program that wrote the log. */
-export function mendPaste(text: string): string {
+export function normalizePaste(text: string): string {
   const plain = unglued(withoutArray(text.replace(noBreakSpaces, ' ')));
   const lines = plain.split(/\r\n?|\n/).map((line) => line.replace(quoted, ''));
   const whole: string[] = [];

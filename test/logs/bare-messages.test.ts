@@ -1,14 +1,14 @@
 /** Messages behind unknown headers, stack traces, traces, and errors whose details name the cause. All lines are invented. */
 import { expect, it } from 'vitest';
 import { hasOnlyBareMessages } from '../../src/logs/bare-messages.ts';
-import { mendPaste } from '../../src/logs/pasted-text.ts';
+import { normalizePaste } from '../../src/logs/pasted-text.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import type { TroubleId } from '../../src/troubles/table.gen.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 
 function judged(text: string): LogDocument {
   const reader = new LogStoryReader();
-  mendPaste(text)
+  normalizePaste(text)
     .split('\n')
     .forEach(reader.file('infra1', Date.UTC(2026, 2, 1)));
   return toldOf(reader.story);

@@ -1,6 +1,6 @@
 /** The innermost error names the problem, whichever message wraps it, and nothing notable is passed over in silence. */
 import { expect, it } from 'vitest';
-import { mendPaste } from '../../src/logs/pasted-text.ts';
+import { normalizePaste } from '../../src/logs/pasted-text.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 
@@ -12,7 +12,7 @@ const times = (count: number, make: (i: number) => string): string[] =>
 
 function told(...lines: readonly string[]): LogDocument {
   const reader = new LogStoryReader();
-  mendPaste(lines.join('\n')).split('\n').forEach(reader.file('infra1', startMs));
+  normalizePaste(lines.join('\n')).split('\n').forEach(reader.file('infra1', startMs));
   return toldOf(reader.story);
 }
 

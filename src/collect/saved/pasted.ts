@@ -1,6 +1,6 @@
 /** Prepares a short text for the parsers, and finds the logs and configurations in it. */
 import { stripVTControlCharacters } from 'node:util';
-import { mendPaste } from '../../logs/pasted-text.ts';
+import { normalizePaste } from '../../logs/pasted-text.ts';
 import { type LogStory, LogStoryReader } from '../../logs/story.ts';
 
 const fence = /^[ \t>]*(?:```|~~~)[\w+-]*[ \t]*$/;
@@ -22,7 +22,7 @@ export function withoutFences(lines: readonly string[]): string {
 export function previewLog(text: string): LogStory {
   const reader = new LogStoryReader();
   const take = reader.file('', Date.now());
-  for (const line of (text.length < pastedCharsMax ? mendPaste(text) : text).split('\n')) take(line);
+  for (const line of (text.length < pastedCharsMax ? normalizePaste(text) : text).split('\n')) take(line);
   return reader.story;
 }
 

@@ -1,7 +1,7 @@
 /** Splits the output of a program into log records. A stack trace is one record, because its cause is on a later line. */
 import { stripVTControlCharacters } from 'node:util';
 import { readEtcdLine } from '../../logs/etcd-line.ts';
-import { mendPaste } from '../../logs/pasted-text.ts';
+import { normalizePaste } from '../../logs/pasted-text.ts';
 import { readStamp, stampPattern } from '../../logs/timestamps.ts';
 import { type Unwrapped, Unwrapper } from '../../logs/wrappings.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
@@ -29,7 +29,7 @@ const columnsMin = 60;
 
 /**
  * Splits pasted text into the lines that the program printed. A terminal breaks every long line at the same column, also before a
- * space, which `mendPaste` takes for indentation.
+ * space, which `normalizePaste` takes for indentation.
  */
 export function pastedLines(text: string): readonly string[] {
   const rows = text.split(/\r?\n/).map((row) => row.replace(/^> ?/, ''));
@@ -39,7 +39,7 @@ export function pastedLines(text: string): readonly string[] {
   const isBroken = (at: number): boolean =>
     rows[at]?.length === columns && startOf(rows[at]) !== startOf(rows[at + 1] ?? '');
   const isWrapped = rows.some((_, at) => isBroken(at) && isBroken(at + 1));
-  return mendPaste(rows.map((row, at) => (isWrapped && isBroken(at) ? row : `${row}\n`)).join('')).split('\n');
+  return normalizePaste(rows.map((row, at) => (isWrapped && isBroken(at) ? row : `${row}\n`)).join('')).split('\n');
 }
 
 const lineCharsMax = 10_000;
