@@ -1,10 +1,11 @@
 /** `bench check --log`: what happened to a cluster, by its logs. */
+import type { Unreadable } from '../archive/entry.ts';
 import { Failure } from '../base/failure.ts';
 import { readLogs } from '../collect/read-logs.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { LogStory } from '../logs/story.ts';
 import type { TypedFlags } from './flags.ts';
-import { tellWaiting } from './output.ts';
+import { printLine, tellWaiting } from './output.ts';
 import { withReadProgress } from './progress.ts';
 
 const flagsForLogs: ReadonlySet<string> = new Set(['log', 'all', 'json', 'html', 'bundle', 'show-keys']);
@@ -19,5 +20,9 @@ export async function gatherLogs(flags: TypedFlags): Promise<Evidence> {
 /** What the files of `--log` tell. */
 export function storyOf(flags: TypedFlags): Promise<LogStory> {
   if (flags.all('log').includes('-')) tellWaiting('the log');
-  return withReadProgress((onBytes) => readLogs(flags.all('log'), onBytes));
+  return withReadProgress((onBytes) => readLogs(flags.all('log'), onBytes, warnIncomplete));
+}
+
+export function warnIncomplete({ path, why }: Unreadable): void {
+  printLine(`some logs may be missing, because ${path} cannot be read completely: ${why}`);
 }

@@ -16,6 +16,7 @@ import type { SavedEvidence } from '../collect/saved/saved-evidence.ts';
 import { peek, sniffBytes } from '../collect/saved/streams.ts';
 import { parseBundleEvidence } from './check-bundle.ts';
 import { readConfig } from './check-files.ts';
+import { warnIncomplete } from './check-log.ts';
 import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
 import { withReadProgress } from './progress.ts';
@@ -82,7 +83,7 @@ async function readInputs({ positional, flags }: Typed): Promise<SavedInput & Pi
   const intake = new Intake(positional.length === 1 && !flags.has('log'));
   async function* logs(onBytes: (bytes: number) => void): AsyncGenerator<LogSource> {
     for (const path of new Set(positional)) yield* intake.read(path, onBytes);
-    yield* logsAt(flags.all('log'), onBytes);
+    yield* logsAt(flags.all('log'), onBytes, warnIncomplete);
   }
   const logged = await withReadProgress((onBytes) => readLogSources(inOrder(logs(onBytes))));
   const found = await savedConfigurations(intake.configs);

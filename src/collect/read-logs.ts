@@ -11,22 +11,28 @@ import { inOrder } from './saved/log-order.ts';
 import { peek, sniffBytes } from './saved/streams.ts';
 
 type OnBytes = (bytes: number) => void;
+/** Called if an archive has logs, but a part of it cannot be read. */
+type OnIncomplete = (part: Unreadable) => void;
 
 /** Unlike the logs of the kernel and the kubelet, these journals contain etcd's lines. */
 const etcdJournal = /(?:k3s|k0s|etcd)[^/]*$/;
 const logName = /\.(log|txt|json|gz|out)$|\.log\b/;
 
 /** `-` is standard input. Throws a Failure if an input cannot be read. */
-export function readLogs(paths: readonly string[], onBytes: OnBytes): Promise<LogStory> {
-  return readLogSources(logsAt(paths, onBytes));
+export function readLogs(paths: readonly string[], onBytes: OnBytes, onIncomplete?: OnIncomplete): Promise<LogStory> {
+  return readLogSources(logsAt(paths, onBytes, onIncomplete));
 }
 
 /** The logs in these inputs. A file that the user named is a log, whatever it contains. */
-export async function* logsAt(paths: readonly string[], onBytes: OnBytes): AsyncGenerator<LogSource> {
-  for (const path of paths) yield* inOrder(logsIn(path, onBytes));
+export async function* logsAt(
+  paths: readonly string[],
+  onBytes: OnBytes,
+  onIncomplete?: OnIncomplete,
+): AsyncGenerator<LogSource> {
+  for (const path of paths) yield* inOrder(logsIn(path, onBytes, onIncomplete));
 }
 
-async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSource> {
+async function* logsIn(input: string, onBytes: OnBytes, onIncomplete?: OnIncomplete): AsyncGenerator<LogSource> {
   const isDirectory =
     input !== '-' &&
     (
@@ -62,4 +68,5 @@ async function* logsIn(input: string, onBytes: OnBytes): AsyncGenerator<LogSourc
   // Only an archive may be incomplete. A log that is silently left out could turn a failure into a pass.
   if (first !== undefined && (isPlainFile || isDirectory || count === 0)) throw unreadableLog(first.path, first.why);
   if (count === 0) throw unreadableLog(input, 'it contains no log files', 'pass the log files by name');
+  if (first !== undefined) onIncomplete?.(first);
 }

@@ -201,3 +201,16 @@ describe('a rotated log that is compressed', () => {
     await expect(readLogs([join(folder, 'cut-pod')], () => {})).rejects.toThrow('the gzip data is truncated');
   });
 });
+
+it('reads the logs of a truncated archive, and reports the truncation', async () => {
+  const files = new Map(['cp1', 'cp2'].map((name) => [`${name}.log`, log(name).repeat(10)]));
+  const reasons: string[] = [];
+  const path = file('cut.tar', writeTar(files, new Date()).subarray(0, 4_000));
+  const story = await readLogs(
+    [path],
+    () => {},
+    ({ why }) => reasons.push(why),
+  );
+  expect(story.members.map(({ name }) => name)).toContain('cp1');
+  expect(reasons).toEqual([expect.stringContaining('truncated')]);
+});
