@@ -286,10 +286,10 @@ init_laptop() {
   mount_node_files laptop
   rm -f /etc/{hosts,resolv.conf} && write_hosts && : >/etc/resolv.conf
   cp -P --remove-destination "$lab"/bin/{bench,kubectl} /usr/local/bin
-  mkdir -p /root/.ssh /root/.kube
-  cp "$lab/ssh/user" /root/.ssh/id_ed25519
-  echo "cp1,cp2,cp3 $(<"$lab/ssh/host.pub")" >/root/.ssh/known_hosts
-  echo 'User ops' >/root/.ssh/config
+  cd ~root && mkdir .ssh .kube
+  cp "$lab/ssh/user" .ssh/id_ed25519
+  echo "cp1,cp2,cp3 $(<"$lab/ssh/host.pub")" >.ssh/known_hosts
+  echo 'User ops' >.ssh/config
   nft 'add table ip laptop; add chain ip laptop out { type filter hook output priority 0; }
     add rule ip laptop out oifname eth0 tcp dport != { 22, 6443 } drop'
   touch "$lab/laptop/booted"
@@ -301,7 +301,7 @@ start_laptop() {
   start laptop "$self" _init_laptop
   wait_for_boot laptop
   connect laptop 192.0.2.2
-  (on cp1 cat /etc/kubernetes/admin.conf) >"$lab/laptop/root/.kube/config"
+  (on cp1 cat /etc/kubernetes/admin.conf) | (on laptop tee .kube/config >/dev/null)
 }
 
 # connect NAME ADDRESS: plugs NAME into the hub's bridge.
