@@ -60,12 +60,13 @@ export const localHost: Host = {
     lstat,
     realpath,
     statfs,
-    freeBytes: async (path) => {
-      const { bavail, bsize, blocks } = await statfs(path);
-      // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
-      if (blocks === 0) throw new Error(`${path}: the file system does not report its size`);
-      return bavail * bsize;
-    },
+    freeBytes: async (path) => freeBytesOf(path, await statfs(path)),
     stream: createReadStream,
   },
 };
+
+export function freeBytesOf(path: string, stats: Pick<StatsFs, 'bavail' | 'bsize' | 'blocks'>): number {
+  // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
+  if (stats.blocks === 0) throw new Error(`${path}: the file system does not report its size`);
+  return stats.bavail * stats.bsize;
+}

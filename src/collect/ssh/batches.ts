@@ -1,0 +1,94 @@
+/**
+ * Combines the requests that one tick makes for one operation into a single remote command.
+ *
+ * The command gets a path that cannot exist before and after each real one. Utilities flush their output before they print an
+ * error, so the error for that path separates the results, whatever bytes they contain.
+ */
+import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { quote, type RemoteShell } from './remote-shell.ts';
+import { systemError } from './system-errors.ts';
+
+interface Request {
+  readonly word: string;
+  resolve(output: Buffer): void;
+  reject(thrown: unknown): void;
+}
+
+const pathsMax = 256;
+/** Well below the smallest ARG_MAX. */
+const wordCharsMax = 48 * 1_024;
+const outputBytesMax = 64 * 2 ** 20;
+const runningMax = 8;
+/** A batch that takes this long is split, so that a path on a dead mount does not hold up the others. */
+const stallMs = 1_000;
+const splitInto = 16;
+const pathMsMax = 5_000;
+const probeMsMax = 60_000;
+
+/** A path as a shell word that no program can take for an option or for stdin. */
+export function pathWord(path: string): string {
+  return quote(path === '' || path.startsWith('/') ? path : `./${path}`);
+}
+
+/** Returns a function that gives what `command PATH` prints to stdout and stderr. */
+export function batched(shell: RemoteShell, command: string): (path: string) => Promise<Buffer> {
+  const queue: Request[] = [];
+  let running = 0;
+  const flush = (): void => {
+    while (queue.length > 0 && running < runningMax) {
+      let chars = 0;
+      const end = queue.findIndex(({ word }, i) => i === pathsMax || (chars += word.length) > wordCharsMax);
+      running++;
+      const batch = runBatch(shell, command, queue.splice(0, end < 0 ? queue.length : Math.max(1, end)));
+      void Promise.race([batch, delay(stallMs, null, { ref: false })]).then(() => {
+        running--;
+        flush();
+      });
+    }
+  };
+  return (path) =>
+    new Promise((resolve, reject) => {
+      if (queue.push({ word: pathWord(path), resolve, reject }) === 1) setImmediate(flush);
+    });
+}
+
+async function runBatch(shell: RemoteShell, command: string, requests: readonly Request[]): Promise<void> {
+  const gap = `gap=/dev/null/${randomBytes(8).toString('hex')}`;
+  const script = `${gap}; ${command} $gap ${requests.map(({ word }) => `${word} $gap`).join(' ')}`;
+  try {
+    const outputs = split(await runUnlessStalled(shell, script, requests.length > 1 ? stallMs : pathMsMax));
+    if (outputs.length !== requests.length) throw systemError('EIO', 'incomplete output from the host');
+    requests.forEach((request, i) => request.resolve(outputs[i]!));
+  } catch (thrown) {
+    if (requests.length === 1) return requests[0]!.reject(thrown);
+    const size = Math.ceil(requests.length / splitInto);
+    for (let i = 0; i < requests.length; i += size) void runBatch(shell, command, requests.slice(i, i + size));
+  }
+}
+
+/** A script has stalled only if an empty one overtakes it. Otherwise the link or the host is slow, and retries would add load. */
+async function runUnlessStalled(shell: RemoteShell, script: string, patienceMs: number): Promise<Buffer> {
+  const stalled = new AbortController();
+  const probe = async (): Promise<void> => {
+    const startMs = performance.now();
+    await shell.run(':', 1, AbortSignal.timeout(probeMsMax));
+    await delay(Math.min(4 * (performance.now() - startMs), probeMsMax), null, { ref: false });
+  };
+  const abort = (): void => stalled.abort();
+  const timer = setTimeout(() => void probe().then(abort, abort), patienceMs);
+  return shell.run(script, outputBytesMax, stalled.signal).finally(() => clearTimeout(timer));
+}
+
+/** The first line is the separator. */
+function split(output: Buffer): readonly Buffer[] {
+  const separator = output.subarray(0, output.indexOf('\n') + 1);
+  const parts: Buffer[] = [];
+  for (let start = separator.length; start > 0;) {
+    const end = output.indexOf(separator, start);
+    if (end < 0) break;
+    parts.push(output.subarray(start, end));
+    start = end + separator.length;
+  }
+  return parts;
+}

@@ -1,0 +1,83 @@
+/** Connects from a remote host: through sshd's forwarding if possible, and otherwise through the remote shell. */
+import type { Socket } from 'node:net';
+import { Failure, systemCodeOf } from '../../base/failure.ts';
+import type { Address, Dial } from '../../client/dial.ts';
+import type { Host } from '../host.ts';
+import type { Forwarding } from './forwarding.ts';
+import { relay } from './relay.ts';
+import type { RemoteShell } from './remote-shell.ts';
+import { systemError } from './system-errors.ts';
+
+interface Route {
+  readonly destination: string;
+  readonly shell: RemoteShell;
+  readonly forwarding: Forwarding | null;
+  readonly host: Pick<Host, 'resolve' | 'read' | 'files'>;
+}
+
+/** Any other error says only that sshd may not connect, because of its configuration or of SELinux. */
+const networkErrors = /^(ECONNREFUSED|ECONNRESET|ETIMEDOUT|E(HOST|NET)UNREACH|EADDRNOTAVAIL|ENOTFOUND|EAI_AGAIN)$/;
+const addressesMax = 4;
+
+export function remoteDial(route: Route): Dial {
+  return (address, signal) =>
+    new Promise((resolve, reject) => {
+      const abort = (): void =>
+        reject(Object.assign(systemError('ABORT_ERR', 'the operation was aborted'), { name: 'AbortError' }));
+      if (signal.aborted) return abort();
+      signal.addEventListener('abort', abort, { once: true });
+      const attempt = address.socketPath === null ? dialTcp(route, address, signal) : dialUnix(route, address);
+      void attempt
+        .then((socket) => (signal.aborted ? void socket.destroy() : resolve(socket)), reject)
+        .finally(() => signal.removeEventListener('abort', abort));
+    });
+}
+
+async function dialTcp(route: Route, { host, port }: Address, signal: AbortSignal): Promise<Socket> {
+  const name = host ?? 'localhost';
+  if (!/^[\w:][\w.:%-]*$/.test(name)) throw systemError('ENOTFOUND', 'invalid hostname');
+  // sshd would stall the whole session while it waits for DNS.
+  const addresses = await route.host.resolve(name);
+  let firstError: unknown;
+  for (const address of addresses.length > 0 ? addresses.slice(0, addressesMax) : [name]) {
+    signal.throwIfAborted();
+    try {
+      const forwarded = await forward(route, { host: address, port, socketPath: null });
+      return forwarded ?? (await relay(route.shell, address, port, signal));
+    } catch (thrown) {
+      if (systemCodeOf(thrown) === 'EPROHIBITED')
+        throw giveUp(route, `${name}:${port}`, 'set AllowTcpForwarding in its sshd_config, or install bash on it');
+      firstError ??= thrown;
+    }
+  }
+  throw firstError;
+}
+
+/** sshd gives no reason for a Unix socket, and connects as the login user. */
+async function dialUnix(route: Route, address: Address): Promise<Socket> {
+  const socket = await forward(route, address);
+  if (socket !== null) return socket;
+  const path = address.socketPath!;
+  await route.host.files.stat(path);
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  const sockets = await route.host.read('/proc/net/unix');
+  if (sockets !== '' && !sockets.includes(`${name}\n`)) throw systemError('ECONNREFUSED', `cannot connect to ${path}`);
+  throw giveUp(route, path, 'run "bench check --endpoints local" on that host');
+}
+
+/** Null if sshd does not make this connection. */
+async function forward({ forwarding }: Route, address: Address): Promise<Socket | null> {
+  try {
+    return (await forwarding?.open(address)) ?? null;
+  } catch (thrown) {
+    if (networkErrors.test(systemCodeOf(thrown) ?? '')) throw thrown;
+    return null;
+  }
+}
+
+/** Callers would take a failed dial for a member that is down, so the whole session counts as lost. */
+function giveUp({ destination, shell }: Route, target: string, remedy: string): Failure {
+  const message = `ssh cannot forward a connection from ${destination} to ${target}`;
+  shell.abandon(new Failure('SSH_FORWARDING', message, { remedy }));
+  return shell.lost ?? new Failure('SSH_CLOSED', 'the ssh connection is closed');
+}

@@ -1,0 +1,16 @@
+/** A stream through ssh that TLS, HTTP and the wire engine accept in place of a TCP socket. It has no addresses. */
+import type { Socket } from 'node:net';
+import { Duplex, type DuplexOptions } from 'node:stream';
+
+export function tunnelSocket(options: Pick<DuplexOptions, 'read' | 'final' | 'destroy'> & { send: Send }): Socket {
+  const stream: Duplex = new Duplex({
+    ...options,
+    allowHalfOpen: false,
+    writev: (chunks, done) => options.send(Buffer.concat(chunks.map(({ chunk }) => chunk as Buffer)), done),
+  });
+  const ignore = (): Duplex => stream;
+  const tuning = { setNoDelay: ignore, setKeepAlive: ignore, setTimeout: ignore, ref: ignore, unref: ignore };
+  return Object.assign(stream, tuning) as unknown as Socket;
+}
+
+type Send = (bytes: Buffer, done: (error?: Error) => void) => void;
