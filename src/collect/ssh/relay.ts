@@ -7,8 +7,11 @@ import { quote, type RemoteShell } from './remote-shell.ts';
 import { codeIn, systemError } from './system-errors.ts';
 import { tunnelSocket } from './tunnel-socket.ts';
 
-/** Runs with the connection as stdin and stdout. Its first output is a null byte, which no error message contains. */
-const copy = String.raw`exec 2>/dev/null; printf '\0' >&5; cat <&4 & cat >&5; kill $!`;
+/**
+ * Runs with the connection as stdin and stdout. Its first output is a null byte, which no error message contains.
+ * The cat of busybox would lock the pipe while it waits in sendfile.
+ */
+const copy = String.raw`exec 2>/dev/null; printf '\0' >&5; dd bs=65536 <&4 & dd bs=65536 >&5; kill $!`;
 /** The remote shell cannot be paused, so a reader that falls this far behind loses the connection. */
 const unreadBytesMax = 64 * 2 ** 20;
 
