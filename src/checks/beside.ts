@@ -22,6 +22,24 @@ export interface Beside {
   readonly local?: LocalEvidence;
   /** Only with `--kube`. */
   readonly kube?: KubeEvidence;
+  /** Only with `--ssh`. */
+  readonly ssh?: SshEvidence;
+}
+
+export interface SshEvidence {
+  /** The hosts that supplied evidence, as the user typed them. Printed commands use the paths of the first one. */
+  readonly hosts: readonly string[];
+  readonly gaps: readonly HostGap[];
+  /** The command that repeats this check. */
+  readonly command: readonly string[];
+}
+
+/** A named host that supplied no evidence, or only what is readable without root (`not-root`). */
+export interface HostGap {
+  readonly host: string;
+  readonly kind: 'unreachable' | 'no-etcd' | 'no-sudo' | 'not-root';
+  /** The connection error, if the host is unreachable. */
+  readonly why?: string;
 }
 
 export interface LocalEvidence {
@@ -34,6 +52,8 @@ export interface LocalMemberEvidence {
   /** Null if the cluster does not tell it. */
   readonly id: string | null;
   readonly name: string;
+  /** Only with `--ssh`: the host that has the member's paths. `config.configurations` are in the order of the members. */
+  readonly host?: string;
   /** When its process began, as an ISO instant; null if it does not run. */
   readonly startedAt: string | null;
   /** Where its log was read, up to the last line: a path, or a command. Null with `--log`. */
@@ -73,6 +93,8 @@ export interface OtherEtcd {
   readonly name: string;
   /** Null if it does not run. */
   readonly pid: number | null;
+  /** Only with `--ssh`: the host on which `command` runs. */
+  readonly host?: string;
   /** The line that checks it. */
   readonly command: string;
 }

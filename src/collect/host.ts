@@ -13,6 +13,10 @@ import { type Dial, dialDirectly } from '../client/dial.ts';
 export interface Host {
   /** Set if `dial` goes through ssh or a port-forward. The time that a request takes then says little about the member. */
   readonly isTunneled?: boolean;
+  /** Absent for the host that this process runs on. `identifyHost` adds it. */
+  readonly remote?: RemoteFacts;
+  /** Set by `joinHosts`: the hosts among which `dial` chooses. Everything else goes to the first one. */
+  readonly joined?: readonly Host[];
   readonly dial: Dial;
   /** The addresses of a hostname. Rejects with the resolver's error code. */
   resolve(name: string): Promise<readonly string[]>;
@@ -37,6 +41,21 @@ export interface Host {
     freeBytes(path: string): Promise<number>;
     stream(path: string, range: { readonly start: number; readonly end: number }): Readable;
   };
+}
+
+/** What Node reports about the local host, for a remote one. */
+export interface RemoteFacts {
+  /** As the user typed it. */
+  readonly name: string;
+  /** Its IP addresses, and the hostnames that are known to resolve to them. */
+  readonly addresses: readonly string[];
+  readonly isRoot: boolean;
+  /** Compared with the clock of this process. */
+  readonly clockAheadMs: number;
+  /** Minutes east of UTC. */
+  readonly zoneMinutes: number;
+  /** The processes that serve our connection. */
+  readonly ownPids: readonly number[];
 }
 
 /** `code` is the exit code, or ENOENT if the program is not installed. `killed`: by the time limit. */
@@ -69,3 +88,13 @@ export const localHost: Host = {
     stream: createReadStream,
   },
 };
+
+/** The current time on the host's clock, in Unix milliseconds. File times and process start times are on that clock. */
+export function timeOn({ remote }: Host): number {
+  return Date.now() + (remote?.clockAheadMs ?? 0);
+}
+
+/** The processes on the host that do the work of this check. */
+export function ownPidsOn({ remote }: Host): readonly number[] {
+  return remote?.ownPids ?? [process.pid];
+}
