@@ -6,9 +6,10 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
-import { type Host, localHost } from '../collect/host.ts';
+import { type Host, localHost, timeOn } from '../collect/host.ts';
 import { type HostEvidence, memberHostFacts, withLocalLimits } from '../collect/host-facts.ts';
-import { etcdAt, isHere, localEtcds } from '../collect/local-etcds.ts';
+import { etcdAt, localEtcds } from '../collect/local-etcds.ts';
+import { hasAddress, hostAt, hostsOf } from '../collect/member-hosts.ts';
 import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
 import type { ServerCalls } from '../collect/server-calls.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
@@ -41,12 +42,12 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   const asked = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
     const isSilent = thrown instanceof Failure && thrown.exitCode === ExitCode.unreachable;
     if (!isSilent || (local === undefined && Object.keys(given).length === 0)) throw thrown;
-    return { kind: 'silence', evidence: await silenceOf(thrown, access) } as const;
+    return { kind: 'silence', evidence: await silenceOf(thrown, access, localHost) } as const;
   });
   const zoneMinutes = -new Date().getTimezoneOffset();
   if (local === undefined) return { ...asked, ...given, ...(given.story && { zoneMinutes }) };
   const { gatherLocal } = await import('./check-local.ts');
-  const found = await gatherLocal(local, {
+  const found = await gatherLocal(localHost, local, {
     endpoints: access.endpoints.map(({ url }) => url),
     cluster: asked.kind === 'cluster' ? asked.evidence : null,
     hasClientCertificate: Boolean(access.tls?.certPem),
@@ -65,15 +66,16 @@ async function readGiven(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>
   };
 }
 
-async function silenceOf(
+export async function silenceOf(
   { message, remedy, cause }: Failure,
   { endpoints, tls }: ClusterAccess,
+  host: Host,
 ): Promise<SilenceEvidence> {
   const kind = cause instanceof ConnectFailure ? cause.kind : 'timeout';
   const [first] = endpoints;
   return {
-    ...{ checkedAt: new Date().toISOString(), endpoints: endpoints.map(({ url }) => url), why: message, remedy, kind },
-    certificate: kind === 'certificate' ? await certificateAt(first!, tls, { of: first!.url, isPeer: true }) : null,
+    ...{ checkedAt: new Date(timeOn(host)).toISOString(), endpoints: endpoints.map(({ url }) => url), why: message, remedy, kind },
+    certificate: kind === 'certificate' ? await certificateAt(first!, tls, { of: first!.url, isPeer: true, host }) : null,
   };
 }
 
@@ -112,21 +114,25 @@ export async function askCluster(
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
   });
   progress.clear();
-  const facts = await hostOf(endpoints.filter(isHere), host);
+  const facts = await hostOf(endpoints, host);
   return { kind: 'cluster', evidence: await withLocalLimits(evidence, host), host: facts };
 }
 
 /**
- * Facts about this machine, for the member that listens here. A local address can be a tunnel to another machine, so an etcd must
- * run here. Of several members the one with the least room counts.
+ * Facts about the host of the member with the least free disk space, among those at `endpoints`. An address of a host can be a
+ * tunnel to another one, so an etcd must run there.
  */
 async function hostOf(endpoints: readonly Endpoint[], host: Host): Promise<HostEvidence | null> {
-  const etcds = endpoints.length === 0 ? [] : await localEtcds(host);
-  if (etcds.length === 0) return null;
-  const all = await Promise.all(endpoints.map(async (each) => memberHostFacts(await etcdAt(each, etcds, host), host)));
+  const factsOn = async (one: Host): Promise<readonly HostEvidence[]> => {
+    const own = endpoints.filter((each) => hostAt(host, each) === one && hasAddress(one, each));
+    const etcds = own.length === 0 ? [] : await localEtcds(one);
+    if (etcds.length === 0) return [];
+    return Promise.all(own.map(async (each) => memberHostFacts(await etcdAt(each, etcds, one), one)));
+  };
+  const all = (await Promise.all(hostsOf(host).map(factsOn))).flat();
   const room = ({ freeBytes, logFreeBytes = Infinity }: HostEvidence): number =>
     Math.min(freeBytes ?? Infinity, logFreeBytes);
-  return all.sort((a, b) => room(a) - room(b))[0]!;
+  return all.sort((a, b) => room(a) - room(b))[0] ?? null;
 }
 
 /** The options of `--contents` or `--contents=5m`; null without the flag. */

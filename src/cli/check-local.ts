@@ -1,4 +1,4 @@
-/** What `bench check --endpoints local` sees on this machine: the settings, logs and certificates of members, and other etcds. */
+/** Collects the evidence on one host, for `--endpoints local` and `--ssh`: its members' configuration, logs and certificates, and other etcds. */
 import { join } from 'node:path';
 import { trustedIn } from '../base/certificate-chain.ts';
 import { shellLine } from '../base/shell-line.ts';
@@ -13,14 +13,14 @@ import { volumesOfStopped } from '../collect/resources/volumes.ts';
 import { sampleProcess } from '../collect/resources/watch-resources.ts';
 import type { Seen } from '../collect/seen.ts';
 import { unlistedPeers } from '../collect/unlisted-peers.ts';
-import { localHost } from '../collect/host.ts';
+import { type Host, timeOn } from '../collect/host.ts';
 import { limitsOf } from '../checks/config/resource-checks.ts';
 import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/config/settings.ts';
 import type { Beside, CertificateFile, LocalMemberEvidence, OtherEtcd } from '../checks/beside.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
 import { memberWith, servesAt } from '../checks/state/whose.ts';
 import type { LogStory } from '../logs/story.ts';
-import { machineFiles } from './config-files.ts';
+import { filesOn } from './config-files.ts';
 import { accessTo, apiServer } from './local-cluster.ts';
 import { hintsOf, readLog, together } from './local-logs.ts';
 import { requirementsOf } from './local-requirements.ts';
@@ -28,15 +28,15 @@ import { waitingMember } from './waiting-member.ts';
 import { fromNode, lasting, type LocalMember, localMembers, wordsOf } from './local-members.ts';
 
 export interface LocalOptions {
-  /** Those that were asked. */
+  /** The client URLs that were dialled on this host. */
   readonly endpoints: readonly string[];
-  /** Null if nobody answers. */
+  /** Null if no endpoint responds. */
   readonly cluster: ClusterEvidence | null;
   readonly hasClientCertificate: boolean;
   readonly readsLogs: boolean;
 }
 
-export async function gatherLocal(etcds: readonly LocalMember[], options: LocalOptions): Promise<Beside> {
+export async function gatherLocal(host: Host, etcds: readonly LocalMember[], options: LocalOptions): Promise<Beside> {
   const { endpoints, cluster, hasClientCertificate, readsLogs } = options;
   const asked = etcds.find(({ settings }) => servesAt(settings, endpoints)) ?? etcds[0];
   const all = await Promise.all(etcds.map(async (etcd) => ({ etcd, member: await memberOf(etcd, cluster) })));
@@ -48,17 +48,17 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
     const name = member?.name ?? nameOf(etcd);
     const isWaiting = !hasLeader && etcd.pid !== null && servesAt(etcd.settings, endpoints.slice(0, 1));
     const running = etcd.pid === null ? null : await waitingMember(etcd, etcd.pid, endpoints[0]!);
-    const startup = isWaiting && running && (await gatherStartup(running));
-    const unlisted = running && member && cluster ? await unlistedPeers(localHost, running, cluster) : [];
+    const startup = isWaiting && running && (await gatherStartup(running, host));
+    const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
-    const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid);
+    const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
     const requirements = await requirementsOf(present);
-    const obstacles = requirements === null ? [] : await findObstacles(localHost, requirements);
+    const obstacles = requirements === null ? [] : await findObstacles(host, requirements);
     members.push({
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
       log: readsLogs ? await readLog(present, name, stories) : null,
       certificates: await certificatesOf(present, etcd === asked),
-      ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }) }),
+      ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host) }),
       ...(await resourcesOf(etcd, cluster)),
       ...(startup && { startup }),
       ...(obstacles.length > 0 && { obstacles }),
@@ -68,7 +68,7 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
   }
   const others = await Promise.all(all.filter((each) => !own.includes(each)).map(({ etcd }) => otherEtcd(etcd)));
   const configurations = own.map(({ etcd, member }) => settingsWith(etcd, member, cluster));
-  const checkedAt = cluster?.checkedAt ?? new Date().toISOString();
+  const checkedAt = cluster?.checkedAt ?? new Date(timeOn(host)).toISOString();
   const read = [...stories.values()].flatMap(({ value }) => value ?? []);
   return {
     local: { members, others },
@@ -79,20 +79,20 @@ export async function gatherLocal(etcds: readonly LocalMember[], options: LocalO
 
 /** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
 async function afterExit(etcd: LocalMember): Promise<LocalMember> {
-  if (etcd.pid === null || (await wordsOf(etcd.pid)).length > 0) return etcd;
+  if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
   const isSame = (other: LocalMember): boolean =>
     valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
-  return (await localMembers()).find(isSame) ?? { ...etcd, pid: null, pathOf: (named) => ownPath(etcd.pathOf(named)) };
+  return (await localMembers(etcd.host)).find(isSame) ?? { ...etcd, pid: null, pathOf: (named) => ownPath(etcd.pathOf(named)) };
 }
 
 async function resourcesOf(
   etcd: LocalMember,
   cluster: ClusterEvidence | null,
 ): Promise<Pick<LocalMemberEvidence, 'resources' | 'volumes' | 'exit'>> {
-  const { pid } = etcd;
-  const resources = pid !== null && cluster === null ? await sampleProcess(localHost, pid) : null;
+  const { host, pid } = etcd;
+  const resources = pid !== null && cluster === null ? await sampleProcess(host, pid) : null;
   if (resources !== null) return { resources };
-  if (pid !== null && (await startOf(pid)) !== null) return {};
+  if (pid !== null && (await startOf(pid, host)) !== null) return {};
   const { settings, launch, pathOf } = await afterExit(etcd);
   const [data = '', wal = ''] = ['data-dir', 'wal-dir'].map((flag) => {
     const path = valueOf(settings, flag);
@@ -100,8 +100,8 @@ async function resourcesOf(
   });
   const limit = limitsOf(settings).memoryBytes;
   const [volumes, exit] = await Promise.all([
-    volumesOfStopped(localHost, [data, wal].filter(Boolean)),
-    exitOf(localHost, {
+    volumesOfStopped(host, [data, wal].filter(Boolean)),
+    exitOf(host, {
       dataDirectory: data,
       walDirectory: wal || join(data, 'member/wal'),
       limit: limit === undefined ? null : { bytes: limit.value, file: limit.file },
@@ -113,14 +113,14 @@ async function resourcesOf(
 
 /** Containers may have equal settings, but not the same start. */
 async function memberOf(
-  { settings, pid, from }: LocalMember,
+  { host, settings, pid, from }: LocalMember,
   cluster: ClusterEvidence | null,
 ): Promise<MemberEvidence | null> {
   const members = cluster?.members ?? [];
   const fitting = memberWith(settings, members);
-  if (pid === null || from === fromNode) return fitting; // a node does not tell its start to the tick
+  if (pid === null || from === fromNode) return fitting; // the built-in server reports its start time less precisely
   const startOfMember = ({ metrics }: MemberEvidence): number | null => metrics.value?.startedAtSeconds ?? null;
-  const isIt = await Promise.all(members.map((member) => hasStartedAt(pid, startOfMember(member))));
+  const isIt = await Promise.all(members.map((member) => hasStartedAt(pid, startOfMember(member), host)));
   const same = members.filter((_, i) => isIt[i]);
   if (fitting !== null) return startOfMember(fitting) === null || same.includes(fitting) ? fitting : null;
   // Without root its variables are not known.
@@ -151,7 +151,7 @@ function nameOf({ settings }: LocalMember): string {
   return isKnown(settings, 'name') ? valueOf(settings, 'name') : 'etcd';
 }
 
-/** By the rules of the release that runs. */
+/** Parsed by the rules of the running version. */
 function settingsWith(
   { launch, pid }: LocalMember,
   member: MemberEvidence | null,
@@ -172,27 +172,28 @@ const certificateFlags = [
 ] as const;
 
 async function certificatesOf(
-  { settings, pathOf }: LocalMember,
+  { host, settings, pathOf }: LocalMember,
   withApiServer: boolean,
 ): Promise<readonly CertificateFile[]> {
   const at = (flag: string | null): string | null =>
     flag === null || valueOf(settings, flag) === '' ? null : pathOf(valueOf(settings, flag));
-  const ofServer = withApiServer ? ((await apiServer())?.cert ?? null) : null;
+  const ofServer = withApiServer ? ((await apiServer(host))?.cert ?? null) : null;
   const files = await Promise.all([
-    ...certificateFlags.map(([flag, ca]) => certificateFile(`--${flag}`, at(flag), at(ca))),
-    certificateFile('kube-apiserver', ofServer, null),
+    ...certificateFlags.map(([flag, ca]) => certificateFile(host, `--${flag}`, at(flag), at(ca))),
+    certificateFile(host, 'kube-apiserver', ofServer, null),
   ]);
   return files.flat();
 }
 
 async function certificateFile(
+  host: Host,
   of: string,
   path: string | null,
   ca: string | null,
 ): Promise<readonly CertificateFile[]> {
   const [own = [], authorities = []] = await Promise.all(
     [path, ca].map(async (each) =>
-      each === null ? [] : trustedIn((await machineFiles().read(each, null)) ?? '').map(({ x509 }) => x509),
+      each === null ? [] : trustedIn((await filesOn(host).read(each, null)) ?? '').map(({ x509 }) => x509),
     ),
   );
   const isAuthority = of.endsWith('ca-file');
@@ -208,8 +209,8 @@ async function certificateFile(
 
 async function otherEtcd(etcd: LocalMember): Promise<OtherEtcd> {
   const { endpoints = 'URL', cacert = null, cert = null, key = null } = (await accessTo(etcd, null)) ?? {};
-  const place: LogPlace | null = (await logPlaceOf(await hintsOf(etcd))).value;
-  const log = place === null ? null : 'files' in place ? await lasting(place.files.at(-1)!) : '-';
+  const place: LogPlace | null = (await logPlaceOf(await hintsOf(etcd), etcd.host)).value;
+  const log = place === null ? null : 'files' in place ? await lasting(etcd.host, place.files.at(-1)!) : '-';
   const flags = Object.entries({
     ...{ endpoints, cacert, cert, key },
     log: /\/fd\/\d$/.test(log ?? '') ? place!.shown : log,

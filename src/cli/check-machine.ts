@@ -14,6 +14,7 @@ import { ThreadPool } from '../bench/load/load-threads.ts';
 import { readExperiment } from '../bench/workload/workload-file.ts';
 import { testDisk, watchWriters } from '../collect/disk-test.ts';
 import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } from '../checks/machine/evidence.ts';
+import { localHost } from '../collect/host.ts';
 import { hostFacts } from '../collect/host-facts.ts';
 import { localEtcds } from '../collect/local-etcds.ts';
 import { whyAgain } from '../checks/decision/bad-moment.ts';
@@ -38,7 +39,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
   const parent = resolve(flags.text('dir') ?? '.');
   const progress = new Progress(stderrSink(), nowMs);
   const quiet = flags.has('json');
-  const etcds = await localEtcds(); // before this starts one
+  const etcds = await localEtcds(localHost); // before this starts one
   const leftOut = flags.has('yes') ? null : await whyNoTest(etcds);
   const { windowMs, loadTime } = flags.has('quick') ? quick : usual;
   interrupts.watch();

@@ -3,7 +3,8 @@ import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { endpointOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
-import { isHere } from '../collect/local-etcds.ts';
+import { localHost } from '../collect/host.ts';
+import { hasAddress } from '../collect/member-hosts.ts';
 import { upgradeInBackup } from '../collect/upgrade-backup.ts';
 import { gatherUpgrade } from '../collect/upgrade-gather.ts';
 import type { MemberDirectory } from '../collect/upgrade-stored-lists.ts';
@@ -66,7 +67,7 @@ export async function lookBeforeUpgrade(
   evidence: ClusterEvidence,
   { cluster, local }: { readonly cluster: FixedCluster; readonly local: NamedCluster['local'] },
 ): Promise<UpgradeSubject> {
-  const here = (local ?? (isAnyHere(evidence) ? await localMembers() : [])).flatMap((each) => {
+  const here = (local ?? (isAnyHere(evidence) ? await localMembers(localHost) : [])).flatMap((each) => {
     const member = memberWith(each.settings, evidence.members);
     return member === null ? [] : [{ ...each, memberId: member.id }];
   });
@@ -85,7 +86,7 @@ function isAnyHere({ members }: ClusterEvidence): boolean {
   const endpoints = members.flatMap(({ endpoint, later }) =>
     later === null ? [] : (endpointOf(endpoint ?? '') ?? []),
   );
-  return endpoints.some(isHere);
+  return endpoints.some((endpoint) => hasAddress(localHost, endpoint));
 }
 
 async function directoryOf(member: LocalMember & { readonly memberId: string }): Promise<readonly MemberDirectory[]> {

@@ -2,12 +2,13 @@
  * The files around a configuration, on the disk, and the configurations in a folder. If a file is below another root, such as
  * /mnt/etc/systemd/system/etcd.service, the files that it names are too.
  */
-import { readdir, realpath, stat } from 'node:fs/promises';
+import { constants, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { Failure, systemReason } from '../base/failure.ts';
-import { readWhole } from '../base/files.ts';
 import { formatCount } from '../base/figures.ts';
 import { decodeText } from '../base/text-file.ts';
+import { type Host, localHost } from '../collect/host.ts';
+import { readBytes } from '../collect/host-files.ts';
 import { launchesIn } from '../config/formats/index.ts';
 import { plainSight } from '../config/formats/plain-sight.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
@@ -21,8 +22,13 @@ export const configBytesMax = 1024 * 1024;
 const ofMachine =
   /^(.*?)\/(?:(?:etc|run|usr\/local\/lib|usr\/lib|lib)\/systemd|etc\/(?:kubernetes|default|sysconfig|etcd|containers|rancher))(?:\/|$)/;
 
-/** `path` is that of the configuration. `seen` takes the real paths of all that is read. */
-export function filesAround(path: string, seen = new Set<string>()): OtherFiles {
+/** For a configuration file that the user named. The real paths of all files that are read are added to `seen`. */
+export function filesAround(path: string, seen?: Set<string>): OtherFiles {
+  return filesOn(localHost, path, seen);
+}
+
+/** The files that the configuration at `path` refers to. By default, those at absolute paths. */
+export function filesOn(host: Host, path = '/etc/etcd/etcd.conf', seen?: Set<string>): OtherFiles {
   const folder = dirname(resolve(path));
   const before = ofMachine.exec(`${folder}/`)?.[1] ?? null;
   const root = before === '' ? '/' : before;
@@ -31,8 +37,8 @@ export function filesAround(path: string, seen = new Set<string>()): OtherFiles 
     async read(named, unread) {
       const place = placeOf(named);
       try {
-        const text = await readConfig(place);
-        if (unread !== null) seen.add(await realpath(place));
+        const text = await readConfig(host, place);
+        if (unread !== null) seen?.add(await host.files.realpath(place));
         return text;
       } catch (thrown) {
         unread?.push({ file: named, why: systemReason(thrown) });
@@ -42,12 +48,13 @@ export function filesAround(path: string, seen = new Set<string>()): OtherFiles 
     async match(pattern) {
       // A project keeps a unit's files beside it, whatever folder they get on the machine.
       if (root === null && pattern.startsWith('/')) {
-        const beside = await matching(folder, [basename(pattern)]);
+        const beside = await matching(host, folder, [basename(pattern)]);
         if (beside.length > 0) return beside;
       }
       const isAbsolute = pattern.startsWith('/');
       const parts = normalize(pattern).split('/');
       const found = await matching(
+        host,
         isAbsolute ? (root ?? '/') : folder,
         parts.filter((part) => part !== ''),
       );
@@ -65,26 +72,22 @@ export const noOtherFiles: OtherFiles = {
   match: () => Promise.resolve([]),
 };
 
-/** The files of this machine, by their whole paths. */
-export function machineFiles(): OtherFiles {
-  return filesAround('/etc/etcd/etcd.conf');
-}
-
-/** A pipe would keep us waiting, and a device has no end. */
-async function readConfig(path: string): Promise<string> {
-  const found = await stat(path);
-  if (!found.isFile() && !found.isDirectory()) throw new Error('it is not a regular file');
-  return decodeText(await readWhole(path, configBytesMax), path);
+/** Reading a pipe would block, and a device has no end. */
+async function readConfig(host: Host, path: string): Promise<string> {
+  const found = await host.files.stat(path);
+  const isDirectory = (found.mode & constants.S_IFMT) === constants.S_IFDIR;
+  if (!found.isFile() && !isDirectory) throw new Error('it is not a regular file');
+  return decodeText(await readBytes(host, path, configBytesMax), path);
 }
 
 /** Paths below `folder`, sorted. Wildcards are those of a shell: `*`, `?` and `[ab]`. */
-async function matching(folder: string, [part, ...rest]: readonly string[]): Promise<readonly string[]> {
+async function matching(host: Host, folder: string, [part, ...rest]: readonly string[]): Promise<readonly string[]> {
   if (part === undefined) return [];
-  const names = /[*?[]/.test(part) ? (await namesIn(folder)).filter(matcher(part)) : [part];
+  const names = /[*?[]/.test(part) ? (await namesIn(host, folder)).filter(matcher(part)) : [part];
   const found = await Promise.all(
     names.map(async (name): Promise<readonly string[]> => {
-      if (rest.length > 0) return (await matching(join(folder, name), rest)).map((each) => join(name, each));
-      return (await stat(join(folder, name)).catch(() => null)) === null ? [] : [name];
+      if (rest.length > 0) return (await matching(host, join(folder, name), rest)).map((each) => join(name, each));
+      return (await host.files.stat(join(folder, name)).catch(() => null)) === null ? [] : [name];
     }),
   );
   return found.flat();
@@ -100,8 +103,8 @@ function matcher(pattern: string): (name: string) => boolean {
   return (name) => whole.test(name) && (pattern.startsWith('.') || !name.startsWith('.'));
 }
 
-async function namesIn(folder: string): Promise<readonly string[]> {
-  return (await readdir(folder).catch(() => [])).sort();
+async function namesIn(host: Host, folder: string): Promise<readonly string[]> {
+  return (await host.files.list(folder).catch(() => [])).toSorted();
 }
 
 const depthMax = 8;
@@ -123,7 +126,7 @@ export async function filesBelow(folder: string): Promise<FolderFiles> {
   const seen = new Set<string>();
   let isCut = false;
   const visit = async (path: string, depth: number): Promise<void> => {
-    for (const name of await namesIn(path)) {
+    for (const name of await namesIn(localHost, path)) {
       const inner = join(path, name);
       const found = await stat(inner).catch(() => null);
       const isWanted = found?.isDirectory() ? !passedFolders.has(name) : found?.isFile() && mayBeConfig(name);
@@ -200,7 +203,7 @@ export async function launchesBelow(
   const found: { readonly real: string; readonly launches: readonly Launch[] }[] = [];
   const named = new Set<string>();
   for (const path of paths) {
-    const text = await readConfig(path).catch(() => '');
+    const text = await readConfig(localHost, path).catch(() => '');
     if (!/etcd|listen-client-urls|initial-cluster/i.test(text)) continue;
     try {
       const launches = await launchesIn(text, path, filesAround(path, named));

@@ -15,6 +15,7 @@ import type { OldLetters } from '../base/text-file.ts';
 import { withFlag, withoutFlag } from '../base/shell-line.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { parseEndpoints, type Endpoint } from '../client/endpoint.ts';
+import { localHost } from '../collect/host.ts';
 import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
@@ -48,8 +49,8 @@ export async function withNamedCluster(typed: Typed, environment: NodeJS.Process
 async function withLocalCluster(typed: Typed): Promise<NamedCluster> {
   if (typed.flags.text('endpoints') !== 'local') return typed;
   const { findLocalCluster } = await import('./local-cluster.ts');
-  const local = await (await import('./local-members.ts')).localMembers();
-  const { from, ...found } = await findLocalCluster(local, typed.words[0] === 'check');
+  const local = await (await import('./local-members.ts')).localMembers(localHost);
+  const { from, ...found } = await findLocalCluster(localHost, local, typed.words[0] === 'check');
   const texts = new Map(
     Object.entries(found).flatMap(([name, text]) =>
       text === null || (name !== 'endpoints' && typed.flags.has(name)) ? [] : [[name, text] as const],

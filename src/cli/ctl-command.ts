@@ -18,7 +18,9 @@ async function withLocalCluster(words: readonly string[]): Promise<readonly stri
   );
   if (at < 0) return words;
   const { findLocalCluster } = await import('./local-cluster.ts');
-  const { from, ...found } = await findLocalCluster();
+  const { localHost } = await import('../collect/host.ts');
+  const members = await (await import('./local-members.ts')).localMembers(localHost);
+  const { from, ...found } = await findLocalCluster(localHost, members);
   const flags = Object.entries(found).flatMap(([name, text]) => (text === null ? [] : [`--${name}=${text}`]));
   process.stderr.write(`Using ${found.endpoints} (source: ${from})\n`);
   return [...flags, ...words.filter((_, i) => i !== at && !(words[at] === 'local' && i === at - 1))];

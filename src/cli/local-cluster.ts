@@ -1,17 +1,15 @@
 /**
- * `--endpoints local`: the cluster that this machine belongs to, and a certificate for it. It looks at the etcds of this machine, and at
- * the API server.
- *
- * Promises: it only reads, and never prints a key. What it takes is a path, so the rest goes as if somebody had typed it.
+ * Finds a client URL and a client certificate for the cluster that a host belongs to, in the configuration of the host's etcds and
+ * of its kube-apiserver. It only reads, and returns paths, never the contents of a key.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
-import { localHost } from '../collect/host.ts';
+import type { Host } from '../collect/host.ts';
+import { readBytes } from '../collect/host-files.ts';
 import { isOn, listOf, settingOf, valueOf } from '../checks/config/settings.ts';
-import { lasting, type LocalMember, localMembers, pathsOf, processesNamed, wordsOf } from './local-members.ts';
+import { lasting, type LocalMember, pathsOf, processesNamed, wordsOf } from './local-members.ts';
 
 export interface LocalCluster {
   readonly endpoints: string;
@@ -19,7 +17,7 @@ export interface LocalCluster {
   readonly cacert: string | null;
   readonly cert: string | null;
   readonly key: string | null;
-  /** What told it: `the etcd that runs here`. */
+  /** See LocalMember. */
   readonly from: string;
 }
 
@@ -28,14 +26,16 @@ interface Pair {
   readonly key: string;
 }
 
+const pemBytesMax = 1024 * 1024;
+
 /** Throws a Failure LOCAL that says what is missing. */
-export async function findLocalCluster(members?: readonly LocalMember[], isForCheck = false): Promise<LocalCluster> {
-  const server = await apiServer();
-  for (const member of members ?? (await localMembers())) {
+export async function findLocalCluster(host: Host, members: readonly LocalMember[], isForCheck = false): Promise<LocalCluster> {
+  const server = await apiServer(host);
+  for (const member of members) {
     const found = await accessTo(member, server);
-    if (found !== null) return demandReadable(isForCheck ? await withUsableCa(found) : found);
+    if (found !== null) return demandReadable(host, isForCheck ? await withUsableCa(host, found) : found);
   }
-  if (server !== null) return demandReadable(server);
+  if (server !== null) return demandReadable(host, server);
   throw new Failure('LOCAL', '--endpoints local found no etcd member or Kubernetes control plane on this host', {
     remedy: 'run the command as root on a member or a control plane node, or use --endpoints URL',
   });
@@ -48,39 +48,39 @@ function flagsIn(manifest: string): readonly string[] {
 
 /** Null for an etcd whose address is unknown. `server` has a certificate that surely works. */
 export async function accessTo(member: LocalMember, server: LocalCluster | null): Promise<LocalCluster | null> {
-  const { launch, settings, pathOf, from } = member;
+  const { host, launch, settings, pathOf, from } = member;
   const at = (path: string): string => (path === '' ? '' : pathOf(path));
   const variable = (name: string): string => launch.variables.find((each) => each.name === name)?.text ?? '';
   const [ca, cert] = [at(valueOf(settings, 'trusted-ca-file')), at(valueOf(settings, 'cert-file'))];
   const forEtcdctl = variable('ETCDCTL_ENDPOINTS').split(',');
   const listens = settingOf(settings, 'listen-client-urls') === null && forEtcdctl[0] !== '' ? forEtcdctl : null;
   const advertised = listens === null ? listOf(settings, 'advertise-client-urls') : [];
-  const endpoint = await addressOf(listens ?? listOf(settings, 'listen-client-urls'), advertised, cert);
+  const certificate = await certificateIn(host, cert);
+  const endpoint = addressOf(listens ?? listOf(settings, 'listen-client-urls'), advertised, certificate);
   if (endpoint === null) return null;
   const plain = { endpoints: endpoint, cacert: null, cert: null, key: null, from };
   if (!endpoint.startsWith('https:')) return plain;
   const cacert = ca || at(variable('ETCDCTL_CACERT')) || server?.cacert || null;
-  const told = [
+  const configured = [
     { cert: at(variable('ETCDCTL_CERT')), key: at(variable('ETCDCTL_KEY')) },
     { cert: at(valueOf(settings, 'client-cert-file')), key: at(valueOf(settings, 'client-key-file')) },
     { cert: server?.cert ?? '', key: server?.key ?? '' },
   ].filter((pair) => pair.cert !== '' && pair.key !== '');
   const isOpen = ca === '' && !isOn(settings, 'client-cert-auth');
-  const beside = async (): Promise<readonly Pair[]> => (isOpen ? [] : pairsBeside([cacert ?? '', cert]));
-  const pair = (await firstFitting(told, null)) ?? (await firstFitting(await beside(), cacert));
+  const beside = async (): Promise<readonly Pair[]> => (isOpen ? [] : pairsBeside(host, [cacert ?? '', cert]));
+  const pair = (await firstFitting(host, configured, null)) ?? (await firstFitting(host, await beside(), cacert));
   return { ...plain, cacert, ...pair };
 }
 
 /** The URL that its certificate names; a loopback address first, because no network is in between. */
-async function addressOf(
+function addressOf(
   listens: readonly string[],
   advertised: readonly string[],
-  cert: string,
-): Promise<string | null> {
+  certificate: X509Certificate | null,
+): string | null {
   const here = listens.map((url) => url.replace(/\/\/(0\.0\.0\.0|\[::\])(?=:)/, '//127.0.0.1'));
   const sorted = [...here.filter(isLoopback), ...advertised, ...here.filter((url) => !isLoopback(url))];
   const urls = sorted.filter((url) => URL.canParse(url));
-  const certificate = await certificateIn(cert);
   const isNamed = (url: string): boolean => {
     const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
     return certificate === null || certificate.checkHost(host) !== undefined || certificate.checkIP(host) !== undefined;
@@ -93,11 +93,11 @@ function isLoopback(url: string): boolean {
 }
 
 /** The certificates in the folders of these files, those for clients first. */
-async function pairsBeside(files: readonly string[]): Promise<readonly Pair[]> {
+async function pairsBeside(host: Host, files: readonly string[]): Promise<readonly Pair[]> {
   const folders = [...new Set(files.filter((file) => file !== '').map(dirname))];
   const found = await Promise.all(
     folders.map(async (folder) => {
-      const names = await readdir(folder).catch((): string[] => []);
+      const names = await host.files.list(folder).catch((): readonly string[] => []);
       return names.flatMap((name) => {
         const key = name.endsWith('.pem') ? name.replace(/\.pem$/, '-key.pem') : name.replace(/\.(crt|cert)$/, '.key');
         return key !== name && names.includes(key) ? [{ cert: join(folder, name), key: join(folder, key) }] : [];
@@ -109,24 +109,28 @@ async function pairsBeside(files: readonly string[]): Promise<readonly Pair[]> {
 }
 
 /** Valid, meant for clients, and of an authority that the cluster trusts, if that is known. */
-async function firstFitting(pairs: readonly Pair[], cacert: string | null): Promise<Pair | null> {
-  const authorities = cacert === null ? [] : trustedIn(await localHost.read(cacert));
+async function firstFitting(host: Host, pairs: readonly Pair[], cacert: string | null): Promise<Pair | null> {
+  const authorities = cacert === null ? [] : trustedIn(await host.read(cacert));
   for (const pair of pairs) {
-    const certificate = await certificateIn(pair.cert);
+    const certificate = await certificateIn(host, pair.cert);
     if (certificate === null || Date.parse(certificate.validTo) < Date.now()) continue;
     const isOfCluster = authorities.length === 0 || authorities.some(({ x509 }) => certificate.checkIssued(x509));
-    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(certificate, pair.key))) return pair;
+    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(host, certificate, pair.key))) return pair;
   }
   return null;
 }
 
 /** True for a key that this user cannot read, so that the advice is to use sudo. */
-async function mayBeKeyOf(certificate: X509Certificate, path: string): Promise<boolean> {
+async function mayBeKeyOf(host: Host, certificate: X509Certificate, path: string): Promise<boolean> {
   try {
-    return certificate.checkPrivateKey(createPrivateKey({ key: await readFile(path), passphrase: '' }));
+    return certificate.checkPrivateKey(createPrivateKey({ key: await readBytes(host, path, pemBytesMax), passphrase: '' }));
   } catch (thrown) {
     return isDenial(systemCodeOf(thrown));
   }
+}
+
+function readErrorOf(host: Host, path: string): Promise<string | null> {
+  return readBytes(host, path, pemBytesMax).then(() => null, systemCodeOf);
 }
 
 function isDenial(code: string | null): boolean {
@@ -134,28 +138,28 @@ function isDenial(code: string | null): boolean {
 }
 
 /** Without a CA file that is missing or invalid. The connection then fails, and the check reports that file as the cause. */
-async function withUsableCa(found: LocalCluster): Promise<LocalCluster> {
-  if (found.cacert === null || (await certificateIn(found.cacert)) !== null) return found;
-  const code = await access(found.cacert, constants.R_OK).then(() => null, systemCodeOf);
+async function withUsableCa(host: Host, found: LocalCluster): Promise<LocalCluster> {
+  if (found.cacert === null || (await certificateIn(host, found.cacert)) !== null) return found;
+  const code = await readErrorOf(host, found.cacert);
   return isDenial(code) ? found : { ...found, cacert: null };
 }
 
-async function certificateIn(path: string): Promise<X509Certificate | null> {
+async function certificateIn(host: Host, path: string): Promise<X509Certificate | null> {
   try {
-    return path === '' ? null : new X509Certificate(await readFile(path));
+    return path === '' ? null : new X509Certificate(await readBytes(host, path, pemBytesMax));
   } catch {
     return null;
   }
 }
 
 /** How the API server reaches its etcd, which may be elsewhere. Null without one. */
-export async function apiServer(): Promise<LocalCluster | null> {
-  const [pid] = await processesNamed('kube-apiserver');
+export async function apiServer(host: Host): Promise<LocalCluster | null> {
+  const [pid] = await processesNamed(host, 'kube-apiserver');
   const words =
     pid === undefined
-      ? flagsIn(await localHost.read('/etc/kubernetes/manifests/kube-apiserver.yaml'))
-      : await wordsOf(pid);
-  const pathOf = pid === undefined ? (named: string) => named : await pathsOf(pid);
+      ? flagsIn(await host.read('/etc/kubernetes/manifests/kube-apiserver.yaml'))
+      : await wordsOf(host, pid);
+  const pathOf = pid === undefined ? (named: string) => named : await pathsOf(host, pid);
   const flag = (name: string): string =>
     /=(.*)/.exec(words.find((word) => word.startsWith(`--${name}=`)) ?? '')?.[1] ?? '';
   const file = (name: string): string | null => (flag(name) === '' ? null : pathOf(flag(name)));
@@ -164,14 +168,14 @@ export async function apiServer(): Promise<LocalCluster | null> {
   return { endpoints: flag('etcd-servers'), ...files, from: 'the flags of kube-apiserver' };
 }
 
-/** Keys are mostly root's alone. */
-async function demandReadable(found: LocalCluster): Promise<LocalCluster> {
+/** Usually only root can read the keys. */
+async function demandReadable(host: Host, found: LocalCluster): Promise<LocalCluster> {
   const [cacert = null, cert = null, key = null] = await Promise.all(
-    [found.cacert, found.cert, found.key].map(async (path) => path && lasting(path)),
+    [found.cacert, found.cert, found.key].map(async (path) => path && lasting(host, path)),
   );
   const cluster = { ...found, cacert, cert, key };
   for (const path of [cluster.cacert, cluster.cert, cluster.key]) {
-    const code = path === null ? null : await access(path, constants.R_OK).then(() => null, systemCodeOf);
+    const code = path === null ? null : await readErrorOf(host, path);
     if (code === null) continue;
     const isDenied = isDenial(code);
     throw new Failure(

@@ -1,6 +1,5 @@
-/** Reads the log of a member on this host, wherever it is. */
+/** Reads the log of a member on its host, wherever the log is written. */
 import { basename } from 'node:path';
-import { localHost } from '../collect/host.ts';
 import { type LogHints, logPlaceOf, readLogAt } from '../collect/member-log.ts';
 import { otherLogPlaces } from '../collect/other-logs.ts';
 import { found, type Seen } from '../collect/seen.ts';
@@ -16,10 +15,10 @@ export async function readLog(
   stories: Map<string, Seen<LogStory>>,
 ): Promise<Seen<string>> {
   const hints = await hintsOf(etcd);
-  const place = await logPlaceOf(hints);
+  const place = await logPlaceOf(hints, etcd.host);
   if (place.value === null) return { value: null, missing: `${place.missing}; pass the server log with --log` };
   const { shown } = place.value;
-  const story = stories.get(shown) ?? completed(await readLogAt(place.value, name), name, etcd.settings);
+  const story = stories.get(shown) ?? completed(await readLogAt(place.value, name, etcd.host), name, etcd.settings);
   stories.set(shown, story);
   if (story.value !== null) return found(shown);
   const other = 'journal' in place.value ? await logElsewhere(etcd, name, hints) : null;
@@ -30,13 +29,13 @@ export async function readLog(
 
 /** Of the files that may have the member's log, the one with its latest line. They may also have the logs of other etcds. */
 async function logElsewhere(
-  { pid, settings }: LocalMember,
+  { host, pid, settings }: LocalMember,
   name: string,
   { unit }: LogHints,
 ): Promise<{ readonly shown: string; readonly story: LogStory } | null> {
   const logs = [];
-  for (const place of await otherLogPlaces(localHost, unit ?? 'etcd', pid !== null)) {
-    const story = (await readLogAt(place, name)).value;
+  for (const place of await otherLogPlaces(host, unit ?? 'etcd', pid !== null)) {
+    const story = (await readLogAt(place, name, host)).value;
     const members = story?.members.filter((log) => log.name === name || !isNamed(log) || !isKnown(settings, 'name'));
     if (story === null || !members?.length) continue;
     logs.push({ shown: place.shown, story: { ...story, members }, toMs: Math.max(...members.map(({ toMs }) => toMs)) });
@@ -44,7 +43,7 @@ async function logElsewhere(
   return logs.sort((a, b) => b.toMs - a.toMs)[0] ?? null;
 }
 
-/** Only the lines of a start say what the member is called, and who runs it. Without them a log goes by its host. */
+/** Only startup lines contain the member's name and show what runs it. Without them, both come from the configuration. */
 function completed(story: Seen<LogStory>, name: string, settings: Settings): Seen<LogStory> {
   if (story.value === null) return story;
   const runner = runnerOfPath(['data-dir', 'cert-file'].map((flag) => valueOf(settings, flag)).join());
@@ -67,13 +66,13 @@ export function together(stories: readonly LogStory[]): LogStory {
   return { members: stories.flatMap(({ members }) => members), lines: sum('lines'), otherLines: sum('otherLines') };
 }
 
-export async function hintsOf({ settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
+export async function hintsOf({ host, settings, launch: { file }, pid, pathOf }: LocalMember): Promise<LogHints> {
   const outputs = listOf(settings, 'log-outputs').filter(
     (each) => !/^(default|(\/dev\/)?std(err|out)|systemd\/journal)$/.test(each),
   );
   const isUnit = file.endsWith('.service');
   const redirected = isUnit
-    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await localHost.read(file))
+    ? /^Standard(?:Error|Output)=(?:file|append|truncate):(\/.*)$/m.exec(await host.read(file))
     : null;
   const isStaticPod = /^\/etc\/kubernetes\/|\/rke2\//.test(file);
   return {

@@ -1,11 +1,11 @@
 /**
- * The etcds of this machine, each with what starts it: those that run, and those of which only files tell, because they are down.
- * Settings are read by the reader of `--config`, wherever they stand.
+ * Finds the etcds on a host, with their configuration: running ones by their process, and stopped ones by their manifest or unit.
+ * The configuration is parsed as for `--config`.
  */
-import { access, constants, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { type LocalEtcd, localEtcds, ownPath } from '../collect/local-etcds.ts';
-import { localHost } from '../collect/host.ts';
+import type { Host } from '../collect/host.ts';
+import { canList } from '../collect/host-files.ts';
 import { processIds } from '../collect/tcp-sockets.ts';
 import { launchesIn } from '../config/formats/index.ts';
 import { variablesStart } from '../config/formats/variables-file.ts';
@@ -14,32 +14,33 @@ import { isKnown, listOf, type Settings, settingsOf, valueOf } from '../checks/c
 import { launchesOf } from '../config/start/launches.ts';
 import { assignmentOf } from '../config/text/words.ts';
 import { ofProcess } from '../checks/signals/settings.ts';
-import { filesAround, machineFiles } from './config-files.ts';
+import { filesOn } from './config-files.ts';
 
 export interface LocalMember {
+  readonly host: Host;
   readonly launch: Launch;
   readonly settings: Settings;
   /** Null if it does not run. */
   readonly pid: number | null;
   /** The open database, as a path below /proc; null if it has none, or this user does not see it. */
   readonly database: string | null;
-  /** Where a path of its settings is for this process: it may run in a container, or in another folder. */
+  /** Translates a path in its configuration to a path on the host: etcd may run in a container, or in another directory. */
   readonly pathOf: (named: string) => string;
-  /** What tells of it: `the etcd that runs here`. */
+  /** How it was found: `the etcd process on this host`, or a path. */
   readonly from: string;
 }
 
 export const fromNode = 'the built-in server running on this host';
 
-/** Those that serve come first, the oldest before the others, and those that do not run come last. */
-export async function localMembers(): Promise<readonly LocalMember[]> {
-  const servers = await localEtcds();
+/** Serving etcds come first, oldest first. Stopped ones come last. */
+export async function localMembers(host: Host): Promise<readonly LocalMember[]> {
+  const servers = await localEtcds(host);
   // An etcd that waits at its start has no files open yet.
-  const pids = new Set([...servers.map(({ pid }) => pid), ...(await processesNamed('etcd'))]);
+  const pids = new Set([...servers.map(({ pid }) => pid), ...(await processesNamed(host, 'etcd'))]);
   const serverOf = (pid: number): LocalEtcd | undefined => servers.find((each) => each.pid === pid);
-  const members = (await Promise.all([...pids].map((pid) => running(pid, serverOf(pid))))).flat();
-  for (const told of await toldByFiles(servers)) {
-    if (!members.some((member) => isSame(member, told))) members.push(told);
+  const members = (await Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid))))).flat();
+  for (const configured of await configuredMembers(host, servers)) {
+    if (!members.some((member) => isSame(member, configured))) members.push(configured);
   }
   return members;
 }
@@ -52,56 +53,56 @@ export interface DataDirectory {
 }
 
 /** Of the members that have one, whether they run or not. */
-export async function localDataDirectories(members?: readonly LocalMember[]): Promise<readonly DataDirectory[]> {
-  const found = (members ?? (await localMembers())).map(async (member) => {
+export async function localDataDirectories(members: readonly LocalMember[]): Promise<readonly DataDirectory[]> {
+  const found = members.map(async (member) => {
     const path = await dataDirectoryOf(member);
     return path === null ? [] : [{ name: valueOf(member.settings, 'name'), path }];
   });
   return (await Promise.all(found)).flat();
 }
 
-async function dataDirectoryOf({ settings, database, pathOf }: LocalMember): Promise<string | null> {
-  const open = database === null ? null : await readlink(database).catch(() => null);
+async function dataDirectoryOf({ host, settings, database, pathOf }: LocalMember): Promise<string | null> {
+  const open = database === null ? null : await host.files.link(database).catch(() => null);
   const path = pathOf(open === null ? dataDirectoryIn(settings) : dirname(dirname(dirname(open))));
-  return (await isReadable(join(path, 'member'))) ? lasting(path) : null;
+  return (await canList(host, join(path, 'member'))) ? lasting(host, path) : null;
 }
 
 function dataDirectoryIn(settings: Settings): string {
   return valueOf(settings, 'data-dir') || `${valueOf(settings, 'name')}.etcd`;
 }
 
-export async function processesNamed(name: string): Promise<readonly number[]> {
-  const pids = await processIds(localHost);
-  const programs = await Promise.all(pids.map(async (pid) => (await wordsOf(pid))[0]?.split('/').at(-1)));
+export async function processesNamed(host: Host, name: string): Promise<readonly number[]> {
+  const pids = await processIds(host);
+  const programs = await Promise.all(pids.map(async (pid) => (await wordsOf(host, pid))[0]?.split('/').at(-1)));
   return pids.filter((_, i) => programs[i] === name);
 }
 
 /** Its command line. */
-export async function wordsOf(pid: number): Promise<readonly string[]> {
-  return (await localHost.read(`/proc/${pid}/cmdline`)).split('\0').slice(0, -1);
+export async function wordsOf(host: Host, pid: number): Promise<readonly string[]> {
+  return (await host.read(`/proc/${pid}/cmdline`)).split('\0').slice(0, -1);
 }
 
 /** Without the right to look into the process, its paths are taken for those of this machine. */
-export async function pathsOf(pid: number): Promise<LocalMember['pathOf']> {
-  if (!(await isReadable(`/proc/${pid}/root`))) return (named) => named;
-  const folder = await readlink(`/proc/${pid}/cwd`).catch(() => '/');
+export async function pathsOf(host: Host, pid: number): Promise<LocalMember['pathOf']> {
+  if (!(await canList(host, `/proc/${pid}/root`))) return (named) => named;
+  const folder = await host.files.link(`/proc/${pid}/cwd`).catch(() => '/');
   return (named) => join(`/proc/${pid}/root`, isAbsolute(named) ? named : join(folder, named));
 }
 
 /** None for an etcd inside another program, such as k3s, and for a proxy. */
-async function running(pid: number, server: LocalEtcd | undefined): Promise<readonly LocalMember[]> {
-  const words = await wordsOf(pid);
+async function running(host: Host, pid: number, server: LocalEtcd | undefined): Promise<readonly LocalMember[]> {
+  const words = await wordsOf(host, pid);
   const start = words.findIndex((word, i) => /(^|\/)etcd[^/]*$/.test(word) || (i > 0 && word === 'node'));
   const isNode = server?.name === 'bench node';
   if (start < 0 || (start > 0 && !isNode)) return [];
   const file = `/proc/${pid}/cmdline`;
-  const environment = await localHost.read(`/proc/${pid}/environ`);
+  const environment = await host.read(`/proc/${pid}/environ`);
   const variables = environment
     .split('\0')
     .flatMap((text) => assignmentOf({ text, file: `/proc/${pid}/environ`, line: null }) ?? [])
     .filter(({ name }) => name.startsWith('ETCD'));
   const placed = (text: string): Placed => ({ text, file, line: null });
-  const pathOf = await pathsOf(pid);
+  const pathOf = await pathsOf(host, pid);
   const launches = await launchesOf(
     {
       ...{
@@ -109,24 +110,24 @@ async function running(pid: number, server: LocalEtcd | undefined): Promise<read
         file,
         commands: [{ words: ['etcd', ...words.slice(start + 1)].map(placed), variables }],
       },
-      partOf: (await isReadable(`/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)',
+      partOf: (await canList(host, `/proc/${pid}/root`)) ? null : 'the process environment (readable only by root)',
     },
-    filesOf(pathOf),
+    filesOf(host, pathOf),
   );
   const from = isNode ? fromNode : 'the etcd process on this host';
   const database = server?.files?.database ?? null;
-  return launches.map((launch) => ({ launch, settings: settingsOf(launch), pid, database, pathOf, from }));
+  return launches.map((launch) => ({ host, launch, settings: settingsOf(launch), pid, database, pathOf, from }));
 }
 
-function filesOf(pathOf: LocalMember['pathOf']): OtherFiles {
-  const machine = machineFiles();
+function filesOf(host: Host, pathOf: LocalMember['pathOf']): OtherFiles {
+  const machine = filesOn(host);
   return { ...machine, read: (path, unread) => machine.read(pathOf(path), unread) };
 }
 
 /** OpenShift mounts this folder into its pods as static-pod-certs, which its files name. */
 const openShift = '/etc/kubernetes/static-pod-resources/etcd-certs';
 
-/** Of two that tell of the same etcd the first counts: a unit has the files that it reads. */
+/** If two files describe the same etcd, the first one is used: a unit includes the files that it reads. */
 const places: readonly (readonly [pattern: string, from?: string])[] = [
   ['/etc/kubernetes/manifests/etcd.yaml'],
   ['/var/lib/rancher/k3s/server/db/etcd/config', 'the k3s etcd configuration'],
@@ -141,18 +142,18 @@ const places: readonly (readonly [pattern: string, from?: string])[] = [
   [`${openShift}/configmaps/etcd-scripts/etcd.env`, 'the OpenShift etcd configuration'],
 ];
 
-async function toldByFiles(servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {
-  const machine = machineFiles();
+async function configuredMembers(host: Host, servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {
+  const machine = filesOn(host);
   const pathOf = (named: string): string => named.replace('/etc/kubernetes/static-pod-certs', openShift);
   const members: LocalMember[] = [];
   for (const [pattern, from] of places) {
     for (const path of await machine.match(pattern)) {
-      if (await isAlias(path)) continue;
+      if (await isAlias(host, path)) continue;
       const text = (await machine.read(path, null)) ?? '';
-      const host = servers.find(({ name }) => name.startsWith('k3s') && path.includes('/k3s/'));
-      const [pid, database] = [host?.pid ?? null, host?.files?.database ?? null];
-      for (const launch of await launchesAt(text, path)) {
-        const member = { launch, settings: settingsOf(launch), pid, database, pathOf, from: from ?? path };
+      const k3s = servers.find(({ name }) => name.startsWith('k3s') && path.includes('/k3s/'));
+      const [pid, database] = [k3s?.pid ?? null, k3s?.files?.database ?? null];
+      for (const launch of await launchesAt(host, text, path)) {
+        const member = { host, launch, settings: settingsOf(launch), pid, database, pathOf, from: from ?? path };
         if (await isInUse(member)) members.push(member);
       }
     }
@@ -160,8 +161,8 @@ async function toldByFiles(servers: readonly LocalEtcd[]): Promise<readonly Loca
   return members;
 }
 
-async function launchesAt(text: string, path: string): Promise<readonly Launch[]> {
-  const others = filesAround(path);
+async function launchesAt(host: Host, text: string, path: string): Promise<readonly Launch[]> {
+  const others = filesOn(host, path);
   // OpenShift's file may have only the variables of etcdctl, and so start no etcd.
   if (path.startsWith(openShift)) return launchesOf(await variablesStart(text, path, others), others);
   return launchesIn(text, path, others).catch(() => []);
@@ -169,19 +170,20 @@ async function launchesAt(text: string, path: string): Promise<readonly Launch[]
 
 /** A package leaves a unit, also on a machine that needs only its etcdctl. A link to that unit is no more. */
 async function isInUse(member: LocalMember): Promise<boolean> {
-  const { file, args, variables, configFile } = member.launch;
-  const isOfPackage = file.startsWith('/etc/') ? await isLink(file) : file.endsWith('.service');
+  const { host, launch, settings } = member;
+  const { file, args, variables, configFile } = launch;
+  const isOfPackage = file.startsWith('/etc/') ? await isLink(host, file) : file.endsWith('.service');
   const isSetUp = configFile !== null || [...args, ...variables].some((each) => each.file !== file);
-  return !isOfPackage || isSetUp || (await stat(dataDirectoryIn(member.settings)).catch(() => null)) !== null;
+  return !isOfPackage || isSetUp || (await host.files.stat(dataDirectoryIn(settings)).catch(() => null)) !== null;
 }
 
 /** Debian's etcd2.service. By that name the unit would read other files. */
-async function isAlias(path: string): Promise<boolean> {
-  return path.endsWith('.service') && basename(await readlink(path).catch(() => path)) !== basename(path);
+async function isAlias(host: Host, path: string): Promise<boolean> {
+  return path.endsWith('.service') && basename(await host.files.link(path).catch(() => path)) !== basename(path);
 }
 
-function isLink(path: string): Promise<boolean> {
-  return readlink(path).then(
+function isLink(host: Host, path: string): Promise<boolean> {
+  return host.files.link(path).then(
     () => true,
     () => false,
   );
@@ -196,16 +198,9 @@ function isSame({ settings: one }: LocalMember, { settings: other }: LocalMember
   return dataDirectoryIn(one) === dataDirectoryIn(other) || portsOf(one).some((port) => portsOf(other).includes(port));
 }
 
-/** A path of this machine, if it is the same file there: one below /proc ends with the process. */
-export async function lasting(path: string): Promise<string> {
+/** A path below /proc is valid only while its process runs. Returns the host's own path instead, if that is the same file. */
+export async function lasting(host: Host, path: string): Promise<string> {
   const plain = ownPath(path);
-  const [here = null, there = null] = await Promise.all([plain, path].map((each) => stat(each).catch(() => null)));
+  const [here = null, there = null] = await Promise.all([plain, path].map((each) => host.files.stat(each).catch(() => null)));
   return here !== null && here.ino === there?.ino && here.dev === there.dev ? plain : path;
-}
-
-function isReadable(path: string): Promise<boolean> {
-  return access(path, constants.R_OK).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,8 +1,8 @@
-/** Translates the configuration of a local member into what it needs from this host. Paths in a container follow its mounts. */
+/** Translates the configuration of a member into what it needs from its host. Paths in a container follow its mounts. */
 import { basename, isAbsolute, relative } from 'node:path';
 import { endpointOf } from '../collect/ask-servers.ts';
 import { type Account, accountNamed, accountOfProcess, type RootedPath } from '../collect/file-access.ts';
-import { localHost } from '../collect/host.ts';
+import type { Host } from '../collect/host.ts';
 import { ownPath } from '../collect/local-etcds.ts';
 import type { Requirements, TlsFile } from '../collect/obstacles.ts';
 import { plainAddress } from '../collect/tcp-sockets.ts';
@@ -10,27 +10,27 @@ import { mountOf } from '../checks/config/path-checks.ts';
 import { isKnown, listOf, type Settings, valueOf } from '../checks/config/settings.ts';
 import { ofProcess } from '../checks/signals/settings.ts';
 import { unitLines, valuesOf } from '../config/text/unit-lines.ts';
-import { machineFiles } from './config-files.ts';
+import { filesOn } from './config-files.ts';
 import { fromNode, type LocalMember } from './local-members.ts';
 
 type Locate = (flag: string) => RootedPath | null;
 
 /** Of a running member, only its TLS files. Null if its view of the host is unknown. */
 export async function requirementsOf(member: LocalMember): Promise<Requirements | null> {
-  const { pid, settings, pathOf, from } = member;
+  const { host, pid, settings, pathOf, from } = member;
   if (pid === null) return settings.format === ofProcess ? null : startRequirements(member);
   if (from === fromNode || !pathOf('/').startsWith('/proc/')) return null;
   const locate: Locate = (flag) => {
     const path = knownValue(settings, flag);
     return path === '' ? null : { root: `/proc/${pid}/root`, below: ownPath(pathOf(path)) };
   };
-  const account = await accountOfProcess(localHost, pid);
+  const account = await accountOfProcess(host, pid);
   return { account, mayBeElsewhere: false, tlsFiles: tlsFilesOf(settings, locate) };
 }
 
-async function startRequirements({ settings, pathOf }: LocalMember): Promise<Requirements | null> {
+async function startRequirements({ host, settings, pathOf }: LocalMember): Promise<Requirements | null> {
   const { deployment, unit, volumes } = settings;
-  const directive = await directivesOf(settings);
+  const directive = await directivesOf(host, settings);
   const sets = (...names: readonly string[]): boolean => names.some((name) => directive(name) !== '');
   if (sets('RootDirectory', 'RootImage', 'BindPaths', 'BindReadOnlyPaths', 'LoadCredential')) return null;
   const isContainer = deployment !== undefined || volumes !== undefined;
@@ -45,7 +45,7 @@ async function startRequirements({ settings, pathOf }: LocalMember): Promise<Req
   };
 
   const named = isNative && !sets('DynamicUser', 'AmbientCapabilities') ? directive('User') : '';
-  const user = named === '' ? null : await accountNamed(localHost, named);
+  const user = named === '' ? null : await accountNamed(host, named);
   const hasOtherGroups = sets('SupplementaryGroups') || !['', named].includes(directive('Group'));
   const directory = locate('data-dir');
   const ownWal = directory && { ...directory, below: `${directory.below}/member/wal` };
@@ -72,8 +72,8 @@ function knownValue(settings: Settings, flag: string): string {
 }
 
 /** The last value of a directive in the unit and its drop-ins; '' without one. Settings omit these, because bundles include them. */
-async function directivesOf({ file, unit }: Settings): Promise<(name: string) => string> {
-  const machine = machineFiles();
+async function directivesOf(host: Host, { file, unit }: Settings): Promise<(name: string) => string> {
+  const machine = filesOn(host);
   const paths = unit ? [file, ...(await machine.match(`/etc/systemd/system/${basename(file)}.d/*.conf`))] : [];
   const files = await Promise.all(paths.map(async (path) => unitLines((await machine.read(path, null)) ?? '', path)));
   const lines = files.flatMap((each) => each.lines);

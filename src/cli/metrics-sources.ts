@@ -4,14 +4,16 @@ import { withoutLogin } from '../base/login-in-url.ts';
 import type { Settings } from '../checks/config/settings.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { endpointOf } from '../collect/ask-servers.ts';
+import { localHost } from '../collect/host.ts';
 import { MetricsFinder } from '../collect/metrics-finder.ts';
 import { endpointsOf, type Listeners } from '../collect/metrics-routes.ts';
 import type { TypedFlags } from './flags.ts';
+import type { LocalMember } from './local-members.ts';
 
-/** `configurations` are those of `--config`. Throws a Failure USAGE. */
-export function metricsFinderOf(flags: TypedFlags, configurations: readonly Settings[] = []): MetricsFinder {
+/** `configurations` are those of `--config`. `members` default to the etcds on the local host. Throws a Failure USAGE. */
+export function metricsFinderOf(flags: TypedFlags, configurations: readonly Settings[] = [], members?: readonly LocalMember[]): MetricsFinder {
   const given = flags.all('metrics-url').flatMap((text) => text.split(/,(?![^/]*@)/).map(parseMetricsUrl));
-  return new MetricsFinder(given, () => listenersOf(configurations));
+  return new MetricsFinder(given, () => listenersOf(configurations, members));
 }
 
 function parseMetricsUrl(text: string): Endpoint {
@@ -23,9 +25,9 @@ function parseMetricsUrl(text: string): Endpoint {
 }
 
 /** Most commands never need the parsers of configuration files, so they are loaded on demand. */
-async function listenersOf(given: readonly Settings[]): Promise<readonly Listeners[]> {
+async function listenersOf(given: readonly Settings[], members?: readonly LocalMember[]): Promise<readonly Listeners[]> {
   const { listOf } = await import('../checks/config/settings.ts');
-  const local = await (await import('./local-members.ts')).localMembers();
+  const local = members ?? (await (await import('./local-members.ts')).localMembers(localHost));
   return [...given, ...local.map(({ settings }) => settings)].map((settings) => {
     const urls = (flag: string): readonly Endpoint[] => endpointsOf(listOf(settings, flag));
     return {

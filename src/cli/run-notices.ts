@@ -1,6 +1,7 @@
 /** What a run says beside its answer: before the load what it takes and leaves out, and after it what is left. */
 import { formatCount } from '../base/figures.ts';
 import { shellLine } from '../base/shell-line.ts';
+import { localHost } from '../collect/host.ts';
 import { localEtcds } from '../collect/local-etcds.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { removalCommand } from '../bench/guards/cleanup.ts';
@@ -20,7 +21,7 @@ export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts)
   if (options.cluster === null && options.targets.length === 0 && process.env['ETCDCTL_ENDPOINTS'] !== undefined)
     log.info('ETCDCTL_ENDPOINTS is ignored: to benchmark that cluster, add --endpoints env');
   for (const line of experiment?.leftOut ?? []) log.info(`skipped: ${line}`);
-  const neighbours = options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds()) : null;
+  const neighbours = options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds(localHost)) : null;
   if (neighbours !== null) log.info(`${neighbours} and may slow down during this run`);
   if (metrics !== null) log.info(`serving metrics at ${metrics.url}`);
 }

@@ -1,17 +1,17 @@
 /** Reads from the configuration of a running member what the probes of its peers need. */
 import { isOn, listOf, valueOf } from '../checks/config/settings.ts';
 import type { WaitingMember } from '../collect/network/gather-startup.ts';
-import { machineFiles } from './config-files.ts';
+import { filesOn } from './config-files.ts';
 import type { LocalMember } from './local-members.ts';
 
 export async function waitingMember(
-  { settings, pathOf }: LocalMember,
+  { host, settings, pathOf }: LocalMember,
   pid: number,
   clientUrl: string,
 ): Promise<WaitingMember> {
   const pemOf = async (...flags: readonly string[]): Promise<string | null> => {
     const path = flags.map((flag) => valueOf(settings, flag)).find((each) => each !== '');
-    return path === undefined ? null : (await machineFiles().read(pathOf(path), null)) || null;
+    return path === undefined ? null : (await filesOn(host).read(pathOf(path), null)) || null;
   };
   const isUnverified = isOn(settings, 'peer-auto-tls') && valueOf(settings, 'peer-cert-file') === '';
   return {

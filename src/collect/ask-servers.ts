@@ -8,8 +8,9 @@ import type { TlsSettings } from '../client/channel.ts';
 import { type Endpoint, parseEndpoint } from '../client/endpoint.ts';
 import { targetFailure } from '../client/control.ts';
 import type { Host } from './host.ts';
+import { hostAt } from './member-hosts.ts';
 import { peerListAt } from './peer-port.ts';
-import { type Answer, hex, isSame, isTimeout, type Place, type ServerCalls } from './server-calls.ts';
+import { type Answer, hex, isSame, isTimeout, type Place, type Route, type ServerCalls } from './server-calls.ts';
 import { BlockList, isIP } from 'node:net';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import { Failure } from '../base/failure.ts';
@@ -49,7 +50,8 @@ export async function askServers(
     }
   };
 
-  const given = endpoints.map((endpoint) => ({ endpoint, tls, host, isTrusted: true }));
+  const routeTo = (endpoint: Endpoint): Route => ({ endpoint, tls, host: host && hostAt(host, endpoint) });
+  const given = endpoints.map((endpoint) => ({ ...routeTo(endpoint), isTrusted: true }));
   const before = performance.eventLoopUtilization();
   await Promise.all(given.map(ask));
   // On a very busy machine the time runs out before this process has loaded its TLS, or read the answers.
@@ -67,7 +69,7 @@ export async function askServers(
   for (const { url } of endpoints) urls.delete(url);
   const listed = [...urls].slice(0, urlsMax).map((url) => parseEndpoint(url));
   const isTrusted = (endpoint: Endpoint): boolean => !calls.hasUser || !isLocal(endpoint);
-  await Promise.all(listed.map((endpoint) => ask({ endpoint, tls, host, isTrusted: isTrusted(endpoint) })));
+  await Promise.all(listed.map((endpoint) => ask({ ...routeTo(endpoint), isTrusted: isTrusted(endpoint) })));
 
   for (let i = 0; i < searchesMax; i++) await Promise.all(searchPlaces(answers, given).map(ask));
   for (const { place } of answers) failures.delete(place.endpoint.url);

@@ -11,13 +11,15 @@ import { endpointOf } from './ask-servers.ts';
 import { connectionsTo, type Reading } from './client-connections.ts';
 import { type ClientEvidence, clientsBetween, type ClientsEvidence } from './client-tallies.ts';
 import type { MemberEvidence } from './cluster-evidence.ts';
-import type { Host } from './host.ts';
-import { etcdAt, hasStartedAt, isHere, type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { type Host, ownPidsOn } from './host.ts';
+import { etcdAt, hasStartedAt, type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { hasAddress, hostsOf } from './member-hosts.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { addressIn, tcpSockets } from './tcp-sockets.ts';
 
 interface LocalMember {
   readonly id: string;
+  readonly host: Host;
   readonly etcd: LocalEtcd;
   readonly ports: ReadonlySet<number>;
 }
@@ -31,7 +33,7 @@ export async function gatherClients(
 ): Promise<Seen<ClientsEvidence>> {
   const here = await membersHere(host, members);
   if (here.value === null) return here;
-  const look = (): Promise<readonly Reading[]> => Promise.all(here.value.map((each) => readingOf(host, each)));
+  const look = (): Promise<readonly Reading[]> => Promise.all(here.value.map(readingOf));
   const startMs = nowMs();
   const first = await look();
   await sleep(timeMs);
@@ -40,8 +42,8 @@ export async function gatherClients(
   // Both looks take equally long, so this is the time between them.
   const seconds = (middleMs - startMs) / 1e3;
   const clients = await Promise.all(
-    here.value.map(async ({ id, etcd }, i) => {
-      const gateway = await gatewayOf(host, etcd.pid);
+    here.value.map(async ({ id, host: own, etcd }, i) => {
+      const gateway = await gatewayOf(own, etcd.pid);
       const hostOf = (address: string): ClientEvidence['host'] =>
         apiServers.has(address) ? 'api-server' : address === gateway ? 'gateway' : null;
       return clientsBetween(id, [first[i]!, second[i]!], hostOf);
@@ -51,18 +53,19 @@ export async function gatherClients(
 }
 
 /** Without the connections of this process, and those of etcd to itself: its HTTP API is a client of its gRPC. */
-async function readingOf(host: Host, { etcd, ports }: LocalMember): Promise<Reading> {
+async function readingOf({ host, etcd, ports }: LocalMember): Promise<Reading> {
   const reading = await connectionsTo(host, etcd.pid, ports);
-  const own = [process.pid, ...(/^(etcd|bench node)$/.test(etcd.name) ? [etcd.pid] : [])];
+  const own = [...ownPidsOn(host), ...(/^(etcd|bench node)$/.test(etcd.name) ? [etcd.pid] : [])];
   return { ...reading, connections: reading.connections.filter(({ program }) => !own.includes(program?.pid ?? -1)) };
 }
 
 async function membersHere(host: Host, members: readonly MemberEvidence[]): Promise<Seen<readonly LocalMember[]>> {
-  const etcds = await localEtcds(host);
-  const all = await Promise.all(members.map((member) => localMember(host, member, etcds)));
+  const hosts = hostsOf(host);
+  const etcds = await Promise.all(hosts.map(localEtcds));
+  const all = await Promise.all(hosts.flatMap((each, i) => members.map((member) => localMember(each, member, etcds[i]!))));
   const seen = all.filter((each) => each !== null);
   if (seen.length > 0) return found(seen);
-  if (etcds.some(({ files }) => files === null))
+  if (etcds.flat().some(({ files }) => files === null))
     return { ...unseen("this user cannot see etcd's connections"), remedy: 'run the command as root' };
   return { ...unseen('no member runs on this host'), remedy: "run the command as root on a member's host" };
 }
@@ -78,10 +81,10 @@ async function localMember(
 ): Promise<LocalMember | null> {
   const endpoint = member.later === null ? null : endpointOf(member.endpoint ?? '');
   if (endpoint === null) return null;
-  let etcd = isHere(endpoint) ? (await etcdAt(endpoint, etcds, host)).value : null;
+  let etcd = hasAddress(host, endpoint) ? (await etcdAt(endpoint, etcds, host)).value : null;
   const startedAtSeconds = member.metrics.value?.startedAtSeconds ?? null;
   for (const each of etcds) etcd ??= (await hasStartedAt(each.pid, startedAtSeconds, host)) ? each : null;
-  return etcd?.files ? { id: member.id, etcd, ports: await clientPorts(host, member, endpoint, etcd) } : null;
+  return etcd?.files ? { id: member.id, host, etcd, ports: await clientPorts(host, member, endpoint, etcd) } : null;
 }
 
 /** The port at which others dial peers, if a container publishes it under another number. */

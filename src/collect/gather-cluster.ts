@@ -27,7 +27,7 @@ import type {
 import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
-import { type Host, localHost } from './host.ts';
+import { type Host, localHost, timeOn } from './host.ts';
 import { gatherKeySets } from './key-sets.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
@@ -100,7 +100,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     keyMarksOf(surveyed),
   ]);
   const evidence: ClusterEvidence = {
-    checkedAt: new Date().toISOString(),
+    checkedAt: new Date(timeOn(host)).toISOString(),
     members,
     strangers: endpoints.flatMap(({ url }) =>
       asked.failures.has(url) && !urls.has(url) ? [{ endpoint: url, why: whyOf(asked.failures.get(url)) }] : [],

@@ -1,15 +1,18 @@
-/** Facts about this machine: cores, memory, swap, limits, the file system of a directory, and about an etcd that runs here. */
+/** Facts about a host: cores, memory, swap, limits, the file system of a directory, and the etcd that runs there. */
 import { availableParallelism, totalmem } from 'node:os';
 import { systemCodeOf } from '../base/failure.ts';
 import { cpuQuotaOf, type CpuQuota } from '../metrics/cpu-quota.ts';
 import { type Storage, storageUnder } from '../metrics/fingerprint.ts';
-import { parseSoftLimit, parseSwap } from '../metrics/proc-texts.ts';
+import { kilobytes, parseSoftLimit, parseSwap } from '../metrics/proc-texts.ts';
 import type { ClusterEvidence, MemberEvidence } from './cluster-evidence.ts';
 import { type Host, localHost } from './host.ts';
 import { type LocalEtcd, localEtcds } from './local-etcds.ts';
+import { hostsOf } from './member-hosts.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
 export interface HostEvidence {
+  /** Only for a remote host. */
+  readonly name?: string;
   readonly cores: number;
   readonly memoryBytes: number;
   /** Null if unknown. */
@@ -35,12 +38,12 @@ export interface IoPriority {
 
 /** Of the machine that an etcd shall use. `directory` is on its disk; `running` is an etcd that runs here already. */
 export async function hostFacts(directory: string, running: LocalEtcd | null = null): Promise<HostEvidence> {
-  const ioPriority = running === null ? unseen(await whyNoEtcd()) : await ioPriorityOf(running.pid);
+  const ioPriority = running === null ? unseen(await whyNoEtcd()) : await ioPriorityOf(running.pid, localHost);
   return { ...(await factsOf(localHost, directory)), cpuQuota: await cpuQuotaOf(running?.pid ?? 'self'), ioPriority };
 }
 
 /** Of the machine on which a member runs. `of` is that member. */
-export async function memberHostFacts(of: Seen<LocalEtcd>, host = localHost): Promise<HostEvidence> {
+export async function memberHostFacts(of: Seen<LocalEtcd>, host: Host): Promise<HostEvidence> {
   if (of.value === null) return { ...(await factsOf(host, null)), cpuQuota: null, ioPriority: of };
   const { pid, files } = of.value;
   const [facts, cpuQuota, ioPriority] = await Promise.all([
@@ -52,14 +55,16 @@ export async function memberHostFacts(of: Seen<LocalEtcd>, host = localHost): Pr
   return { ...facts, cpuQuota, ioPriority, ...(logFreeBytes === null ? {} : { logFreeBytes }) };
 }
 
-/** Adds what etcd does not report about itself, for the members that run on this host: CPU quota and free disk space. */
-export async function withLocalLimits(evidence: ClusterEvidence, host = localHost): Promise<ClusterEvidence> {
-  const etcds = evidence.members.some(({ resources }) => resources !== undefined) ? await localEtcds(host) : [];
+/** Adds what etcd does not report about itself, for the members whose process was sampled: CPU quota and free disk space. */
+export async function withLocalLimits(evidence: ClusterEvidence, host: Host): Promise<ClusterEvidence> {
+  const hosts = evidence.members.some(({ resources }) => resources !== undefined) ? hostsOf(host) : [];
+  const etcds = await Promise.all(hosts.map(localEtcds));
   const withLimits = async (member: MemberEvidence): Promise<MemberEvidence> => {
-    const etcd = etcds.find(({ pid }) => pid === member.resources?.pid);
+    const at = hosts.findIndex(({ remote }) => remote?.name === member.resources?.host);
+    const etcd = etcds[at]?.find(({ pid }) => pid === member.resources?.pid);
     if (etcd === undefined) return member;
     const cpuQuota = member.resources?.cpu.quota?.cores ?? null;
-    const diskFreeBytes = etcd.files && (await host.files.freeBytes(etcd.files.database).catch(() => null));
+    const diskFreeBytes = etcd.files && (await hosts[at]!.files.freeBytes(etcd.files.database).catch(() => null));
     return { ...member, ...(cpuQuota !== null && { cpuQuota }), ...(diskFreeBytes !== null && { diskFreeBytes }) };
   };
   return { ...evidence, members: await Promise.all(evidence.members.map(withLimits)) };
@@ -69,17 +74,24 @@ async function factsOf(host: Host, directory: string | null): Promise<Omit<HostE
   const [meminfo, limits, storage, freeBytes] = await Promise.all([
     host.read('/proc/meminfo'),
     host.read('/proc/self/limits'),
-    directory === null ? null : storageUnder(directory),
+    directory === null ? null : storageUnder(directory, { realpath: (path) => host.files.realpath(path), read: host.read }),
     directory === null ? null : host.files.freeBytes(directory).catch(() => null), // that etcd may have ended
   ]);
   return {
-    cores: availableParallelism(),
-    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    ...(host.remote && { name: host.remote.name }),
+    ...(await capacityOf(host, meminfo)),
     swapBytes: parseSwap(meminfo),
     openFilesMax: parseSoftLimit(limits, 'Max open files'),
     freeBytes,
     storage,
   };
+}
+
+async function capacityOf(host: Host, meminfo: string): Promise<Pick<HostEvidence, 'cores' | 'memoryBytes'>> {
+  if (host.remote === undefined)
+    return { cores: availableParallelism(), memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity) };
+  const cores = (await host.read('/proc/stat')).match(/^cpu\d/gm)?.length ?? 1;
+  return { cores, memoryBytes: kilobytes(meminfo, 'MemTotal') ?? 0 };
 }
 
 /** The free space of the disk of `path`. Null if `other` is on the same one. */
@@ -102,7 +114,7 @@ async function whyNoEtcd(): Promise<string> {
 const looksMax = 3;
 
 /** Runs `ionice`, because Node has no function for this system call. */
-export async function ioPriorityOf(pid: number, host = localHost): Promise<Seen<IoPriority>> {
+export async function ioPriorityOf(pid: number, host: Host): Promise<Seen<IoPriority>> {
   let why = '';
   for (let looks = 0; looks < looksMax; looks++) {
     try {

@@ -1,13 +1,12 @@
 /**
- * The servers of etcd that run on this machine: etcd itself, also in a container, those inside k3s and others, and `bench
- * node`. All keep their database and a file of their log open, which root sees. Without root, names have to do.
+ * Finds the etcd servers that run on a host: etcd itself (also in a container), those embedded in k3s and others, and `bench
+ * node`. Each keeps its database and a WAL file open, which only root can see. Other users have to rely on process names.
  */
 import { isIP } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { basename } from 'node:path';
 import type { Address } from '../client/dial.ts';
 import { parseProcessName, parseStartTicks, ticksPerSec } from '../metrics/proc-texts.ts';
-import { type Host, localHost } from './host.ts';
+import type { Host } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import { openFilesOf, plainAddress, processIds, socketsAmong, tcpSockets } from './tcp-sockets.ts';
 
@@ -28,7 +27,7 @@ export interface EtcdFiles {
 }
 
 /** The oldest one first. */
-export async function localEtcds(host = localHost): Promise<readonly LocalEtcd[]> {
+export async function localEtcds(host: Host): Promise<readonly LocalEtcd[]> {
   const all = await Promise.all((await processIds(host)).map((pid) => etcdIn(host, pid)));
   return all.filter((each) => each !== null);
 }
@@ -66,14 +65,14 @@ export function ownPath(path: string): string {
 }
 
 /** When a process began, in Unix milliseconds; null if it has ended. */
-export async function startOf(pid: number, host = localHost): Promise<number | null> {
+export async function startOf(pid: number, host: Host): Promise<number | null> {
   const bootedAt = Number(/^btime (\d+)/m.exec(await host.read('/proc/stat'))?.[1]);
   const ticks = parseStartTicks(await host.read(`/proc/${pid}/stat`));
   return ticks === null || Number.isNaN(bootedAt) ? null : (bootedAt + ticks / ticksPerSec) * 1e3;
 }
 
 /** Whether it is the process that tells this start in its metrics. To the tick: others may have started in the same second. */
-export async function hasStartedAt(pid: number, seconds: number | null, host = localHost): Promise<boolean> {
+export async function hasStartedAt(pid: number, seconds: number | null, host: Host): Promise<boolean> {
   const startedMs = await startOf(pid, host);
   if (seconds === null || startedMs === null) return false;
   const off = startedMs / 1e3 - seconds;
@@ -85,7 +84,7 @@ export async function hasStartedAt(pid: number, seconds: number | null, host = l
 export async function etcdAt(
   { host: name, port, socketPath }: Address,
   etcds: readonly LocalEtcd[],
-  host = localHost,
+  host: Host,
 ): Promise<Seen<LocalEtcd>> {
   const there =
     socketPath === null
@@ -128,10 +127,4 @@ async function unixSocket(host: Host, path: string): Promise<readonly ListeningS
 function isSame(address: string, host: string): boolean {
   const name = host === 'localhost' ? '127.0.0.1' : host;
   return isIP(name) !== 0 && plainAddress(name) === address;
-}
-
-/** Whether the address is one of this machine, as far as this network namespace has it. */
-export function isHere({ host, socketPath }: Pick<Address, 'host' | 'socketPath'>): boolean {
-  const own = Object.values(networkInterfaces()).flatMap((addresses) => addresses?.map(({ address }) => address) ?? []);
-  return socketPath !== null || host === 'localhost' || own.includes(host ?? '');
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the log of an etcd of this machine, and reads its end: in a file, in the folder of its pod or container, or in the journal. For one
- * that runs, the process tells where that is, so that the log is its own.
+ * Finds the server log of an etcd on a host, and reads its end: from a file, the directory of its pod or container, or the journal. The
+ * location of a running etcd's log comes from its process, so that the log of another etcd is not read by mistake.
  */
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -8,7 +8,7 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import type { LogStory } from '../logs/story.ts';
-import { type Host, localHost, type RunError } from './host.ts';
+import { type Host, type RunError, timeOn } from './host.ts';
 import { ownPath } from './local-etcds.ts';
 import { type LogSource, readLogSources } from './log-sources.ts';
 import { found, type Seen, unseen } from './seen.ts';
@@ -32,13 +32,17 @@ export type LogPlace =
   | { readonly shown: string; readonly journal: readonly string[] };
 
 const dayMs = 86_400_000;
-/** Of all files together, and of the journal. An etcd in trouble writes gigabytes a day, and their end says the same. */
-const bytesMax = 64 * 2 ** 20;
-const sharedBytesMax = 16 * 2 ** 20;
-const journalLinesMax = 50_000;
+/**
+ * How much of the end of a log is read, over all of its files: a failing etcd can write gigabytes a day. `sharedBytes` applies to
+ * files that other programs also write to. The remote limits take about 3 s per host at 10 Mbit/s.
+ */
+const limits = {
+  local: { bytes: 64 * 2 ** 20, sharedBytes: 16 * 2 ** 20, journalLines: 50_000 },
+  remote: { bytes: 4 * 2 ** 20, sharedBytes: 4 * 2 ** 20, journalLines: 10_000 },
+};
 const journalMs = 15_000;
 
-export async function logPlaceOf(hints: LogHints, host = localHost): Promise<Seen<LogPlace>> {
+export async function logPlaceOf(hints: LogHints, host: Host): Promise<Seen<LogPlace>> {
   const { pid, files, isOnStdout, unit, isStaticPod } = hints;
   const [file] = files;
   if (file !== undefined) return found({ shown: ownPath(file), files: [file] });
@@ -94,7 +98,7 @@ async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
     }
     const [newest, ...older] = files.sort((a, b) => b.savedMs - a.savedMs);
     if (newest === undefined) return unseen(`${pods} contains no etcd log`);
-    const wanted = [newest, ...older.filter(({ savedMs }) => Date.now() - savedMs < dayMs)];
+    const wanted = [newest, ...older.filter(({ savedMs }) => timeOn(host) - savedMs < dayMs)];
     return found({ shown: join(newest.path, '..'), files: wanted.map(({ path }) => path).reverse() });
   } catch (thrown) {
     return unseen(`${pods}: ${systemReason(thrown)}`);
@@ -102,17 +106,20 @@ async function placeOfPod(host: Host, name: RegExp): Promise<Seen<LogPlace>> {
 }
 
 /** `origin` names the member where its lines do not. */
-export async function readLogAt(place: LogPlace, origin: string, host = localHost): Promise<Seen<LogStory>> {
+export async function readLogAt(place: LogPlace, origin: string, host: Host): Promise<Seen<LogStory>> {
   try {
     const sources = 'files' in place ? await endsOf(host, place, origin) : [await journal(host, place, origin)];
     const story = await readLogSources(sources);
     if (story.members.length > 0) return found(story);
-    return unseen(
-      `${place.shown} contains no etcd log lines${process.getuid?.() === 0 ? '' : ' that this user can read'}`,
-    );
+    const isRoot = host.remote?.isRoot ?? process.getuid?.() === 0;
+    return unseen(`${place.shown} contains no etcd log lines${isRoot ? '' : ' that this user can read'}`);
   } catch (thrown) {
     return unseen(thrown instanceof Failure ? thrown.message : `${place.shown}: ${systemReason(thrown)}`);
   }
+}
+
+function limitsOn({ remote }: Host): typeof limits.local {
+  return remote === undefined ? limits.local : limits.remote;
 }
 
 async function endsOf(
@@ -121,7 +128,7 @@ async function endsOf(
   origin: string,
 ): Promise<readonly LogSource[]> {
   const sources: LogSource[] = [];
-  let leftBytes = only === undefined ? bytesMax : sharedBytesMax;
+  let leftBytes = limitsOn(host)[only === undefined ? 'bytes' : 'sharedBytes'];
   for (const path of files.toReversed()) {
     const file = await host.files.stat(path);
     const { size, mtimeMs: savedMs } = file;
@@ -146,7 +153,8 @@ async function* linesMatching(input: Readable, pattern: RegExp): AsyncGenerator<
 /** Its last lines, whenever they were written: those of an etcd that ended last week say why. */
 async function journal(host: Host, place: Extract<LogPlace, { journal: unknown }>, origin: string): Promise<LogSource> {
   // Local times without a zone, as etcd 3.4 has them in some of its lines.
-  const words = ['journalctl', '--no-pager', '--quiet', '--all', '-o', 'short-precise', '-n', String(journalLinesMax)];
+  const lines = String(limitsOn(host).journalLines);
+  const words = ['journalctl', '--no-pager', '--quiet', '--all', '-o', 'short-precise', '-n', lines];
   const stdout = await host.run([...words, ...place.journal], journalMs).catch((thrown: RunError) => {
     const said = thrown.stderr?.toString().trim().split('\n').at(-1) || 'the command failed';
     const why =
@@ -157,5 +165,5 @@ async function journal(host: Host, place: Extract<LogPlace, { journal: unknown }
           : said;
     throw new Failure('LOG_FILE', `${place.shown}: ${why}`);
   });
-  return { path: place.shown, savedMs: Date.now(), origin, open: () => Readable.from([stdout]) };
+  return { path: place.shown, savedMs: timeOn(host), origin, open: () => Readable.from([stdout]) };
 }

@@ -10,7 +10,8 @@ import type { Dial } from '../client/dial.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { isLocal } from './ask-servers.ts';
 import { localHost } from './host.ts';
-import { etcdAt, isHere, localEtcds } from './local-etcds.ts';
+import { etcdAt, localEtcds } from './local-etcds.ts';
+import { hasAddress } from './member-hosts.ts';
 import { ofMember, readPage, type Scrape, scrapeAt, serverIdOf, type Witness } from './member-witnesses.ts';
 import { type Listeners, type MetricsRoute, metricsRoutes } from './metrics-routes.ts';
 import { type Missing, type Seen, unseen } from './seen.ts';
@@ -31,11 +32,11 @@ export class MetricsFinder {
   #configured: Promise<readonly Listeners[]> | undefined;
   /** By member id, for the members whose metrics are not at a client URL. */
   readonly #routes = new Map<string, Route>();
-  /** By URL: why a guess has failed, or null if an etcd has responded. */
+  /** By route: why a guess has failed, or null if an etcd has responded. */
   readonly #guesses = new Map<string, Promise<Missing | null>>();
-  /** By URL: the last connect timeout of a route that is no guess. */
+  /** By route: the last connect timeout of a route that is no guess. */
   readonly #dropped = new Map<string, { readonly why: Missing; readonly untilMs: number }>();
-  /** By URL: whether it leads to a process on this host. */
+  /** By route: whether it leads to a process on this host. */
   readonly #nearby = new Map<string, Promise<boolean>>();
 
   /** `given` is from `--metrics-url`. `readConfiguration` is called at most once, and only if a client URL has no metrics. */
@@ -93,14 +94,15 @@ export class MetricsFinder {
 
   async #scrapeUnlessDropped({ host = localHost, ...route }: Route): Promise<Seen<Scrape>> {
     const { url } = route.endpoint;
-    const earlier = this.#dropped.get(url);
+    const key = keyOf({ ...route, host });
+    const earlier = this.#dropped.get(key);
     if (earlier !== undefined && nowMs() < earlier.untilMs) return earlier.why;
     const dial: Dial = (address, signal) => {
       const timeout = AbortSignal.timeout(connectMs);
       return host.dial(address, AbortSignal.any([signal, timeout])).catch((thrown: unknown) => {
         if (!timeout.aborted) throw thrown;
         const message = `no connection within ${connectMs} ms`;
-        this.#dropped.set(url, { why: unseen(`${url}/metrics: ${message}`), untilMs: nowMs() + droppedMs });
+        this.#dropped.set(key, { why: unseen(`${url}/metrics: ${message}`), untilMs: nowMs() + droppedMs });
         throw new Error(message);
       });
     };
@@ -117,21 +119,26 @@ export class MetricsFinder {
   }
 
   #isNearby(place: Route): Promise<boolean> {
-    const { url } = place.endpoint;
-    if (!this.#nearby.has(url)) this.#nearby.set(url, isOnThisHost(place));
-    return this.#nearby.get(url)!;
+    const key = keyOf(place);
+    if (!this.#nearby.has(key)) this.#nearby.set(key, isOnThisHost(place));
+    return this.#nearby.get(key)!;
   }
 
   async #guess({ host = localHost, ...route }: Route): Promise<Seen<Scrape>> {
-    const { url } = route.endpoint;
-    const earlier = this.#guesses.get(url);
+    const key = keyOf({ ...route, host });
+    const earlier = this.#guesses.get(key);
     if (earlier !== undefined) return (await earlier) ?? scrapeAt({ ...route, host });
     const dial: Dial = (address, signal) =>
       host.dial(address, AbortSignal.any([signal, AbortSignal.timeout(guessConnectMs)]));
     const scraping = scrapeAt({ ...route, host: { ...host, dial } });
-    this.#guesses.set(url, scraping.then(missOf));
+    this.#guesses.set(key, scraping.then(missOf));
     return scraping;
   }
+}
+
+/** A loopback URL means another listener on each host. */
+function keyOf({ endpoint, host }: Route): string {
+  return `${host?.remote?.name ?? ''} ${endpoint.url}`;
 }
 
 interface Attempt {
@@ -155,6 +162,6 @@ function missOf(scrape: Seen<Scrape>): Missing | null {
 
 /** An address of this host may be a tunnel or a load balancer, so an etcd has to listen there. */
 async function isOnThisHost({ endpoint, host = localHost }: Route): Promise<boolean> {
-  if (!isLocal(endpoint) && !isHere(endpoint)) return false;
+  if (!isLocal(endpoint) && !hasAddress(host, endpoint)) return false;
   return (await etcdAt(endpoint, await localEtcds(host), host)).value !== null;
 }

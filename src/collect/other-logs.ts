@@ -1,6 +1,6 @@
 /** Where else the log of a service may be if the journal has none: in syslog's files, in a file of its own, or with Docker. */
 import { join } from 'node:path';
-import type { Host } from './host.ts';
+import { type Host, timeOn } from './host.ts';
 import type { LogPlace } from './member-log.ts';
 
 const containers = '/var/lib/docker/containers';
@@ -29,7 +29,7 @@ export async function otherLogPlaces(host: Host, unit: string, isRunning: boolea
     }),
   );
   return files
-    .filter(({ savedMs }) => Date.now() - savedMs < ageMaxMs)
+    .filter(({ savedMs }) => timeOn(host) - savedMs < ageMaxMs)
     .sort((a, b) => b.savedMs - a.savedMs)
     .slice(0, placesMax)
     .map(({ path }) => ({ shown: path, files: [path], ...(shared.includes(path) && { only: syslogLinesOf(unit) }) }));

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 import { dirname, isAbsolute, join } from 'node:path';
 import { systemCodeOf } from '../base/failure.ts';
-import { type Host, localHost } from './host.ts';
+import { type Host, timeOn } from './host.ts';
 import { ownPath } from './local-etcds.ts';
 import { openFilesOf } from './tcp-sockets.ts';
 
@@ -36,7 +36,7 @@ export interface Started {
 /** The kernel reports the boot time, and so the start of a process, to the second. */
 const startSlackMs = 1_500;
 
-export async function driftOf(started: Started, host = localHost): Promise<ProcessDrift> {
+export async function driftOf(started: Started, host: Host): Promise<ProcessDrift> {
   const { pid, startedMs, files, peerUrls } = started;
   const binary = await host.files.link(`/proc/${pid}/exe`).catch(() => null);
   const all =
@@ -44,7 +44,7 @@ export async function driftOf(started: Started, host = localHost): Promise<Proce
   const changed = await Promise.all(
     all.map(async ({ path, kind }) => {
       const { mtimeMs = 0 } = (await host.files.stat(await resolvedInRoot(host, path)).catch(() => null)) ?? {};
-      const isNewer = mtimeMs > startedMs + startSlackMs && mtimeMs <= Date.now();
+      const isNewer = mtimeMs > startedMs + startSlackMs && mtimeMs <= timeOn(host);
       return isNewer ? [{ path: ownPath(path), kind, changedAt: new Date(mtimeMs).toISOString() }] : [];
     }),
   );

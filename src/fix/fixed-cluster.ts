@@ -6,6 +6,7 @@ import { ExitCode, Failure, messageOf } from '../base/failure.ts';
 import { endpointOf, isLocal } from '../collect/ask-servers.ts';
 import type { ClusterEvidence, MemberEvidence, StatusEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
+import { localHost } from '../collect/host.ts';
 import { withLocalLimits } from '../collect/host-facts.ts';
 import { type Answer, type Place, ServerCalls } from '../collect/server-calls.ts';
 import { targetFailure } from '../client/control.ts';
@@ -45,7 +46,7 @@ export class FixedCluster {
 
   /** Takes two or three seconds. */
   async look(): Promise<ClusterEvidence> {
-    return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options)));
+    return withUniqueNames(await withLocalLimits(await gatherCluster(this.#options), localHost));
   }
 
   /** Calls this member and no other, also behind a load balancer. */

@@ -40,11 +40,18 @@ export async function environment(limitMs = 3_000): Promise<Environment> {
       };
 }
 
+interface FileReader {
+  realpath(path: string): Promise<string>;
+  read(path: string): Promise<string>;
+}
+
+const localFiles: FileReader = { realpath, read: (path) => readFile(path, 'utf8') };
+
 /** The file system and the device of a directory; null if the system does not tell. */
-export async function storageUnder(directory: string): Promise<Storage | null> {
+export async function storageUnder(directory: string, files = localFiles): Promise<Storage | null> {
   try {
-    const real = await realpath(directory);
-    const mount = mountOf(real, await readFile('/proc/self/mountinfo', 'utf8'));
+    const real = await files.realpath(directory);
+    const mount = mountOf(real, await files.read('/proc/self/mountinfo'));
     return mount === null ? null : { directory: real, fileSystem: mount.fileSystem, device: mount.source };
   } catch {
     return null;

@@ -12,6 +12,7 @@ import { writeBundle } from '../../src/cli/check-bundle.ts';
 import { gatherSaved, resolveFiles } from '../../src/cli/check-saved.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords, type Typed } from '../../src/cli/flags.ts';
+import { localHost } from '../../src/collect/host.ts';
 import { readLogAt } from '../../src/collect/member-log.ts';
 import { readLogs } from '../../src/collect/read-logs.ts';
 import { SavedRecords } from '../../src/collect/saved/saved-records.ts';
@@ -192,12 +193,12 @@ describe('a rotated log that is compressed', () => {
 
   it("is read as part of a local member's log", async () => {
     const files = [file('pod/0.log.gz', packed), file('pod/0.log', compaction(20))];
-    expect((await readLogAt({ shown: 'pod', files }, 'cp1')).value?.lines).toBe(4);
+    expect((await readLogAt({ shown: 'pod', files }, 'cp1', localHost)).value?.lines).toBe(4);
   });
 
   it('is reported if it is truncated', async () => {
     const files = [file('cut-pod/0.log.gz', packed.subarray(0, 60)), file('cut-pod/0.log', compaction(20))];
-    expect(JSON.stringify(await readLogAt({ shown: 'pod', files }, 'cp1'))).toContain('0.log.gz cannot be read');
+    expect(JSON.stringify(await readLogAt({ shown: 'pod', files }, 'cp1', localHost))).toContain('0.log.gz cannot be read');
     await expect(readLogs([join(folder, 'cut-pod')], () => {})).rejects.toThrow('the gzip data is truncated');
   });
 });

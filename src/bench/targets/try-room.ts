@@ -2,6 +2,7 @@
 import { stat, statfs } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { formatBytes } from '../../base/figures.ts';
+import { localHost } from '../../collect/host.ts';
 import { localEtcds } from '../../collect/local-etcds.ts';
 import { type Untried, untried } from '../../collect/tried-restore.ts';
 
@@ -26,7 +27,7 @@ export class TryRoom {
   /** An etcd whose files this user does not see may be on any disk. */
   static async under(folder: string): Promise<TryRoom> {
     const { dev } = await stat(folder);
-    const neighbours = (await localEtcds()).map(async ({ files }) => {
+    const neighbours = (await localEtcds(localHost)).map(async ({ files }) => {
       if (files === null) return [0];
       const [database, log] = await Promise.all(
         [files.database, files.log].map((path) => stat(path).catch(() => null)),

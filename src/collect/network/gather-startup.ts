@@ -10,7 +10,7 @@ import { withSocket } from '../../client/dial.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { endpointOf } from '../ask-servers.ts';
 import { awaitedLock } from '../file-locks.ts';
-import { type Host, localHost } from '../host.ts';
+import type { Host } from '../host.ts';
 import { hasName } from '../member-probe.ts';
 import { type PeerList, peerListAt, speaksTls, unverified } from '../peer-port.ts';
 import { namespaceOf, openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
@@ -36,7 +36,7 @@ const membersMax = 16;
 /** No probe opens a connection later. */
 const budgetMs = 7_000;
 
-export async function gatherStartup(member: WaitingMember, host = localHost): Promise<StartupEvidence> {
+export async function gatherStartup(member: WaitingMember, host: Host): Promise<StartupEvidence> {
   const { pid } = member;
   const [lock, open, theirs, ours] = await Promise.all([
     awaitedLock(host, pid),

@@ -1,7 +1,8 @@
 /** Finds the process of a member among the etcds of this host, also if the member does not respond or has no metrics. */
 import { endpointOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
-import { hasStartedAt, isHere, type LocalEtcd } from '../local-etcds.ts';
+import { hasStartedAt, type LocalEtcd } from '../local-etcds.ts';
+import { hasAddress } from '../member-hosts.ts';
 import { plainAddress, tcpSockets } from '../tcp-sockets.ts';
 
 export interface MemberMarks {
@@ -61,7 +62,7 @@ async function serves(host: Host, { pid, files }: LocalEtcd, url: string): Promi
   const bound = (await tcpSockets(host, pid)).flatMap(({ state, local, inode }) =>
     state === 'listening' && local.port === peer.port && files.sockets.has(inode) ? local.address : [],
   );
-  return bound.some((each) => each === address || (['0.0.0.0', '::'].includes(each) && isNear && isHere(peer)));
+  return bound.some((each) => each === address || (['0.0.0.0', '::'].includes(each) && isNear && hasAddress(host, peer)));
 }
 
 function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {

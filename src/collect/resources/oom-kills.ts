@@ -1,7 +1,7 @@
 /** Attributes OOM kills to a member. The kernel log covers every etcd on the host, also those in other containers. */
 import { dirname, join } from 'node:path';
 import { parseCounter } from '../../metrics/proc-texts.ts';
-import type { Host } from '../host.ts';
+import { type Host, timeOn } from '../host.ts';
 import { startOf } from '../local-etcds.ts';
 import { type LoggedKill, readKernelLog } from './kernel-log.ts';
 import { printable, type Target } from './meter.ts';
@@ -24,7 +24,7 @@ function summaryOf(kills: readonly LoggedKill[]): OomKills | null {
 
 /** The kills of the predecessors of a running process, if the last one led to its start. */
 export async function killsBeforeStart({ host, pid, cgroups }: Target): Promise<OomKills | null> {
-  const uptimeSeconds = (Date.now() - ((await startOf(pid, host)) ?? 0)) / 1e3;
+  const uptimeSeconds = (timeOn(host) - ((await startOf(pid, host)) ?? 0)) / 1e3;
   const path = cgroups('memory')[0]?.path;
   if (uptimeSeconds > recentKillSeconds || path === undefined) return null;
   const { kills, slackSeconds } = await readKernelLog(host);
@@ -82,16 +82,16 @@ const walFilesMax = 16;
 
 /** `idleSeconds` is the time since the member last wrote to its database or WAL. */
 async function dataOf(
-  { files }: Host,
+  host: Host,
   { dataDirectory, walDirectory }: StoppedMember,
 ): Promise<{ databaseBytes: number | null; idleSeconds: number | null }> {
-  const wal = (await files.list(walDirectory).catch(() => [])).toSorted().slice(-walFilesMax);
+  const wal = (await host.files.list(walDirectory).catch(() => [])).toSorted().slice(-walFilesMax);
   const paths = [join(dataDirectory, 'member/snap/db'), ...wal.map((name) => join(walDirectory, name))];
-  const stats = await Promise.all(paths.map((path) => files.stat(path).catch(() => null)));
+  const stats = await Promise.all(paths.map((path) => host.files.stat(path).catch(() => null)));
   const times = stats.flatMap((stat) => stat?.mtimeMs ?? []);
   return {
     databaseBytes: stats[0]?.size ?? null,
-    idleSeconds: times.length === 0 ? null : (Date.now() - Math.max(...times)) / 1e3,
+    idleSeconds: times.length === 0 ? null : (timeOn(host) - Math.max(...times)) / 1e3,
   };
 }
 

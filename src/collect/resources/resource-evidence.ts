@@ -3,6 +3,8 @@
  * Rates and counts cover the seconds of the check, unless a field says otherwise.
  */
 export interface ResourceEvidence {
+  /** The host of the process, if it is a remote one. */
+  readonly host?: string;
   readonly pid: number;
   readonly seconds: number;
   readonly uptimeSeconds: number;

@@ -1,9 +1,10 @@
-/** Samples the processes of the members on this host at the start and at the end of a check. */
+/** Samples the processes of the members on their hosts at the start and at the end of a check. */
 import { nowMs, sleep } from '../../base/clock.ts';
 import type { Known } from '../ask-members.ts';
 import type { MemberEvidence } from '../cluster-evidence.ts';
-import type { Host } from '../host.ts';
-import { isHere, type LocalEtcd, localEtcds, startOf } from '../local-etcds.ts';
+import { type Host, ownPidsOn, timeOn } from '../host.ts';
+import { type LocalEtcd, localEtcds, startOf } from '../local-etcds.ts';
+import { hasAddress, hostsOf } from '../member-hosts.ts';
 import { cgroupsOf, ownerOf } from './cgroups.ts';
 import { meterCpu } from './cpu.ts';
 import { descriptorsOf } from './descriptors.ts';
@@ -24,24 +25,32 @@ interface Options {
 }
 
 type Process = Pick<LocalEtcd, 'pid' | 'files'>;
+type SecondSample = () => Promise<readonly (ResourceEvidence | null)[]>;
 
 /** Takes the first sample. The returned function takes the second, and adds `resources` to the members, in the order of `known`. */
 export async function watchMembers(
   known: readonly Known[],
   options: Options,
 ): Promise<(members: readonly MemberEvidence[]) => Promise<readonly MemberEvidence[]>> {
-  const etcds = await localEtcds(options.host);
-  const isClusterHere = known.some(({ places }) => places.some(({ endpoint }) => isHere(endpoint)));
+  const finishers = await Promise.all(hostsOf(options.host).map((host) => watchHost(known, { ...options, host })));
+  return async (members) => {
+    const byHost = await Promise.all(finishers.map((finish) => finish()));
+    return members.map((member, i) => {
+      const resources = byHost.map((all) => all[i]).find(Boolean);
+      return resources ? { ...member, resources } : member;
+    });
+  };
+}
+
+async function watchHost(known: readonly Known[], options: Options): Promise<SecondSample> {
+  const { host } = options;
+  const isClusterHere = known.some(({ places }) => places.some(({ endpoint }) => hasAddress(host, endpoint)));
   const marks = known.map(({ page, listed }) => ({
     startedAtSeconds: page.value?.value('process_start_time_seconds') ?? null,
     peerUrls: listed.peerURLs,
     isClusterHere,
   }));
-  const finish = await watch(await processesOf(options.host, marks, etcds), options);
-  return async (members) => {
-    const all = await finish();
-    return members.map((member, i) => (all[i] ? { ...member, resources: all[i] } : member));
-  };
+  return watch(await processesOf(host, marks, await localEtcds(host)), options);
 }
 
 const silentWindowMs = 1_500;
@@ -57,7 +66,7 @@ export async function sampleProcess(host: Host, pid: number): Promise<ResourceEv
 async function watch(
   processes: readonly (Process | null)[],
   options: Options,
-): Promise<() => Promise<readonly (ResourceEvidence | null)[]>> {
+): Promise<SecondSample> {
   if (processes.every((each) => each === null)) return async () => [];
   const startMs = nowMs();
   const before = await sampleProcesses(options.host);
@@ -84,7 +93,7 @@ async function meterProcess(
     meterDisk(target, files?.log ?? null),
   ]);
   return async (everyone) => {
-    const others = everyone.filter((each) => each.pid !== pid && each.pid !== process.pid);
+    const others = withoutOwnWork(host, everyone).filter((each) => each.pid !== pid);
     const window = { seconds: (nowMs() - startMs) / 1e3, neighbours: neighboursAmong(host, others) };
     const [pressure, threads, cpu, memory, disk, startedMs, owner] = await Promise.all([
       pressureMeter(window),
@@ -101,8 +110,16 @@ async function meterProcess(
       files === null ? [] : volumesOfRunning({ host, pid, searches: !isRepeated }, files),
       descriptorsOf(target, !isRepeated),
     ]);
-    const uptimeSeconds = Math.max(0, Date.now() - startedMs) / 1e3;
+    const uptimeSeconds = Math.max(0, timeOn(host) - startedMs) / 1e3;
     const usage = { threads, cpu, memory, disk, volumes, descriptors, pressure };
-    return { pid, seconds: window.seconds, uptimeSeconds, owner, ...usage, ...(kills && { kills }) };
+    const place = { pid, ...(host.remote && { host: host.remote.name }) };
+    return { ...place, seconds: window.seconds, uptimeSeconds, owner, ...usage, ...(kills && { kills }) };
   };
+}
+
+/** On a remote host, this check runs its commands as children of the processes that serve the connection. */
+function withoutOwnWork(host: Host, processes: readonly ProcessSample[]): readonly ProcessSample[] {
+  const own = new Set(ownPidsOn(host));
+  if (host.remote !== undefined) for (const { pid, parent } of processes) if (own.has(parent)) own.add(pid);
+  return processes.filter(({ pid }) => !own.has(pid));
 }

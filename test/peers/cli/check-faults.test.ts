@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
+import { localHost } from '../../../src/collect/host.ts';
 import { ioPriorityOf } from '../../../src/collect/host-facts.ts';
 import { PeerNetwork } from '../../../src/bench/targets/peer-network.ts';
 import { etcdKind } from '../../../src/bench/targets/server-kind.ts';
@@ -152,7 +153,7 @@ afterAll(() => disks.remove());
 
 it('a process has the last place at the disk', async () => {
   const busy = spawn('ionice', ['-c3', process.execPath, '-e', 'setInterval(() => {}, 1000)']);
-  const threads = async () => (await ioPriorityOf(busy.pid!)).value?.threads ?? [];
+  const threads = async () => (await ioPriorityOf(busy.pid!, localHost)).value?.threads ?? [];
   const words = async () => (await threads()).map((thread) => thread.words);
   await expect.poll(async () => (await threads())[0]?.count).toBeGreaterThan(4); // node starts them one after the other
   expect(await words()).toEqual(['idle']);

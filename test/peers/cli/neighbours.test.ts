@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellLine } from '../../../src/base/shell-line.ts';
+import { localHost } from '../../../src/collect/host.ts';
 import { memberHostFacts } from '../../../src/collect/host-facts.ts';
 import { etcdAt, localEtcds } from '../../../src/collect/local-etcds.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
@@ -34,20 +35,20 @@ afterAll(async () => {
 });
 
 it('is the one that listens at the endpoint', async () => {
-  const all = await localEtcds();
+  const all = await localEtcds(localHost);
   for (const { url, pid } of [etcd, embedded, node]) {
-    expect((await etcdAt(parseEndpoint(url), all)).value?.pid).toBe(pid);
+    expect((await etcdAt(parseEndpoint(url), all, localHost)).value?.pid).toBe(pid);
   }
   expect(all.find(({ pid }) => pid === embedded.pid)?.name).toBe('k3s-server');
   expect(all.find(({ pid }) => pid === node.pid)?.name).toBe('bench node');
-  expect((await etcdAt(parseEndpoint(etcd.peerUrl.replace('127.0.0.1', 'localhost')), all)).value?.pid).toBe(etcd.pid);
-  expect((await etcdAt(parseEndpoint('http://127.0.0.1:1'), all)).missing).toContain('no etcd on this host');
+  expect((await etcdAt(parseEndpoint(etcd.peerUrl.replace('127.0.0.1', 'localhost')), all, localHost)).value?.pid).toBe(etcd.pid);
+  expect((await etcdAt(parseEndpoint('http://127.0.0.1:1'), all, localHost)).missing).toContain('no etcd on this host');
 });
 
 it('has the free space of its log looked at where that is on another disk', async () => {
-  const all = await localEtcds();
+  const all = await localEtcds(localHost);
   const facts = async ({ url }: Etcd): ReturnType<typeof memberHostFacts> =>
-    memberHostFacts(await etcdAt(parseEndpoint(url), all));
+    memberHostFacts(await etcdAt(parseEndpoint(url), all, localHost), localHost);
   expect((await facts(embedded)).logFreeBytes).toBeGreaterThan(0);
   expect(await facts(etcd)).not.toHaveProperty('logFreeBytes');
 });
