@@ -8,7 +8,7 @@ import type { Endpoint } from './endpoint.ts';
 
 /**
  * `certificate`: we refuse the server's certificate. `clientCertificate`: the server refuses ours. `credentials`: our
- * own files are unusable. `ownLimit`: a limit of this process, such as open files.
+ * own files are unusable. `ownLimit`: a limit of this process, such as open files. `tunnel`: our ssh or port-forward has failed.
  */
 export type ConnectFailureKind =
   | 'refused'
@@ -19,6 +19,7 @@ export type ConnectFailureKind =
   | 'clientCertificate'
   | 'credentials'
   | 'ownLimit'
+  | 'tunnel'
   | 'protocol'
   | 'closed'
   | 'other';
@@ -169,6 +170,7 @@ const explanations: Readonly<Record<string, Explanation>> = {
 export function connectFailureOf(endpoint: Endpoint, thrown: unknown): ConnectFailure {
   if (thrown instanceof ConnectFailure) return thrown;
   const code = knownCodeOf(endpoint, thrown);
+  if (code === 'TUNNEL_FAILED') return new ConnectFailure(endpoint, 'tunnel', messageOf(thrown));
   if (code === 'WIRE_REFUSED') return new ConnectFailure(endpoint, 'closed', messageOf(thrown));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return nameMismatch(endpoint, thrown);
   const explanation = code === null ? undefined : explanations[code];

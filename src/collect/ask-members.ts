@@ -29,7 +29,7 @@ import { readsAt } from './member-reads.ts';
 import type { Scrape, Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
-import { clockAhead, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
+import { clockAt, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
 import {
   failed,
@@ -121,7 +121,7 @@ export async function askMembers(
     peerUrls: member.listed.peerURLs,
     isLearner: member.listed.isLearner,
     ...probes[i]!,
-    status: member.status ?? whyNotFound(member, known, around.asked),
+    status: member.status ?? withTunnelDoubt(whyNotFound(member, known, around.asked), probes[i]!, around.host),
     later: laters[i]!.status,
     ...metricsOf(member, last === second ? [second[i]!] : [second[i]!, last[i]!], known),
     hash: hashes[i]!,
@@ -178,7 +178,7 @@ export function idsOf({ id }: Known, { clusterId }: Around['cluster']): ServerId
 
 type Probes = Pick<
   MemberEvidence,
-  'endpoint' | 'takesConnections' | 'clockAheadMs' | 'peerPortHasTls' | 'certificates' | 'flags'
+  'endpoint' | 'takesConnections' | 'clockAheadMs' | 'clockErrorMs' | 'peerPortHasTls' | 'certificates' | 'flags'
 >;
 
 /** What it shows without a call: at its ports, if they are its own. */
@@ -191,9 +191,9 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
   const hosts = places.flatMap(({ endpoint }) => endpoint.host ?? []);
   const certificate = async (of: Endpoint | null, port: string, isPeer: boolean) =>
     of && certificateAt(of, tls, { of: `${name}'s ${port}`, isPeer, others: isPeer ? [] : hosts, host });
-  const [flags, clockAheadMs, takes, ...certificates] = await Promise.all([
+  const [flags, clock, takes, ...certificates] = await Promise.all([
     places[0] === undefined ? null : flagsAt(places[0], id),
-    peer === null ? unseen('the member has no peer URL') : clockAhead(to(peer)),
+    peer === null ? { clockAheadMs: unseen('the member has no peer URL') } : clockAt(to(peer)),
     Promise.all(silent.map((url) => isHanging(to(parseEndpoint(url)), asked.failures.get(url)))),
     certificate(shown === undefined ? null : parseEndpoint(shown), 'client port', false),
     certificate(peer, 'peer port', true),
@@ -201,8 +201,8 @@ async function probe({ id, name, listed, places }: Known, { asked, tls, host }: 
   return {
     endpoint: shown ?? urls[0] ?? null,
     takesConnections: silent.length === 0 ? null : takes.includes(true),
-    clockAheadMs,
-    peerPortHasTls: peer === null || clockAheadMs.value !== null ? null : await speaksTls(to(peer)),
+    ...clock,
+    peerPortHasTls: peer === null || clock.clockAheadMs.value !== null ? null : await speaksTls(to(peer)),
     certificates: certificates.filter((certificate) => certificate !== null),
     ...(flags && { flags }),
   };
@@ -217,6 +217,13 @@ function whyNotFound({ listed }: Known, known: readonly Known[], { answers, fail
   const other = answers.find(({ place }) => urls.includes(place.endpoint.url));
   const name = known.find(({ id }) => id === other?.memberId)?.name ?? 'another server';
   return unseen(`${name} responds at the member's URL ${urls[0]!}`);
+}
+
+/** A tunnel accepts connections by itself. If no port of the member responds after that, the tunnel may have stalled. */
+function withTunnelDoubt(why: Missing, { takesConnections, clockAheadMs }: Probes, { isTunneled }: Host): Missing {
+  return isTunneled === true && takesConnections === true && clockAheadMs.value === null
+    ? { ...why, code: 'tunnel' }
+    : why;
 }
 
 /**

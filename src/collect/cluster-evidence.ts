@@ -25,6 +25,8 @@ export interface ClusterEvidence {
   readonly members: readonly MemberEvidence[];
   /** Saved files without a member list may show only some of the members. */
   readonly isPartial?: boolean;
+  /** The members were reached through ssh or port-forwards, so the duration of our own requests is not their latency. */
+  readonly isTunneled?: boolean;
   /** Endpoints that did not answer and that are not a URL of any member. */
   readonly strangers: readonly { readonly endpoint: string; readonly why: string }[];
   /** Servers that answer and do not belong to this cluster, or not any more. */
@@ -116,6 +118,8 @@ export interface MemberEvidence {
   readonly reads?: Seen<ReadsEvidence>;
   /** How far its clock is ahead of ours. */
   readonly clockAheadMs: Seen<number>;
+  /** How far off `clockAheadMs` may be. Only through a tunnel, whose delay is long and asymmetric. */
+  readonly clockErrorMs?: number;
   /** Whether its peer port speaks TLS. Only looked at if it does not answer as its peer URL says; else null. */
   readonly peerPortHasTls?: boolean | null;
   /** The CPUs that its control group may use; only known of a member on this machine that has a quota. */

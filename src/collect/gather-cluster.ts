@@ -102,6 +102,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   const evidence: ClusterEvidence = {
     checkedAt: new Date().toISOString(),
     members,
+    ...(host.isTunneled === true && { isTunneled: true }),
     strangers: endpoints.flatMap(({ url }) =>
       asked.failures.has(url) && !urls.has(url) ? [{ endpoint: url, why: whyOf(asked.failures.get(url)) }] : [],
     ),

@@ -4,6 +4,7 @@ import { type EtcdFlag, etcdFlags } from '../flags/flag-table.ts';
 import { scrapeTlsOptions } from '../metrics/scrape.ts';
 import { localHost } from './host.ts';
 import type { Route } from './server-calls.ts';
+import { timeoutVia } from './tunnel.ts';
 
 /** By name without dashes. Flags that are not on the command line are absent. */
 export type MemberFlags = Readonly<Record<string, string>>;
@@ -13,7 +14,8 @@ const bytesMax = 256 * 1024;
 
 /** Null if the member does not show them, or is configured by a file or by environment variables. */
 export async function flagsAt({ endpoint, tls, host = localHost }: Route, id: string): Promise<MemberFlags | null> {
-  const socket = { dial: host.dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs: 1_000 };
+  const timeoutMs = timeoutVia(host, 1_000);
+  const socket = { dial: host.dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs };
   try {
     const { body } = await httpRequest(endpoint, { ...socket, path: '/debug/vars', bytesMax });
     const vars = JSON.parse(body) as { readonly cmdline: unknown[]; readonly 'raft.status'?: { readonly id?: string } };

@@ -1,5 +1,5 @@
 /** Whether a member serves reads, as a client would see it. */
-import { KV } from '../api/methods.ts';
+import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
 import { nowMs, sleep } from '../base/clock.ts';
 import { Code, StatusError } from '../wire/status.ts';
@@ -34,6 +34,9 @@ export async function readsAt(
           tryRead(member, true),
           isLearner ? null : tryRead(member, false),
         ]);
+        // A tunnel that has stalled meanwhile delays this request too. Then the reads say nothing about the member.
+        const isLate = serializable.outcome === 'late' || linearizable?.outcome === 'late';
+        if (isLate && places.some(({ host }) => host?.isTunneled)) await member.unary(Maintenance.Status, {});
         return { linearizable, serializable };
       }),
     );

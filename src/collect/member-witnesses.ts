@@ -9,6 +9,7 @@ import type { ScrapeArtifact } from './cluster-evidence.ts';
 import { localHost } from './host.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
 import { type Answer, hex, type Route } from './server-calls.ts';
+import { timeoutVia } from './tunnel.ts';
 
 /** A member that responds, and the client URLs at which it did. */
 export interface Witness {
@@ -28,7 +29,7 @@ export type Scrape = Exposition & { readonly artifact: ScrapeArtifact };
 const scrapesMax = 12;
 /** Jitter, so that searches for different members do not stay in step. */
 const pauseMsMax = 30;
-const timeoutMs = 2_000;
+const scrapeTimeoutMs = 2_000;
 
 /** Scrapes the client URLs on new connections until the right member responds. MetricsFinder also knows the other ports. */
 export async function readPage({ id, places }: Witness): Promise<Seen<Scrape>> {
@@ -44,9 +45,10 @@ export async function readPage({ id, places }: Witness): Promise<Seen<Scrape>> {
 }
 
 /** One GET on a new connection. It sends no password or token, and follows no redirect. */
-export async function scrapeAt({ endpoint, tls, host: { dial } = localHost }: Route): Promise<Seen<Scrape>> {
+export async function scrapeAt({ endpoint, tls, host = localHost }: Route): Promise<Seen<Scrape>> {
   try {
-    const socket = { dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs };
+    const timeoutMs = timeoutVia(host, scrapeTimeoutMs);
+    const socket = { dial: host.dial, tls: endpoint.secure ? scrapeTlsOptions(endpoint, tls) : null, timeoutMs };
     const { status, body: text } = await httpRequest(endpoint, { ...socket, path: '/metrics', bytesMax });
     if (status !== 200) return unseen(`${endpoint.url}/metrics: HTTP ${status}`);
     const atMs = Date.now();
@@ -59,6 +61,7 @@ export async function scrapeAt({ endpoint, tls, host: { dial } = localHost }: Ro
 function failureAt(url: string, thrown: unknown): Missing {
   const code = systemCodeOf(thrown) ?? '';
   if (code === 'DIAL_TIMEOUT') return unseen(`${url}: ${messageOf(thrown)}`, 'timeout');
+  if (code === 'TUNNEL_FAILED') return unseen(messageOf(thrown), 'tunnel');
   if (code === 'ECONNREFUSED') return unseen(`${url}: ${messageOf(thrown)}`, 'connection-refused');
   if (/CERTIFICATE_REQUIRED|BAD_CERTIFICATE/.test(code))
     return unseen(`${url}: the port requires a valid client certificate`, 'permission-denied');

@@ -15,6 +15,7 @@ import { ofMember, readPage, type Scrape, scrapeAt, serverIdOf, type Witness } f
 import { type Listeners, type MetricsRoute, metricsRoutes } from './metrics-routes.ts';
 import { type Missing, type Seen, unseen } from './seen.ts';
 import type { Route } from './server-calls.ts';
+import { timeoutVia } from './tunnel.ts';
 
 /** A firewall drops the connection attempts to a guessed port, and a healthy cluster must not wait for that. */
 const guessConnectMs = 400;
@@ -95,11 +96,12 @@ export class MetricsFinder {
     const { url } = route.endpoint;
     const earlier = this.#dropped.get(url);
     if (earlier !== undefined && nowMs() < earlier.untilMs) return earlier.why;
+    const timeoutMs = timeoutVia(host, connectMs);
     const dial: Dial = (address, signal) => {
-      const timeout = AbortSignal.timeout(connectMs);
+      const timeout = AbortSignal.timeout(timeoutMs);
       return host.dial(address, AbortSignal.any([signal, timeout])).catch((thrown: unknown) => {
         if (!timeout.aborted) throw thrown;
-        const message = `no connection within ${connectMs} ms`;
+        const message = `no connection within ${timeoutMs} ms`;
         this.#dropped.set(url, { why: unseen(`${url}/metrics: ${message}`), untilMs: nowMs() + droppedMs });
         throw new Error(message);
       });
@@ -127,7 +129,7 @@ export class MetricsFinder {
     const earlier = this.#guesses.get(url);
     if (earlier !== undefined) return (await earlier) ?? scrapeAt({ ...route, host });
     const dial: Dial = (address, signal) =>
-      host.dial(address, AbortSignal.any([signal, AbortSignal.timeout(guessConnectMs)]));
+      host.dial(address, AbortSignal.any([signal, AbortSignal.timeout(timeoutVia(host, guessConnectMs))]));
     const scraping = scrapeAt({ ...route, host: { ...host, dial } });
     this.#guesses.set(url, scraping.then(missOf));
     return scraping;

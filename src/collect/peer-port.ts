@@ -13,21 +13,22 @@ import {
   type SocketOptions,
   withSocket,
 } from '../client/dial.ts';
-import type { HashEvidence } from './cluster-evidence.ts';
+import type { HashEvidence, MemberEvidence } from './cluster-evidence.ts';
 import { localHost } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import type { Route } from './server-calls.ts';
+import { timeoutVia } from './tunnel.ts';
 
 /** The member list of a large cluster has a few kilobytes. */
 const bytesMax = 1024 * 1024;
 
 /** Presents our client certificate, and accepts any server certificate. */
-export function unverified({ endpoint, tls, host: { dial } = localHost }: Route): SocketOptions {
+export function unverified({ endpoint, tls, host = localHost }: Route): SocketOptions {
   const own = tls?.certPem && tls.keyPem ? { cert: tls.certPem, key: tls.keyPem } : {};
   return {
-    dial,
+    dial: host.dial,
     tls: endpoint.secure ? { ...own, ...serverNameOf(endpoint), rejectUnauthorized: false } : null,
-    timeoutMs: 2_000,
+    timeoutMs: timeoutVia(host, 2_000),
   };
 }
 
@@ -36,24 +37,25 @@ export function probeHttp(route: Route, path: string, options: Partial<HttpOptio
 }
 
 /** How far a member's clock is ahead of ours, within half a round trip. etcd compares its members' clocks in the same way. */
-export async function clockAhead(peer: Route): Promise<Seen<number>> {
+export async function clockAt(peer: Route): Promise<Pick<MemberEvidence, 'clockAheadMs' | 'clockErrorMs'>> {
   const [askedMs, startMs] = [Date.now(), nowMs()];
   try {
     const { Now: now } = JSON.parse((await probeHttp(peer, '/raft/probing')).body) as { readonly Now?: string };
     const atMs = Date.parse(now ?? '');
-    if (Number.isNaN(atMs)) return unseen(`${peer.endpoint.url} does not report its time`);
-    const tookMs = nowMs() - startMs;
-    const aheadMs = atMs - (askedMs + tookMs / 2);
+    if (Number.isNaN(atMs)) return { clockAheadMs: unseen(`${peer.endpoint.url} does not report its time`) };
+    const errorMs = (nowMs() - startMs) / 2;
+    const aheadMs = atMs - (askedMs + errorMs);
+    if (peer.host?.isTunneled === true) return { clockAheadMs: found(aheadMs), clockErrorMs: errorMs };
     // A time between the request and the response is consistent with equal clocks.
-    return found(Math.abs(aheadMs) <= tookMs / 2 ? 0 : aheadMs);
+    return { clockAheadMs: found(Math.abs(aheadMs) <= errorMs ? 0 : aheadMs) };
   } catch (thrown) {
-    return unseen(`${peer.endpoint.url}: ${messageOf(thrown)}`);
+    return { clockAheadMs: unseen(`${peer.endpoint.url}: ${messageOf(thrown)}`) };
   }
 }
 
 /** Whether the port uses TLS, whatever its URL says. Null if it does not respond. */
-export function speaksTls({ endpoint, host: { dial } = localHost }: Route): Promise<boolean | null> {
-  const options = { dial, tls: { rejectUnauthorized: false }, timeoutMs: 1_000 };
+export function speaksTls({ endpoint, host = localHost }: Route): Promise<boolean | null> {
+  const options = { dial: host.dial, tls: { rejectUnauthorized: false }, timeoutMs: timeoutVia(host, 1_000) };
   return withSocket(endpoint, options, () => true).catch((thrown: unknown) => {
     // A TLS server may reject a client without a certificate; a plain-text server sends no TLS record.
     const code = systemCodeOf(thrown) ?? '';

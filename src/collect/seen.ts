@@ -1,8 +1,12 @@
 /** Evidence that may be missing, with the reason. A check that needs it is skipped for that reason. */
 import { formatList } from '../base/figures.ts';
 
-/** For code that depends on why evidence is missing. `password-withheld`: see `withheld` in server-calls.ts. `not-wanted`: by design, as with `--every`. */
-export type MissingCode = 'password-withheld' | 'permission-denied' | 'not-wanted' | 'timeout' | 'connection-refused';
+/**
+ * For code that depends on why evidence is missing. `password-withheld`: see `withheld` in server-calls.ts. `not-wanted`: by design,
+ * as with `--every`. `tunnel`: our own tunnel has failed, or may have.
+ */
+export type MissingCode =
+  'password-withheld' | 'permission-denied' | 'not-wanted' | 'timeout' | 'connection-refused' | 'tunnel';
 
 export interface Missing {
   readonly value: null;

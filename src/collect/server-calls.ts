@@ -23,6 +23,7 @@ import { type Caller, refusalOfCall, targetFailure } from '../client/control.ts'
 import type { StatusEvidence } from './cluster-evidence.ts';
 import type { Host } from './host.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
+import { timeoutVia } from './tunnel.ts';
 
 /** An address, and how to connect to it. */
 export interface Route {
@@ -149,7 +150,7 @@ export class ServerCalls {
     const token = (place.isTrusted && this.#token[0]?.[1]) || '';
     const client = new Client({ ...optionsFor(place), user: null, token });
     try {
-      const { header } = await client.unary(Maintenance.Status, {}, { timeoutMs });
+      const { header } = await client.unary(Maintenance.Status, {}, { timeoutMs: timeoutVia(place.host, timeoutMs) });
       if (hex(header?.member_id) !== memberId) throw otherServer;
       return client;
     } catch (thrown) {
@@ -204,7 +205,8 @@ export class ServerCalls {
     const metadata = (): Metadata => (isTrusted ? (this.#ownTokens?.get(endpoint.url) ?? this.#token) : []);
     try {
       return await use({
-        unary: (method, request, timeoutMs = callTimeoutMs) => {
+        unary: (method, request, directMs = callTimeoutMs) => {
+          const timeoutMs = timeoutVia(place.host, directMs);
           const call = () => client.unary(method, request, { metadata: metadata(), timeoutMs });
           return call()
             .catch((thrown: unknown) => this.#loginAfter(thrown, place).then(call))
@@ -280,8 +282,12 @@ function only(ids: ServerIds, server: ServerCaller): ServerCaller {
 }
 
 function optionsFor({ endpoint, tls, host }: Route) {
-  const channel = { ...defaultChannelSettings, transport: 'wire', tls, connectTimeoutMs, dial: host?.dial } as const;
-  return { endpoints: [endpoint], channel, timeoutMs: callTimeoutMs };
+  const channel = { ...defaultChannelSettings, transport: 'wire', tls, dial: host?.dial } as const;
+  return {
+    endpoints: [endpoint],
+    channel: { ...channel, connectTimeoutMs: timeoutVia(host, connectTimeoutMs) },
+    timeoutMs: timeoutVia(host, callTimeoutMs),
+  };
 }
 
 function isBadToken(thrown: unknown): boolean {
@@ -331,6 +337,7 @@ export function whyOf(thrown: unknown): string {
 }
 
 export function failed(thrown: unknown): Missing {
+  if (thrown instanceof ConnectFailure && thrown.kind === 'tunnel') return unseen(thrown.why, 'tunnel');
   return unseen(whyOf(thrown), whyOf(thrown).includes('permission denied') ? 'permission-denied' : undefined);
 }
 

@@ -4,6 +4,7 @@ reads:
   noLeader: it has no leader
   notTried: no read was attempted
   passed: the slowest took {ms}
+  passedThroughTunnel: the slowest took {ms}, including the delay of the tunnel
   allHang: 'reads hang on {who}: no response within {seconds} s, although status requests succeed'
   linearizableHang: 'linearizable reads (the default) hang on {who}: no response within {seconds} s, although status requests and serializable reads succeed'
   unheard: '{seen}; the leader receives no messages from {members|it|them}'

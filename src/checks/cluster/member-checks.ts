@@ -55,7 +55,8 @@ export const membersRun: ClusterCheck = {
     const advice = helped.map((group) => remedyFor(group, evidence));
     const isMild = (group: Group): boolean =>
       group.members.every(({ isLearner }) => isLearner) || (group.state === 'unreached' && !isFull(group));
-    const isDoubt = groups.every(({ state }) => state === 'unknown') && !isInside(evidence);
+    const isOurPath = ({ status }: MemberEvidence): boolean => status.code === 'tunnel' || !isInside(evidence);
+    const isDoubt = groups.every(({ state, members }) => state === 'unknown' && members.every(isOurPath));
     const works = strangers.length === 0 && groups.every(isMild);
     return {
       status: works || (isDoubt && strangers.length === 0) ? 'warn' : 'fail',
@@ -137,7 +138,7 @@ function troubledGroups(evidence: ClusterEvidence): readonly Group[] {
  * only this host, and a URL that several members share leads to one of them.
  */
 function isMissed({ id, clientUrls, takesConnections, status }: MemberEvidence, evidence: ClusterEvidence): boolean {
-  if (status.code === 'password-withheld') return false;
+  if (status.code === 'password-withheld' || status.code === 'tunnel') return false;
   const isShared = evidence.members.some(
     (other) => other.id !== id && other.clientUrls.some((url) => clientUrls.includes(url)),
   );

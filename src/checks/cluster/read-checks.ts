@@ -47,7 +47,10 @@ export const reads: ClusterCheck = check({
       ...(denied.length === 0 ? [] : [deniedTrouble(denied)]),
       ...failed.map(failedTrouble),
     ];
-    if (troubled.length === 0) return { status: 'pass', evidence: text.reads.passed({ ms: slowestMs(judged) }) };
+    if (troubled.length === 0) {
+      const passed = evidence.isTunneled === true ? text.reads.passedThroughTunnel : text.reads.passed;
+      return { status: 'pass', evidence: passed({ ms: slowestMs(judged) }) };
+    }
     const effect = judged.length === troubled.length ? 'no-writes' : 'thin-margin';
     return { ...allOf(problems, ''), status: 'fail', effect, members: troubled };
   },

@@ -115,11 +115,16 @@ export const clocks: ClusterCheck = check({
   ...clusterRules.clocks,
   needs: (evidence) => compared(evidence, ({ clockAheadMs }) => clockAheadMs),
   judge: (all) => {
-    const byTime = all.toSorted(([, a], [, b]) => a - b);
-    const [[first, least], [last, most]] = [byTime[0]!, byTime.at(-1)!];
+    // Only the skew that remains if each measurement is off by as much as it can be.
+    const bounds = (sign: 1 | -1): readonly (readonly [MemberEvidence, number])[] =>
+      all
+        .map(([member, ms]) => [member, ms + sign * (member.clockErrorMs ?? 0)] as const)
+        .sort(([, a], [, b]) => a - b);
+    const [[first, least], [last, most]] = [bounds(1)[0]!, bounds(-1).at(-1)!];
     const apartMs = most - least;
+    const possibleMs = bounds(1).at(-1)![1] - bounds(-1)[0]![1];
     return apartMs <= 1e3 * clusterRules.clocks.limits.secondsMax
-      ? { status: 'pass', evidence: text.network.clocksAgree({ skew: Math.round(apartMs) }) }
+      ? { status: 'pass', evidence: text.network.clocksAgree({ skew: Math.round(possibleMs) }) }
       : { status: 'warn', evidence: text.network.clockAhead({ member: last, other: first, ms: apartMs }) };
   },
 });

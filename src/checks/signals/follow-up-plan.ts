@@ -26,14 +26,14 @@ export function planFollowUps(
   const isShort = voting.some((member) => member.resources !== undefined && isShortOfMemory(member.resources));
   if (isShort || isFound(resources.findings(evidence, findings, {}), 'memory-pressure'))
     return { kinds, obstacle: 'memory-pressure' };
-  const healthy = voting.filter((member) => member !== leader && isHealthy(member, findings));
+  const healthy = voting.filter((member) => member !== leader && isHealthy(member, evidence, findings));
   if (healthy.length === 0) return { kinds, obstacle: 'no-healthy-follower' };
   const [follower] = healthy
     .filter((member) => !hasLargeHeap(member))
     .sort((a, b) => burdenOf(a, findings) - burdenOf(b, findings));
   if (follower === undefined) return { kinds, obstacle: 'memory-pressure' };
   // A follower forwards LeaseTimeToLive to the leader.
-  const skipsLeases = kinds.includes('leases') && (!isHealthy(leader, findings) || hasLargeHeap(leader));
+  const skipsLeases = kinds.includes('leases') && (!isHealthy(leader, evidence, findings) || hasLargeHeap(leader));
   if (!skipsLeases) return { kinds, followerId: follower.id, skipped: [] };
   const skipped = [{ kind: 'leases', reason: 'no-healthy-leader' }] as const;
   return { kinds: kinds.filter((kind) => kind !== 'leases'), followerId: follower.id, skipped };
@@ -73,10 +73,14 @@ function wantedKinds(evidence: ClusterEvidence, findings: readonly Finding[]): r
 const unfitIds = ['reads', 'member-behind', 'corruption', 'connections', 'cpu', 'slow-applies'];
 const readMsMax = 500;
 
-function isHealthy({ name, later, reads }: MemberEvidence, findings: readonly Finding[]): boolean {
+function isHealthy(
+  { name, later, reads }: MemberEvidence,
+  { isTunneled = false }: ClusterEvidence,
+  findings: readonly Finding[],
+): boolean {
   const read = reads?.value?.serializable;
   const isUnfit = findings.some(({ id, members }) => unfitIds.includes(id) && members?.includes(name));
-  return later !== null && read?.outcome === 'answered' && read.ms < readMsMax && !isUnfit;
+  return later !== null && read?.outcome === 'answered' && (isTunneled || read.ms < readMsMax) && !isUnfit;
 }
 
 /** Lower is better: first a member that accepts this user, then the one with the fewest findings. */

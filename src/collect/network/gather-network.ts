@@ -24,13 +24,15 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
   const addresses = isNear ? peerAddresses(known, routeTo) : Promise.resolve([]);
 
   const probeMember = async (member: Known): Promise<MemberNetwork> => {
-    const peerUrl = peerEndpointOf(member);
-    const failed = urlsOf(member.listed).filter((url) => asked.failures.has(url));
+    // Through a tunnel, probes would measure the tunnel, and take a path that no client or peer takes.
+    const isDirect = host.isTunneled !== true;
+    const peerUrl = isDirect ? peerEndpointOf(member) : null;
+    const failed = urlsOf(member.listed).filter((url) => isDirect && asked.failures.has(url));
     const finding = etcds.then((all) => processOf(member, all, around));
     const [peer, failedClientUrls, client, local] = await Promise.all([
       peerUrl && probePeer(routeTo(peerUrl)),
       Promise.all(failed.slice(0, clientUrlsMax).map((url) => probeUrl(routeTo(endpointOf(url)!)))),
-      finding.then((etcd) => probeOwnClientPort(member, etcd !== null, around)),
+      isDirect ? finding.then((etcd) => probeOwnClientPort(member, etcd !== null, around)) : null,
       finding.then(async (etcd) => etcd && localSockets(host, etcd, { ownId: member.id, peers: await addresses })),
     ]);
     return { id: member.id, peer, failedClientUrls, client, local };

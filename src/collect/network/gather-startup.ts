@@ -18,6 +18,7 @@ import { withDeadline } from './gather-network.ts';
 import { probePeer } from './peer-probe.ts';
 import type { ClusterView, ListedMember, StartupEvidence } from './startup-evidence.ts';
 import { type HostRoute, probeUrl } from './url-fault.ts';
+import { timeoutVia } from '../tunnel.ts';
 
 /** The configuration of the running process. */
 export interface WaitingMember {
@@ -51,7 +52,7 @@ export async function gatherStartup(member: WaitingMember, host = localHost): Pr
     ({ state, inode }) => state === 'listening' && inodes.has(inode),
   );
   const isJoining = member.joinsExisting && !open.some(([, target]) => target.endsWith('.wal'));
-  const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + budgetMs));
+  const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + timeoutVia(host, budgetMs)));
   return { lock, listeners: sockets.map(({ local }) => local), view };
 }
 
@@ -134,7 +135,7 @@ function hexadecimal(clusterId: string): string {
 }
 
 function portState(route: HostRoute, port: number): Promise<ListedMember['clientPort']> {
-  const options = { dial: route.host.dial, tls: null, timeoutMs: 1_000 };
+  const options = { dial: route.host.dial, tls: null, timeoutMs: timeoutVia(route.host, 1_000) };
   return withSocket({ ...route.endpoint, port }, options, () => 'open' as const).catch((thrown: unknown) =>
     systemCodeOf(thrown) === 'ECONNREFUSED' ? 'refused' : null,
   );

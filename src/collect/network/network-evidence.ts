@@ -8,7 +8,7 @@ export interface NetworkEvidence {
 
 export interface MemberNetwork {
   readonly id: string;
-  /** Its first peer URL. Null without one. */
+  /** Its first peer URL. Null without one, and through a tunnel. */
   readonly peer: PeerProbe | null;
   /** Its advertised client URLs at which gRPC failed. */
   readonly failedClientUrls: readonly UrlProbe[];

@@ -7,7 +7,7 @@ import { pairOf, plainAddress } from '../tcp-sockets.ts';
 import type { PeerProbe, TcpCounters } from './network-evidence.ts';
 import { tcpCounters } from './tcp-counters.ts';
 import { type Connect, measureTransfer, type Send } from './transfer.ts';
-import { addressesOf, classify, type HostRoute, withTimedDial } from './url-fault.ts';
+import { addressesOf, classify, type HostRoute, probeUrl, withTimedDial } from './url-fault.ts';
 
 /** With 5% packet loss, this many almost certainly need a retransmission. */
 const smallCount = 40;
@@ -16,6 +16,11 @@ const quickMs = 200;
 
 export async function probePeer(route: HostRoute): Promise<PeerProbe> {
   const connectTimes: number[] = [];
+  if (route.host.isTunneled === true) {
+    // Durations and packet sizes would be those of the tunnel.
+    const reached = await probeUrl(withTimedDial(route, connectTimes));
+    return { ...reached, connectMs: connectTimes[0] ?? null, transfer: null, tcp: null };
+  }
   const options = unverified(withTimedDial(route, connectTimes));
   const counters: (TcpCounters | null)[] = [];
   const connect: Connect = (use) =>

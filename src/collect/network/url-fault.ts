@@ -52,6 +52,7 @@ export async function classify(route: HostRoute, code: string, hasConnected: boo
   const alert = /_ALERT_(\w+)/.exec(code)?.[1]?.toLowerCase().replaceAll('_', ' ');
   if (alert !== undefined) return { url, fault: 'tls-alert', addresses, alert };
   if (code !== 'DIAL_TIMEOUT') return { url, fault: faults[code] ?? 'other', addresses };
+  if (route.host.isTunneled === true) return { url, fault: 'other', addresses }; // the tunnel may have stalled
   if (!hasConnected) return { url, fault: 'dropped', addresses };
   return { url, fault: (await losesHandshake(route)) ? 'handshake-lost' : 'silent', addresses };
 }

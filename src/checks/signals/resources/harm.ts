@@ -5,6 +5,7 @@ import { type Finding, isFound } from '../../check.ts';
 import { latencies } from '../../cluster/latency.ts';
 import { roundTrips } from '../../cluster/speed-checks.ts';
 import { increase, windowOf } from '../../state/scrape-window.ts';
+import { memberState } from '../../state/member-state.ts';
 
 export interface Harm {
   /** The clearest sign. */
@@ -24,6 +25,7 @@ export function unresponsive(member: string): Harm {
 
 export function harmOf(member: MemberEvidence, evidence: ClusterEvidence, findings: readonly Finding[]): Harm | null {
   const { name, status, later, reads } = member;
+  if (status.code === 'tunnel' && memberState(member, evidence) === 'unreached') return null;
   if (status.value === null || later === null) return unresponsive(name);
   const isNamedBy = (id: string): boolean =>
     findings.some((finding) => finding.id === id && isFound([finding], id) && finding.members?.includes(name));
@@ -37,7 +39,7 @@ export function harmOf(member: MemberEvidence, evidence: ClusterEvidence, findin
   const heartbeats = window && increase(window, 'etcd_server_heartbeat_send_failures_total');
   const isFar = isFound(findings, 'round-trip') && isOnSlowestLink([name], evidence);
   const sign = [
-    readMs > readMsMax && text.harm.read({ member, ms: readMs }),
+    readMs > readMsMax && evidence.isTunneled !== true && text.harm.read({ member, ms: readMs }),
     fsyncMs && text.harm.fsync({ member, ms: fsyncMs }),
     commitMs && text.harm.commit({ member, ms: commitMs }),
     applies && text.harm.applies({ member, count: applies }),
