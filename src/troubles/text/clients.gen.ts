@@ -7,6 +7,7 @@ export const text = {
     "noLeader": "it has no leader",
     "notTried": "no read was attempted",
     "passed": template<'ms', never>("the slowest took {ms}"),
+    "passedThroughTunnel": template<'ms', never>("the slowest took {ms}, including the delay of the tunnel"),
     "allHang": template<'who' | 'seconds', never>("reads hang on {who}: no response within {seconds} s, although status requests succeed"),
     "linearizableHang": template<'who' | 'seconds', never>("linearizable reads (the default) hang on {who}: no response within {seconds} s, although status requests and serializable reads succeed"),
     "unheard": template<'seen' | 'members', never>("{seen}; the leader receives no messages from {members|it|them}"),
