@@ -1,8 +1,14 @@
 /** Finds the pods of one etcd cluster. */
+import { Failure } from '../../base/failure.ts';
+import { shellLine } from '../../base/shell-line.ts';
 import type { Launch } from '../../config/launch.ts';
+import { at, fromPod, listAt, nameAt, serverSpecOf } from '../../outputs/kubernetes/objects.ts';
 import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import type { Gap, KubeRead } from './kube-evidence.ts';
 import type { Kubectl, PodName } from './kubectl.ts';
+import { clustersAmong, selectorOf } from './pod-clusters.ts';
+import { launchOfPod } from './pod-launch.ts';
+import { attempt, getJson, namespacePath } from './session.ts';
 
 export interface FoundPod extends PodName {
   /** The pod as the API server returned it. It may contain passwords, so it never becomes evidence. */
@@ -27,7 +33,89 @@ export interface PodQuery {
   readonly selector: string | null;
 }
 
-/** Empty if there are none. Throws a Failure if the pods belong to several clusters. */
-export function findEtcdPods(_session: KubeSession, _query: PodQuery): Promise<readonly FoundPod[]> {
-  return Promise.resolve([]);
+interface Place {
+  readonly namespace: string;
+  readonly selector: string;
+}
+
+/** Of kubeadm and RKE2, of OpenShift, and of kops. */
+const controlPlanes: readonly Place[] = [
+  { namespace: 'kube-system', selector: 'component=etcd' },
+  { namespace: 'openshift-etcd', selector: 'app=etcd' },
+  { namespace: 'kube-system', selector: 'k8s-app in (etcd-manager-main,etcd-manager-events)' },
+];
+
+const listedPodsMax = 2_000;
+/** Each pod costs several kubectl processes. etcd recommends at most seven members. */
+const membersMax = 15;
+
+/**
+ * Sorted by name. Empty if there are none, or if they cannot be listed, which leaves a gap.
+ * Throws a Failure if the pods belong to several clusters.
+ */
+export async function findEtcdPods(session: KubeSession, query: PodQuery): Promise<readonly FoundPod[]> {
+  const [usual, ...others] = placesOf(query);
+  const pods = await podsAt(session, usual!);
+  if (pods !== null && pods.length > 0) return oneCluster(pods);
+  // Most clusters do not have these places, so a missing right to list them is not a gap.
+  const elsewhere = await Promise.all(others.map((place) => podsAt({ ...session, gaps: [] }, place)));
+  const found = elsewhere.find((each) => each !== null && each.length > 0);
+  if (!found) return [];
+  if (pods === null) session.gaps.pop();
+  return oneCluster(found);
+}
+
+function placesOf({ namespace, selector }: PodQuery): readonly Place[] {
+  if (namespace !== null) return [{ namespace, selector: selector ?? '' }];
+  if (selector === null) return controlPlanes;
+  return [...new Set(controlPlanes.map((place) => place.namespace))].map((each) => ({ namespace: each, selector }));
+}
+
+/** Null if the pods cannot be listed. */
+async function podsAt(session: KubeSession, { namespace, selector }: Place): Promise<readonly FoundPod[] | null> {
+  const path = namespacePath(namespace, 'pods', { labelSelector: selector, limit: String(listedPodsMax) });
+  const request = { evidence: 'pods', pod: null, resource: 'pods', name: null } as const;
+  const list = await attempt(session, request, () => getJson(session, path));
+  if (list === null) return null;
+  if (at(list, 'metadata.continue')) {
+    throw new Failure('KUBE_PODS', `namespace ${namespace} has more than ${listedPodsMax} pods`, {
+      remedy: "pass the labels of etcd's pods in --selector",
+    });
+  }
+  const pods = await Promise.all(listAt(list, 'items').map((object) => etcdPodOf(object, namespace)));
+  return pods.flatMap((pod) => pod ?? []).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+/** Null unless the pod is an etcd server. */
+async function etcdPodOf(object: unknown, namespace: string): Promise<FoundPod | null> {
+  const [state, spec] = [fromPod(object), serverSpecOf(object)];
+  const container = nameAt(spec, 'name');
+  if (state === null || container === null || isLeftOver(object)) return null;
+  const launch = await launchOfPod(object, spec);
+  return { namespace, name: state.name, object: object as FoundPod['object'], container, state, launch };
+}
+
+/** A Deployment replaces an evicted pod, but does not delete it. */
+function isLeftOver(pod: unknown): boolean {
+  const isOfDeployment = listAt(pod, 'metadata.ownerReferences').some((owner) => at(owner, 'kind') === 'ReplicaSet');
+  return isOfDeployment && ['Failed', 'Succeeded'].includes(nameAt(pod, 'status.phase') ?? '');
+}
+
+function oneCluster(pods: readonly FoundPod[]): readonly FoundPod[] {
+  const { namespace } = pods[0]!;
+  const clusters = clustersAmong(pods);
+  if (clusters.length > 1) {
+    const choices = clusters.map(
+      (cluster) => `${shellLine(['--selector', selectorOf(cluster, pods)])} for the cluster of ${cluster[0]!.name}`,
+    );
+    throw new Failure('KUBE_PODS', `namespace ${namespace} has ${clusters.length} etcd clusters`, {
+      remedy: `add ${choices.slice(0, membersMax).join(', or ')}`,
+    });
+  }
+  if (pods.length > membersMax) {
+    throw new Failure('KUBE_PODS', `namespace ${namespace} has ${pods.length} etcd pods`, {
+      remedy: `pass a --selector that matches at most ${membersMax} of them`,
+    });
+  }
+  return pods;
 }

@@ -51,6 +51,11 @@ export function fromPod(pod: unknown): EtcdPod | null {
   });
 }
 
+/** The spec of the container that runs etcd. Undefined if the pod has none. */
+export function serverSpecOf(pod: unknown): unknown {
+  return serverAmong(nameAt(pod, 'metadata.name') ?? '', listAt(pod, 'spec.containers').map(containerOf))?.spec;
+}
+
 /** Accepts both v1 and events.k8s.io. Null unless the event is relevant to an etcd server. */
 export function fromEvent(event: unknown): EtcdPod | null {
   const subject = at(event, 'involvedObject') ?? at(event, 'regarding');
@@ -121,23 +126,23 @@ function exitOf(terminated: unknown): ContainerExit | null {
 }
 
 /** Undefined if the field is missing or null. */
-function at(value: unknown, path: string): unknown {
+export function at(value: unknown, path: string): unknown {
   const field = (object: unknown, key: string): unknown => (object as Record<string, unknown> | null)?.[key];
   return path.split('.').reduce(field, value) ?? undefined;
 }
 
-function listAt(value: unknown, path: string): readonly unknown[] {
+export function listAt(value: unknown, path: string): readonly unknown[] {
   const found = at(value, path);
   return Array.isArray(found) ? found : [];
 }
 
-function textAt(value: unknown, path: string): string | null {
+export function textAt(value: unknown, path: string): string | null {
   const found = at(value, path);
   return typeof found === 'string' && found !== '' ? found : null;
 }
 
 /** A name, address or quantity: one short word without control characters. */
-function nameAt(value: unknown, path: string): string | null {
+export function nameAt(value: unknown, path: string): string | null {
   return /^[!-~]{1,253}$/.exec(textAt(value, path) ?? '')?.[0] ?? null;
 }
 

@@ -1,0 +1,50 @@
+/** Records what a check requests from the API server, and turns a failed request into a gap in the evidence. */
+import type { KubeSession } from './etcd-pods.ts';
+import type { Gap } from './kube-evidence.ts';
+import { KubectlError } from './kubectl.ts';
+
+export interface KubeRequest extends Pick<Gap, 'evidence' | 'pod'> {
+  /** As in an RBAC rule. */
+  readonly resource: string;
+  /** Null for a list. */
+  readonly name: string | null;
+}
+
+/** Null if the request failed. An error that would fail every request, such as an expired login, is thrown. */
+export async function attempt<T>(
+  session: KubeSession,
+  request: KubeRequest,
+  send: () => Promise<T>,
+): Promise<T | null> {
+  try {
+    const response = await send();
+    recordRead(session, request);
+    return response;
+  } catch (thrown) {
+    if (!(thrown instanceof KubectlError)) throw thrown;
+    const { reason, right, message } = thrown;
+    session.gaps.push({ evidence: request.evidence, pod: request.pod, reason, right, message });
+    return null;
+  }
+}
+
+/** Keeps one entry for each resource. */
+export function recordRead({ reads }: KubeSession, { resource, name }: Pick<KubeRequest, 'resource' | 'name'>): void {
+  const index = reads.findIndex((read) => read.resource === resource);
+  const names = [...new Set([...(reads[index]?.names ?? []), ...(name === null ? [] : [name])])].sort();
+  reads[index === -1 ? reads.length : index] = { resource, names };
+}
+
+/** Throws a KubectlError if the response is not JSON, such as the login page of a proxy. */
+export async function getJson({ kubectl }: KubeSession, path: string): Promise<unknown> {
+  const response = await kubectl.run(['get', `--raw=${path}`]);
+  try {
+    return JSON.parse(response);
+  } catch {
+    throw new KubectlError("the API server's response is not JSON");
+  }
+}
+
+export function namespacePath(namespace: string, resource: string, query: Readonly<Record<string, string>>): string {
+  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}?${new URLSearchParams(query).toString()}`;
+}
