@@ -1,14 +1,40 @@
-/** Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+/**
+ * Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. They stay in its process
+ * group, because ssh and login plugins ask their questions on the controlling terminal.
+ */
+import {
+  type ChildProcess,
+  type ChildProcessByStdio,
+  type ChildProcessWithoutNullStreams,
+  spawn,
+} from 'node:child_process';
+import type { Readable } from 'node:stream';
 
-const running = new Set<ChildProcessWithoutNullStreams>();
+const running = new Set<ChildProcess>();
 
 /** Emits `error` with the code ENOENT if the program is not in PATH. */
 export function startProgram([program, ...args]: readonly string[]): ChildProcessWithoutNullStreams {
-  const child = spawn(program!, args, { windowsHide: true });
+  const child = spawn(program!, args, { env: userEnvironment(), windowsHide: true });
+  child.stdin?.on('error', () => {}); // the exit code says more than EPIPE
+  return tracked(child);
+}
+
+/** For a program that gets no input from this process. With `inherit`, the program can read the user's terminal. */
+export function startWithStdin(
+  [program, ...args]: readonly string[],
+  stdin: 'inherit' | 'ignore',
+): ChildProcessByStdio<null, Readable, Readable> {
+  return tracked(spawn(program!, args, { env: userEnvironment(), windowsHide: true, stdio: [stdin, 'pipe', 'pipe'] }));
+}
+
+/** Runs automatically when this process exits, but not when an unhandled signal kills it: see cli/check-remote.ts. */
+export function stopPrograms(): void {
+  for (const child of running) child.kill();
+}
+
+function tracked<Child extends ChildProcess>(child: Child): Child {
   if (running.size === 0) process.once('exit', stopPrograms);
   running.add(child);
-  child.stdin.on('error', () => {}); // the exit code says more than EPIPE
   child.once('close', () => {
     running.delete(child);
     if (running.size === 0) process.off('exit', stopPrograms);
@@ -16,6 +42,8 @@ export function startProgram([program, ...args]: readonly string[]): ChildProces
   return child;
 }
 
-export function stopPrograms(): void {
-  for (const child of running) child.kill();
+/** The archive's launcher adds Node's C++ libraries to LD_LIBRARY_PATH. They may be too old for the user's programs. */
+function userEnvironment(): NodeJS.ProcessEnv {
+  const { BENCH_USER_LD_LIBRARY_PATH: original, ...environment } = process.env;
+  return original === undefined ? process.env : { ...environment, LD_LIBRARY_PATH: original || undefined };
 }

@@ -1,9 +1,17 @@
 /** Calls the user's own kubectl or oc, so that every login plugin works. */
-import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { text } from 'node:stream/consumers';
-import { startProgram } from '../child-programs.ts';
+import { isatty } from 'node:tty';
+import type { Failure } from '../../base/failure.ts';
+import { startWithStdin } from '../child-programs.ts';
 import type { Gap } from './kube-evidence.ts';
+import { type ClassifiedError, classifyError, failureOf, notInstalled, unusableKubeconfig } from './kubectl-errors.ts';
+import {
+  type ProcessOptions,
+  type ProcessResult,
+  runProcess,
+  stderrCharsMax,
+  stdoutBytesMax,
+} from './kubectl-process.ts';
 
 export interface KubectlOptions {
   readonly context: string | null;
@@ -20,60 +28,209 @@ export class KubectlError extends Error {
   readonly reason: Extract<Gap['reason'], 'forbidden' | 'not-found' | 'failed'>;
   /** If it is forbidden, the missing right: `get pods/log`. */
   readonly right: string | null;
+  /** What was printed before the error. `etcdctl endpoint status` exits with 1 if only some members respond. */
+  readonly stdout: string;
+  readonly stderr: string;
 
-  constructor(message: string, reason: KubectlError['reason'] = 'failed', right: string | null = null) {
+  constructor(
+    message: string,
+    reason: KubectlError['reason'] = 'failed',
+    right: string | null = null,
+    { stdout, stderr } = { stdout: '', stderr: '' },
+  ) {
     super(message);
     this.reason = reason;
     this.right = right;
+    this.stdout = stdout;
+    this.stderr = stderr;
   }
 }
 
-/** A port-forward. kubectl exits when the pod refuses a forwarded connection. */
+/**
+ * A port-forward. kubectl listens before anything has connected to the pod, so an open tunnel says nothing about the
+ * pod's ports. kubectl exits, which closes all ports and connections of the tunnel, in these cases:
+ *
+ * - The pod refuses or resets ONE forwarded connection. Use separate tunnels for ports that may be closed.
+ * - The connection to the API server or the kubelet is lost. `closed` is then only `lost connection to pod`.
+ * - The pod was deleted. kubectl notices that only at the next forwarded connection.
+ */
 export interface Tunnel {
   /** The port on 127.0.0.1 for each requested port of the pod. */
   readonly localPorts: ReadonlyMap<number, number>;
-  /** Resolves with kubectl's last error when it has exited. */
+  /**
+   * Resolves when kubectl has exited, with its last errors. They contain `connection refused` if nothing listens in
+   * the pod. Never rejects.
+   */
   readonly closed: Promise<string>;
   close(): void;
 }
 
+const requestTimeoutMs = 20_000;
+/** Long enough for a login in the browser. */
+const loginTimeoutMs = 180_000;
+/** Each kubectl opens a new connection, which a load balancer may send to another API server. */
+const attemptsMax = 3;
+/** The API server's own check of etcd times out after 2 s. */
+const readinessTimeoutMs = 8_000;
+const contextFields =
+  '{.clusters[0].cluster.server}|{.users[0].user.exec.interactiveMode}|{.users[0].user.exec.command}';
+
 export class Kubectl {
   /** The program and the flags that select the cluster, also for the commands that a report prints. */
   readonly words: readonly string[];
+  readonly #server: string;
+  readonly #stdin: ProcessOptions['stdin'];
 
-  private constructor(words: readonly string[]) {
+  private constructor(words: readonly string[], server: string, stdin: ProcessOptions['stdin']) {
     this.words = words;
+    this.#server = server;
+    this.#stdin = stdin;
   }
 
-  /** Throws a Failure if neither kubectl nor oc is installed. */
-  static open({ context, kubeconfig }: KubectlOptions): Promise<Kubectl> {
-    const flags = [context && `--context=${context}`, kubeconfig && `--kubeconfig=${kubeconfig}`];
-    return Promise.resolve(new Kubectl(['kubectl', ...flags.flatMap((flag) => flag || [])]));
+  /**
+   * Finds kubectl or oc, and sends one request alone, so that a login plugin asks the user only once. Throws a Failure
+   * if no request can work.
+   */
+  static async open(options: KubectlOptions): Promise<Kubectl> {
+    const { words, server, interactiveMode, hasPlugin } = await readContext(options);
+    const terminal = hasPlugin && isatty(0) ? 'inherit' : 'ignore';
+    const kubectl = new Kubectl(words, server, interactiveMode === 'Always' ? terminal : 'ignore');
+    await kubectl.#logIn({
+      timeoutMs: hasPlugin ? loginTimeoutMs : requestTimeoutMs,
+      stdin: terminal,
+      ...(hasPlugin && { onPrompt: (text) => process.stderr.write(text) }),
+    });
+    return kubectl;
   }
 
-  /** Returns stdout. */
-  async run(args: readonly string[], timeoutMs = 20_000): Promise<string> {
-    const child = startProgram([...this.words, ...args]);
-    const timer = setTimeout(() => child.kill(), timeoutMs);
-    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-    clearTimeout(timer);
-    if (child.exitCode !== 0) throw new KubectlError(stderr.trim());
-    return stdout;
+  /** Returns stdout. The request must be safe to repeat. Throws a KubectlError, or a Failure. */
+  async run(args: readonly string[], timeoutMs = requestTimeoutMs): Promise<string> {
+    for (let attempt = 1; ; attempt++) {
+      const result = await runProcess([...this.words, ...args], { timeoutMs, stdin: this.#stdin });
+      if (result.end === 'success') return result.stdout;
+      const error = errorOf(result, timeoutMs);
+      const isOutage = error.kind === 'etcd' || error.kind === 'unavailable';
+      // A kubelet whose node has lost its etcd times out or responds with 401, although the API server is fine.
+      if (!goesToNode(args)) {
+        if (isOfUser(error)) throw this.#failure(error);
+        if (isOutage && attempt === 1) await this.#requireReadyServer();
+      }
+      const attempts = result.end !== 'timeout' ? attemptsMax : goesToNode(args) ? 1 : 2;
+      if (!isOutage || attempt >= attempts) throw requestError(error, result);
+    }
   }
 
-  /** Resolves when all ports are listening. */
-  async forward({ namespace, name }: PodName, ports: readonly number[]): Promise<Tunnel> {
+  /** Resolves when all ports are listening. Throws a KubectlError. */
+  forward({ namespace, name }: PodName, ports: readonly number[], timeoutMs = requestTimeoutMs): Promise<Tunnel> {
+    const wanted = new Set(ports);
     const args = ['port-forward', '--address=127.0.0.1', `--namespace=${namespace}`, `pod/${name}`];
-    const child = startProgram([...this.words, ...args, ...ports.map((port) => `:${port}`)]);
-    const closed = text(child.stderr);
+    const child = startWithStdin([...this.words, ...args, ...[...wanted].map((port) => `:${port}`)], this.#stdin);
+    const close = (): void => void child.kill();
+    let stderr = '';
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-stderrCharsMax)));
+    child.on('error', (error) => (stderr = error.message));
+    const closed = new Promise<string>((resolve) => child.once('close', () => resolve(stderr.trim())));
     const localPorts = new Map<number, number>();
     return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => {
+        close();
+        reject(new KubectlError(noResponse(timeoutMs)));
+      }, timeoutMs);
       createInterface(child.stdout).on('line', (line) => {
         const [, local, remote] = /^Forwarding from 127\.0\.0\.1:(\d+) -> (\d+)/.exec(line) ?? [];
         if (local !== undefined) localPorts.set(Number(remote), Number(local));
-        if (localPorts.size === ports.length) resolve({ localPorts, closed, close: () => child.kill() });
+        if (localPorts.size < wanted.size) return;
+        clearTimeout(timer);
+        resolve({ localPorts, closed, close });
       });
-      void closed.then((message) => reject(new KubectlError(message.trim())));
+      void closed.then(() => {
+        clearTimeout(timer);
+        reject(requestError(classifyError(stderr), { stdout: '', stderr }));
+      });
     });
   }
+
+  /** /version needs neither a right nor etcd, but the API server rejects invalid credentials for it too. */
+  async #logIn(options: ProcessOptions): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      const result = await runProcess([...this.words, 'get', '--raw=/version'], options);
+      if (result.end === 'success') return;
+      const error = errorOf(result, options.timeoutMs);
+      if (error.kind === 'forbidden') return;
+      if (result.end === 'timeout' && options.onPrompt) throw this.#failure({ ...error, kind: 'login-plugin' });
+      const isSlow = result.end === 'timeout' || /timeout/i.test(error.message);
+      if (error.kind !== 'unavailable' || isSlow || attempt === attemptsMax) throw this.#failure(error);
+    }
+  }
+
+  /** Distinguishes one failed request from an outage. Every user may read /readyz. */
+  async #requireReadyServer(): Promise<void> {
+    const options = { timeoutMs: readinessTimeoutMs, stdin: this.#stdin };
+    const probes = Array.from({ length: attemptsMax }, () =>
+      runProcess([...this.words, 'get', '--raw=/readyz'], options),
+    );
+    const results = await Promise.all(probes);
+    if (results.some(({ end }) => end === 'success')) return;
+    const errors = results.map((result) => errorOf(result, readinessTimeoutMs));
+    if (errors.every(({ kind }) => kind === 'etcd' || kind === 'unavailable'))
+      throw this.#failure(errors.find(({ kind }) => kind === 'etcd') ?? errors[0]!);
+  }
+
+  #failure(error: ClassifiedError): Failure {
+    return failureOf(error, this.words[0]!, this.#server);
+  }
+}
+
+interface Context {
+  readonly words: readonly string[];
+  readonly server: string;
+  readonly hasPlugin: boolean;
+  readonly interactiveMode: string;
+}
+
+/** Sends no request. Without this step, a kubectl that has no kubeconfig would try localhost:8080. */
+async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Context> {
+  const flags = [context && `--context=${context}`, kubeconfig && `--kubeconfig=${kubeconfig}`];
+  for (const program of ['kubectl', 'oc']) {
+    const words = [program, ...flags.flatMap((flag) => flag || [])];
+    const view = [...words, 'config', 'view', '--minify', `--output=jsonpath=${contextFields}`];
+    const result = await runProcess(view, { timeoutMs: requestTimeoutMs, stdin: 'ignore' });
+    if (result.end === 'missing') continue;
+    if (result.end === 'success') {
+      const [server = '', interactiveMode = '', plugin = ''] = result.stdout.trim().split('|');
+      return { words, server: server.replace(/\/\/[^/]*@/, '//'), hasPlugin: plugin !== '', interactiveMode };
+    }
+    // In a pod, kubectl needs no kubeconfig: it uses the service account.
+    const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
+    if (inCluster && words.length === 1) return { words, server: inCluster, hasPlugin: false, interactiveMode: '' };
+    throw unusableKubeconfig(program, errorOf(result, requestTimeoutMs).message, context);
+  }
+  throw notInstalled();
+}
+
+/** The API server passes these requests on to a kubelet, a pod or a service. */
+function goesToNode(args: readonly string[]): boolean {
+  return args.some((arg) => arg === 'logs' || arg === 'exec' || /\/api\/v1\/.*\/(?:proxy|log)(?:[/?]|$)/.test(arg));
+}
+
+function isOfUser({ kind }: ClassifiedError): boolean {
+  return kind === 'login' || kind === 'login-plugin' || kind === 'kubeconfig';
+}
+
+function errorOf({ end, stderr }: ProcessResult, timeoutMs: number): ClassifiedError {
+  if (end === 'timeout') return { kind: 'unavailable', message: noResponse(timeoutMs), right: null };
+  if (end !== 'too-large') return classifyError(stderr);
+  return { kind: 'other', message: `the response is larger than ${stdoutBytesMax / 2 ** 20} MiB`, right: null };
+}
+
+function noResponse(timeoutMs: number): string {
+  return `no response within ${timeoutMs / 1000} s`;
+}
+
+function requestError(error: ClassifiedError, output: Pick<ProcessResult, 'stdout' | 'stderr'>): KubectlError {
+  const { kind, message, right } = error;
+  if (kind === 'forbidden' || kind === 'not-found') return new KubectlError(message, kind, right, output);
+  const isOfKubelet = kind === 'kubelet' || kind === 'login';
+  const words = isOfKubelet ? "the kubelet could not authorize the API server's request" : message;
+  return new KubectlError(words || 'kubectl exited without an error message', 'failed', null, output);
 }
