@@ -1,7 +1,151 @@
 /** `bench check --ssh`: what `--endpoints local` gives, for the members on several hosts in one diagnosis. */
+import { ExitCode, Failure } from '../base/failure.ts';
+import { formatList } from '../base/figures.ts';
+import { shellLine, withFlag, withoutFlag } from '../base/shell-line.ts';
+import type { Beside, HostGap, SilenceEvidence } from '../checks/beside.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
+import { describeGap } from '../checks/verdicts/ssh-report.ts';
+import { parseEndpoints } from '../client/endpoint.ts';
+import type { User } from '../client/token-source.ts';
+import { urlsOf } from '../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { joinHosts } from '../collect/member-hosts.ts';
+import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
+import { askCluster, type ClusterSubject, silenceOf } from './check-cluster.ts';
+import { gatherLocal } from './check-local.ts';
+import { readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
+import { joinBesides } from './join-besides.ts';
+import { metricsFinderOf } from './metrics-sources.ts';
+import { repeatingCommand } from './run-finish.ts';
+import { advertisedUrlOf, arrangeSites, isRunning, peerUrlsOf, readTls, type Site, surveyHost } from './ssh-sites.ts';
 
-export function examineOverSsh(_typed: Typed): Promise<Evidence> {
-  throw new Error('not implemented');
+type Sites = readonly [Site, ...Site[]];
+type LiveCheck = ClusterSubject | { readonly kind: 'silence'; readonly evidence: SilenceEvidence };
+
+/** More than any cluster has members, and few enough ssh processes for a laptop. */
+const hostsMax = 16;
+
+export async function examineOverSsh(typed: Typed): Promise<Evidence> {
+  const names = hostNamesIn(typed.flags.all('ssh'));
+  const user = await readUser(typed.flags, process.env);
+  const connections: SshHost[] = [];
+  const survey = async (name: string): Promise<Site | HostGap> => {
+    const connection = await connectSsh(name).catch((thrown: unknown) => {
+      if (thrown instanceof Failure && names.length > 1) return thrown;
+      throw thrown;
+    });
+    if (connection instanceof Failure) return { host: name, kind: 'unreachable', why: connection.line };
+    connections.push(connection);
+    return surveyHost(name, connection);
+  };
+  const [result] = await Promise.allSettled([Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, user))]);
+  // After a connection is lost, every member behind it looks as if it were down.
+  const [lost] = connections.flatMap((connection) => connection.lost() ?? []);
+  await Promise.all(connections.map((connection) => connection.close()));
+  if (lost !== undefined) throw lost;
+  if (result.status === 'rejected') throw result.reason;
+  return result.value;
+}
+
+export function hostNamesIn(lists: readonly string[]): readonly string[] {
+  const names = [...new Set(lists.flatMap((list) => list.split(',')).map((name) => name.trim()))].filter(Boolean);
+  if (names.length > 0 && names.length <= hostsMax) return names;
+  throw new Failure('USAGE', `--ssh needs 1 to ${hostsMax} hosts`, { remedy: 'for example, use --ssh cp1,cp2,cp3' });
+}
+
+async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed, user: User | null): Promise<Evidence> {
+  const gaps = surveyed.filter((each) => 'kind' in each);
+  const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
+  if (first === undefined) throw noUsableHost(gaps);
+  const sites: Sites = [first, ...others];
+  const live = await checkLive(sites, typed, user);
+  const cluster = live.kind === 'cluster' ? live.evidence : null;
+  const hasClientCertificate = Boolean(first.access?.cert);
+  const besides = await Promise.all(
+    sites.map((site) =>
+      gatherLocal(site.host, site.etcds, { endpoints: clientUrlsOf(site), cluster, hasClientCertificate, readsLogs: true }),
+    ),
+  );
+  if (cluster !== null) rejectOtherClusters(sites, besides, cluster);
+  const limited = sites.flatMap(({ name, host }): HostGap[] => (host.remote.isRoot ? [] : [{ host: name, kind: 'not-root' }]));
+  return {
+    ...live,
+    ...joinBesides(new Map(sites.map(({ name }, i) => [name, besides[i]!]))),
+    zoneMinutes: first.host.remote.zoneMinutes,
+    ssh: {
+      hosts: sites.map(({ name }) => name),
+      gaps: [...gaps, ...limited],
+      command: repeatingCommand(typed.words, undefined),
+    },
+  };
+}
+
+function noUsableHost(gaps: readonly HostGap[]): Failure {
+  const isUnreachable = gaps.some(({ kind }) => kind === 'unreachable');
+  return new Failure('SSH', `--ssh found no usable host: ${gaps.map(describeGap).join('; ')}`, {
+    exitCode: isUnreachable ? ExitCode.unreachable : ExitCode.usage,
+  });
+}
+
+/** The advertised URL first, because only that one identifies the member from every host. */
+function clientUrlsOf(site: Site): readonly string[] {
+  return [...new Set([advertisedUrlOf(site), site.access?.endpoints].flatMap((urls) => urls?.split(',') ?? []))];
+}
+
+/** If no advertised URL works, the first member may still respond at its loopback URL. */
+async function checkLive(sites: Sites, typed: Typed, user: User | null): Promise<LiveCheck> {
+  const [first] = sites;
+  const [own, loopback] = clientUrlsOf(first);
+  const advertised = sites.slice(1).flatMap((site) => advertisedUrlOf(site) ?? []);
+  const urls = [...new Set([...(own === undefined ? [] : [own]), ...advertised])];
+  if (urls.length === 0)
+    throw new Failure('SSH', `--ssh found no client URL in the configuration of etcd on ${first.name}`, {
+      remedy: 'use --endpoints URL',
+    });
+  const live = await checkAt(urls, sites, typed, user);
+  if (live.kind === 'cluster' || live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
+  const second = await checkAt([loopback], sites, typed, user);
+  return second.kind === 'cluster' ? second : live;
+}
+
+async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, user: User | null): Promise<LiveCheck> {
+  const [first] = sites;
+  const host = joinHosts(sites.map((site) => site.host));
+  const endpoints = parseEndpoints(urls.join(), false);
+  const tls = endpoints.some(({ secure }) => secure) ? await readTls(first) : null;
+  const metrics = metricsFinderOf(typed.flags, [], sites.flatMap(({ etcds }) => etcds));
+  const access = { endpoints, others: [], tls, metrics };
+  try {
+    return await askCluster(access, asTypedOn(first, urls, typed), user, undefined, host);
+  } catch (thrown) {
+    if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+    return { kind: 'silence', evidence: await silenceOf(thrown, access, host) };
+  }
+}
+
+/** The same check with `--endpoints` on one host. Printed commands take their connection flags from it. */
+function asTypedOn({ name, access }: Site, urls: readonly string[], typed: Typed): Typed {
+  const connection = { endpoints: urls.join(), cacert: access?.cacert, cert: access?.cert, key: access?.key };
+  const texts = new Map(Object.entries(connection).flatMap(([flag, text]) => (text ? [[flag, text] as const] : [])));
+  // The password file is not on that host.
+  let words = withoutFlag(withoutFlag(typed.words, '--ssh'), '--password-file');
+  for (const [flag, text] of texts) words = withFlag(words, `--${flag}`, text);
+  return { ...typed, words, flags: typed.flags.withVariables(texts, (flag) => `--${flag} on ${name}`) };
+}
+
+/** An etcd whose configuration names a member is not rejected: if it runs as a separate cluster, that is a finding. */
+function rejectOtherClusters(sites: Sites, besides: readonly Beside[], { members }: ClusterEvidence): void {
+  const listed = members.flatMap(({ peerUrls }) => urlsOf({ clientURLs: [...peerUrls] }));
+  const isForeign = (site: Site, i: number): boolean => {
+    const peers = peerUrlsOf(site.etcds[0]);
+    const isMember = besides[i]!.local!.members.some(({ id }) => id !== null);
+    return !isMember && (isRunning(site) || peers.length > 0) && !peers.some((url) => listed.includes(url));
+  };
+  const foreign = sites.filter(isForeign).map(({ name }) => name);
+  const own = sites.map(({ name }) => name).filter((name) => !foreign.includes(name));
+  if (foreign.length === 0 || own.length === 0) return;
+  throw new Failure('USAGE', `--ssh: etcd on ${formatList(foreign)} is not in the same cluster as etcd on ${formatList(own)}`, {
+    remedy: `check one cluster at a time, for example with ${shellLine(['--ssh', own.join()])}`,
+  });
 }

@@ -24,6 +24,7 @@ import { judgePeriod } from '../verdicts/period-verdict.ts';
 import { judgePods, type PodsInput } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
+import { withHostNames } from '../verdicts/ssh-report.ts';
 import type { Finding } from '../check.ts';
 import { type LogDocument, logDocument } from '../log/log-document.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
@@ -79,9 +80,9 @@ export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): A
           configurations: of.config?.configurations ?? [],
           ...(of.story && { story: of.story }),
         });
-      return judgeCluster(of.evidence, profile, of.host, of);
+      return withHostNames(judgeCluster(of.evidence, profile, of.host, of), { ...of, cluster: of.evidence });
     case 'silence':
-      return judgeSilence(of);
+      return withHostNames(judgeSilence(of), { ...of, cluster: null });
     case 'machine':
       return judgeMachine(of.evidence, profile);
     case 'config':

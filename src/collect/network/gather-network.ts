@@ -4,7 +4,9 @@ import type { Endpoint } from '../../client/endpoint.ts';
 import { type Around, idsOf, type Known } from '../ask-members.ts';
 import { endpointOf, urlsOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
-import { etcdAt, isHere, type LocalEtcd, localEtcds } from '../local-etcds.ts';
+import { etcdAt, type LocalEtcd, localEtcds } from '../local-etcds.ts';
+import { hasAddress, hostAt, hostsOf } from '../member-hosts.ts';
+import { highest } from '../resources/meter.ts';
 import { probeClientPort } from './client-probe.ts';
 import { conntrackOf, localSockets, type PeerAddress } from './local-sockets.ts';
 import type { ClientProbe, MemberNetwork, NetworkEvidence } from './network-evidence.ts';
@@ -19,26 +21,29 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
   const around = { ...given, host: withDeadline(given.host, nowMs() + budgetMs) };
   const { host, tls, asked } = around;
   const routeTo = (endpoint: Endpoint): HostRoute => ({ endpoint, tls, host });
-  const isNear = known.some(({ places }) => places.some(({ endpoint }) => isHere(endpoint)));
-  const etcds = isNear ? localEtcds(host) : Promise.resolve([]);
-  const addresses = isNear ? peerAddresses(known, routeTo) : Promise.resolve([]);
+  const nearHosts = hostsOf(given.host).filter((each) =>
+    known.some(({ places }) => places.some(({ endpoint }) => hasAddress(each, endpoint))),
+  );
+  const etcds = new Map(nearHosts.map((each) => [each, localEtcds(each)]));
+  const addresses = nearHosts.length > 0 ? peerAddresses(known, routeTo) : Promise.resolve([]);
 
   const probeMember = async (member: Known): Promise<MemberNetwork> => {
     // Through a tunnel, probes would measure the tunnel, and take a path that no client or peer takes.
     const isDirect = host.isTunneled !== true;
     const peerUrl = isDirect ? peerEndpointOf(member) : null;
     const failed = urlsOf(member.listed).filter((url) => isDirect && asked.failures.has(url));
-    const finding = etcds.then((all) => processOf(member, all, around));
+    const finding = processOf(member, etcds, given.host);
     const [peer, failedClientUrls, client, local] = await Promise.all([
       peerUrl && probePeer(routeTo(peerUrl)),
       Promise.all(failed.slice(0, clientUrlsMax).map((url) => probeUrl(routeTo(endpointOf(url)!)))),
-      isDirect ? finding.then((etcd) => probeOwnClientPort(member, etcd !== null, around)) : null,
-      finding.then(async (etcd) => etcd && localSockets(host, etcd, { ownId: member.id, peers: await addresses })),
+      isDirect ? finding.then((own) => probeOwnClientPort(member, own !== null, around)) : null,
+      finding.then(async (own) => own && localSockets(own.host, own.etcd, { ownId: member.id, peers: await addresses })),
     ]);
     return { id: member.id, peer, failedClientUrls, client, local };
   };
   const members = await Promise.all(known.map(probeMember));
-  const conntrack = members.some(({ local }) => local !== null) ? await conntrackOf(host) : undefined;
+  const tables = members.some(({ local }) => local !== null) ? await Promise.all(nearHosts.map(conntrackOf)) : [];
+  const conntrack = highest(tables.flatMap((table) => table ?? []), ({ count, max }) => count / max);
   return { members, ...(conntrack && { conntrack }) };
 }
 
@@ -69,9 +74,17 @@ async function peerAddresses(
 }
 
 /** The process that owns the listener at which the member responded. */
-async function processOf({ places }: Known, etcds: readonly LocalEtcd[], { host }: Around): Promise<LocalEtcd | null> {
-  const place = places.find(({ endpoint }) => isHere(endpoint));
-  return place === undefined || etcds.length === 0 ? null : (await etcdAt(place.endpoint, etcds, host)).value;
+async function processOf(
+  { places }: Known,
+  etcdsByHost: ReadonlyMap<Host, Promise<readonly LocalEtcd[]>>,
+  joined: Host,
+): Promise<{ readonly host: Host; readonly etcd: LocalEtcd } | null> {
+  const endpoint = places.map((place) => place.endpoint).find((each) => hasAddress(hostAt(joined, each), each));
+  if (endpoint === undefined) return null;
+  const host = hostAt(joined, endpoint);
+  const etcds = (await etcdsByHost.get(host)) ?? [];
+  const etcd = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, host)).value;
+  return etcd && { host, etcd };
 }
 
 /** Not through a proxy or load balancer, where each connection may reach another member. */

@@ -1,0 +1,140 @@
+/**
+ * Adapts a report for a reader who is on none of the checked hosts. It names the host that each finding and command refers to, and
+ * lists the hosts and members that were not checked. It changes no verdict.
+ */
+import { comment, shellLine, withFlag } from '../../base/shell-line.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { HostEvidence } from '../../collect/host-facts.ts';
+import { text } from '../../troubles/text/ssh-report.gen.ts';
+import type { Answer, Block, Cause, Remarks } from '../answer.ts';
+import type { Beside, HostGap, SshEvidence } from '../beside.ts';
+import type { Finding } from '../check.ts';
+import { listOf } from '../config/settings.ts';
+import { hostChecks } from '../machine/machine-checks.ts';
+
+interface Checked extends Beside {
+  /** Null if no endpoint responds. */
+  readonly cluster: ClusterEvidence | null;
+  readonly host?: HostEvidence | null;
+}
+
+type OverSsh = Checked & { readonly ssh: SshEvidence };
+
+/** Returns the report unchanged if the check did not use ssh. */
+export function withHostNames(answer: Answer, { ssh, ...rest }: Checked): Answer {
+  if (ssh === undefined) return answer;
+  const checked = { ...rest, ssh };
+  const causes = answer.causes.map((cause) => namedCause(cause, checked));
+  const findings = answer.findings.map((finding) => namedFinding(finding, answer.causes, checked));
+  const blocks = [...hostRemarks(checked), ...answer.blocks.map((block) => namedBlock(block, checked))];
+  const names = [...answer.names, ...ssh.hosts, ...ssh.gaps.map(({ host }) => host)];
+  return naming({ ...answer, causes, findings, blocks, names }, hostsOf(causes[0]?.members ?? [], checked));
+}
+
+export function describeGap({ kind, host, why = '' }: HostGap): string {
+  return kind === 'unreachable' ? text.gaps.unreachable({ host, why }) : text.gaps[kind]({ host });
+}
+
+/** The hosts from which these members were checked. The first host dials the members whose own host was not named. */
+function hostsOf(members: readonly string[], { local, ssh }: OverSsh): readonly string[] {
+  const hostOf = (member: string): string => local?.members.find(({ name }) => name === member)?.host ?? ssh.hosts[0]!;
+  return members.length === 0 ? ssh.hosts : [...new Set(members.map(hostOf))];
+}
+
+/** Replaces `text.thisHost` in every string of a part of the report. */
+function naming<Part>(part: Part, hosts: readonly string[]): Part {
+  const name = hosts.length === 1 ? hosts[0]! : text.ownHosts;
+  const phrase = new RegExp(String.raw`\b${text.thisHost}\b`, 'gi');
+  const visit = (value: unknown): unknown => {
+    if (typeof value === 'string') return value.replace(phrase, () => name);
+    if (Array.isArray(value)) return value.map(visit);
+    if (typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, visit(inner)]));
+  };
+  return visit(part) as Part;
+}
+
+function namedCause(cause: Cause, checked: OverSsh): Cause {
+  const reasons = cause.reasons?.map((reason) => naming(reason, hostsOf([reason.member], checked)));
+  return naming({ ...cause, ...(reasons && { reasons }) }, hostsOf(cause.members, checked));
+}
+
+function namedFinding(finding: Finding, causes: readonly Cause[], checked: OverSsh): Finding {
+  const { id, members, evidence, commands } = finding;
+  const host = members === undefined && hostChecks.some((check) => check.id === id) ? checked.host?.name : undefined;
+  const isProblem = finding.status === 'warn' || finding.status === 'fail';
+  if (host !== undefined && isProblem) {
+    const placed = { evidence: text.onHost({ host, evidence }), commands: withHeadings(commands, () => [host]) };
+    return naming({ ...finding, ...placed }, [host]);
+  }
+  const reasons = causes.flatMap((cause) => cause.reasons ?? []);
+  // A reason's commands repair one member. All others connect to the cluster with the paths of the first host.
+  const placeOf = (command: string): readonly string[] => {
+    const repaired = reasons.filter((reason) => reason.commands?.includes(command)).map(({ member }) => member);
+    return repaired.length > 0 ? hostsOf(repaired, checked) : checked.ssh.hosts.slice(0, 1);
+  };
+  const explained = causes.filter(({ explains }) => explains.includes(id)).flatMap((cause) => cause.members);
+  const lines = commands.map((command) => recheckOverSsh(command, checked));
+  return naming({ ...finding, commands: withHeadings(lines, placeOf) }, hostsOf(members ?? explained, checked));
+}
+
+/** A command that repeats the check with another flag needs no `bench` on the host. */
+function recheckOverSsh(command: string, { cluster, ssh }: OverSsh): string {
+  const direct = cluster && shellLine(cluster.command);
+  return direct && command.startsWith(direct) ? shellLine(ssh.command) + command.slice(direct.length) : command;
+}
+
+/** These run where the user is. */
+const ownCommands = /^(ansible-playbook|kubectl|oc) |^bench check .*--ssh\b/;
+
+/** Adds a comment wherever the host changes. */
+function withHeadings(commands: readonly string[], placeOf: (command: string) => readonly string[]): readonly string[] {
+  const headings = commands.map((line) => (ownCommands.test(line) ? null : comment(text.runOn({ hosts: placeOf(line) }))));
+  return commands.flatMap((line, i) => (headings[i] && headings[i] !== headings[i - 1] ? [headings[i], line] : [line]));
+}
+
+function namedBlock(block: Block, checked: OverSsh): Block {
+  if (block.kind !== 'remarks' || block.commands === undefined) return naming(block, checked.ssh.hosts);
+  const { local, ssh } = checked;
+  const placeOf = (line: string): readonly string[] => {
+    const hosts = local?.others.flatMap(({ command, host }) => (command === line && host ? host : [])) ?? [];
+    return hosts.length > 0 ? hosts : ssh.hosts.slice(0, 1);
+  };
+  const commands = [...new Set(block.commands)].map((command) => recheckOverSsh(command, checked));
+  const otherHosts = [...new Set(local?.others.flatMap(({ host }) => host ?? []))];
+  return naming({ ...block, commands: withHeadings(commands, placeOf) }, otherHosts.length > 0 ? otherHosts : ssh.hosts);
+}
+
+function hostRemarks(checked: OverSsh): readonly Remarks[] {
+  const { hosts, gaps, command } = checked.ssh;
+  const named = [...new Set([...hosts, ...gaps.map(({ host }) => host)])];
+  const isNamed = (name: string): boolean => named.some((host) => host.replace(/^.*@/, '') === name);
+  const missing = uncheckedMembers(checked).filter(({ name, address }) => !isNamed(name) && !isNamed(address));
+  const lines = [
+    ...gaps.map(describeGap),
+    ...(missing.length === 0 ? [] : [text.otherMembers({ members: missing.map(({ name }) => name) })]),
+  ];
+  if (lines.length === 0) return [];
+  // If the user's hosts are called like their members, the other hosts probably are too.
+  const usesNames = checked.local?.members.every(({ name }) => isNamed(name)) === true;
+  const login = /^.*@/.exec(hosts[0]!)?.[0] ?? '';
+  const added = missing.map(({ name, address }) => login + (usesNames && isHostname(name) ? name : address));
+  const all = shellLine(withFlag(command, '--ssh', [...new Set([...named, ...added])].join()));
+  return [{ kind: 'remarks', title: text.title, lines, commands: missing.length === 0 ? [] : [all] }];
+}
+
+function isHostname(name: string): boolean {
+  return /^\w[\w.-]*$/.test(name);
+}
+
+/** From the member list or, if no endpoint responds, from `--initial-cluster`. */
+function uncheckedMembers({ cluster, config, local }: Checked): readonly { readonly name: string; readonly address: string }[] {
+  const configured = (config?.configurations ?? [])
+    .flatMap((settings) => listOf(settings, 'initial-cluster'))
+    .map((entry) => ({ id: undefined, name: entry.replace(/=.*/s, ''), peerUrls: [entry.replace(/^[^=]*=/, '')] }));
+  const all = cluster?.members ?? [...new Map(configured.map((member) => [member.name, member])).values()];
+  return all.flatMap(({ id, name, peerUrls: [url = ''] }) => {
+    const isChecked = local?.members.some((member) => (member.id && id ? member.id === id : member.name === name));
+    return isChecked || !URL.canParse(url) ? [] : { name, address: new URL(url).hostname.replace(/^\[|\]$/g, '') };
+  });
+}

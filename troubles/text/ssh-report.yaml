@@ -1,0 +1,15 @@
+# What a report says about the hosts of --ssh.
+title: Hosts
+# Other templates use this phrase for the host on which the evidence was collected. Over ssh, the host's name replaces it.
+thisHost: this host
+ownHosts: each member's host
+onHost: 'on {host}: {evidence}'
+runOn: 'Run as root on {hosts}:'
+
+gaps:
+  unreachable: '{host} was not checked: {why}'
+  no-etcd: '{host} has no etcd process, manifest or systemd unit'
+  no-sudo: '{host} was not checked: the ssh user needs passwordless sudo to read the files of etcd'
+  not-root: '{host} was checked without root, because the ssh user has no passwordless sudo, so parts of its log, configuration and resource usage may be missing'
+
+otherMembers: 'The server {members|log|logs}, configuration and resources of {members} were not checked. To include {members|that member|those members}, run:'
