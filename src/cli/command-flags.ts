@@ -278,11 +278,17 @@ export const checkFlags: readonly Flag[] = [
       value: 'FILE',
       help: 'With --kube: the kubeconfig file. Default: the one that kubectl uses.',
     },
-    { name: 'namespace', value: 'NAME', help: "With --kube: check an application's etcd in this namespace." },
+    {
+      name: 'namespace',
+      short: 'n',
+      value: 'NAME',
+      help: "With --kube: check an application's etcd in this namespace. Short form: -n.",
+    },
     {
       name: 'selector',
+      short: 'l',
       value: 'LABELS',
-      help: 'With --kube: a label selector for the etcd pods, if the namespace has several clusters.',
+      help: 'With --kube: a label selector for the etcd pods, if the namespace has several clusters. Short form: -l.',
     },
   ]),
   ...group('Diagnose a cluster through ssh', [

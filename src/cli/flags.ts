@@ -1,5 +1,5 @@
 /**
- * Parses flags: `--name VALUE`, `--name=VALUE` and `--name`. `--` ends the flags. command-flags.ts has the flags of
+ * Parses flags: `--name VALUE`, `--name=VALUE`, `--name`, and `-n VALUE` for a flag with a short name. `--` ends the flags. command-flags.ts has the flags of
  * each command. The error for an unknown flag suggests a similar one.
  *
  * Values stay texts, and are checked where they are used. Only the help uses yargs. For parsing it would take too
@@ -13,6 +13,8 @@ import type { Interrupts } from './interrupts.ts';
 
 export interface Flag {
   readonly name: string;
+  /** One letter, such as `n` for `-n`. */
+  readonly short?: string;
   /** The name of the value in the help; null for a flag without a value. */
   readonly value: string | null;
   readonly help: string;
@@ -102,9 +104,12 @@ export function parseWords(words: readonly string[], flags: readonly Flag[], com
       positional.push(word);
       continue;
     }
-    const [, name = '', equals, given = ''] = /^--?([^=]*)(=?)(.*)$/s.exec(word === '-h' ? '--help' : word)!;
-    const flag = known.find((each) => each.name === name && word.startsWith(word === '-h' ? '-' : '--'));
-    if (flag === undefined) throw unknownFlag(word, name, known, command);
+    const [, dashes, spelled = '', equals, given = ''] = /^(--?)([^=]*)(=?)(.*)$/s.exec(
+      word === '-h' ? '--help' : word,
+    )!;
+    const flag = known.find((each) => (dashes === '--' ? each.name : each.short) === spelled);
+    if (flag === undefined) throw unknownFlag(word, spelled, known, command);
+    const { name } = flag;
     const typed = texts.get(name) ?? [];
     if (typed.length > 0 && flag.repeatable !== true) throw new Failure('FLAG', `--${name} is given twice`);
     const bare = flag.value === null || flag.valueOptional === true;
