@@ -13,6 +13,7 @@ import { writeBundle } from './check-bundle.ts';
 import { examineCluster } from './check-cluster.ts';
 import { examineDirectories, logBeside } from './check-directories.ts';
 import { examineBackup, readConfig } from './check-files.ts';
+import { isPeriod, rejectUnusableFlags, withChildPrograms } from './check-remote.ts';
 import { withStandardInput } from './check-stdin.ts';
 import { type NamedCluster, readClusterAccess, withNamedCluster } from './connection-options.ts';
 import { toolName, toolVersion, type Typed, type TypedFlags } from './flags.ts';
@@ -21,6 +22,9 @@ import { saveFile, textWidth } from './output.ts';
 
 /** Returns the exit code. */
 export async function checkCommand(typed: Typed, interrupts: Interrupts): Promise<number> {
+  rejectUnusableFlags(typed);
+  if (typed.flags.has('kube') || typed.flags.has('ssh'))
+    return withChildPrograms(interrupts, () => check(typed, interrupts));
   const given = typed.positional.length > 0 ? await (await import('./check-saved.ts')).resolveFiles(typed) : typed;
   return withStandardInput(given, interrupts, (resolved) => check(resolved, interrupts));
 }
@@ -47,7 +51,7 @@ async function check(typed: Typed, interrupts: Interrupts): Promise<number> {
   return answer.exitCode;
 }
 
-const clusterFlags = ['prometheus', 'hash', 'contents', 'traffic', 'no-follow-up'];
+const clusterFlags = ['hash', 'contents', 'traffic', 'no-follow-up'];
 const fileFlags = ['log', 'config', 'backup'];
 
 /** Without a subject it is this machine. */
@@ -56,8 +60,7 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   const [config, backup] = [flags.text('config'), flags.text('backup')];
   if (flags.has('metrics-listen'))
     throw new Failure('USAGE', '--metrics-listen needs --every', { remedy: 'add --every 30s' });
-  if (flags.has('prometheus') && !flags.has('endpoints'))
-    return (await import('./check-period.ts')).examinePeriod(typed);
+  if (isPeriod(typed)) return (await import('./check-period.ts')).examinePeriod(typed);
   if (flags.has('kube')) return (await import('./check-kube.ts')).examineKube(typed);
   if (flags.has('ssh')) return (await import('./check-ssh.ts')).examineOverSsh(typed);
   if (flags.all('backup').length > 1) return examineDirectories(flags);
