@@ -13,6 +13,7 @@ const bundledPackages = ['echarts', 'tslib', 'unbash', 'yaml', 'zod', 'zrender']
 /** What is started by its name: the command, and the threads that `builtFile` finds. */
 const entries = [
   'cli/main',
+  'cli/kubectl-plugin',
   'collect/log-thread',
   'bench/load/lane-thread',
   'bench/load/pacer-thread',
@@ -36,7 +37,8 @@ const { output } = await bundle.write({
   chunkFileNames: 'chunks/[name]-[hash].js',
   sourcemap: true,
 });
-chmodSync(join(out, 'cli/main.js'), 0o755); // npm does it when it installs the package, but not in a checkout
+// npm does it when it installs the package, but not in a checkout.
+for (const path of Object.values(manifest.bin)) chmodSync(path, 0o755);
 const made = new Set(output.map(({ fileName }) => fileName));
 writeFileSync(join(out, 'log-callers.json'), JSON.stringify(logCallers(output))); // src/node/logging/logger.ts reads it
 made.add('log-callers.json');

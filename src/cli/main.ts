@@ -11,10 +11,13 @@ import { Interrupts } from './interrupts.ts';
 // Created first, so that the end of the parent is noticed even while modules are loaded.
 const interrupts = new Interrupts(nowMs);
 
-const [, program = '', ...words] = process.argv;
+const [, program = '', ...args] = process.argv;
 // A link to this file, or to the start script of the archive, which says its name.
-const isEtcdctl = (process.env['BENCH_PROGRAM'] ?? basename(program)) === 'etcdctl';
+const name = process.env['BENCH_PROGRAM'] ?? basename(program);
+const isEtcdctl = name === 'etcdctl';
 delete process.env['BENCH_PROGRAM'];
+// kubectl runs this name for `kubectl etcd-check`.
+const words = name === 'kubectl-etcd_check' ? ['check', ...(args.includes('--kube') ? [] : ['--kube']), ...args] : args;
 
 await exitWith(
   async () =>
