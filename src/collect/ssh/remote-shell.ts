@@ -1,6 +1,7 @@
 /**
- * Runs concurrent jobs in one remote shell. Each job is a background process that writes lines of "ID BASE64", and then "ID .".
+ * Runs concurrent jobs in one remote shell. Each job is a background process that writes lines of "ID BASE64".
  * A line is shorter than PIPE_BUF, so the lines of different jobs never mix, and a job that hangs delays no other.
+ * The last line also says "end". As a line of its own, that would wait for a round trip, because sshd uses Nagle's algorithm.
  */
 import { createInterface } from 'node:readline';
 import { Failure } from '../../base/failure.ts';
@@ -13,12 +14,12 @@ export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 exec 2>/dev/null
 cd /
 wrap='-w 1000'; base64 $wrap </dev/null >/dev/null || wrap=
-emit() { for line in $2; do echo "$1 $line"; done; }
-collect() { emit $1 "$(eval "$3" 2>&1 | head -c $2 | base64 $wrap)"; echo "$1 ."; }
+emit() { last=; for line in $2; do [ -z "$last" ] || echo "$1 $last"; last=$line; done; echo "$1 $last $3"; }
+collect() { emit $1 "$(eval "$3" 2>&1 | head -c $2 | base64 $wrap)" end; }
 follow() {
   exec 4<>/proc/self/fd/0
   eval "$2" 2>&1 | while chunk=$(dd bs=65536 count=1 | base64 $wrap) && [ -n "$chunk" ]; do emit $1 "$chunk"; done
-  echo "$1 ."
+  emit $1 '' end
 }
 find_children() {
   children=
@@ -146,9 +147,10 @@ export class RemoteShell {
   }
 
   #receive(line: string): void {
-    const [id, data = ''] = line.split(' ');
+    const [id, data, mark] = line.split(' ');
     const listener = this.#jobs.get(Number(id));
-    if (data !== '.') return listener?.onData(Buffer.from(data, 'base64'));
+    if (data) listener?.onData(Buffer.from(data, 'base64'));
+    if (mark !== 'end') return;
     this.#jobs.delete(Number(id));
     listener?.onEnd(null);
   }
