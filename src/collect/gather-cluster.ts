@@ -104,7 +104,9 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     members,
     ...(host.isTunneled === true && { isTunneled: true }),
     strangers: endpoints.flatMap(({ url }) =>
-      asked.failures.has(url) && !urls.has(url) ? [{ endpoint: url, why: whyOf(asked.failures.get(url)) }] : [],
+      asked.failures.has(url) && !urls.has(url) && failed(asked.failures.get(url)).code !== 'tunnel'
+        ? [{ endpoint: url, why: whyOf(asked.failures.get(url)) }]
+        : [],
     ),
     outsiders: [...cluster.outsiders, ...more.flatMap((outsider) => outsider ?? [])],
     alarms,

@@ -302,7 +302,7 @@ function unlessRefused(thrown: unknown): null {
 /** The connection ended at once. The next one may reach another member. */
 export function isCut(thrown: unknown): boolean {
   return thrown instanceof ConnectFailure
-    ? thrown.kind === 'closed' || thrown.kind === 'refused'
+    ? ['closed', 'refused', 'tunnel'].includes(thrown.kind)
     : thrown instanceof StatusError && thrown.code === Code.Unavailable && !thrown.message.startsWith('etcdserver: ');
 }
 

@@ -1,21 +1,84 @@
 /** Connects to etcd as a client through port-forwards, where it needs no credentials or a Secret holds them. */
-import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
-import type { User } from '../../client/token-source.ts';
 import type { Host } from '../host.ts';
+import { MetricsFinder } from '../metrics-finder.ts';
+import { addGap, type Credentials, describeKey, readCredentials } from './client-credentials.ts';
+import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import { clientUrlOf, forwardablePortsOf, usesTls } from './pod-addresses.ts';
+import { PodTunnels } from './pod-tunnels.ts';
+import { attempt } from './session.ts';
 
-export interface ClientAccess {
+export interface ClientAccess extends Credentials {
   /** The advertised client URLs of the pods. */
   readonly endpoints: readonly Endpoint[];
-  readonly tls: TlsSettings | null;
-  readonly user: User | null;
   /** Dials only these pods, and has no files. */
   readonly host: Host;
+  /** Knows the metrics listeners of the pods, and nothing about the etcds on this host. */
+  readonly metrics: MetricsFinder;
+  /** Names the client certificate and the CA in messages, if they are not the user's. */
+  readonly origins: { readonly cert?: string; readonly cacert?: string };
   close(): void;
 }
 
-/** Null if the credentials are files on the nodes, as with kubeadm, or if a right is missing. */
-export function openClientAccess(_session: KubeSession, _pods: readonly FoundPod[]): Promise<ClientAccess | null> {
-  return Promise.resolve(null);
+/**
+ * Null if the credentials are files on the nodes, as with kubeadm. Also null, with a gap, if a right is missing or no port-forward
+ * opens. `given` is from --user, --cacert, --cert and --key, and takes precedence.
+ */
+export async function openClientAccess(
+  session: KubeSession,
+  pods: readonly FoundPod[],
+  given: Credentials = { tls: null, user: null },
+): Promise<ClientAccess | null> {
+  const model = pods.find(({ state }) => state.isRunning === true);
+  if (model === undefined) return null;
+  const sources = credentialSourcesOf(model);
+  const hasCertificate = sources.client !== null || Boolean(given.tls?.certPem);
+  const isSecure = usesTls(model) ?? (hasCertificate || null);
+  if (isSecure === null || (isSecure && sources.needsCertificate && !hasCertificate)) return null;
+  if (forwardablePortsOf(model).client.length === 0) {
+    addGap(session, 'failed', 'a port-forward reaches only localhost, which is not in --listen-client-urls');
+    return null;
+  }
+  const credentials = await readCredentials(session, model.namespace, { ...sources, isSecure }, given);
+  if (credentials === null) return null;
+  const tunnels = new PodTunnels(session.kubectl, pods);
+  if (!(await openAhead(session, tunnels, pods))) {
+    tunnels.close();
+    return null;
+  }
+  return {
+    ...credentials,
+    endpoints: pods.flatMap((pod) => clientUrlOf(pod, pods, isSecure) ?? []),
+    host: tunnels.host,
+    metrics: metricsFinderOf(pods),
+    origins: {
+      ...(sources.client && !given.tls?.certPem && { cert: describeKey(sources.client.cert) }),
+      ...(sources.ca && !given.tls?.caPem && { cacert: describeKey(sources.ca) }),
+    },
+    close: () => tunnels.close(),
+  };
+}
+
+/** Starts the tunnels that every check needs, so that no request's timeout includes kubectl's startup. False if none opens. */
+async function openAhead(session: KubeSession, tunnels: PodTunnels, pods: readonly FoundPod[]): Promise<boolean> {
+  const open = async (pod: FoundPod): Promise<boolean> => {
+    const { client, peer } = forwardablePortsOf(pod);
+    const request = { evidence: 'status', pod: pod.name, resource: 'pods/portforward', name: pod.name } as const;
+    const [tunnel] = await Promise.all([
+      client[0] === undefined ? null : attempt(session, request, () => tunnels.open(pod, client[0]!)),
+      peer[0] === undefined ? null : tunnels.open(pod, peer[0]).catch(() => null),
+    ]);
+    return tunnel !== null;
+  };
+  return (await Promise.all(pods.filter(({ state }) => state.isRunning === true).map(open))).includes(true);
+}
+
+/** A tunnel reaches a loopback listener at the pod's advertised address, just like a wildcard listener. */
+function metricsFinderOf(pods: readonly FoundPod[]): MetricsFinder {
+  const listeners = pods.map(forwardablePortsOf).map(({ client, metrics }) => ({
+    clientPorts: client,
+    metrics: metrics.map((endpoint) => ({ ...endpoint, host: '0.0.0.0' })),
+  }));
+  return new MetricsFinder([], () => Promise.resolve(listeners));
 }

@@ -1,0 +1,72 @@
+/** Decides from a pod's spec which Secrets and ConfigMaps hold the credentials for its etcd. It reads none of them. */
+import { posix } from 'node:path';
+import { at, textAt } from '../../outputs/kubernetes/objects.ts';
+import { type ObjectKey, sourceOfFile, sourceOfVariable, type ValueSource } from './container-values.ts';
+import type { FoundPod } from './etcd-pods.ts';
+import { flagOf } from './pod-launch.ts';
+
+interface KeyPair {
+  readonly cert: ObjectKey;
+  readonly key: ObjectKey;
+}
+
+export interface CredentialSources {
+  readonly rootPassword: ValueSource | null;
+  readonly ca: ObjectKey | null;
+  readonly client: KeyPair | null;
+  /** etcd demands a client certificate as soon as it has a trusted CA. */
+  readonly needsCertificate: boolean;
+}
+
+/** The certificate, key and CA that Gardener and HyperShift mount for etcd's clients. */
+const mountedClientFiles = [
+  ['/var/etcd/ssl/client/tls.crt', '/var/etcd/ssl/client/tls.key', '/var/etcd/ssl/ca/bundle.crt'],
+  ['/etc/etcd/tls/client/etcd-client.crt', '/etc/etcd/tls/client/etcd-client.key', '/etc/etcd/tls/etcd-ca/ca.crt'],
+] as const;
+
+export function credentialSourcesOf(pod: FoundPod): CredentialSources {
+  const { object, launch } = pod;
+  const fileInFlag = (name: string): ObjectKey | null => sourceOfFile(object, flagOf(launch, name));
+  const fileInVariable = (name: string): ObjectKey | null => {
+    const path = sourceOfVariable(object, name);
+    return typeof path === 'string' ? sourceOfFile(object, posix.normalize(path)) : null;
+  };
+  const rootPassword = fileInVariable('ETCD_ROOT_PASSWORD_FILE') ?? sourceOfVariable(object, 'ETCD_ROOT_PASSWORD');
+  if (pod.namespace === 'openshift-etcd') {
+    const ca = { resource: 'configmaps', name: 'etcd-ca-bundle', key: 'ca-bundle.crt' } as const;
+    return { rootPassword, ca, client: tlsSecret('etcd-client'), needsCertificate: true };
+  }
+  const mounted = mountedClientFiles
+    .map((paths) => paths.map((path) => sourceOfFile(object, path)))
+    .find(([cert]) => cert !== null);
+  const needsCertificate =
+    mounted !== undefined ||
+    flagOf(launch, 'trusted-ca-file') !== null ||
+    flagOf(launch, 'client-cert-auth') === 'true';
+  const server = pairOf(fileInFlag('cert-file'), fileInFlag('key-file'));
+  const client =
+    pairOf(fileInVariable('ETCDCTL_CERT'), fileInVariable('ETCDCTL_KEY')) ??
+    pairOf(mounted?.[0], mounted?.[1]) ??
+    unmountedClientSecret(pod, server?.cert.name ?? '') ??
+    server; // as Bitnami's own scripts do
+  const ca = fileInVariable('ETCDCTL_CACERT') ?? fileInFlag('trusted-ca-file') ?? mounted?.[2] ?? null;
+  return { rootPassword, ca, client: needsCertificate ? client : null, needsCertificate };
+}
+
+/** Kamaji and etcd-operator name the client's Secret after the cluster. */
+function unmountedClientSecret({ object }: FoundPod, serverSecret: string): KeyPair | null {
+  const controller = textAt(object, 'metadata.labels.controller');
+  if (controller !== null && serverSecret === `${controller}-server-tls`) return tlsSecret(`${controller}-client-tls`);
+  const isKamaji = JSON.stringify(at(object, 'metadata.labels') ?? {}).includes('kamaji');
+  return isKamaji && serverSecret.endsWith('-certs')
+    ? tlsSecret(serverSecret.replace(/-certs$/, '-root-client-certs'))
+    : null;
+}
+
+function tlsSecret(name: string): KeyPair {
+  return { cert: { resource: 'secrets', name, key: 'tls.crt' }, key: { resource: 'secrets', name, key: 'tls.key' } };
+}
+
+function pairOf(cert: ObjectKey | null = null, key: ObjectKey | null = null): KeyPair | null {
+  return cert && key && { cert, key };
+}
