@@ -133,6 +133,7 @@ export default {
         'client',
         'metrics',
         'archive',
+        'config',
         'outputs',
       ].map(under),
       'It gathers evidence for the checks and for the load generator, and knows neither.',
