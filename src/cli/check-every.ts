@@ -2,16 +2,21 @@
 import { nowMs } from '../base/clock.ts';
 import { Failure } from '../base/failure.ts';
 import { isLocal } from '../collect/ask-servers.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import type { Host } from '../collect/host.ts';
+import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { quickLook } from '../collect/quick-look.ts';
 import { type Place, ServerCalls } from '../collect/server-calls.ts';
 import { WatchedWork } from '../collect/watched-work.ts';
 import type { Answer } from '../checks/answer.ts';
+import type { Beside } from '../checks/beside.ts';
 import { judgeEvidence } from '../checks/evidence/evidence.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
 import { parseEndpoint } from '../client/endpoint.ts';
+import type { User } from '../client/token-source.ts';
 import { askCluster, type ClusterSubject } from './check-cluster.ts';
-import { everyMsOf, type Look, watchCluster } from './check-watch.ts';
+import { everyMsOf, type Look, type Watched, watchCluster } from './check-watch.ts';
 import { type ClusterAccess, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -47,23 +52,42 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
           ).MetricsListener.bind(listenAddress('--metrics-listen', metricsAt)),
   };
   const user = await readUser(flags, process.env);
-  const calls = new ServerCalls(user);
-  const { metrics: finder } = access; // outlives each check, so that no port is guessed twice
   const readAccess = async (): Promise<ClusterAccess> =>
     (access = (await readClusterAccess(flags).catch(() => null)) ?? access);
+  return watchCluster(watchAsClient({ readAccess, user, finder: access.metrics }, typed, profile), options, interrupts);
+}
+
+export interface WatchedAccess {
+  /** Called before each check, and at each sample. */
+  readonly readAccess: () => Promise<ClusterAccess>;
+  readonly user: User | null;
+  /** Outlives each check, so that no port is guessed twice. */
+  readonly finder: MetricsFinder;
+  /** Default: the local host. */
+  readonly host?: Host;
+  /** More evidence for each full check. */
+  readonly beside?: (cluster: ClusterEvidence) => Promise<Beside>;
+}
+
+export function watchAsClient(
+  { readAccess, user, finder, host, beside }: WatchedAccess,
+  typed: Typed,
+  profile: Profile,
+): Watched {
+  const calls = new ServerCalls(user);
   const work = new WatchedWork();
   let last: ClusterSubject | null = null;
   let look = (): Promise<Look> => Promise.resolve({ seen: String(nowMs()), answer: null }); // nobody has answered yet
   const check = async (): Promise<Answer> => {
     const current = await readAccess();
     const { endpoints, tls } = current;
-    const gathered = await askCluster({ ...current, metrics: finder }, typed, user, calls);
-    const now = withoutSecrets(gathered) as ClusterSubject;
+    const gathered = await askCluster({ ...current, metrics: finder }, typed, user, calls, host);
+    const now = withoutSecrets({ ...gathered, ...(await beside?.(gathered.evidence)) }) as ClusterSubject;
     const members = gathered.evidence.members.flatMap(({ id, endpoint: url, metrics }) => {
       const endpoint = url === null ? null : parseEndpoint(url);
       if (endpoint === null) return [];
       const isNamed = endpoints.some((named) => named.url === endpoint.url);
-      const place: Place = { endpoint, tls, isTrusted: isNamed || user === null || !isLocal(endpoint) };
+      const place: Place = { endpoint, tls, host, isTrusted: isNamed || user === null || !isLocal(endpoint) };
       return [{ id, places: [place], hasPage: metrics.value !== null }];
     });
     const paged = members.filter(({ hasPage }) => hasPage);
@@ -80,5 +104,5 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
     last = now;
     return judgeEvidence({ ...now, evidence: work.before(now.evidence) }, profile);
   };
-  return watchCluster({ check, look: () => look() }, options, interrupts);
+  return { check, look: () => look() };
 }
