@@ -114,8 +114,8 @@ export async function askCluster(
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
   });
   progress.clear();
-  const facts = await hostOf(endpoints, host);
-  return { kind: 'cluster', evidence: await withLocalLimits(evidence, host), host: facts };
+  const [facts, withLimits] = await Promise.all([hostOf(endpoints, host), withLocalLimits(evidence, host)]);
+  return { kind: 'cluster', evidence: withLimits, host: facts };
 }
 
 /**

@@ -52,13 +52,17 @@ export async function gatherLocal(host: Host, etcds: readonly LocalMember[], opt
     const unlisted = running && member && cluster ? await unlistedPeers(host, running, cluster) : [];
     const present = await afterExit(etcd);
     const startedMs = etcd.pid === null || present !== etcd ? null : await startOf(etcd.pid, host);
-    const requirements = await requirementsOf(present);
-    const obstacles = requirements === null ? [] : await findObstacles(host, requirements);
+    const [obstacles, log, certificates, drift] = await Promise.all([
+      requirementsOf(present).then((requirements) => (requirements === null ? [] : findObstacles(host, requirements))),
+      readsLogs ? readLog(present, name, stories) : null,
+      certificatesOf(present, etcd === asked),
+      startedMs === null ? null : driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host),
+    ]);
     members.push({
       ...{ id: member?.id ?? null, name, startedAt: startedMs === null ? null : new Date(startedMs).toISOString() },
-      log: readsLogs ? await readLog(present, name, stories) : null,
-      certificates: await certificatesOf(present, etcd === asked),
-      ...(startedMs !== null && { drift: await driftOf({ ...startedWith(etcd, member, cluster), startedMs }, host) }),
+      log,
+      certificates,
+      ...(drift && { drift }),
       ...(await resourcesOf(etcd, cluster)),
       ...(startup && { startup }),
       ...(obstacles.length > 0 && { obstacles }),

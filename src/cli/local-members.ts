@@ -34,12 +34,16 @@ export const fromNode = 'the built-in server running on this host';
 
 /** Serving etcds come first, oldest first. Stopped ones come last. */
 export async function localMembers(host: Host): Promise<readonly LocalMember[]> {
-  const servers = await localEtcds(host);
+  const [servers, named] = await Promise.all([localEtcds(host), processesNamed(host, 'etcd')]);
   // An etcd that waits at its start has no files open yet.
-  const pids = new Set([...servers.map(({ pid }) => pid), ...(await processesNamed(host, 'etcd'))]);
+  const pids = new Set([...servers.map(({ pid }) => pid), ...named]);
   const serverOf = (pid: number): LocalEtcd | undefined => servers.find((each) => each.pid === pid);
-  const members = (await Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid))))).flat();
-  for (const configured of await configuredMembers(host, servers)) {
+  const [ofProcesses, ofFiles] = await Promise.all([
+    Promise.all([...pids].map((pid) => running(host, pid, serverOf(pid)))),
+    configuredMembers(host, servers),
+  ]);
+  const members = ofProcesses.flat();
+  for (const configured of ofFiles) {
     if (!members.some((member) => isSame(member, configured))) members.push(configured);
   }
   return members;
@@ -142,23 +146,25 @@ const places: readonly (readonly [pattern: string, from?: string])[] = [
   [`${openShift}/configmaps/etcd-scripts/etcd.env`, 'the OpenShift etcd configuration'],
 ];
 
+/** Reads all places at once, because each read of a remote host costs a round trip. */
 async function configuredMembers(host: Host, servers: readonly LocalEtcd[]): Promise<readonly LocalMember[]> {
-  const machine = filesOn(host);
+  const files = filesOn(host);
   const pathOf = (named: string): string => named.replace('/etc/kubernetes/static-pod-certs', openShift);
-  const members: LocalMember[] = [];
-  for (const [pattern, from] of places) {
-    for (const path of await machine.match(pattern)) {
-      if (await isAlias(host, path)) continue;
-      const text = (await machine.read(path, null)) ?? '';
-      const k3s = servers.find(({ name }) => name.startsWith('k3s') && path.includes('/k3s/'));
-      const [pid, database] = [k3s?.pid ?? null, k3s?.files?.database ?? null];
-      for (const launch of await launchesAt(host, text, path)) {
-        const member = { host, launch, settings: settingsOf(launch), pid, database, pathOf, from: from ?? path };
-        if (await isInUse(member)) members.push(member);
-      }
+  const membersAt = async (path: string, from = path): Promise<readonly LocalMember[]> => {
+    if (await isAlias(host, path)) return [];
+    const k3s = servers.find(({ name }) => name.startsWith('k3s') && path.includes('/k3s/'));
+    const [pid, database] = [k3s?.pid ?? null, k3s?.files?.database ?? null];
+    const members: LocalMember[] = [];
+    for (const launch of await launchesAt(host, (await files.read(path, null)) ?? '', path)) {
+      const member = { host, launch, settings: settingsOf(launch), pid, database, pathOf, from };
+      if (await isInUse(member)) members.push(member);
     }
-  }
-  return members;
+    return members;
+  };
+  const byPlace = places.map(async ([pattern, from]) =>
+    Promise.all((await files.match(pattern)).map((path) => membersAt(path, from))),
+  );
+  return (await Promise.all(byPlace)).flat(2);
 }
 
 async function launchesAt(host: Host, text: string, path: string): Promise<readonly Launch[]> {

@@ -66,8 +66,9 @@ export function ownPath(path: string): string {
 
 /** When a process began, in Unix milliseconds; null if it has ended. */
 export async function startOf(pid: number, host: Host): Promise<number | null> {
-  const bootedAt = Number(/^btime (\d+)/m.exec(await host.read('/proc/stat'))?.[1]);
-  const ticks = parseStartTicks(await host.read(`/proc/${pid}/stat`));
+  const [system, stat] = await Promise.all([host.read('/proc/stat'), host.read(`/proc/${pid}/stat`)]);
+  const bootedAt = Number(/^btime (\d+)/m.exec(system)?.[1]);
+  const ticks = parseStartTicks(stat);
   return ticks === null || Number.isNaN(bootedAt) ? null : (bootedAt + ticks / ticksPerSec) * 1e3;
 }
 
