@@ -1,13 +1,11 @@
 /** Reads the facts about a remote host that collectors get from Node for the local one. */
-import { parseProcessName, parseStatFields } from '../../metrics/proc-texts.ts';
+import { parseProcessName } from '../../metrics/proc-texts.ts';
 import type { Host, RemoteFacts } from '../host.ts';
 import { addressIn } from '../tcp-sockets.ts';
 
 const commandMs = 10_000;
 /** `date` reports whole seconds, and no time limit of the diagnosis is this precise. */
 const clockSlackMs = 3_000;
-/** sshd, the login shell, sudo, and a few shells of ours. */
-const ancestorsMax = 8;
 
 export async function identifyHost(host: Host, { name, isRoot }: Pick<RemoteFacts, 'name' | 'isRoot'>): Promise<RemoteFacts> {
   const [ipv4, ipv6, clockAheadMs, zone, ownPids] = await Promise.all([
@@ -43,15 +41,13 @@ async function clockOffsetOf(host: Host): Promise<number> {
   return agrees ? 0 : theirMs - Math.round((beforeMs + afterMs) / 2);
 }
 
+/** Prints /proc/PID/stat of the shell and its ancestors. Some of them exit with the command, so one command reads them all. */
+const ancestorsScript =
+  'pid=$$; while [ "$pid" -gt 1 ] && read -r stat </proc/$pid/stat; do echo "$stat"; set -- ${stat##*) }; pid=$2; done';
+
 /** The ancestors of a command of ours, up to the sshd process of this connection. Empty if there is no such process. */
 async function connectionPids(host: Host): Promise<readonly number[]> {
-  const pids: number[] = [];
-  let stat = await host.read('/proc/self/stat');
-  while (stat !== '' && pids.length < ancestorsMax) {
-    const parent = parseStatFields(stat).field(4);
-    stat = parent > 1 ? await host.read(`/proc/${parent}/stat`) : '';
-    pids.push(parent);
-    if (/^(sshd|dropbear)/.test(parseProcessName(stat) ?? '')) return pids;
-  }
-  return [];
+  const stats = (await host.run(['sh', '-c', ancestorsScript], commandMs).then(String, () => '')).split('\n');
+  const server = stats.findIndex((stat) => /^(sshd|dropbear)/.test(parseProcessName(stat) ?? ''));
+  return stats.slice(0, server + 1).map((stat) => parseInt(stat, 10));
 }
