@@ -13,5 +13,5 @@ export const text = {
     "no-sudo": template<'host', never>("{host} was not checked: the ssh user needs passwordless sudo to read the files of etcd"),
     "not-root": template<'host', never>("{host} was checked without root, because the ssh user has no passwordless sudo, so parts of its log, configuration and resource usage may be missing"),
   },
-  "otherMembers": template<'members', never>("The server {members|log|logs}, configuration and resources of {members} were not checked. To include {members|that member|those members}, run:"),
+  "otherMembers": template<'members', never>("The server {members|log|logs}, configuration and resources of {members} were not checked. This command includes {members|that member|those members}"),
 };
