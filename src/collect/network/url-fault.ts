@@ -7,6 +7,7 @@ import { isLocal } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
 import { probeHttp, unverified } from '../peer-port.ts';
 import type { Route } from '../server-calls.ts';
+import { timeoutVia } from '../tunnel.ts';
 import type { UrlFault, UrlProbe } from './network-evidence.ts';
 
 export type HostRoute = Route & { readonly host: Host };
@@ -60,7 +61,7 @@ export async function classify(route: HostRoute, code: string, hasConnected: boo
 /** Empty for an IP address; null if the resolver fails or is too slow. */
 export function addressesOf({ endpoint, host }: HostRoute): Promise<readonly string[] | null> {
   if (endpoint.host === null || isIP(endpoint.host) !== 0) return Promise.resolve([]);
-  const timeout = once(AbortSignal.timeout(resolveTimeoutMs), 'abort').then(() => null);
+  const timeout = once(AbortSignal.timeout(timeoutVia(host, resolveTimeoutMs)), 'abort').then(() => null);
   return Promise.race([host.resolve(endpoint.host).catch(() => null), timeout]);
 }
 
