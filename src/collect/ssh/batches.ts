@@ -24,7 +24,6 @@ const runningMax = 8;
 const stallMs = 1_000;
 const splitInto = 16;
 const pathMsMax = 5_000;
-const probeMsMax = 60_000;
 
 /** A path as a shell word that no program can take for an option or for stdin. */
 export function pathWord(path: string): string {
@@ -70,13 +69,11 @@ async function runBatch(shell: RemoteShell, command: string, requests: readonly 
 /** A script has stalled only if an empty one overtakes it. Otherwise the link or the host is slow, and retries would add load. */
 async function runUnlessStalled(shell: RemoteShell, script: string, patienceMs: number): Promise<Buffer> {
   const stalled = new AbortController();
-  const probe = async (): Promise<void> => {
-    const startMs = performance.now();
-    await shell.run(':', 1, AbortSignal.timeout(probeMsMax));
-    await delay(Math.min(4 * (performance.now() - startMs), probeMsMax), null, { ref: false });
+  const giveUp = async (): Promise<void> => {
+    await delay(4 * (await shell.ping()), null, { ref: false });
+    stalled.abort();
   };
-  const abort = (): void => stalled.abort();
-  const timer = setTimeout(() => void probe().then(abort, abort), patienceMs);
+  const timer = setTimeout(() => void giveUp(), patienceMs);
   return shell.run(script, outputBytesMax, stalled.signal).finally(() => clearTimeout(timer));
 }
 

@@ -7,7 +7,10 @@ const commandMs = 10_000;
 /** `date` reports whole seconds, and no time limit of the diagnosis is this precise. */
 const clockSlackMs = 3_000;
 
-export async function identifyHost(host: Host, { name, isRoot }: Pick<RemoteFacts, 'name' | 'isRoot'>): Promise<RemoteFacts> {
+export async function identifyHost(
+  host: Host,
+  { name, isRoot }: Pick<RemoteFacts, 'name' | 'isRoot'>,
+): Promise<RemoteFacts> {
   const [ipv4, ipv6, clockAheadMs, zone, ownPids] = await Promise.all([
     host.read('/proc/net/fib_trie'),
     host.read('/proc/net/if_inet6'),

@@ -5,6 +5,7 @@ import { ExitCode, Failure, systemCodeOf } from '../../base/failure.ts';
 import { startProgram } from '../child-programs.ts';
 
 export interface Login {
+  readonly destination: string;
   /** Its stdin and stdout are those of the remote shell. */
   readonly ssh: ChildProcessWithoutNullStreams;
   readonly isRoot: boolean;
@@ -53,7 +54,7 @@ export async function logIn(destination: string, controlPath: string | null): Pr
   const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)\n`), 'data');
   const exited = new Promise<Failure>((resolve) => ssh.once('close', () => resolve(dropped(destination, errors()))));
   const [, uid] = await matched;
-  return { ssh, isRoot: uid === '0', exited };
+  return { destination, ssh, isRoot: uid === '0', exited };
 }
 
 /** The login shell may be csh or fish, so the quoted script has no single quote, backslash, `!` or newline. */
@@ -68,6 +69,8 @@ function start(destination: string, words: readonly string[], expected: RegExp, 
   const ssh = startProgram(['ssh', ...words]);
   let [output, errors] = ['', ''];
   ssh.stderr.on('data', (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-keptCharsMax)));
+  // A ProxyCommand that outlives ssh keeps stderr open, which would delay `close`.
+  ssh.once('exit', () => setTimeout(() => ssh.stderr.destroy(), 1_000).unref());
   const matched = new Promise<RegExpExecArray>((resolve, reject) => {
     const timer = setTimeout(() => {
       reject(

@@ -4,7 +4,7 @@
  * The last line also says "end". As a line of its own, that would wait for a round trip, because sshd uses Nagle's algorithm.
  */
 import { createInterface } from 'node:readline';
-import { Failure } from '../../base/failure.ts';
+import { ExitCode, Failure } from '../../base/failure.ts';
 import type { Login } from './login.ts';
 import { systemError } from './system-errors.ts';
 
@@ -33,6 +33,7 @@ trap exit HUP INT TERM PIPE
 `;
 
 const closeMsMax = 2_000;
+const pingMsMax = 60_000;
 
 /** Makes one shell word of any text. */
 export function quote(text: string): string {
@@ -61,7 +62,9 @@ export class RemoteShell {
 
   constructor(login: Login) {
     this.#login = login;
-    createInterface({ input: login.ssh.stdout }).on('line', (line) => this.#receive(line));
+    createInterface({ input: login.ssh.stdout })
+      .on('line', (line) => this.#receive(line))
+      .on('close', () => this.#killSshSoon()); // ssh outlives the shell while it forwards connections
     void login.exited.then((failure) => this.abandon(failure));
     login.ssh.stdin.write(prelude);
   }
@@ -91,6 +94,18 @@ export class RemoteShell {
     });
   }
 
+  /** The duration of an empty job. If even that never finishes, the session is lost: the files of the host are not missing. */
+  async ping(): Promise<number> {
+    const startMs = performance.now();
+    await this.run(':', 1, AbortSignal.timeout(pingMsMax)).catch(() => {
+      const message = `the shell on ${this.#login.destination} did not respond for ${pingMsMax / 1e3} s`;
+      const remedy = 'check whether that host is out of memory or processes';
+      if (this.#closed === null)
+        this.abandon(new Failure('SSH_LOST', message, { remedy, exitCode: ExitCode.unreachable }));
+    });
+    return performance.now() - startMs;
+  }
+
   /** Delivers the script's output as it appears, at the cost of three processes for each chunk. */
   interact(script: string, listener: Listener): InteractiveJob {
     const id = this.#start((id) => `: | follow ${id} ${quote(script)}`, listener);
@@ -110,14 +125,12 @@ export class RemoteShell {
   /** The remote shell kills its jobs when its stdin closes, which also happens if this process is killed. */
   async close(): Promise<void> {
     this.#end(new Failure('SSH_CLOSED', 'the ssh connection is closed'));
-    const { ssh, exited } = this.#login;
-    const timer = setTimeout(() => {
-      ssh.kill();
-      // A ProxyCommand may keep these open.
-      for (const stream of [ssh.stdout, ssh.stderr]) stream.destroy();
-    }, closeMsMax);
-    await exited;
-    clearTimeout(timer);
+    this.#killSshSoon();
+    await this.#login.exited;
+  }
+
+  #killSshSoon(): void {
+    setTimeout(() => this.#login.ssh.kill(), closeMsMax).unref();
   }
 
   #end(failure: Failure): void {

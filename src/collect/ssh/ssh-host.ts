@@ -26,7 +26,7 @@ const startMsMax = 30_000;
 
 /** `destination` is `[user@]host`, or an alias from the ssh configuration. Throws a Failure if there is no login. */
 export async function connectSsh(destination: string): Promise<SshHost> {
-  const { login, forwarding } = await logInWithForwarding(destination);
+  const { login, forwarding } = await inTurn(() => logInWithForwarding(destination));
   const shell = new RemoteShell(login);
   const close = (): Promise<void> => {
     const closing = shell.close();
@@ -49,6 +49,16 @@ export async function connectSsh(destination: string): Promise<SshHost> {
     await close();
     throw thrown instanceof Failure ? thrown : new Failure('SSH_LOGIN', `the shell on ${destination} does not respond`);
   }
+}
+
+let lastLogin: Promise<unknown> = Promise.resolve();
+
+/** At a terminal, ssh may ask for a passphrase or a touch, and the prompts of concurrent logins would mix. */
+function inTurn<T>(attempt: () => Promise<T>): Promise<T> {
+  if (!process.stderr.isTTY) return attempt();
+  const login = lastLogin.then(attempt, attempt);
+  lastLogin = login;
+  return login;
 }
 
 /** The control socket is deleted as soon as we are connected to it, so that nothing is left even after SIGKILL. */
