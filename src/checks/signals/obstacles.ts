@@ -103,7 +103,7 @@ export const tlsFiles: Producer = {
     });
     if (faults.length === 0) return [];
     const evidence = faults.map(({ name, words }) => text.handshakes({ member: name, reason: words })).join('; ');
-    const { remedy } = faults[0]!;
+    const remedy = [...new Set(faults.map((fault) => fault.remedy))].join(' ');
     return [findingOf(clusterRules['tls-files'], { status: 'fail', evidence, remedy, members: faults })];
   },
   refinements: { 'tls-files': () => ({ shares: fullShares(['log-certificate-file', 'log-certificate']) }) },
