@@ -4,11 +4,10 @@ import { capital } from '../../base/figures.ts';
 import type { Rule } from '../../troubles/rule.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Answer } from '../answer.ts';
-import type { Beside, SilenceEvidence } from '../beside.ts';
-import { findingOf } from '../check.ts';
+import { type Finding, findingOf } from '../check.ts';
 import { checkAnswer } from '../check-verdict.ts';
 import { valueOf } from '../config/settings.ts';
-import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
+import { type Clue, type Diagnosed, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
 import { expiryClues } from '../signals/certificates.ts';
 import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
@@ -18,9 +17,12 @@ import { settingsClues, settingsFindings } from '../signals/settings.ts';
 import { startupCause, startupClue } from '../signals/startup.ts';
 import { servesAt, sortLogs } from '../state/whose.ts';
 import { remarksOn } from './remarks.ts';
+import { joinMembers, type Silence, splitByMember, together } from './silent-members.ts';
 
-interface Seen extends Beside {
-  readonly evidence: SilenceEvidence;
+/** The evidence of one member. */
+interface Part {
+  readonly seen: Silence;
+  readonly clues: readonly Clue[];
 }
 
 const { title, threshold, why } = text.silence;
@@ -28,16 +30,51 @@ const unreachable: Rule = { id: 'unreachable', title, threshold, why, trouble: '
 
 const rejections = /^(certificate|other-cluster$|other-member$)/;
 
-export function judgeSilence(seen: Seen): Answer {
-  const { checkedAt, endpoints, why: evidence, remedy, kind } = seen.evidence;
-  const logs = new Logs(sortLogs(seen.story?.members ?? [], null).own, seen, checkedAt);
-  const isOfTls = kind === 'certificate' || kind === 'clientCertificate';
-  // Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is.
-  const clues = reasonsFor(seen, logs, isOfTls).map((clue): Clue => ({
+export function judgeSilence(seen: Silence): Answer {
+  const { checkedAt, endpoints } = seen.evidence;
+  const logs = logsOf(seen);
+  const parts = splitByMember(seen).map((part) => ({
+    seen: part,
+    clues: cluesOf(part, part === seen ? logs : logsOf(part)),
+  }));
+  const clues = parts.flatMap((each) => each.clues);
+  const risks = settingsFindings(seen, clues);
+  const answer = checkAnswer({
+    verdict: 'FAIL',
+    meaning: text.silence.headline({ endpoints }),
+    checkedAt,
+    ...diagnose(parts, risks),
+    table: { kind: 'table', title: text.cluster.table, of: 'figures', columns: ['member'], rows: [] },
+    names: [
+      ...clues.map(({ reason }) => reason.member),
+      ...logs.names,
+      ...(seen.local?.members ?? []).map(({ name }) => name),
+    ],
+  });
+  const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [], names: new Map() });
+  return { ...answer, exitCode: ExitCode.unreachable, blocks: [...remarks, ...answer.blocks] };
+}
+
+function logsOf(seen: Silence): Logs {
+  return new Logs(sortLogs(seen.story?.members ?? [], null).own, seen, seen.evidence.checkedAt);
+}
+
+function isTlsFailure({ evidence: { kind } }: Silence): boolean {
+  return kind === 'certificate' || kind === 'clientCertificate';
+}
+
+/** Nothing is known about the quorum, so the remedy of a log, which states its own conditions, is all there is. */
+function cluesOf(seen: Silence, logs: Logs): readonly Clue[] {
+  return reasonsFor(seen, logs, isTlsFailure(seen)).map((clue) => ({
     ...clue,
     roles: ['voter'],
     reason: { ...clue.reason, isOfData: false },
   }));
+}
+
+/** For evidence with at most one local member. */
+function diagnoseOne(seen: Silence, clues: readonly Clue[], risks: readonly Finding[]): Diagnosed {
+  const { why: evidence, remedy, kind } = seen.evidence;
   const [local] = seen.local?.members ?? [];
   const isStopped = local?.startedAt === null && kind === 'refused';
   const hasExited = kind === 'refused' && (isStopped || clues.length > 0);
@@ -46,14 +83,13 @@ export function judgeSilence(seen: Seen): Answer {
     status: 'fail',
     evidence,
     remedy: advice,
-    trouble: isOfTls && clues.length === 0 ? 'certificate' : undefined,
+    trouble: isTlsFailure(seen) && clues.length === 0 ? 'certificate' : undefined,
   });
   const state = isStopped
     ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
     : {};
   const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
-  const risks = settingsFindings(seen, clues);
-  const diagnosed = diagnoseFindings(
+  return diagnoseFindings(
     [finding, ...risks],
     [
       ...clues,
@@ -61,21 +97,25 @@ export function judgeSilence(seen: Seen): Answer {
       ...risks.flatMap((risk) => measurementsOf(risk)),
     ],
   );
-  const answer = checkAnswer({
-    verdict: 'FAIL',
-    meaning: text.silence.headline({ endpoints }),
-    checkedAt,
-    ...diagnosed,
-    table: { kind: 'table', title: text.cluster.table, of: 'figures', columns: ['member'], rows: [] },
-    names: [...clues.map(({ reason }) => reason.member), ...logs.names, ...(local ? [local.name] : [])],
-  });
-  const remarks = remarksOn(answer.causes, { ...seen, logs, foreign: [], names: new Map() });
-  return { ...answer, exitCode: ExitCode.unreachable, blocks: [...remarks, ...answer.blocks] };
 }
 
-function reasonsFor(seen: Seen, logs: Logs, isOfTls: boolean): readonly Clue[] {
+/** Each member is diagnosed as if it were the only one, so that the reason of one cannot hide that of another. */
+function diagnose(parts: readonly Part[], risks: readonly Finding[]): Diagnosed {
+  const { seen, clues } = parts[0]!;
+  if (parts.length === 1) return diagnoseOne(seen, clues, risks);
+  const own = parts.map((part) => ({ seen: part.seen, ...diagnoseOne(part.seen, part.clues, []) }));
+  const joined = joinMembers(own, unreachable.id);
+  if (joined !== null) return together([joined, diagnoseFindings(risks)]);
+  return diagnoseOne(
+    seen,
+    parts.flatMap((part) => part.clues),
+    risks,
+  );
+}
+
+function reasonsFor(seen: Silence, logs: Logs, isOfTls: boolean): readonly Clue[] {
   const members = seen.local?.members ?? [];
-  const ofFiles = members.slice(0, 1).flatMap((member) => handshakeClues(member, seen.evidence));
+  const ofFiles = members.flatMap((member) => handshakeClues(member, seen.evidence));
   if (isOfTls) return [...expiredCertificates(seen), ...ofFiles].slice(0, 1);
   return ofFiles.length > 0 ? ofFiles : withObstacles(members, withSilenceClues(seen, absences(seen, logs)));
 }
@@ -85,13 +125,16 @@ function expiredCertificates({
   evidence: { checkedAt, certificate, endpoints },
   config,
   local,
-}: Seen): readonly Clue[] {
+  isInferred = false,
+}: Silence): readonly Clue[] {
   const [own] = local?.members ?? [];
   const settings = config?.configurations.find((each) => servesAt(each, endpoints.slice(0, 1)));
   const member = own?.name ?? (settings === undefined ? endpoints[0]! : valueOf(settings, 'name'));
   const files = (own?.certificates ?? []).filter(({ of }) => !of.startsWith('--peer-'));
-  const path = files.find(({ of }) => of === '--cert-file')?.path ?? (settings && valueOf(settings, 'cert-file'));
-  const shown = certificate && { ...certificate, path: path || text.certificates.unknownPath, isAuthority: false };
+  const served = files.find(({ of }) => of === '--cert-file');
+  const path = served?.path ?? (settings && valueOf(settings, 'cert-file'));
+  const presented = isInferred ? served : certificate;
+  const shown = presented && { ...presented, path: path || text.certificates.unknownPath, isAuthority: false };
   return [...files.filter(({ isAuthority }) => isAuthority), ...(shown ? [shown] : [])]
     .flatMap((file) => expiryClues(member, file, checkedAt))
     .slice(0, 1)
@@ -102,7 +145,7 @@ function expiredCertificates({
     }));
 }
 
-function absences({ evidence: { kind, endpoints }, config, local }: Seen, logs: Logs): readonly Clue[] {
+function absences({ evidence: { kind, endpoints }, config, local }: Silence, logs: Logs): readonly Clue[] {
   if (kind !== 'refused' && kind !== 'timeout' && kind !== 'closed' && kind !== 'unreachable') return [];
   const logged = logs.names.flatMap((name) => logs.stopClues(name, kind !== 'refused'));
   const configured = (config?.configurations ?? [])
