@@ -1,16 +1,116 @@
 /** `bench check --kube`: checks etcd with nothing but a kubeconfig. */
+import { nowMs } from '../base/clock.ts';
+import { ExitCode, Failure } from '../base/failure.ts';
+import type { Beside } from '../checks/beside.ts';
+import { settingsOf } from '../checks/config/settings.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import type { Profile } from '../checks/profiles.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
+import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
+import { findEtcdPods, type FoundPod, type KubeSession, type PodQuery } from '../collect/kube/etcd-pods.ts';
+import { type GatheredPods, gatherPods } from '../collect/kube/gather-pods.ts';
+import type { KubeEvidence } from '../collect/kube/kube-evidence.ts';
 import { Kubectl } from '../collect/kube/kubectl.ts';
-import type { Typed } from './flags.ts';
-import type { Interrupts } from './interrupts.ts';
+import { flagOf } from '../collect/kube/pod-launch.ts';
+import { PodProber } from '../collect/kube/pod-probe.ts';
+import { askCluster, silenceOf } from './check-cluster.ts';
+import type { Typed, TypedFlags } from './flags.ts';
+import { metricsFinderOf } from './metrics-sources.ts';
+import { Progress, stderrSink } from './progress.ts';
 
-export async function examineKube({ flags }: Typed): Promise<Evidence> {
-  const kubectl = await Kubectl.open({ context: flags.text('context'), kubeconfig: flags.text('kubeconfig') });
-  return { kind: 'api-server', evidence: await gatherApiServer({ kubectl, reads: [], gaps: [] }) };
+export type PodsEvidence = Extract<Evidence, { readonly kind: 'pods' }>;
+
+/** These read keys, or make a member read them. */
+const clientFlags = ['contents', 'traffic', 'hash'];
+
+export async function examineKube(typed: Typed): Promise<Evidence> {
+  const { flags } = typed;
+  const progress = new Progress(stderrSink(), nowMs);
+  const session: KubeSession = { kubectl: await openKubectl(flags), reads: [], gaps: [] };
+  try {
+    progress.status('finding the etcd pods');
+    const pods = await findPods(session, flags);
+    const access = pods.length === 0 ? null : await openClientAccess(session, pods);
+    if (access === null) rejectClientFlags(flags, pods.length > 0);
+    if (pods.length === 0) {
+      progress.status("reading the API server's metrics");
+      return { kind: 'api-server', evidence: await gatherApiServer(session) };
+    }
+    progress.status(`checking ${pods.map(({ name }) => name).join(', ')}`);
+    return await (access === null ? examinePods(session, pods) : examineAsClient(session, pods, access, typed));
+  } finally {
+    progress.clear();
+  }
 }
 
-export function watchKube(_typed: Typed, _profile: Profile, _interrupts: Interrupts): Promise<number> {
-  throw new Error('not implemented');
+export function openKubectl(flags: TypedFlags): Promise<Kubectl> {
+  return Kubectl.open({ context: flags.text('context'), kubeconfig: flags.text('kubeconfig') });
+}
+
+/** Empty only for the control plane: the API server's metrics say nothing about the etcd that `-n` or `--selector` names. */
+export async function findPods(session: KubeSession, flags: TypedFlags): Promise<readonly FoundPod[]> {
+  const query: PodQuery = { namespace: flags.text('namespace'), selector: flags.text('selector') };
+  const pods = await findEtcdPods(session, query);
+  if (pods.length > 0 || (query.namespace === null && query.selector === null)) return pods;
+  const namespace = query.namespace ?? 'kube-system';
+  const gap = session.gaps.find(({ evidence }) => evidence === 'pods');
+  if (gap !== undefined) {
+    throw new Failure('KUBE_PODS', `the pods in namespace ${namespace} cannot be listed: ${gap.message}`, {
+      ...(gap.right !== null && { remedy: `ask for the right to ${gap.right} there` }),
+    });
+  }
+  const matching = query.selector === null ? '' : ` that matches ${query.selector}`;
+  throw new Failure('KUBE_PODS', `namespace ${namespace} has no etcd pod${matching}`, {
+    remedy: `"${session.kubectl.words.join(' ')} get pods --all-namespaces --show-labels" lists all pods`,
+  });
+}
+
+function rejectClientFlags(flags: TypedFlags, hasPods: boolean): void {
+  const flag = clientFlags.find((name) => flags.has(name));
+  if (flag === undefined) return;
+  const reason = hasPods ? "kubectl cannot provide this etcd's credentials" : 'no etcd pod was found';
+  throw new Failure('USAGE', `--${flag} needs a client connection to etcd, but ${reason}`, {
+    remedy: `omit --${flag}, or run bench check --ssh HOSTS --${flag} with the members' hosts`,
+  });
+}
+
+async function examinePods(session: KubeSession, pods: readonly FoundPod[]): Promise<PodsEvidence> {
+  const probers = pods.map((pod) => new PodProber(session.kubectl, pod));
+  const probes = await Promise.all(probers.map((prober) => prober.probe(session).finally(() => prober.close())));
+  return podsEvidenceOf(await gatherPods(session, pods, { probes, isRepeated: false }));
+}
+
+export function podsEvidenceOf(gathered: GatheredPods): PodsEvidence {
+  return { kind: 'pods', checkedAt: new Date().toISOString(), ...besideOf(gathered) };
+}
+
+async function examineAsClient(
+  session: KubeSession,
+  pods: readonly FoundPod[],
+  client: ClientAccess,
+  typed: Typed,
+): Promise<Evidence> {
+  const { endpoints, tls, user, host } = client;
+  const access = { endpoints, tls, metrics: metricsFinderOf(typed.flags, configOf(pods)?.configurations) };
+  const asking = askCluster(access, typed, user, undefined, host)
+    .catch(async (thrown: unknown) => {
+      if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+      return { kind: 'silence', evidence: await silenceOf(thrown, access, host) } as const;
+    })
+    .finally(() => client.close());
+  const members = asking.then((asked) => (asked.kind === 'cluster' ? asked.evidence.members : []), () => []);
+  const [asked, gathered] = await Promise.all([asking, gatherPods(session, pods, { members, isRepeated: false })]);
+  return { ...asked, ...besideOf(gathered) };
+}
+
+export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readonly kube: KubeEvidence } {
+  const config = configOf(pods);
+  return { kube, ...(config && { config }), ...(story && { story }) };
+}
+
+export function configOf(pods: readonly FoundPod[]): Beside['config'] {
+  // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
+  const isOfOpenShift = ({ launch }: FoundPod): boolean => /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
+  const configurations = pods.flatMap((pod) => (pod.launch && !isOfOpenShift(pod) ? settingsOf(pod.launch) : []));
+  if (configurations.length === 0) return undefined;
+  return { checkedAt: new Date().toISOString(), name: `namespace ${pods[0]!.namespace}`, configurations, leftOut: null };
 }

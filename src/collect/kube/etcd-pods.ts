@@ -7,7 +7,7 @@ import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import type { Gap, KubeRead } from './kube-evidence.ts';
 import type { Kubectl, PodName } from './kubectl.ts';
 import { clustersAmong, selectorOf } from './pod-clusters.ts';
-import { launchOfPod } from './pod-launch.ts';
+import { flagOf, launchOfPod } from './pod-launch.ts';
 import { attempt, getJson, namespacePath } from './session.ts';
 
 export interface FoundPod extends PodName {
@@ -87,12 +87,13 @@ async function podsAt(session: KubeSession, { namespace, selector }: Place): Pro
 }
 
 /** Null unless the pod is an etcd server. */
-async function etcdPodOf(object: unknown, namespace: string): Promise<FoundPod | null> {
+export async function etcdPodOf(object: unknown, namespace: string): Promise<FoundPod | null> {
   const [state, spec] = [fromPod(object), serverSpecOf(object)];
   const container = nameAt(spec, 'name');
   if (state === null || container === null || isLeftOver(object)) return null;
   const launch = await launchOfPod(object, spec);
-  return { namespace, name: state.name, object: object as FoundPod['object'], container, state, launch };
+  const named = { ...state, memberName: flagOf(launch, 'name') ?? state.memberName };
+  return { namespace, name: state.name, object: object as FoundPod['object'], container, state: named, launch };
 }
 
 /** A Deployment replaces an evicted pod, but does not delete it. */

@@ -56,13 +56,14 @@ export function serverSpecOf(pod: unknown): unknown {
   return serverAmong(nameAt(pod, 'metadata.name') ?? '', listAt(pod, 'spec.containers').map(containerOf))?.spec;
 }
 
-/** Accepts both v1 and events.k8s.io. Null unless the event is relevant to an etcd server. */
-export function fromEvent(event: unknown): EtcdPod | null {
+/** Accepts both v1 and events.k8s.io. Null unless the event is relevant to an etcd server, which `etcdContainer` names if it is known. */
+export function fromEvent(event: unknown, etcdContainer?: string): EtcdPod | null {
   const subject = at(event, 'involvedObject') ?? at(event, 'regarding');
   const name = nameAt(subject, 'name');
-  if (name === null || at(subject, 'kind') !== 'Pod' || !isServerName(name)) return null;
+  if (name === null || at(subject, 'kind') !== 'Pod' || !(etcdContainer ?? isServerName(name))) return null;
   const container = /^spec\.containers\{(.*)\}$/.exec(textAt(subject, 'fieldPath') ?? '')?.[1];
-  if (container !== undefined && !/(?:^|-)etcd(?:-member|-manager)?$/.test(container)) return null;
+  const isOfEtcd = container === etcdContainer || /(?:^|-)etcd(?:-member|-manager)?$/.test(container ?? 'etcd');
+  if (!isOfEtcd) return null;
   const timeFields = ['series.lastObservedTime', 'lastTimestamp', 'deprecatedLastTimestamp', 'eventTime'];
   const seenAt = timeFields.map((field) => timeAt(event, field)).find(Boolean) ?? null;
   const events = relevantEvent(

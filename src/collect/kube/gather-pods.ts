@@ -1,0 +1,88 @@
+/** Runs the collectors for the pods of one cluster. */
+import type { LogStory } from '../../logs/story.ts';
+import { endpointsOf } from '../metrics-routes.ts';
+import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import type { KubeEvidence } from './kube-evidence.ts';
+import { type EtcdctlOutput, gatherEtcdctl } from './pod-etcdctl.ts';
+import { gatherEvents } from './pod-events.ts';
+import { fetchLogs, storyOf } from './pod-logs.ts';
+import type { PortProbe } from './pod-probe.ts';
+import { gatherUsage } from './pod-usage.ts';
+import { isStatic, podOnNode } from './static-pods.ts';
+
+export interface GatheredPods {
+  /** With the kubelet's version of each static pod whose mirror may be stale. */
+  readonly pods: readonly FoundPod[];
+  readonly kube: KubeEvidence;
+  readonly story: LogStory | undefined;
+}
+
+export interface ListedMember {
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}
+
+export interface GatherPodsOptions {
+  /** Without client credentials: the probes of the pods, in their order. */
+  readonly probes?: readonly PortProbe[];
+  /** With client credentials: the member list of the live check, which may still be running. */
+  readonly members?: Promise<readonly ListedMember[]>;
+  /** `--every` reads only the logs of pods that are not ready. */
+  readonly isRepeated: boolean;
+}
+
+export async function gatherPods(
+  session: KubeSession,
+  listed: readonly FoundPod[],
+  { probes, members, isRepeated }: GatherPodsOptions,
+): Promise<GatheredPods> {
+  const pods = await Promise.all(
+    listed.map(async (pod, i) => (mayBeStale(pod, probes?.[i]) ? podOnNode(session, pod) : pod)),
+  );
+  const measuring = gatherUsage(session, pods);
+  const runEtcdctl = async (all: readonly PortProbe[]): Promise<EtcdctlOutput | null> =>
+    gatherEtcdctl(session, (await measuring).map((usage, i) => ({ pod: pods[i]!, usage, probe: all[i]! })));
+  const [usage, events, logs, etcdctl, liveMembers] = await Promise.all([
+    measuring,
+    gatherEvents(session, pods),
+    Promise.all(pods.map(async (pod) => (isRepeated && pod.state.isReady ? [] : fetchLogs(session, pod)))),
+    probes && runEtcdctl(probes),
+    members,
+  ]);
+  const known = liveMembers ?? etcdctl?.records.filter((record) => record.kind === 'member') ?? [];
+  const named = pods.map((pod, i) => ({
+    ...pod,
+    state: { ...pod.state, memberName: pod.state.memberName ?? memberNameOf(pod, known), events: events[i]! },
+  }));
+  const kube: KubeEvidence = {
+    kubectl: session.kubectl.words,
+    reads: session.reads.toSorted((a, b) => a.resource.localeCompare(b.resource)),
+    gaps: session.gaps.toSorted((a, b) => `${a.evidence} ${a.pod}`.localeCompare(`${b.evidence} ${b.pod}`)),
+    namespace: pods[0]!.namespace,
+    pods: named.map(({ name, state }, i) => ({
+      pod: state,
+      usage: usage[i]!,
+      ...(probes && { probe: { ...probes[i]!, etcdctl: etcdctl?.pod === name ? etcdctl.records : [] } }),
+    })),
+  };
+  return { pods: named, kube, story: await storyOf(named, logs) };
+}
+
+/** The kubelet's start time of a container and the process's own differ by seconds. */
+const startDifferenceMsMax = 30_000;
+
+/** A mirror is current if its pod is ready, and the process that responds is the one that it describes. */
+function mayBeStale(pod: FoundPod, probe: PortProbe | undefined): boolean {
+  if (!isStatic(pod)) return false;
+  const { isReady, startedAt } = pod.state;
+  if (isReady !== true || probe === undefined) return isReady !== true;
+  const startSeconds = /^process_start_time_seconds (\S+)/m.exec(probe.scrapes[0]?.text ?? '')?.[1];
+  return !(Math.abs(Number(startSeconds) * 1e3 - Date.parse(startedAt ?? '')) <= startDifferenceMsMax);
+}
+
+/** For a pod whose spec does not name its member. A peer URL has the pod's address, or its name in a headless service. */
+function memberNameOf({ name, state }: FoundPod, members: readonly ListedMember[]): string | null {
+  const isOwn = (host: string): boolean => state.addresses.includes(host) || host.split('.')[0] === name;
+  const own = members.filter(({ peerUrls }) => endpointsOf(peerUrls).some(({ host }) => isOwn(host ?? '')));
+  return own.length === 1 ? own[0]!.name || null : null;
+}

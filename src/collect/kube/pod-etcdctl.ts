@@ -1,0 +1,127 @@
+/**
+ * Gets the status of all members and the member list from etcdctl in ONE pod, with the client certificate that is mounted there.
+ * The status includes the alarms. `alarm list` is never run, because it writes to the Raft log.
+ */
+import { posix } from 'node:path';
+import { parseEtcdctl } from '../../outputs/etcdctl/parse-etcdctl.ts';
+import type { EtcdctlRecord } from '../../outputs/etcdctl/records.ts';
+import { listAt, textAt } from '../../outputs/kubernetes/objects.ts';
+import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import type { ContainerUsage, Gap } from './kube-evidence.ts';
+import { KubectlError } from './kubectl.ts';
+import { flagOf } from './pod-launch.ts';
+import { isOfRke2, urlsOf } from './pod-ports.ts';
+import type { PortProbe } from './pod-probe.ts';
+import { attempt } from './session.ts';
+
+export interface ProbedPod {
+  readonly pod: FoundPod;
+  readonly usage: ContainerUsage;
+  readonly probe: PortProbe;
+}
+
+export interface EtcdctlOutput {
+  /** Where etcdctl ran. */
+  readonly pod: string;
+  readonly records: readonly EtcdctlRecord[];
+}
+
+interface Etcdctl {
+  readonly container: string;
+  readonly flags: readonly string[];
+}
+
+/** Two etcdctl processes run at once. Each needs about 30 MiB, and 50 ms of CPU time. */
+const freeBytesMin = 128 * 2 ** 20;
+const cpuLimitCoresMin = 0.5;
+const throttledShareMax = 0.05;
+/** A second pod helps if the first one's kubelet or client certificate is broken. */
+const podsMax = 2;
+/** `endpoint status` waits this long for each member that is down. */
+const timeoutFlags = ['--dial-timeout=3s', '--command-timeout=3s'];
+const execTimeoutMs = 25_000;
+const rke2Certificates = '/var/lib/rancher/rke2/server/tls/etcd';
+
+/** Null if etcdctl could not run, or reached no member. That leaves a gap. */
+export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPod[]): Promise<EtcdctlOutput | null> {
+  const pods = all.map(({ pod }) => pod);
+  const able = all.filter(({ pod, probe }) => pod.state.isRunning && probe.port !== 'refused' && etcdctlOf(pod, pods));
+  const safe = able.filter(({ pod, usage }) => etcdctlOf(pod, pods)!.container !== pod.container || hasHeadroom(usage));
+  if (safe.length === 0) {
+    const reason = able.length > 0 ? 'starved' : 'not-found';
+    const message = able.length > 0 ? null : 'no running pod has a known client certificate for etcdctl';
+    session.gaps.push({ evidence: 'status', pod: null, reason, right: null, message });
+    return null;
+  }
+  const gaps: Gap[] = [];
+  for (const { pod } of safe.toSorted((a, b) => fitnessOf(b) - fitnessOf(a)).slice(0, podsMax)) {
+    const request = { evidence: 'status', pod: pod.name, resource: 'pods/exec', name: pod.name } as const;
+    const records = await attempt({ ...session, gaps }, request, () => queryCluster(session, pod, pods));
+    if (records !== null) return { pod: pod.name, records };
+    if (gaps.at(-1)?.reason === 'forbidden') break;
+  }
+  session.gaps.push(...gaps);
+  return null;
+}
+
+/** Whether a process can start in etcd's cgroup without harm. A limit without a measurement is not enough. */
+export function hasHeadroom(usage: ContainerUsage): boolean {
+  const { cpuLimitCores, throttledShare, memoryLimitBytes, workingSetBytes } = usage;
+  const hasCpu =
+    cpuLimitCores === null || (cpuLimitCores >= cpuLimitCoresMin && (throttledShare ?? 1) <= throttledShareMax);
+  return hasCpu && (memoryLimitBytes === null || memoryLimitBytes - (workingSetBytes ?? Infinity) >= freeBytesMin);
+}
+
+function fitnessOf({ probe }: ProbedPod): number {
+  return Number(probe.port === 'open') + Number(probe.health?.isHealthy === true);
+}
+
+async function queryCluster(
+  { kubectl }: KubeSession,
+  pod: FoundPod,
+  all: readonly FoundPod[],
+): Promise<readonly EtcdctlRecord[]> {
+  const { container, flags } = etcdctlOf(pod, all)!;
+  const exec = ['exec', `--namespace=${pod.namespace}`, `--container=${container}`, `pod/${pod.name}`, '--', 'etcdctl'];
+  const run = async (command: readonly string[], file: string): Promise<readonly EtcdctlRecord[]> => {
+    const recordsIn = (output: string): readonly EtcdctlRecord[] => parseEtcdctl(output, file).items;
+    try {
+      return recordsIn(await kubectl.run([...exec, ...flags, ...command, '--write-out=json'], execTimeoutMs));
+    } catch (thrown) {
+      // If no member responds, the fault may be in etcdctl's own credentials, which says nothing about the members.
+      if (!(thrown instanceof KubectlError) || recordsIn(thrown.stdout).length === 0) throw thrown;
+      return [...recordsIn(thrown.stdout), ...recordsIn(thrown.stderr)];
+    }
+  };
+  const [status, members] = await Promise.allSettled([
+    run(['endpoint', 'status', '--cluster'], 'endpoint-status.json'),
+    run(['member', 'list'], 'member-list.json'),
+  ]);
+  if (status.status === 'rejected') throw status.reason;
+  if (status.value.length === 0) throw new KubectlError('etcdctl printed no status');
+  return [...status.value, ...(members.status === 'fulfilled' ? members.value : [])];
+}
+
+/** Null unless the pod is of kubeadm, RKE2 or OpenShift. */
+function etcdctlOf(pod: FoundPod, all: readonly FoundPod[]): Etcdctl | null {
+  // OpenShift has a container for etcdctl, whose environment has the endpoints and the certificate.
+  const hasToolbox = listAt(pod.object, 'spec.containers').some((each) => textAt(each, 'name') === 'etcdctl');
+  if (hasToolbox && pod.namespace === 'openshift-etcd') return { container: 'etcdctl', flags: timeoutFlags };
+
+  const trusted = flagOf(pod.launch, 'trusted-ca-file') ?? '';
+  const isOfKubeadm = trusted.endsWith('/etcd/ca.crt') && textAt(pod.object, 'metadata.labels.component') === 'etcd';
+  if (!isOfKubeadm && !isOfRke2(pod)) return null;
+  const [ca, client] = isOfKubeadm
+    ? [trusted, posix.join(posix.dirname(trusted), 'healthcheck-client')]
+    : [`${rke2Certificates}/server-ca.crt`, `${rke2Certificates}/server-client`];
+  // All members, so that the member list is available even if this pod's own client port is not.
+  const endpoints = all.flatMap((each) => urlsOf(each, 'advertise-client-urls').map(({ url }) => url));
+  return {
+    container: pod.container,
+    flags: [
+      `--endpoints=${endpoints.join() || 'https://127.0.0.1:2379'}`,
+      ...[`--cacert=${ca}`, `--cert=${client}.crt`, `--key=${client}.key`],
+      ...timeoutFlags,
+    ],
+  };
+}

@@ -1,0 +1,59 @@
+/** The server logs of etcd's containers, and of the containers that ran before them. */
+import type { LogStory } from '../../logs/story.ts';
+import { readLogSources } from '../log-sources.ts';
+import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import { KubectlError } from './kubectl.ts';
+import { attempt, namespacePath } from './session.ts';
+import { isStatic } from './static-pods.ts';
+
+const linesMax = 5_000;
+const bytesMax = 16 * 2 ** 20;
+const timeoutMs = 15_000;
+/** The kubelet sends this with the status 200 after the container was garbage-collected. */
+const removedLog = /^(?:unable to retrieve container logs|failed to try resolving symlinks)/;
+
+/** The oldest first. */
+export async function fetchLogs(session: KubeSession, pod: FoundPod): Promise<readonly string[]> {
+  const { isRunning, restarts } = pod.state;
+  const request = { evidence: 'log', pod: pod.name, resource: 'pods/log', name: pod.name } as const;
+  const [previous, current] = await Promise.all([
+    // Old containers are garbage-collected, so a missing previous log is not a gap.
+    restarts && isRunning ? attempt({ ...session, gaps: [] }, request, () => fetchLog(session, pod, true)) : null,
+    // While a container waits for its restart, this is the log of its last run.
+    attempt(session, request, () => fetchLog(session, pod, false)),
+  ]);
+  return [...new Set([previous, current])].filter((log) => log !== null);
+}
+
+async function fetchLog({ kubectl }: KubeSession, pod: FoundPod, isPrevious: boolean): Promise<string> {
+  const path = namespacePath(pod.namespace, `pods/${encodeURIComponent(pod.name)}/log`, {
+    container: pod.container,
+    previous: String(isPrevious),
+    timestamps: 'true',
+    tailLines: String(linesMax),
+    limitBytes: String(bytesMax),
+  });
+  const log = await kubectl.run(['get', `--raw=${path}`], timeoutMs);
+  if (removedLog.test(log)) throw new KubectlError("the node no longer has the container's log", 'not-found');
+  // The limit cuts off the newest lines, without which a problem would seem to be over.
+  if (Buffer.byteLength(log) >= bytesMax) throw new KubectlError(`its last ${linesMax} lines are too long`);
+  return log;
+}
+
+/** `logs` is in the order of `pods`. Undefined if they have no line of etcd. */
+export async function storyOf(
+  pods: readonly FoundPod[],
+  logs: readonly (readonly string[])[],
+): Promise<LogStory | undefined> {
+  const sources = pods.flatMap(({ name, state }, i) =>
+    logs[i]!.map((log) => ({
+      path: `pod/${name}`,
+      savedMs: Date.now(),
+      origin: state.memberName ?? name,
+      open: () => [Buffer.from(log)],
+    })),
+  );
+  const story = await readLogSources(sources);
+  if (story.members.length === 0) return undefined;
+  return pods.every(isStatic) ? { ...story, members: story.members.map((log) => ({ runner: 'static-pod', ...log })) } : story;
+}

@@ -1,0 +1,72 @@
+/** Samples the pods of one cluster again and again, through tunnels that stay open. */
+import { at } from '../../outputs/kubernetes/objects.ts';
+import type { FoundPod, KubeSession } from './etcd-pods.ts';
+import { PodProber, type PortProbe } from './pod-probe.ts';
+
+interface Sampled {
+  readonly prober: PodProber;
+  /** The last two samples. */
+  samples: readonly PortProbe[];
+}
+
+export class PodSampler {
+  /** By `instanceOf`. */
+  readonly #pods = new Map<string, Sampled>();
+
+  /** One scrape of each pod, preceded by that of the previous sample. */
+  sample(session: KubeSession, pods: readonly FoundPod[]): Promise<readonly PortProbe[]> {
+    return this.#each(session, pods, async (sampled) => {
+      const sample = await sampled.prober.sample(session);
+      sampled.samples = [...sampled.samples.slice(-1), sample];
+      return since(sampled.samples.at(-2), sample);
+    });
+  }
+
+  /** A full probe. Its scrapes span the last interval too, so that it confirms what a sample has shown. */
+  probe(session: KubeSession, pods: readonly FoundPod[]): Promise<readonly PortProbe[]> {
+    return this.#each(session, pods, async ({ prober, samples }) => since(samples[0], await prober.probe(session)));
+  }
+
+  close(): void {
+    for (const { prober } of this.#pods.values()) prober.close();
+    this.#pods.clear();
+  }
+
+  #each(
+    { kubectl }: KubeSession,
+    pods: readonly FoundPod[],
+    read: (sampled: Sampled) => Promise<PortProbe>,
+  ): Promise<readonly PortProbe[]> {
+    const instances = pods.map(instanceOf);
+    for (const [instance, { prober }] of this.#pods) {
+      if (instances.includes(instance)) continue;
+      prober.close();
+      this.#pods.delete(instance);
+    }
+    return Promise.all(
+      pods.map((pod, i) => {
+        const sampled = this.#pods.get(instances[i]!) ?? { prober: new PodProber(kubectl, pod), samples: [] };
+        this.#pods.set(instances[i]!, sampled);
+        return read(sampled);
+      }),
+    );
+  }
+}
+
+/** Changes when the pod is replaced, or its container restarts. */
+export function instanceOf({ name, object, state }: FoundPod): string {
+  return JSON.stringify([name, at(object, 'metadata.uid'), state.restarts, state.isRunning]);
+}
+
+function since(earlier: PortProbe | undefined, probe: PortProbe): PortProbe {
+  const [first, last] = [earlier?.scrapes[0], probe.scrapes.at(-1)];
+  return first === undefined || last === undefined ? probe : { ...probe, scrapes: [first, last] };
+}
+
+const stateSeries =
+  /^(?:etcd_server_(?:has_leader|is_leader|is_learner)|etcd_network_(?:known|active)_peers|process_start_time_seconds)\b.*$/gm;
+
+/** Equal as long as the member's process, role, peers and health stay the same. */
+export function stateIn({ port, scrapes, health }: PortProbe): string {
+  return JSON.stringify([port, health, scrapes.at(-1)?.text.match(stateSeries)]);
+}

@@ -1,0 +1,33 @@
+/**
+ * The real state of a static pod. The API server has only a mirror, which the kubelet updates. Since Kubernetes 1.33, kubeadm points
+ * a control-plane kubelet at its own node's API server, so the mirror stays Running, with the old spec, while that node's etcd is down.
+ * The kubelet still serves its own pod list and the logs, until it can no longer authorize requests a few minutes later.
+ */
+import { at, listAt } from '../../outputs/kubernetes/objects.ts';
+import { etcdPodOf, type FoundPod, type KubeSession } from './etcd-pods.ts';
+import { attempt, getJson } from './session.ts';
+
+const kubeletTimeoutMs = 10_000;
+
+export function isStatic({ object }: FoundPod): boolean {
+  const annotations = at(object, 'metadata.annotations') as Record<string, unknown> | undefined;
+  return annotations?.['kubernetes.io/config.source'] === 'file';
+}
+
+/** Returns the mirror if the kubelet cannot be asked, which leaves a gap. */
+export async function podOnNode(session: KubeSession, mirror: FoundPod): Promise<FoundPod> {
+  const { name, namespace, state } = mirror;
+  if (state.node === null) return mirror;
+  const path = `/api/v1/nodes/${encodeURIComponent(state.node)}/proxy/pods`;
+  const request = { evidence: 'pods', pod: name, resource: 'nodes/proxy', name: state.node } as const;
+  const list = await attempt(session, request, () => getJson(session, path, kubeletTimeoutMs));
+  if (at(list, 'kind') !== 'PodList') return mirror;
+  const object = listAt(list, 'items').find(
+    (each) => at(each, 'metadata.name') === name && at(each, 'metadata.namespace') === namespace,
+  );
+  // The manifest was removed, or the kubelet cannot parse it.
+  if (object === undefined) return { ...mirror, state: { ...state, isRunning: false, isReady: false, startedAt: null } };
+  const pod = await etcdPodOf(object, namespace);
+  if (pod === null) return mirror;
+  return { ...pod, state: { ...pod.state, addresses: [...new Set([...state.addresses, ...pod.state.addresses])] } };
+}
