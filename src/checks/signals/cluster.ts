@@ -35,7 +35,7 @@ export function clusterSignals(
   ];
 }
 
-function rolesOf(name: string | undefined, evidence: ClusterEvidence): readonly Role[] {
+export function rolesOf(name: string | undefined, evidence: ClusterEvidence): readonly Role[] {
   const { leader, voters, voting } = quorumStateOf(evidence);
   const voter = voters.find((member) => member.name === name);
   const isMissed = voter !== undefined && (!voting.includes(voter) || isOutOfReach(voter, evidence));

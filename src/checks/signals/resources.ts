@@ -3,16 +3,16 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { Resource } from '../../collect/resources/resource-evidence.ts';
 import { text } from '../../troubles/text/resources.gen.ts';
 import { type Finding, findingOf } from '../check.ts';
-import { fullShares } from '../diagnosis/causes.ts';
+import { fullShares, type Measurement } from '../diagnosis/causes.ts';
 import type { Producer, Refinement } from './producer.ts';
 import { resourceChecks } from './resources/checks.ts';
 import { harmOf, isOnSlowestLink } from './resources/harm.ts';
-import { type Abnormal, headlineOf, type ResourceCheck, type Subject } from './resources/reading.ts';
+import { headlineOf, type MemberSubject, type ResourceCheck, type Subject } from './resources/reading.ts';
 
 export const resources: Producer = {
   findings: (evidence, earlier) => {
     const subjects = subjectsOf(evidence, earlier);
-    return resourceChecks.flatMap((check) => judge(check, subjects) ?? []);
+    return resourceChecks.flatMap((check) => judgeResource(check, subjects) ?? []);
   },
   refinements: Object.fromEntries(resourceChecks.map((check) => [check.rule.id, refinementOf(check)])),
 };
@@ -28,8 +28,8 @@ function subjectsOf(evidence: ClusterEvidence, findings: readonly Finding[]): re
 const stalledShareMin = 0.1;
 
 /** What else shows that a shortage delays the member. */
-function corroboration({ name: member, harm, resources }: Subject, resource?: Resource): readonly string[] {
-  const stall = resource && resources.pressure?.[resource];
+function corroboration({ name: member, harm, resources }: MemberSubject, resource?: Resource): readonly string[] {
+  const stall = resource && resources?.pressure?.[resource];
   const isStalled = resource !== undefined && stall !== undefined && stall.share >= stalledShareMin;
   return [
     ...(isStalled ? [text.pressure[stall.of]({ member, share: stall.share, resource: text.pressure[resource] })] : []),
@@ -37,7 +37,10 @@ function corroboration({ name: member, harm, resources }: Subject, resource?: Re
   ];
 }
 
-function judge({ rule, resource, read }: ResourceCheck, subjects: readonly Subject[]): Finding | null {
+export function judgeResource<Of extends MemberSubject>(
+  { rule, resource, read }: ResourceCheck<Of>,
+  subjects: readonly Of[],
+): Finding | null {
   const readings = subjects.flatMap((subject) => {
     const reading = read(subject);
     return reading === null ? [] : { ...reading, subject };
@@ -59,25 +62,33 @@ function judge({ rule, resource, read }: ResourceCheck, subjects: readonly Subje
   return findingOf(rule, { status: fails ? 'fail' : 'warn', evidence, members, effect, trouble, remedy });
 }
 
+function refinementOf(check: ResourceCheck): Refinement {
+  return (evidence, _, all) => refineResource(check, subjectsOf(evidence, all), evidence, all);
+}
+
 /** The catalogue says what a problem can explain. Whether this one is large enough to do so depends on the measurement. */
-function refinementOf({ read }: ResourceCheck): Refinement {
-  return (evidence, { members = [] }, all) => {
-    const found = subjectsOf(evidence, all).flatMap((subject): { subject: Subject; abnormal: Abnormal }[] => {
-      const abnormal = read(subject)?.abnormal;
-      return abnormal === undefined ? [] : [{ subject, abnormal }];
-    });
-    if (found.length === 0) return {};
-    const explains = (id: string): boolean =>
-      (id !== 'round-trip' || isOnSlowestLink(members, evidence)) &&
-      found.some(({ abnormal }) => abnormal.explains?.(id) ?? abnormal.effect === 'slow');
-    return {
-      summary: found.map(({ subject, abnormal }) => headlineOf(subject, abnormal)).join('; '),
-      impact: found.map(({ abnormal }) => abnormal.cause).join('; '),
-      replacesAdvice: found.some(({ abnormal }) => abnormal.effect === 'slow'),
-      shares: {
-        ...Object.fromEntries(all.flatMap(({ id }) => (explains(id) ? [] : [[id, 0]]))),
-        ...fullShares(found.flatMap(({ abnormal }) => abnormal.alsoExplains ?? [])),
-      },
-    };
+export function refineResource<Of extends MemberSubject>(
+  { read }: ResourceCheck<Of>,
+  subjects: readonly Of[],
+  evidence: ClusterEvidence,
+  all: readonly Finding[],
+): Partial<Measurement> {
+  const found = subjects.flatMap((subject) => {
+    const abnormal = read(subject)?.abnormal;
+    return abnormal === undefined ? [] : [{ subject, abnormal }];
+  });
+  if (found.length === 0) return {};
+  const members = found.map(({ subject }) => subject.name);
+  const explains = (id: string): boolean =>
+    (id !== 'round-trip' || isOnSlowestLink(members, evidence)) &&
+    found.some(({ abnormal }) => abnormal.explains?.(id) ?? abnormal.effect === 'slow');
+  return {
+    summary: found.map(({ subject, abnormal }) => headlineOf(subject, abnormal)).join('; '),
+    impact: found.map(({ abnormal }) => abnormal.cause).join('; '),
+    replacesAdvice: found.some(({ abnormal }) => abnormal.effect === 'slow'),
+    shares: {
+      ...Object.fromEntries(all.flatMap(({ id }) => (explains(id) ? [] : [[id, 0]]))),
+      ...fullShares(found.flatMap(({ abnormal }) => abnormal.alsoExplains ?? [])),
+    },
   };
 }

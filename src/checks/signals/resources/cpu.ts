@@ -4,7 +4,14 @@ import { share } from '../../../collect/resources/meter.ts';
 import type { CpuEvidence } from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
-import { type Abnormal, culpritAmong, type ResourceCheck, sentences, type Subject } from './reading.ts';
+import {
+  type Abnormal,
+  culpritAmong,
+  type MemberSubject,
+  type ResourceCheck,
+  sentences,
+  type Subject,
+} from './reading.ts';
 
 const { throttledShareMin, severeShareMin, totalShareMax } = clusterRules['cpu-quota'].limits;
 /** The check's own requests can use up a small quota for a few periods. */
@@ -12,40 +19,58 @@ const throttledMin = 3;
 const severeMin = 7;
 /** A start and a few checks throttle a healthy member too, but not for five seconds. */
 const totalThrottledMin = 50;
-const periodMs = 100;
+export const periodMs = 100;
 
 /** These findings count events since the member started. */
 const cumulative = ['round-trip', 'elections'];
+
+export interface Throttling {
+  readonly periods: number;
+  readonly throttled: number;
+}
+
+/** How throttling affects a member; null if it does no harm. `now` is the present, and `total` the life of the cgroup. */
+export function throttlingEffect(
+  now: Throttling,
+  total: Throttling,
+  subject: MemberSubject,
+): Required<Pick<Abnormal, 'effect' | 'explains'>> | null {
+  const current = share(now.throttled, now.periods);
+  const isSevere = current >= severeShareMin && now.throttled >= severeMin;
+  if (isSevere || (subject.harm !== null && current >= throttledShareMin && now.throttled >= throttledMin))
+    return { effect: 'slow', explains: explainer(subject, periodMs, isSevere) };
+  const earlier = share(total.throttled, total.periods);
+  if (total.throttled < totalThrottledMin || earlier <= totalShareMax) return null;
+  return { effect: 'later', explains: (id) => earlier >= throttledShareMin && cumulative.includes(id) };
+}
+
+export function formatCores(cores: number): string {
+  return cores < 1 ? `${Math.round(cores * 1e3)}m` : formatNumber(cores);
+}
 
 export const cpuQuota: ResourceCheck = {
   rule: clusterRules['cpu-quota'],
   resource: 'cpu',
   read: (subject) => {
-    const { name: member, resources, harm } = subject;
+    const { name: member, resources } = subject;
     const { quota } = resources.cpu;
     if (quota === null) return { evidence: text.cpuQuota.none({ member }) };
     const { cores, file, periods, throttled, total } = quota;
-    const limit = cores < 1 ? `${Math.round(cores * 1e3)}m` : formatNumber(cores);
+    const limit = formatCores(cores);
     const evidence = text.cpuQuota.evidence({ member, throttled, periods, limit, file });
     const culprit = culpritAmong(quota.neighbours, 'cpu', cores / 3);
     const remedy = sentences(
       text.cpuQuota.remedy[resources.owner?.kind ?? 'none']({ member, file }),
       culprit && text.cpuQuota.shared(culprit),
     );
-    const now = share(throttled, periods);
-    const isSevere = now >= severeShareMin && throttled >= severeMin;
-    if (isSevere || (harm !== null && now >= throttledShareMin && throttled >= throttledMin)) {
-      const cause = text.cpuQuota.throttled({ member, share: now, limit, neighbour: culprit?.usage });
-      return {
-        evidence,
-        abnormal: { cause, remedy, effect: 'slow', explains: explainer(subject, periodMs, isSevere) },
-      };
+    const found = throttlingEffect(quota, total, subject);
+    if (found === null) return { evidence };
+    if (found.effect === 'slow') {
+      const facts = { member, share: share(throttled, periods), limit, neighbour: culprit?.usage };
+      return { evidence, abnormal: { ...found, cause: text.cpuQuota.throttled(facts), remedy } };
     }
-    const earlier = share(total.throttled, total.periods);
-    if (total.throttled < totalThrottledMin || earlier <= totalShareMax) return { evidence };
-    const cause = text.cpuQuota.earlier({ member, share: earlier, limit });
-    const explains = (id: string): boolean => earlier >= throttledShareMin && cumulative.includes(id);
-    return { evidence: cause, abnormal: { cause, remedy, effect: 'later', explains } };
+    const cause = text.cpuQuota.earlier({ member, share: share(total.throttled, total.periods), limit });
+    return { evidence: cause, abnormal: { ...found, cause, remedy } };
   },
 };
 
@@ -116,9 +141,9 @@ function starvation(subject: Subject): Abnormal {
 const waitsPerSyncMax = 10;
 
 /** Waits of `stallMs` explain neither a disk that is slow in itself nor, unless they are severe, a member that is absent. */
-function explainer({ resources, harm }: Subject, stallMs: number, isSevere: boolean): (id: string) => boolean {
+function explainer({ resources, harm }: MemberSubject, stallMs: number, isSevere: boolean): (id: string) => boolean {
   const fits = (ms: number | null = null): boolean =>
-    resources.threads.blockedShare < 0.5 && (ms ?? 0) <= waitsPerSyncMax * stallMs;
+    (resources?.threads.blockedShare ?? 0) < 0.5 && (ms ?? 0) <= waitsPerSyncMax * stallMs;
   return (id) => {
     if (id === 'wal-fsync-latency') return fits(harm?.fsyncMs);
     if (id === 'backend-commit-latency') return fits(harm?.commitMs);

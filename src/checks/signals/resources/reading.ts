@@ -5,20 +5,25 @@ import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
 import type { Harm } from './harm.ts';
 
-export interface Subject {
+export interface MemberSubject {
   /** Of the member. */
   readonly name: string;
-  readonly resources: ResourceEvidence;
+  /** Absent if only Kubernetes reports its usage. */
+  readonly resources?: ResourceEvidence;
   /** Null if the member works normally. */
   readonly harm: Harm | null;
 }
 
-export interface ResourceCheck {
+export interface Subject extends MemberSubject {
+  readonly resources: ResourceEvidence;
+}
+
+export interface ResourceCheck<Of = Subject> {
   readonly rule: Rule;
   /** Whose pressure stall information corroborates a finding. */
   readonly resource?: Resource;
   /** Null if the resource could not be measured. */
-  readonly read: (subject: Subject) => Reading | null;
+  readonly read: (subject: Of) => Reading | null;
 }
 
 export interface Reading {
@@ -49,7 +54,7 @@ export interface Explanation {
   readonly commands?: readonly string[];
 }
 
-export function headlineOf({ name: member, harm }: Subject, { cause, effect, explains }: Abnormal): string {
+export function headlineOf({ name: member, harm }: MemberSubject, { cause, effect, explains }: Abnormal): string {
   if (effect !== 'slow') return cause;
   const isAbsent = harm?.isUnresponsive === true && (explains?.('members') ?? true);
   return text.headline[isAbsent ? 'unresponsive' : 'slow']({ member, cause });
