@@ -1,6 +1,6 @@
 # The diagnosis of saved files: the headline, the checks of etcdctl output and scrapes, and the list of files.
-notInFiles: not in these files
-skipped: 'not known: not in these files'
+notCollected: not collected
+skipped: 'not known: not collected'
 responds: responds
 
 headline:

@@ -17,7 +17,7 @@ noQuorum: '{down} of {size} etcd pods are not running, and a quorum needs {quoru
 remedy:
   raiseLimit: Raise the container's memory limit above {limit}, or remove the limit. If memory use keeps growing, look for large range requests and check the size of the database.
   findLimit: 'Run "{describe}" to see the memory limit, and raise it. If the pod has no limit, free up memory on its node.'
-  nodeMemory: 'The output shows no memory limit for the container, so the node probably ran out of memory. Run "journalctl -k" on the node to see which processes used the memory.'
+  nodeMemory: 'No memory limit is shown for the container, so the node probably ran out of memory. Run "journalctl -k" on the node to see which processes used the memory.'
   readLog: 'Find the error in the container''s log: run "{logs}", and pass the output to "bench check".'
   stopped: 'This exit code usually means that etcd was stopped by a signal, for example after a failed probe. Run "{describe}" and "{logs}", and pass the output of both to "bench check".'
   findContainer: 'Run "{describe}" to see which container fails. Then run "{logs}" with -c and the name of that container.'

@@ -5,6 +5,7 @@ import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { DirectoryEvidence } from '../../collect/directories.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
 import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
+import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
 import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
@@ -21,7 +22,8 @@ import { combine } from '../verdicts/files-verdict.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
 import { judgePeriod } from '../verdicts/period-verdict.ts';
-import { judgePods, type PodsInput } from '../verdicts/pods-verdict.ts';
+import type { PodsInput } from '../kube/probed-cluster.ts';
+import { judgePods } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
 import type { Finding } from '../check.ts';
@@ -133,25 +135,34 @@ export interface CombinedDocument extends CheckVerdict {
   readonly collectedAt?: string | null;
   /** Only for `bench check FILE…`: what each file was used for, or why it could not be used. */
   readonly files?: readonly Pick<SavedFile, 'path' | 'uses' | 'problem'>[];
+  /** Only with `--kube`: what was requested from the API server, and which evidence could not be collected. */
+  readonly kube?: Pick<KubeAccess, 'reads' | 'gaps'>;
 }
 
 /** What `--json` prints. */
 export function documentOf(of: Evidence, answer: Answer): CombinedDocument | LogDocument {
   if (of.kind === 'log') return logDocument(answer);
-  const { story, config, local }: Beside =
-    of.kind === 'cluster' || of.kind === 'silence' || of.kind === 'files' || of.kind === 'saved' ? of : {};
+  const { story, config, local, kube }: Beside = hasBeside(of) ? of : {};
+  const access = of.kind === 'api-server' ? of.evidence : kube;
   const restore = backupIn(of)?.tried;
   return {
     ...checkDocument(answer),
     ...(story && { log: logDocument(judgeLogs(story)) }),
     ...(config && { settings: risksIn(config) }),
     ...(local && { local }),
+    ...(access && { kube: { reads: access.reads, gaps: access.gaps } }),
     ...(restore && { restore }),
     ...(of.kind === 'saved' && {
       collectedAt: of.saved.collectedAt,
       files: of.saved.files.map(({ path, uses, problem }) => ({ path, uses, problem })),
     }),
   };
+}
+
+function hasBeside(
+  of: Evidence,
+): of is Extract<Evidence, { kind: 'cluster' | 'silence' | 'files' | 'saved' | 'pods' }> {
+  return ['cluster', 'silence', 'files', 'saved', 'pods'].includes(of.kind);
 }
 
 export function backupIn(of: Evidence): BackupEvidence | null {

@@ -42,11 +42,13 @@ const fatalEffects: ReadonlySet<string> = new Set(['wrong-data', 'does-not-start
 export class PodDiagnosis {
   readonly #pod: EtcdPod;
   readonly #nowMs: number;
+  readonly #program: readonly string[];
 
   /** `nowMs` is NaN if no file shows a time. */
-  constructor(pod: EtcdPod, nowMs: number) {
+  constructor(pod: EtcdPod, nowMs: number, kubectl: readonly string[]) {
     this.#pod = pod;
     this.#nowMs = nowMs;
+    this.#program = kubectl;
   }
 
   /** Null if the pod is healthy, or if its state is unknown. */
@@ -224,7 +226,7 @@ export class PodDiagnosis {
   }
 
   #kubectl(...command: readonly string[]): string {
-    return shellLine(['kubectl', '-n', this.#pod.namespace ?? 'NAMESPACE', ...command, this.#pod.name]);
+    return shellLine([...this.#program, '-n', this.#pod.namespace ?? 'NAMESPACE', ...command, this.#pod.name]);
   }
 }
 

@@ -11,7 +11,7 @@ import { podsRules } from '../../troubles/rules.gen.ts';
 import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-pods.gen.ts';
 import { type Finding, findingOf, merged } from '../check.ts';
-import type { Clue } from '../diagnosis/causes.ts';
+import type { Clue, Diagnosed } from '../diagnosis/causes.ts';
 import { PodDiagnosis, type PodProblem } from './pod-problem.ts';
 import type { Contribution, KnownMember, SavedInput } from './saved-input.ts';
 
@@ -25,12 +25,21 @@ interface JudgedPod {
 export function podContribution({ saved }: SavedInput, members: readonly KnownMember[]): Contribution {
   const times = [saved.collectedAt, ...saved.pods.map(({ seenAt }) => seenAt)].flatMap((time) => time ?? []);
   const nowMs = times.length === 0 ? NaN : maxOf(times.map((time) => Date.parse(time)));
-  const pods = joinPods(saved.pods);
+  return diagnosePods(joinPods(saved.pods), members, nowMs);
+}
+
+/** `kubectl` begins the printed commands. */
+export function diagnosePods(
+  pods: readonly EtcdPod[],
+  members: readonly KnownMember[],
+  nowMs: number,
+  kubectl: readonly string[] = ['kubectl'],
+): Contribution {
   const judged = pods
     .filter((pod) => !isReplaced(pod, pods))
     .map((pod): JudgedPod => {
       const member = memberOf(pod, members) ?? { name: pod.name, addresses: pod.addresses, isRunning: null };
-      return { pod, member, problem: new PodDiagnosis(pod, nowMs).problem() };
+      return { pod, member, problem: new PodDiagnosis(pod, nowMs, kubectl).problem() };
     });
   const reports = judged.flatMap(({ member, problem }) => (problem === null ? [] : report(problem, member.name)));
   const symptoms = reports.flatMap(({ finding, clue }) => (clue === null ? finding : []));
@@ -153,4 +162,23 @@ function runningPods(judged: readonly JudgedPod[]): readonly Finding[] {
   if (running.length === 0 || judged.some(({ problem }) => problem !== null)) return [];
   const evidence = text.running({ count: running.length, areReady: running.every(({ pod }) => pod.isReady === true) });
   return [findingOf(podsRules.pods, { status: 'pass', evidence })];
+}
+
+/** The advice for a pod's symptom is to find its cause, which is pointless once another finding states that cause. */
+export function withoutAnsweredAdvice({ causes, findings }: Diagnosed): readonly Finding[] {
+  const isAnswered = ({ id, members = [] }: Finding): boolean =>
+    id.startsWith('pod-') &&
+    causes.some(
+      (cause) =>
+        cause.confidence === 'confirmed' &&
+        cause.id !== id &&
+        cause.explains.includes(id) &&
+        (cause.reasons !== undefined || cause.id.startsWith('log-')) &&
+        members.every((name) => cause.members.includes(name)),
+    );
+  return findings.map((finding) =>
+    finding.trouble && troubles[finding.trouble].symptom === true && isAnswered(finding)
+      ? { ...finding, remedy: null }
+      : finding,
+  );
 }

@@ -58,7 +58,7 @@ const knownMembership: Check<SavedCluster> = {
     // An endpoint that matches no listed URL is another address of a listed member, or an outsider.
     const members = evidence.members
       .filter((_, i) => !isComplete || observed[i]?.isListed)
-      .map((member) => (statusOf(member)?.version === '' ? { ...member, status: unseen(text.notInFiles) } : member));
+      .map((member) => (statusOf(member)?.version === '' ? { ...member, status: unseen(text.notCollected) } : member));
     const judgement = membership.judge({ ...evidence, members });
     return isComplete || judgement.status !== 'pass' ? judgement : skipped;
   },

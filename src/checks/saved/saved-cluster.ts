@@ -35,6 +35,10 @@ export interface SavedCluster {
 export function savedCluster(input: SavedInput): SavedCluster {
   const saved = savedMembers(input);
   const members = saved.map((member) => ({ ...member, state: stateOf(member, saved), hasLeader: hasLeader(member) }));
+  return clusterOf(input, members);
+}
+
+export function clusterOf(input: SavedInput, members: readonly ObservedMember[]): SavedCluster {
   const cluster = { input, members, isComplete: members.some(({ isListed }) => isListed), leader: leaderOf(members) };
   const alarms = alarmsOf(input, members);
   // The database of a member that raised an alarm may be full, whatever the others report.
@@ -48,7 +52,7 @@ export function savedCluster(input: SavedInput): SavedCluster {
       ...unasked.map((id) => unaskedMember(id, id, 'unknown')),
     ],
     isPartial: !cluster.isComplete,
-    alarms: known(alarms, text.notInFiles),
+    alarms: known(alarms, text.notCollected),
     ...{ strangers: [], outsiders: [], history: null, contents: null, backup: null, ownCertificates: [] },
     command: ['bench', 'check'],
   };
@@ -95,11 +99,11 @@ function stateOf(member: SavedMember, all: readonly SavedMember[]): ObservedMemb
   return hasFailed && !isExcused && all.some((other) => responds({ ...other, metrics: null })) ? 'down' : 'unknown';
 }
 
-function hasLeader(member: SavedMember): boolean | null {
+export function hasLeader(member: SavedMember): boolean | null {
   const { status, health, metrics } = member;
   if (status?.leaderId === '0' || status?.errors?.some((error) => error.includes('no leader'))) return false;
   if (status?.isLeader || status?.leaderId || health?.isHealthy) return true;
-  if (errorOf(member)?.includes('no leader')) return false;
+  if (/no leader/i.test(errorOf(member) ?? '')) return false;
   const gauge = metrics?.last.value('etcd_server_has_leader') ?? null;
   if (gauge !== null) return gauge === 1;
   // A member without a leader says so in this column.
@@ -139,7 +143,7 @@ function alarmsOf({ saved }: SavedInput, members: readonly ObservedMember[]): re
 
 /** A member of which the files show no more than its existence. */
 export function unaskedMember(id: string, name: string, savedState: ObservedMember['state']): MemberEvidence {
-  const missing = unseen(text.notInFiles);
+  const missing = unseen(text.notCollected);
   return {
     ...{ id, name, savedState, isLearner: false, endpoint: null, clientUrls: [], peerUrls: [] },
     ...{ takesConnections: null, later: null, certificates: [] },
@@ -155,8 +159,8 @@ function memberEvidence(member: ObservedMember, cluster: Omit<SavedCluster, 'evi
     isLearner,
     // To the live checks, a member without a client URL has never started.
     clientUrls: clientUrls.length === 0 && state !== 'unstarted' ? [name] : clientUrls,
-    status: known(statusEvidence(member, cluster.leader), errorOf(member) ?? text.notInFiles),
-    metrics: known(metricsEvidence(member, cluster.input), text.notInFiles),
+    status: known(statusEvidence(member, cluster.leader), errorOf(member) ?? text.notCollected),
+    metrics: known(metricsEvidence(member, cluster.input), text.notCollected),
   };
 }
 

@@ -120,7 +120,7 @@ function hostOf(url: string): string {
     .replace(/^\[|\]$/g, '');
 }
 
-export function hostsOf({ clientUrls, peerUrls }: SavedMember): readonly string[] {
+export function hostsOf({ clientUrls, peerUrls }: Pick<SavedMember, 'clientUrls' | 'peerUrls'>): readonly string[] {
   return [...new Set([...clientUrls, ...peerUrls].map(hostOf))];
 }
 

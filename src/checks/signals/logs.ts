@@ -163,7 +163,8 @@ export class Logs {
 
   /** Null if the problem is not recent or not frequent enough to count for the verdict. */
   #findingOf(cause: TimedCause, members: readonly string[]): Finding | null {
-    const withinMs = (this.#beside.local?.members ?? []).some(isRead) ? liveMs : recentMs;
+    const { local, kube } = this.#beside;
+    const withinMs = kube !== undefined || local?.members.some(isRead) ? liveMs : recentMs;
     if (!this.#isCurrent(cause, withinMs) || this.#precedesReadiness(cause)) return null;
     const lines = this.#linesOf(cause, withinMs);
     if (lines !== null && sum(lines, ({ count }) => count) < repeatedLinesMin) return null;

@@ -44,11 +44,11 @@ export function settingsClues({ member, settings, isRunning }: Configured, confi
 
 /**
  * The risks that count beside a cluster, where they only warn. Whoever names a file wants to hear all of them. Of a configuration
- * that was discovered on this host, only those count that would fail `--config`. What `clues` report as a failed start is left out.
+ * that was discovered on a host or in a pod, only those count that would fail `--config`. What `clues` report as a failed start is left out.
  */
-export function settingsFindings({ config, local }: Beside, clues: readonly Clue[]): readonly Finding[] {
+export function settingsFindings({ config, local, kube }: Beside, clues: readonly Clue[]): readonly Finding[] {
   return (config === undefined ? [] : risksIn(config))
-    .filter(({ status }) => local === undefined || status === 'fail')
+    .filter(({ status }) => (local ?? kube) === undefined || status === 'fail')
     .filter(({ id }) => !clues.some(({ problem, reason }) => problem === 'settings' && reason.id === id))
     .map((risk) => ({ ...risk, id: `settings-${risk.id}`, status: 'warn', effect: 'later' }));
 }

@@ -9,7 +9,8 @@ import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Beside } from '../beside.ts';
-import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { withKubeReport } from '../kube/access-report.ts';
+import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
@@ -60,14 +61,14 @@ export function judgeCluster(
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
-  const { causes, findings } = diagnoseFindings(measured, [
+  const { causes, findings } = diagnoseWithPods(beside.kube, settled, measured, [
     ...withObstacles(beside.local?.members ?? [], withHostStops(settled, beside, stops)),
     ...clusterSignals(settled, measured),
     ...resourceClues(settled),
     ...clues,
   ]);
   const verdict = severityOf(findings);
-  const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
+  const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings, beside);
   const answer = checkAnswer({
     verdict,
     meaning: headline(evidence, verdict === 'WARNING' && causes.length === 0 ? 'past' : verdict, unchecked),
@@ -82,15 +83,13 @@ export function judgeCluster(
     names: evidence.members.map(({ name }) => name),
   });
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  return {
-    ...answer,
-    blocks: [
-      ...leads(evidence, causes, beside.local),
-      ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
-      ...answer.blocks,
-      ...followUpRemarks(evidence),
-    ],
-  };
+  const blocks = [
+    ...leads(evidence, causes, beside.local),
+    ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
+    ...answer.blocks,
+    ...followUpRemarks(evidence),
+  ];
+  return withKubeReport({ ...answer, blocks }, beside.kube);
 }
 
 function liveFindings(evidence: ClusterEvidence, settled: ClusterEvidence, profile: Profile): readonly Finding[] {

@@ -1,14 +1,79 @@
 /** The diagnosis of etcd pods that were checked without client credentials. */
-import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
-import type { Beside } from '../beside.ts';
-import type { Profile } from '../profiles.ts';
+import { statusOf } from '../../collect/cluster-evidence.ts';
+import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
+import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Answer } from '../answer.ts';
+import { type Finding, judgeAll } from '../check.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { certificates } from '../cluster/certificate-checks.ts';
+import { withKubeReport } from '../kube/access-report.ts';
+import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
+import { type PodsInput, type ProbedCluster, probedCluster } from '../kube/probed-cluster.ts';
+import { probedMembersRun } from '../kube/probed-members.ts';
+import type { Profile } from '../profiles.ts';
+import { savedMemberTable } from '../saved/saved-blocks.ts';
+import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
+import { savedClues } from '../saved/saved-logs.ts';
+import { settingsFindings } from '../signals/settings.ts';
+import { remarksOn } from './remarks.ts';
 
-export interface PodsInput extends Pick<Beside, 'config' | 'story'> {
-  readonly checkedAt: string;
-  readonly kube: KubeEvidence;
+type Verdict = 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE';
+
+export function judgePods(input: PodsInput, profile: Profile): Answer {
+  const cluster = probedCluster(input);
+  const { evidence, members } = cluster;
+  const { stops, clues, logs, foreign } = savedClues(cluster, input);
+  const measured = [
+    ...judgeAll([probedMembersRun], cluster),
+    ...savedFindings(cluster, profile).filter(({ id }) => id !== probedMembersRun.id),
+    ...judgeAll([certificates], evidence),
+    ...settingsFindings(input, stops),
+  ];
+  const observations = [...stops, ...savedSignals(cluster, measured), ...clues];
+  const { causes, findings } = diagnoseWithPods(input.kube, evidence, measured, observations);
+  const verdict = verdictOf(cluster, findings);
+  const answer = checkAnswer({
+    verdict,
+    meaning: headline(cluster, verdict),
+    checkedAt: input.checkedAt,
+    causes,
+    findings,
+    table: savedMemberTable(cluster),
+    names: members.map(({ name }) => name),
+  });
+  const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
+  const blocks = [...remarksOn(causes, { ...input, logs, foreign, names }), ...answer.blocks];
+  return withKubeReport({ ...answer, blocks }, input.kube);
 }
 
-export function judgePods(_input: PodsInput, _profile: Profile): Answer {
-  throw new Error('not implemented');
+/** A PASS needs a response from every member, and a leader. Pods that are ready do not show that. */
+function verdictOf({ members }: ProbedCluster, findings: readonly Finding[]): Verdict {
+  const severity = severityOf(findings);
+  const isSeen = members.length > 0 && members.every(({ state, hasLeader }) => state === 'up' && hasLeader === true);
+  return severity === 'PASS' && !isSeen ? 'INCONCLUSIVE' : severity;
+}
+
+function headline(cluster: ProbedCluster, verdict: Verdict): string {
+  const { members, leader, evidence } = cluster;
+  const isLeaderless =
+    members.some(({ hasLeader }) => hasLeader === false) && !members.some(({ hasLeader }) => hasLeader);
+  return text.headline.cluster({
+    state: describeState(cluster, verdict),
+    count: members.length,
+    versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version || []))].sort(),
+    leadership: isLeaderless ? diagnosis.cluster.noLeader : leader && diagnosis.cluster.leader({ leader }),
+  });
+}
+
+function describeState({ members }: ProbedCluster, verdict: Verdict): string {
+  if (verdict === 'FAIL') return diagnosis.cluster.FAIL;
+  const unseen = members.filter(({ state }) => state === 'unknown');
+  const areas = [
+    ...(unseen.length > 0 ? [text.headline.unseen({ members: unseen })] : []),
+    ...(members.some(({ state, metrics }) => state === 'up' && metrics === null) ? [text.headline.metrics] : []),
+  ];
+  const isBlind = verdict === 'INCONCLUSIVE' && (unseen.length === members.length || areas.length === 0);
+  if (isBlind) return text.headline.INCONCLUSIVE;
+  if (areas.length > 0) return diagnosis.cluster.incomplete({ isPass: verdict !== 'WARNING', areas });
+  return diagnosis.cluster[verdict === 'PASS' ? 'PASS' : 'WARNING'];
 }

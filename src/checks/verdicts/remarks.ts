@@ -70,9 +70,9 @@ function inLogs(
   };
 }
 
-/** The minor risks of a configuration that was discovered on this host. */
-function inSettings({ config, local }: Seen, used: readonly Reason[]): Remarks {
-  const more = (config === undefined || local === undefined ? [] : risksIn(config))
+/** The minor risks of a configuration that was discovered on a host or in a pod. */
+function inSettings({ config, local, kube }: Seen, used: readonly Reason[]): Remarks {
+  const more = (config === undefined || (local ?? kube) === undefined ? [] : risksIn(config))
     .filter(({ id, status }) => status !== 'fail' && !used.some((reason) => reason.id === id))
     .map(({ id, evidence, remedy }) => `${id}: ${evidence}${remedy === null ? '' : `. ${remedy}`}`);
   return { kind: 'remarks', title: text.remarks.settings, isVerbatim: true, lines: [], more };

@@ -1,6 +1,5 @@
 /** One diagnosis from saved files of any kind. */
 import { statusOf } from '../../collect/cluster-evidence.ts';
-import { troubles } from '../../troubles/table.gen.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Answer, blockOf, type Cause } from '../answer.ts';
@@ -14,6 +13,7 @@ import { judgeLogs } from '../log/log-verdict.ts';
 import type { Profile } from '../profiles.ts';
 import { type Contributions, contributions } from '../saved/contributions.ts';
 import { missingEvidence } from '../saved/missing-evidence.ts';
+import { withoutAnsweredAdvice } from '../saved/pods.ts';
 import { filesUsed, savedMemberTable } from '../saved/saved-blocks.ts';
 import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
 import { type SavedCluster, savedCluster } from '../saved/saved-cluster.ts';
@@ -175,25 +175,6 @@ function withoutSuspects(cause: Cause): Cause {
   if (cause.confidence !== 'unknown') return cause;
   const ruledOut = cause.ruledOut?.filter(({ trouble }) => trouble === 'member-down' || trouble === 'no-majority');
   return { ...cause, suspects: [], ruledOut: ruledOut ?? [] };
-}
-
-/** The advice for a pod's symptom is to find its cause, which is pointless once another finding states that cause. */
-function withoutAnsweredAdvice({ causes, findings }: Diagnosed): readonly Finding[] {
-  const isAnswered = ({ id, members = [] }: Finding): boolean =>
-    id.startsWith('pod-') &&
-    causes.some(
-      (cause) =>
-        cause.confidence === 'confirmed' &&
-        cause.id !== id &&
-        cause.explains.includes(id) &&
-        (cause.reasons !== undefined || cause.id.startsWith('log-')) &&
-        members.every((name) => cause.members.includes(name)),
-    );
-  return findings.map((finding) =>
-    finding.trouble && troubles[finding.trouble].symptom === true && isAnswered(finding)
-      ? { ...finding, remedy: null }
-      : finding,
-  );
 }
 
 function symptomsLast(causes: readonly Cause[], { symptoms }: Contributions): readonly Cause[] {

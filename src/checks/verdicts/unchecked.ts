@@ -1,6 +1,8 @@
 /** The important areas that a check of a cluster could not see. A result must name them, or it would pass for healthy. */
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
+import { text as kubeText } from '../../troubles/text/kube-verdict.gen.ts';
+import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
 
 export interface Unchecked {
@@ -9,14 +11,19 @@ export interface Unchecked {
   readonly remedy: string;
 }
 
-export function uncheckedAreas({ members, alarms }: ClusterEvidence, findings: readonly Finding[]): Unchecked[] {
+export function uncheckedAreas(
+  { members, alarms }: ClusterEvidence,
+  findings: readonly Finding[],
+  { kube }: Beside = {},
+): Unchecked[] {
   const areas: Unchecked[] = [];
   const { metrics, hashes } = text.unchecked;
   const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
   const blind = started.filter((member) => member.metrics.missing !== null);
   if (blind.length > 0) {
     const area = metrics.area({ members: blind.length === started.length ? null : blind });
-    areas.push({ area, remedy: metrics.remedy({ why: blind[0]!.metrics.missing! }) });
+    const remedy = kube === undefined ? metrics.remedy : kubeText.remedy.noMetrics;
+    areas.push({ area, remedy: remedy({ why: blind[0]!.metrics.missing! }) });
   }
   if (alarms.missing !== null) {
     const remedy = text.unchecked.alarms.remedy({ why: alarms.missing, isTimeout: alarms.code === 'timeout' });

@@ -1,0 +1,54 @@
+/** Reports what a check read through Kubernetes, and which evidence it could not get. */
+import { groupBy } from '../../base/group-by.ts';
+import type { Gap, KubeAccess, KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import { text } from '../../troubles/text/kube-verdict.gen.ts';
+import type { Answer, Remarks } from '../answer.ts';
+import { nodesOf, sshCheck } from './member-pods.ts';
+
+/** The access report of a check of pods. What a static pod did not give can be collected on its node. */
+export function withKubeReport(answer: Answer, kube: KubeEvidence | undefined): Answer {
+  if (kube === undefined) return answer;
+  const lacks = kube.gaps.filter(({ evidence }) => evidence !== 'events');
+  const nodes = nodesOf(kube.pods.filter(({ pod }) => lacks.some((gap) => (gap.pod ?? pod.name) === pod.name)));
+  return withAccessReport(
+    answer,
+    kube,
+    nodes.length === 0 ? [] : [text.access.ssh({ nodes, command: sshCheck(nodes) })],
+  );
+}
+
+/** `advice` follows the gaps, if there are any. */
+export function withAccessReport(answer: Answer, access: KubeAccess, advice: readonly string[] = []): Answer {
+  const gaps = describeGaps(access.gaps);
+  const remarks: Remarks = { kind: 'remarks', title: text.access.title, lines: [...gaps, ...advice] };
+  return {
+    ...answer,
+    notes: [...answer.notes, ...describeReads(access)],
+    blocks: gaps.length === 0 ? answer.blocks : [...answer.blocks, remarks],
+  };
+}
+
+/** Only Secrets are named. `--json` has all names. */
+function describeReads({ kubectl: [program = 'kubectl'], reads }: KubeAccess): readonly string[] {
+  const resources = [...groupBy(reads, ({ resource }) => resource)].map(([resource, same]) =>
+    resource === 'secrets' ? text.access.secrets({ names: distinct(same.flatMap(({ names }) => names)) }) : resource,
+  );
+  return resources.length === 0 ? [] : [text.access.read({ program, resources })];
+}
+
+/** One line for each kind of evidence and reason, however many pods it concerns. */
+function describeGaps(gaps: readonly Gap[]): readonly string[] {
+  return [...groupBy(gaps, ({ evidence, reason, right }) => `${evidence} ${reason} ${right}`).values()].map((same) => {
+    const { evidence, reason, right, message } = same[0]!;
+    const pods = distinct(same.flatMap(({ pod }) => pod ?? []));
+    const [what, why] = [text.access.evidence[evidence], text.access.reason[reason]];
+    return text.access.gap({
+      what: typeof what === 'string' ? what : what({ pods }),
+      why: typeof why === 'string' ? why : why({ right, isUnnamed: right === null, message }),
+    });
+  });
+}
+
+function distinct(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort();
+}

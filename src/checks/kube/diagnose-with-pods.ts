@@ -1,0 +1,115 @@
+/** Adds what Kubernetes shows about the pods to a diagnosis: restarts, events, OOM kills, CPU throttling and memory use. */
+import { minOf } from '../../base/extremes.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
+import { text } from '../../troubles/text/kube-verdict.gen.ts';
+import type { Cause } from '../answer.ts';
+import type { SilenceEvidence } from '../beside.ts';
+import type { Finding } from '../check.ts';
+import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
+import type { Normal } from '../diagnosis/observation.ts';
+import { diagnosePods, withoutAnsweredAdvice } from '../saved/pods.ts';
+import type { Contribution } from '../saved/saved-input.ts';
+import { memberState } from '../state/member-state.ts';
+import { scrapesOf } from '../state/scrape-window.ts';
+import { containerFindings } from './container-checks.ts';
+import { isStatic, type MemberPod, memberPods } from './member-pods.ts';
+import { PodRemedies } from './pod-remedies.ts';
+
+type Observation = Measurement | Clue | Normal;
+
+/** Like `diagnoseFindings`, which it is without `kube`. */
+export function diagnoseWithPods(
+  kube: KubeEvidence | undefined,
+  evidence: ClusterEvidence | SilenceEvidence,
+  findings: readonly Finding[],
+  observations: readonly Observation[],
+): Diagnosed {
+  if (kube === undefined) return diagnoseFindings(findings, observations);
+  const cluster = 'members' in evidence ? evidence : null;
+  const pods = memberPods(kube, cluster?.members ?? []);
+  const down = pods.filter((pod) => isDown(pod, cluster));
+  const ofPods = podStates(kube, pods, down, evidence.checkedAt);
+  const running = pods.filter((pod) => !down.includes(pod));
+  const ofContainers = cluster ? containerFindings(running, cluster, findings) : { findings: [], observations: [] };
+  // Of several causes the first wins: an OOM kill says more than the end of a log, and a log more than a guess.
+  const known = [...ofPods.clues, ...ofContainers.observations, ...observations];
+  const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster)));
+  const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
+  const diagnosed = diagnoseFindings(
+    [...findings, ...ofContainers.findings, ...ofPods.findings].map((finding) => remedies.finding(finding)),
+    [...known, ...guesses, ...ofPods.findings.flatMap((finding) => measurementsOf(finding))].map((each) =>
+      'reason' in each ? remedies.clue(each) : each,
+    ),
+  );
+  return { causes: diagnosed.causes.map(withConfidence), findings: withoutAnsweredAdvice(diagnosed) };
+}
+
+function isDown({ name, pod }: MemberPod, cluster: ClusterEvidence | null): boolean {
+  const member = cluster?.members.find((each) => each.name === name);
+  const state = cluster && member ? memberState(member, cluster) : 'unknown';
+  return state === 'down' || (state !== 'up' && pod.isRunning === false);
+}
+
+/**
+ * A kubelet cannot update its static pod while it is connected to the API server of its own node, which needs that node's etcd. So the
+ * pod of a member that is down may seem to run. Its readiness is then not a second problem.
+ */
+function podStates(
+  kube: KubeEvidence,
+  pods: readonly MemberPod[],
+  down: readonly MemberPod[],
+  checkedAt: string,
+): Contribution {
+  const members = pods.map((each) => ({
+    name: each.name,
+    addresses: [],
+    isRunning: down.includes(each) ? false : null,
+  }));
+  const states = pods.map(({ name, pod }) => ({ ...pod, memberName: name }));
+  const { findings, clues } = diagnosePods(states, members, Date.parse(checkedAt), kube.kubectl);
+  const isOfDown = (names: readonly string[] = []): boolean =>
+    names.every((name) => down.some((pod) => pod.name === name));
+  const stale = down.filter(({ pod }) => isStatic(pod) && pod.isRunning === true);
+  const isStale = ({ id, members }: Finding): boolean =>
+    (id === 'pods' && down.length > 0) || (id === 'pod-readiness' && stale.length > 0 && isOfDown(members));
+  return {
+    findings: findings.filter((finding) => !isStale(finding)),
+    clues: clues.map((clue) => (isOfDown(clue.members) ? { ...clue, roles: ['voter'] } : clue)),
+  };
+}
+
+function hasReason({ name }: MemberPod, observations: readonly Observation[]): boolean {
+  return observations.some(
+    (each) => 'reason' in each && each.problem !== null && each.effect !== 'slow' && each.members.includes(name),
+  );
+}
+
+/** An idle etcd with an empty database needs about this much. */
+const viableBytesMin = 20 * 2 ** 20;
+
+/** Compares the limit with the heaps of the running members. Their resident memory would include pages that the kernel can reclaim. */
+function smallMemoryLimit({ name: member, usage }: MemberPod, cluster: ClusterEvidence | null): readonly Clue[] {
+  const heaps = (cluster?.members ?? []).flatMap(
+    (each) => scrapesOf(each).at(-1)?.value('go_memstats_heap_inuse_bytes') ?? [],
+  );
+  const limitBytes = usage?.memoryLimitBytes ?? Infinity;
+  const heapBytes = heaps.length === 0 ? 0 : minOf(heaps);
+  if (limitBytes >= Math.max(viableBytesMin, heapBytes)) return [];
+  const words = text.memory.tooSmall({ limitBytes, neededBytes: heapBytes > limitBytes ? heapBytes : null });
+  const problem = 'out-of-memory';
+  return [
+    {
+      ...{ state: 'abnormal', signal: 'memory-limit', problem, effect: 'later', members: [member], roles: ['voter'] },
+      summary: diagnosis.clues.down({ member, reason: words }),
+      reason: { member, from: 'settings', id: problem, words, proof: null, remedy: text.memory.remedy },
+    },
+  ];
+}
+
+/** A small memory limit makes an OOM kill likely, but does not prove it. */
+function withConfidence(cause: Cause): Cause {
+  const isGuess = cause.reasons?.every(({ from, id }) => from === 'settings' && id === 'out-of-memory') === true;
+  return isGuess ? { ...cause, confidence: 'likely' } : cause;
+}

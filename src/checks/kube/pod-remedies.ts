@@ -1,0 +1,161 @@
+/**
+ * Adapts remedies to a user who has only a kubeconfig. The commands of a live check need a direct connection to etcd or a shell on its
+ * host, so each is replaced by the check or the repair that works from there, and says where to run it.
+ */
+import { shellLine } from '../../base/shell-line.ts';
+import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/kube-verdict.gen.ts';
+import type { Finding } from '../check.ts';
+import type { Clue } from '../diagnosis/causes.ts';
+import { sentences } from '../signals/resources/reading.ts';
+import { kubectlLine, type MemberPod, nodesOf, sshCheck } from './member-pods.ts';
+
+const { remedy: words } = text;
+
+interface Advice {
+  readonly remedy: string | null;
+  readonly commands?: readonly string[];
+}
+
+export class PodRemedies {
+  readonly #kube: KubeEvidence;
+  readonly #pods: readonly MemberPod[];
+  readonly #members: readonly MemberEvidence[];
+
+  constructor(kube: KubeEvidence, pods: readonly MemberPod[], members: readonly MemberEvidence[]) {
+    this.#kube = kube;
+    this.#pods = pods;
+    this.#members = members;
+  }
+
+  finding(finding: Finding): Finding {
+    return { ...finding, remedy: this.#remedy(finding.trouble, finding.members ?? [], finding), commands: [] };
+  }
+
+  clue(clue: Clue): Clue {
+    const { problem, reason, finding } = clue;
+    const remedy = this.#remedy(problem ?? finding?.trouble, [reason.member], reason);
+    // Without a log, a fault in the pod's spec is only the most likely reason.
+    const isUnconfirmed = isInferred(clue) && this.#lacksLog(reason.member);
+    const nodes = nodesOf(this.#podsOf([reason.member]));
+    const confirm = isUnconfirmed && nodes.length > 0 && words.confirm({ command: sshCheck(nodes) });
+    return {
+      ...clue,
+      // No steps for a replacement are printed, so the remedy of a log, which states its own conditions, is all there is.
+      reason: { ...reason, remedy: remedy && sentences(remedy, confirm), commands: [], isOfData: false },
+      ...(finding && { finding: this.finding(finding) }),
+    };
+  }
+
+  #remedy(
+    trouble: TroubleId | undefined,
+    members: readonly string[],
+    { remedy, commands = [] }: Advice,
+  ): string | null {
+    if (remedy === null) return null;
+    switch (trouble) {
+      case 'member-down':
+      case 'member-silent':
+      case 'crash-loop':
+      case 'pod-not-ready':
+      case 'probe-restarts':
+        return this.#inspect(members);
+      case 'unknown-flag':
+        return sentences(words.flag, this.#edit(members));
+      case 'out-of-memory':
+        return this.#podsOf(members).some(({ pod }) => pod.memoryLimit !== null)
+          ? sentences(remedy, this.#edit(members))
+          : remedy;
+      case 'settings':
+      case 'wrong-probe':
+      case 'cpu-quota':
+      case 'memory-pressure':
+        return sentences(remedy, this.#edit(members));
+      case 'certificate-time':
+      case 'certificate-ends':
+        return this.#renew(members);
+      case 'quota':
+      case 'quota-near':
+      case 'alarm-left':
+        return words.space({ run: this.#run('fix', 'space') });
+      case 'fragmentation':
+        return words.defragment({ run: this.#run('fix', 'defrag') });
+      case 'unequal-data':
+        return this.#withSteps(words.unequalData);
+      case 'never-started':
+        return this.#withSteps(words.unstarted);
+      case 'learner-left':
+        return this.#withSteps(words.learner);
+      default:
+        return commands.length === 0 ? remedy : this.#withSteps(remedy);
+    }
+  }
+
+  /** All pods for a finding that names no member. */
+  #podsOf(members: readonly string[]): readonly MemberPod[] {
+    return this.#pods.filter(({ name }) => members.length === 0 || members.includes(name));
+  }
+
+  #lacksLog(member: string): boolean {
+    const [own] = this.#podsOf([member]);
+    return this.#kube.gaps.some(({ evidence, pod }) => evidence === 'log' && (pod === null || pod === own?.pod.name));
+  }
+
+  #inspect(members: readonly string[]): string {
+    const pods = this.#podsOf(members);
+    const [first] = pods;
+    if (first === undefined) {
+      if (nodesOf(this.#pods).length === 0)
+        return words.inspect.noPod({ members, events: kubectlLine(this.#kube, 'get', 'events') });
+      // kubeadm names a member after its node. Without a member list, only its id is known.
+      const isNamed = ({ id, name }: MemberEvidence): boolean => members.includes(name) && id !== name;
+      return words.inspect.noStaticPod({ command: sshCheck(this.#members.some(isNamed) ? members : ['NODE']) });
+    }
+    if (nodesOf(pods).length > 0) return words.inspect.static({ command: sshCheck(nodesOf(pods)) });
+    const { name, container, restarts } = first.pod;
+    const options = [...(container === null ? [] : ['-c', container]), ...(restarts ? ['--previous'] : [])];
+    return words.inspect.managed({
+      describe: kubectlLine(this.#kube, 'describe', 'pod', name),
+      logs: kubectlLine(this.#kube, 'logs', name, ...options),
+    });
+  }
+
+  #edit(members: readonly string[]): string | null {
+    const pods = this.#podsOf(members);
+    const [nodes, pod] = [nodesOf(pods), pods[0]?.pod.name];
+    if (nodes.length > 0) return words.edit.static({ nodes });
+    if (pod === undefined) return null;
+    const owner = statefulSetOf(pod);
+    return owner === null
+      ? words.edit.managed({ pod })
+      : words.edit.statefulSet({ command: kubectlLine(this.#kube, 'edit', 'statefulset', owner) });
+  }
+
+  #renew(members: readonly string[]): string {
+    const nodes = nodesOf(this.#podsOf(members));
+    return nodes.length === 0 ? words.renew.managed : words.renew.static({ nodes, command: sshCheck(nodes) });
+  }
+
+  #withSteps(remedy: string): string {
+    return sentences(remedy, words.steps({ run: this.#run('check') }));
+  }
+
+  /** Where and how to run a command that needs a direct connection to every member. */
+  #run(...command: readonly string[]): string {
+    const responds = ({ name }: MemberPod): boolean =>
+      this.#members.some((member) => member.name === name && member.status.value !== null);
+    const [node] = nodesOf([...this.#pods.filter(responds), ...this.#pods]);
+    const bench = ['bench', ...command, '--endpoints'];
+    if (node !== undefined) return words.place.static({ node, command: shellLine(['sudo', ...bench, 'local']) });
+    const urls = this.#members.flatMap(({ clientUrls }) => clientUrls.find((url) => URL.canParse(url)) ?? []);
+    return words.place.managed({ command: shellLine([...bench, urls.join(',') || 'URLS']) });
+  }
+}
+
+/** Whether the clue comes from the pod's spec, and not from anything that etcd or the kubelet reported. */
+export function isInferred({ problem, reason }: Clue): boolean {
+  return problem !== null && reason.from === 'settings';
+}

@@ -1,0 +1,148 @@
+/** Rebuilds the state of a cluster from its pods, without client credentials: from scrapes, /health, and etcdctl if it could run. */
+import { statusOf } from '../../collect/cluster-evidence.ts';
+import type { KubeEvidence, PodEvidence } from '../../collect/kube/kube-evidence.ts';
+import { isConnected } from '../../collect/metrics-digest.ts';
+import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
+import type { EtcdctlRecord, HealthRecord, MemberRecord } from '../../outputs/etcdctl/records.ts';
+import type { Beside } from '../beside.ts';
+import { clusterOf, hasLeader, type ObservedMember, type SavedCluster } from '../saved/saved-cluster.ts';
+import type { SavedInput } from '../saved/saved-input.ts';
+import { type SavedMember, savedMembers } from '../saved/saved-members.ts';
+import { type MemberScrapes, scrapesByMember } from '../saved/saved-scrapes.ts';
+import { memberPods } from './member-pods.ts';
+
+export interface PodsInput extends Pick<Beside, 'config' | 'story'> {
+  readonly checkedAt: string;
+  readonly kube: KubeEvidence;
+}
+
+export interface ProbedMember extends ObservedMember {
+  readonly pod: PodEvidence | undefined;
+  /** The names of the scraped members that cannot connect to it. Empty if any member can. */
+  readonly disconnectedFrom: readonly string[];
+}
+
+export interface ProbedCluster extends SavedCluster {
+  readonly members: readonly ProbedMember[];
+}
+
+export function probedCluster(given: PodsInput): ProbedCluster {
+  const input = asSavedInput(given);
+  const joined = savedMembers(input);
+  const pods = memberPods(given.kube, joined);
+  const members = joined.map((member) =>
+    observe(
+      member,
+      pods.find(({ name }) => name === member.name),
+      joined,
+    ),
+  );
+  const cluster = clusterOf(input, members);
+  const probed = cluster.evidence.members.map((member, i) => {
+    const { scrapes = [], certificates = [] } = members[i]?.pod?.probe ?? {};
+    const timed = scrapes.map(({ atMs, text }) => ({ atMs: atMs ?? NaN, text }));
+    return { ...member, later: statusOf(member), scrapes: timed, certificates };
+  });
+  return { ...cluster, members, evidence: { ...cluster.evidence, members: probed } };
+}
+
+/** Each pod takes the place of a file. */
+function asSavedInput({ kube: { pods }, ...input }: PodsInput): SavedInput {
+  const fromPods = <Item>(of: (pod: PodEvidence) => readonly Item[] | undefined): (Item & { file: number })[] =>
+    pods.flatMap((pod, file) => (of(pod) ?? []).map((item) => ({ ...item, file })));
+  const saved: SavedEvidence = {
+    collectedAt: input.checkedAt,
+    files: pods.map(({ pod }) => ({ path: '', uses: [], problem: null, node: pod.name, modifiedMs: null })),
+    // A failed request may be the fault of etcdctl or of its certificate.
+    etcdctl: [
+      ...fromPods(impliedAlarms),
+      ...fromPods(({ probe }) => probe?.etcdctl.filter(({ kind }) => kind !== 'failure')),
+    ],
+    scrapes: fromPods(({ probe }) => probe?.scrapes),
+    pods: fromPods(({ pod }) => [pod]),
+    ...{ collectors: [], ignoredFiles: 0, hosts: [], clientErrors: [] },
+  };
+  if (saved.etcdctl.some(({ kind }) => kind === 'member')) return { ...input, saved };
+  const list = inferMemberList(pods, scrapesByMember(saved), input).map((member) => ({ ...member, file: 0 }));
+  return { ...input, saved: { ...saved, etcdctl: [...list, ...saved.etcdctl] } };
+}
+
+/** /health succeeds only while no alarm is raised. */
+function impliedAlarms({ probe }: PodEvidence): readonly EtcdctlRecord[] {
+  return probe?.health?.isHealthy ? [{ kind: 'alarms', alarms: [] }] : [];
+}
+
+/** One member for each pod, and one for each peer in the scrapes that no pod accounts for. */
+function inferMemberList(
+  pods: readonly PodEvidence[],
+  scraped: readonly MemberScrapes[],
+  { story }: Pick<Beside, 'story'>,
+): readonly MemberRecord[] {
+  const peerIds = [...new Set(scraped.flatMap(currentPeers))];
+  const named = pods.map(({ pod }) => {
+    const name = pod.memberName ?? pod.name;
+    const logged = story?.members.findLast((log) => log.name === name && peerIds.includes(log.id ?? ''));
+    return {
+      name,
+      addresses: pod.addresses,
+      id: scraped.find(({ origin }) => origin === pod.name)?.id ?? logged?.id ?? null,
+    };
+  });
+  const unclaimed = peerIds.filter((id) => !named.some((member) => member.id === id));
+  const unidentified = named.filter(({ id }) => id === null);
+  // Where several pods could have several ids, the ids stay unassigned.
+  const onlyId = unclaimed.length === 1 && unidentified.length === 1 ? unclaimed[0] : undefined;
+  const podless = unclaimed.slice(unidentified.length).map((id) => ({ name: id, addresses: [], id }));
+  return [...named, ...podless].map(({ name, addresses, id }) => ({
+    ...{ kind: 'member', list: 0, id: id ?? onlyId ?? name, name, isRounded: false, isLearner: null },
+    ...{ peerUrls: [], clientUrls: addresses },
+  }));
+}
+
+/** The series of a removed member stay in a scrape until the next restart, but they no longer change. */
+function currentPeers({ id: own, first, last }: MemberScrapes): readonly string[] {
+  const failures = 'etcd_network_peer_sent_failures_total';
+  const isTried = (To: string): boolean =>
+    first !== null && last.sum(failures, { To })! > (first.sum(failures, { To }) ?? 0);
+  return [
+    ...last.labelValues('etcd_network_known_peers', 'Remote'),
+    ...last.labelValues('etcd_network_active_peers', 'Remote').filter((id) => isConnected(last, id)),
+    ...last.labelValues(failures, 'To').filter(isTried),
+  ].filter((id) => id !== own);
+}
+
+function observe(saved: SavedMember, pod: PodEvidence | undefined, all: readonly SavedMember[]): ProbedMember {
+  const member = { ...saved, health: healthOf(pod) };
+  const observers = all.filter((other) => other !== saved && other.metrics !== null);
+  // A member without an id may be any peer that is not known otherwise.
+  const mayBeIt = (id: string): boolean =>
+    id === member.id || (pod !== undefined && member.id === member.name && !all.some((each) => each.id === id));
+  const isReached = observers.some(({ metrics }) =>
+    currentPeers(metrics!).some((id) => mayBeIt(id) && isConnected(metrics!.last, id)),
+  );
+  const disconnectedFrom = isReached ? [] : observers.map(({ name }) => name);
+  const observed = { ...member, pod, disconnectedFrom, hasLeader: hasLeader(member) };
+  return { ...observed, state: stateOf(observed, isReached) };
+}
+
+function healthOf(pod: PodEvidence | undefined): HealthRecord | null {
+  const { isHealthy, reason } = pod?.probe?.health ?? {};
+  return isHealthy === undefined
+    ? null
+    : { kind: 'health', endpoint: '', isHealthy, tookMs: null, error: reason || null };
+}
+
+/** What etcd and its peers show outweighs the status of a pod, which may be stale. A failed tunnel shows nothing. */
+function stateOf(member: Omit<ProbedMember, 'state'>, isReached: boolean): ObservedMember['state'] {
+  const { status, metrics, health, pod, isUnstarted, disconnectedFrom } = member;
+  if ((status ?? metrics ?? health) !== null) return 'up';
+  if (isUnstarted) return 'unstarted';
+  if (isReached) return 'unknown';
+  if (disconnectedFrom.length > 0 || pod?.pod.isRunning === false) return 'down';
+  return pod !== undefined && refusesConnections(pod) && pod.pod.isReady !== true ? 'down' : 'unknown';
+}
+
+/** A port-forward connects to localhost in the pod, so it is also refused by a port that is bound to another address. */
+export function refusesConnections({ probe }: PodEvidence): boolean {
+  return probe?.port === 'refused' && probe.certificates.length === 0;
+}

@@ -1,0 +1,78 @@
+# The diagnosis of `bench check --kube` (src/checks/kube). src/troubles/template.ts describes the syntax.
+headline:
+  cluster: '{state}: {count} {count|member|members}[ of etcd {versions}][, {leadership}]'
+  INCONCLUSIVE: the health of etcd could not be checked
+  metrics: disk latency and quota
+  unseen: 'the state of {members}'
+
+members:
+  passed: '{up} {up|is|are} running[; the state of {unknown} is unknown]'
+  down: '{member} is down: {signs}'
+  apart: '{member} is down or partitioned: {signs}'
+  refused: its pod refuses connections
+  notRunning: its container is not running
+  disconnected: '{peers} cannot connect to it'
+  noPod: it has no pod
+  stale: '{seen} (Kubernetes still reports pod {pod} as running, which can be outdated while etcd on that node is down)'
+  unknown: 'not known: no member could be reached through Kubernetes'
+
+cpu:
+  none: '{member} has no CPU limit'
+  measured: '{member} was throttled in {share} of scheduler periods[ over the last {ms}] (limit: {limit} CPU)'
+  throttled: 'etcd on {member} is CPU-throttled (limit: {limit} CPU[; throttled in {share} of scheduler periods][ over the last {ms}][; it used {usedShare} of the limit during the check])'
+  earlier: 'etcd on {member} was CPU-throttled in {share} of scheduler periods[ over the last {ms}] (limit: {limit} CPU), but it is not known to be throttled now'
+  remedy: Raise or remove resources.limits.cpu of the etcd container.
+
+memory:
+  measured: '{member} uses {usedBytes} of memory[ (limit: {limitBytes})]'
+  nearLimit: 'etcd on {member} is close to an OOM kill: its working set is {usedBytes}, and its memory limit is {limitBytes}'
+  tooSmall: 'it was probably OOM-killed, because its memory limit is only {limitBytes}[ and each running member uses at least {neededBytes}]'
+  remedy: Raise or remove resources.limits.memory of the etcd container.
+
+# "static" is for a static pod, and "managed" for the pod of a StatefulSet or of another controller.
+remedy:
+  inspect:
+    static: 'Run "{command}" to read the server log, the manifest and the kernel log on the node. This works even if its API server is down.'
+    managed: 'Run "{describe}" for the events of the pod, and "{logs}" for its server log.'
+    noPod: 'Find out why {members} {members|has|have} no pod: run "{events}".'
+    noStaticPod: 'The manifest of etcd may be missing or invalid on that node. Run "{command}" to check it.'
+  edit:
+    static: 'Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}.'
+    statefulSet: 'Make the change in the StatefulSet ("{command}"), or in its Helm values or custom resource if it has any.'
+    managed: 'Make the change in the workload that manages pod {pod}.'
+  confirm: 'The server log could not be read, so confirm this first: run "{command}".'
+  flag: Correct or remove the flag.
+  renew:
+    static: 'Renew the certificate on {nodes}. Run "{command}": it finds the certificate file, and prints the renewal steps for this distribution.'
+    managed: Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.
+  place:
+    static: 'on the node {node}, run "{command}"'
+    managed: 'in a pod that has bench and can reach the members, run "{command}" with the credentials of etcd'
+  space: 'Reclaim space: {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'
+  defragment: 'Defragment the database: {run}. It checks that this is safe, and then defragments one member at a time.'
+  unequalData: Do not delete any data yet.
+  unstarted: Start the member, or remove it if it is not needed.
+  learner: Promote the learner once it has caught up.
+  steps: 'The repair needs a direct connection to etcd. To get the steps, {run}.'
+  noMetrics: 'The metrics could not be read ({why}), so disk latency, quota and clients are unknown.'
+
+access:
+  read: 'Read through {program}: {resources}.'
+  secrets: '{names|Secret|Secrets} {names}'
+  title: Not collected
+  gap: '{what}: {why}.'
+  evidence:
+    pods: The etcd pods could not be listed
+    events: 'The events[ of {pods}] are unknown'
+    log: 'The server log[ of {pods}] was not read'
+    metrics: 'Disk latency, quota and peer connections[ of {pods}] were not measured'
+    status: 'The member list and the Raft status were not read[ in {pods}]'
+    usage: 'CPU throttling and memory use[ of {pods}] are unknown'
+    credentials: The client credentials of etcd were not read, so the checks that need a client were skipped
+    api-server: The metrics of the API server were not read
+  reason:
+    forbidden: 'this needs [the RBAC permission "{right}"]{isUnnamed|an RBAC permission that you lack|}'
+    not-found: 'not found[ ({message})]'
+    failed: 'the request failed[ ({message})]'
+    starved: etcdctl was not started, because it would compete with etcd for the container's CPU or memory limit
+  ssh: 'To collect this on the {nodes|node|nodes} instead, run "{command}".'
