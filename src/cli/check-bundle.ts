@@ -15,9 +15,7 @@ import { text } from '../troubles/text/bundle.gen.ts';
 import { toolName, toolVersion } from './flags.ts';
 
 /** Increase it when fields of the evidence change, and add a step to checks/evidence/migrate.ts. */
-const formatVersion = 6;
-/** Format 6 only adds the kind `saved`. Other kinds keep format 5, so that older versions still read them. */
-const liveFormatVersion = 5;
+const formatVersion = 7;
 const oldestVersion = 3;
 
 /** The bundle of three members has about a megabyte, or a tenth of that when compressed. Months of logs take more. */
@@ -26,7 +24,7 @@ const unpackedBytesMax = 256 * 1024 * 1024;
 
 /** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
 export function writeBundle(of: Evidence, answer: Answer): Buffer {
-  const benchCheck = of.kind === 'saved' ? formatVersion : liveFormatVersion;
+  const benchCheck = formatOf(of);
   const files = {
     'README.txt': text.readme,
     'report.txt': renderAnswer(answer, { width: 120, all: true }),
@@ -35,6 +33,12 @@ export function writeBundle(of: Evidence, answer: Answer): Buffer {
   };
   const named = Object.entries(files).map(([name, text]) => [`bench-check/${name}`, text] as const);
   return gzipSync(writeTar(new Map(named), answer.checkedAt === null ? new Date() : new Date(answer.checkedAt)));
+}
+
+/** The oldest format that can hold the evidence, so that older versions still read it. */
+function formatOf(of: Evidence): number {
+  if ('kube' in of || of.kind === 'api-server' || of.kind === 'period') return 7;
+  return of.kind === 'saved' ? 6 : 5;
 }
 
 /** Throws a Failure BUNDLE for a file of another kind. */

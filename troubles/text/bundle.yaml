@@ -6,6 +6,7 @@ readme: |
   Not included: keys, values, certificates, private keys, passwords, raw log lines, configuration files and environments.
   Anything that is not on an allow-list is replaced by xxxxx or by a number.
   Of saved files, only their names and the parsed results are included, with one masked line for each client error.
+  With --kube, the state and the masked events of the etcd pods are included, and the names of the Secrets that were read.
   With --show-keys, log events include key prefixes and addresses.
 
   report.txt, report.html   the report

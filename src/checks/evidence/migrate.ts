@@ -14,7 +14,10 @@ import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
 
-/** `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes; format 6, saved files. */
+/**
+ * `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes; format 6, saved
+ * files; format 7, evidence from Kubernetes and periods from Prometheus.
+ */
 export function upgradeEvidence(saved: Evidence, version: number): Evidence {
   const of = version === 3 ? fromFormat3(saved) : saved;
   if (of.kind === 'config' && version === 4) return { ...of, evidence: withStatefulSets(of.evidence) };

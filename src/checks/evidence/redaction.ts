@@ -4,6 +4,7 @@
  */
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import { found } from '../../collect/seen.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { text as texts } from '../../troubles/text/bundle.gen.ts';
@@ -11,7 +12,14 @@ import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
-import { sharedFiles, withoutCredentials, withoutKeyNames } from './shared-files.ts';
+import {
+  kubeWithoutCredentials,
+  kubeWithoutKeyNames,
+  sharedFiles,
+  sharedKube,
+  withoutCredentials,
+  withoutKeyNames,
+} from './shared-files.ts';
 import { withoutHostNames } from './shared-resources.ts';
 import { scrapeReducer } from './shared-scrapes.ts';
 import { hidden, numbering, withKnownWords, withoutKeys } from './shared-story.ts';
@@ -21,7 +29,10 @@ const secretName = /password|passwd|secret|token|credential|discovery/i;
 /** Removes passwords from URLs, commands and settings. It runs before the diagnosis, so that no report has them. */
 export function withoutSecrets(given: Evidence): Evidence {
   if (given.kind === 'log') return given; // etcd logs no passwords
-  const of = given.kind === 'saved' ? { ...given, saved: withoutCredentials(given.saved) } : given;
+  const of =
+    given.kind === 'saved'
+      ? { ...given, saved: withoutCredentials(given.saved) }
+      : mapKube(given, kubeWithoutCredentials);
   // Scrapes are large, and only a bundle shows them: they bypass the round trip.
   const scrapes: unknown[] = [];
   const json = JSON.stringify(of, (key, value: unknown) => (key === 'scrapes' ? scrapes.push(value) - 1 : value));
@@ -35,6 +46,10 @@ export function withoutSecrets(given: Evidence): Evidence {
     const text = hidden + 'x'.repeat(secrets.indexOf(value.text));
     return { ...value, text, value: ofSameType(value.value, text) };
   }) as Evidence;
+}
+
+function mapKube(of: Evidence, change: (kube: KubeEvidence) => KubeEvidence): Evidence {
+  return 'kube' in of ? { ...of, kube: change(of.kube) } : of;
 }
 
 /** etcd refuses a number where it wants text, so the type has to stay. */
@@ -63,7 +78,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
   const keepsKeys = showsKeys && (given.kind === 'log' || given.kind === 'files' || given.kind === 'saved');
   const { story, config } = { story: undefined, config: undefined, ...given };
   const of = {
-    ...withoutHostNames(given),
+    ...mapKube(withoutHostNames(given), sharedKube),
     ...(story && { story: withKnownWords(keepsKeys ? story : withoutKeys(story)) }),
     ...(config && { config: sharedConfig(config) }),
   } as Evidence;
@@ -79,7 +94,6 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
     case 'saved':
       return { kind: 'saved', ...sharedFiles(of) };
     case 'pods':
-      return of;
     case 'api-server':
     case 'period':
     case 'log':
@@ -134,7 +148,8 @@ function withoutAddresses(seen: ClientsEvidence): ClientsEvidence {
 /** For an HTML page or a JUnit file: with prefixes, and without single keys. */
 export function withoutHotKeys(given: Evidence): Evidence {
   const story = given.kind !== 'log' && 'story' in given ? given.story : undefined;
-  const of = story === undefined ? given : { ...given, story: withoutKeys(story) };
+  const withStory = story === undefined ? given : { ...given, story: withoutKeys(story) };
+  const of = mapKube(withStory, kubeWithoutKeyNames);
   if (of.kind === 'saved') return { ...of, saved: withoutKeyNames(of.saved) };
   return of.kind === 'cluster' && of.evidence.traffic?.value
     ? { ...of, evidence: withoutTrafficKeys(of.evidence) }

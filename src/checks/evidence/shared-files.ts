@@ -1,8 +1,11 @@
 /**
- * Reduces the evidence of saved files. Numbers, booleans and times always stay. A text stays in a bundle only if its field is listed
+ * Reduces the evidence of saved files and of pods. Numbers, booleans and times always stay. A text stays in a bundle only if its field is listed
  * here, so a new field is hidden until someone decides what it may show.
  */
+import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
+import type { EtcdctlRecord } from '../../outputs/etcdctl/records.ts';
+import type { EtcdPod } from '../../outputs/kubernetes/pod.ts';
 import { candidateMounts, dataDirectoriesIn } from '../saved/hosts/saved-host.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { scrapeReducer } from './shared-scrapes.ts';
@@ -22,6 +25,11 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
   ],
   hosts: ['kind', 'host', 'of', 'clock', 'process', 'device'],
   clientErrors: ['program', 'trouble', 'platform', 'endpoint'],
+  namespace: ['namespace'],
+  reads: ['resource', 'names'],
+  gaps: ['evidence', 'pod', 'reason', 'right'],
+  port: ['port'],
+  certificates: ['of', 'subject', 'issuer', 'port', 'lacks'],
 };
 
 /** The fields that quote another program, and may have anything in them. */
@@ -30,6 +38,9 @@ const quotations: Readonly<Record<string, readonly string[]>> = {
   etcdctl: ['error', 'errors'],
   pods: ['message'],
   clientErrors: ['line', 'message', 'what'],
+  gaps: ['message'],
+  health: ['reason'],
+  certificates: ['refusal'],
 };
 
 /** Words of Kubernetes and etcdctl that checks search for, and that the catalogue may lack. */
@@ -53,12 +64,45 @@ const kubernetesKey = /(?<=\/(?:registry|kubernetes\.io)\/[\w.-]{1,100}\/)[^\s"'
 
 /** For every report. */
 export function withoutCredentials(saved: SavedEvidence): SavedEvidence {
-  return mapQuotations(saved, (text) => text.replace(credential, hidden));
+  return mapTexts(saved, inQuotations(hideCredentials));
 }
 
 /** For an HTML page or a JUnit file. */
 export function withoutKeyNames(saved: SavedEvidence): SavedEvidence {
-  return mapQuotations(saved, withoutUserData);
+  return mapTexts(saved, inQuotations(withoutUserData));
+}
+
+/** For every report. */
+export function kubeWithoutCredentials(kube: KubeEvidence): KubeEvidence {
+  return mapKubeTexts(kube, inQuotations(hideCredentials));
+}
+
+/** For an HTML page or a JUnit file. */
+export function kubeWithoutKeyNames(kube: KubeEvidence): KubeEvidence {
+  return mapKubeTexts(kube, inQuotations(withoutUserData));
+}
+
+/** For a bundle. The flags of kubectl are dropped, because they name the user's context and files. */
+export function sharedKube(kube: KubeEvidence): KubeEvidence {
+  const [etcdctl, pods] = [kube.pods.flatMap(({ probe }) => probe?.etcdctl ?? []), kube.pods.map(({ pod }) => pod)];
+  const shared = mapKubeTexts(withoutMapEntries(kube), allowListed(memberNamesIn({ etcdctl, pods })));
+  return { ...shared, kubectl: [kube.kubectl[0] === 'oc' ? 'oc' : 'kubectl'] };
+}
+
+type Change = (text: string, part: string, field: string) => string;
+
+/** Quotations keep only `names` and known words. */
+function allowListed(names: readonly string[]): Change {
+  const [mask, reduceScrape] = [masker([...names, ...checkedWords.split(/\s+/)]), scrapeReducer()];
+  return (text, part, field) => {
+    if (instant.test(text) || identifiers[part]?.includes(field)) return text;
+    if (quotations[part]?.includes(field)) return mask(withoutUserData(text));
+    return part === 'scrapes' && field === 'text' ? reduceScrape(text) : text && hidden;
+  };
+}
+
+function hideCredentials(text: string): string {
+  return text.replace(credential, hidden);
 }
 
 function withoutUserData(text: string): string {
@@ -69,18 +113,11 @@ function withoutUserData(text: string): string {
 export function sharedFiles({ checkedAt, saved, story, config }: SavedInput): SavedInput {
   const paths = shortPaths(saved.files.map(({ path }) => path));
   const shortened = (path: string): string => paths.get(path) ?? path;
-  const mask = masker([
-    ...(story?.members ?? []).map(({ name }) => shortened(name)),
-    ...memberNamesIn(saved),
-    ...checkedWords.split(/\s/),
-  ]);
-  const [reduceScrape, mountPoint] = [scrapeReducer(), mountPointReducer(saved, config)];
+  const reduce = allowListed([...(story?.members ?? []).map(({ name }) => shortened(name)), ...memberNamesIn(saved)]);
+  const mountPoint = mountPointReducer(saved, config);
   const shared = mapTexts(withoutMapEntries(saved), (text, part, field) => {
-    if (instant.test(text) || identifiers[part]?.includes(field)) return text;
-    if (quotations[part]?.includes(field)) return mask(withoutUserData(text));
     if (part === 'files' && field === 'path') return shortened(text);
-    if (part === 'scrapes' && field === 'text') return reduceScrape(text);
-    return part === 'hosts' && field === 'mountPoint' ? mountPoint(text) : text && hidden;
+    return part === 'hosts' && field === 'mountPoint' ? mountPoint(text) : reduce(text, part, field);
   });
   return {
     checkedAt,
@@ -91,14 +128,18 @@ export function sharedFiles({ checkedAt, saved, story, config }: SavedInput): Sa
 }
 
 /** The keys of a map, such as the labels of a pod, come from the files. */
-function withoutMapEntries(saved: SavedEvidence): SavedEvidence {
+function withoutMapEntries<Data>(evidence: Data): Data {
   const isField = (key: string): boolean => /^(?:\d*|[a-z][a-zA-Z\d]*)$/.test(key);
-  return JSON.parse(JSON.stringify(saved), (key, value: unknown) =>
-    isField(key) ? value : undefined,
-  ) as SavedEvidence;
+  return JSON.parse(JSON.stringify(evidence), (key, value: unknown) => (isField(key) ? value : undefined)) as Data;
 }
 
-function memberNamesIn({ etcdctl, pods }: SavedEvidence): readonly string[] {
+function memberNamesIn({
+  etcdctl,
+  pods,
+}: {
+  readonly etcdctl: readonly EtcdctlRecord[];
+  readonly pods: readonly EtcdPod[];
+}): readonly string[] {
   return [
     ...etcdctl.flatMap((record) =>
       record.kind === 'member' ? [record.name, ...record.peerUrls, ...record.clientUrls] : [],
@@ -133,15 +174,27 @@ function mountPointReducer({ hosts }: SavedEvidence, config: SavedInput['config'
   return (path) => (kept.has(path) ? path : numbered(path));
 }
 
-function mapQuotations(saved: SavedEvidence, change: (text: string) => string): SavedEvidence {
-  return mapTexts(saved, (text, part, field) => (quotations[part]?.includes(field) ? change(text) : text));
+function inQuotations(change: (text: string) => string): Change {
+  return (text, part, field) => (quotations[part]?.includes(field) ? change(text) : text);
 }
 
-function mapTexts(saved: SavedEvidence, change: (text: string, part: string, field: string) => string): SavedEvidence {
-  const parts = Object.entries(saved).map(([part, value]: [string, unknown]) => {
+/** Each field of `evidence` is a part. */
+function mapTexts<Parts extends object>(evidence: Parts, change: Change): Parts {
+  const parts = Object.entries(evidence).map(([part, value]: [string, unknown]) => {
     return [part, mapValue(value, part, (text, field) => change(text, part, field))];
   });
-  return Object.fromEntries(parts) as SavedEvidence;
+  return Object.fromEntries(parts) as Parts;
+}
+
+/** A pod and the fields of its probe are the same parts as in saved files. */
+function mapKubeTexts({ pods, ...access }: KubeEvidence, change: Change): KubeEvidence {
+  return {
+    ...mapTexts(access, change),
+    pods: pods.map(({ probe, ...pod }) => ({
+      ...mapTexts({ pods: pod }, change).pods,
+      ...(probe && { probe: mapTexts(probe, change) }),
+    })),
+  };
 }
 
 /** Changes every text in plain data. The items of a list belong to the list's field. */
