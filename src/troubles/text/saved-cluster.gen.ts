@@ -2,8 +2,8 @@
 import { template } from '../template.ts';
 
 export const text = {
-  "notInFiles": "not in these files",
-  "skipped": "not known: not in these files",
+  "notCollected": "not collected",
+  "skipped": "not known: not collected",
   "responds": "responds",
   "headline": {
     "cluster": template<'state' | 'members', 'time' | 'versions' | 'leadership'>("{state}[ as of {time}]: {members}[ of etcd {versions}][, {leadership}]"),

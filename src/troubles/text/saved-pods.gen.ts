@@ -19,7 +19,7 @@ export const text = {
   "remedy": {
     "raiseLimit": template<'limit', never>("Raise the container's memory limit above {limit}, or remove the limit. If memory use keeps growing, look for large range requests and check the size of the database."),
     "findLimit": template<'describe', never>("Run \"{describe}\" to see the memory limit, and raise it. If the pod has no limit, free up memory on its node."),
-    "nodeMemory": "The output shows no memory limit for the container, so the node probably ran out of memory. Run \"journalctl -k\" on the node to see which processes used the memory.",
+    "nodeMemory": "No memory limit is shown for the container, so the node probably ran out of memory. Run \"journalctl -k\" on the node to see which processes used the memory.",
     "readLog": template<'logs', never>("Find the error in the container's log: run \"{logs}\", and pass the output to \"bench check\"."),
     "stopped": template<'describe' | 'logs', never>("This exit code usually means that etcd was stopped by a signal, for example after a failed probe. Run \"{describe}\" and \"{logs}\", and pass the output of both to \"bench check\"."),
     "findContainer": template<'describe' | 'logs', never>("Run \"{describe}\" to see which container fails. Then run \"{logs}\" with -c and the name of that container."),
