@@ -10,7 +10,7 @@ import { withSocket } from '../../client/dial.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { endpointOf } from '../ask-servers.ts';
 import { awaitedLock } from '../file-locks.ts';
-import { type Host, localHost } from '../host.ts';
+import type { Host } from '../host.ts';
 import { hasName } from '../member-probe.ts';
 import { type PeerList, peerListAt, speaksTls, unverified } from '../peer-port.ts';
 import { namespaceOf, openFilesOf, socketsAmong, tcpSockets } from '../tcp-sockets.ts';
@@ -18,6 +18,7 @@ import { withDeadline } from './gather-network.ts';
 import { probePeer } from './peer-probe.ts';
 import type { ClusterView, ListedMember, StartupEvidence } from './startup-evidence.ts';
 import { type HostRoute, probeUrl } from './url-fault.ts';
+import { timeoutVia } from '../tunnel.ts';
 
 /** The configuration of the running process. */
 export interface WaitingMember {
@@ -36,7 +37,7 @@ const membersMax = 16;
 /** No probe opens a connection later. */
 const budgetMs = 7_000;
 
-export async function gatherStartup(member: WaitingMember, host = localHost): Promise<StartupEvidence> {
+export async function gatherStartup(member: WaitingMember, host: Host): Promise<StartupEvidence> {
   const { pid } = member;
   const [lock, open, theirs, ours] = await Promise.all([
     awaitedLock(host, pid),
@@ -51,7 +52,7 @@ export async function gatherStartup(member: WaitingMember, host = localHost): Pr
     ({ state, inode }) => state === 'listening' && inodes.has(inode),
   );
   const isJoining = member.joinsExisting && !open.some(([, target]) => target.endsWith('.wal'));
-  const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + budgetMs));
+  const view = await viewOf(member, isJoining, withDeadline(host, nowMs() + timeoutVia(host, budgetMs)));
   return { lock, listeners: sockets.map(({ local }) => local), view };
 }
 
@@ -134,7 +135,7 @@ function hexadecimal(clusterId: string): string {
 }
 
 function portState(route: HostRoute, port: number): Promise<ListedMember['clientPort']> {
-  const options = { dial: route.host.dial, tls: null, timeoutMs: 1_000 };
+  const options = { dial: route.host.dial, tls: null, timeoutMs: timeoutVia(route.host, 1_000) };
   return withSocket({ ...route.endpoint, port }, options, () => 'open' as const).catch((thrown: unknown) =>
     systemCodeOf(thrown) === 'ECONNREFUSED' ? 'refused' : null,
   );
