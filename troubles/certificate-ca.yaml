@@ -5,6 +5,7 @@ why: Each side accepts only certificates signed by a CA in its --trusted-ca-file
 check: '"openssl verify -CAfile CA-FILE FILE" shows whether this CA signed the certificate.'
 remedy: Give all members and clients the same --trusted-ca-file, and certificates signed by that CA. {look-at-certificates}
 effect: away
+self-explanatory: true
 error:
   - unknown authority
   - unknown certificate authority

@@ -5,6 +5,7 @@ why: A certificate is valid only for the hostnames and IP addresses in its subje
 check: '"openssl x509 -noout -ext subjectAltName -in FILE" lists the hostnames and addresses.'
 remedy: Reissue the certificate with all client and peer addresses and hostnames of this member in subjectAltName. {look-at-certificates}
 effect: away
+self-explanatory: true
 error:
   - 'certificate relies on legacy Common Name field'
   - 'does not match any of'

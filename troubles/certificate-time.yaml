@@ -5,6 +5,7 @@ why: Certificates expire; those issued by kubeadm do so after one year. A wrong 
 check: '"openssl x509 -noout -dates -in FILE" shows the validity period, and "date" shows the system clock.'
 remedy: Renew the certificate ("kubeadm certs renew all" with kubeadm), and restart whatever uses it. Also check the clock of the host. {look-at-certificates}
 effect: away
+self-explanatory: true
 error:
   - certificate has expired
   - expired certificate

@@ -2,6 +2,7 @@ told: a client uses TLS on a plain HTTP port
 why: The client has an https:// URL, but etcd listens there with http://.
 remedy: Use http:// in the client's endpoints or, better, give etcd a certificate (--cert-file, --key-file) and an https:// URL.
 effect: away
+self-explanatory: true
 error:
   - 'authentication handshake failed: tls: first record does not look like a TLS handshake'
   - server gave HTTP response

@@ -25,6 +25,8 @@ export interface Trouble {
   readonly effect: Effect;
   /** It says what was observed, and not why. It is never reported as a cause, and no repair is printed for it. */
   readonly symptom?: true;
+  /** Its error states the whole cause, so a report does not ask for etcd's log. */
+  readonly 'self-explanatory'?: true;
   /** Edges of the causal graph: the ids of the problems that it can cause, by scope. */
   readonly explains?: Edges;
   /** The same from the other end. `any-ends` stands for all problems with the effect `ends`, and an id also for those with that `cause`. */

@@ -60,6 +60,15 @@ describe('clientContribution', () => {
 });
 
 describe('missingEvidence', () => {
+  it('asks for the log of a member that is down, unless the given log shows why', () => {
+    const input = { ...inputOf(''), story: { members: [{ name: 'infra2' }] } } as unknown as SavedInput;
+    const down = { id: 'members', trouble: 'member-down', members: ['infra2'], confidence: 'confirmed' };
+    const linesFor = (cause: object): readonly string[] =>
+      missingEvidence(input, { verdict: 'FAIL', causes: [cause] } as unknown as Answer).flatMap(({ lines }) => lines);
+    expect(linesFor(down)[0]).toMatch(/log of infra2/);
+    expect(linesFor({ ...down, reasons: [{ id: 'unknown-flag' }] })).toEqual([]);
+  });
+
   it.each([
     [`error execution phase upgrade: ${refused}`, '/var/log/pods/kube-system_etcd-', true],
     [`k3s[1]: ${refused}`, 'journalctl -u k3s ', true],

@@ -38,6 +38,7 @@ const trouble = z.strictObject({
     .strictObject({ kind: z.enum(messageKinds).exactOptional(), messages: texts.exactOptional(), examples: texts })
     .exactOptional(),
   symptom: z.literal(true).exactOptional(),
+  'self-explanatory': z.literal(true).exactOptional(),
   explains: edges.exactOptional(),
   'caused-by': edges.exactOptional(),
   'observed-by': texts.exactOptional(),

@@ -2,7 +2,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import { specificityOf } from '../../troubles/specificity.ts';
-import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
+import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/saved-clients.gen.ts';
 import type { Answer, Cause, Remarks } from '../answer.ts';
 import { type CollectionPlan, collectionPlan, type EvidenceKind, managedCommands } from './collection-plans.ts';
@@ -111,24 +111,10 @@ function presentEvidence({ saved, story, config }: SavedInput, member: string | 
   };
 }
 
-/** The error states the whole cause, and etcd's log would add nothing. */
-const selfExplanatory: ReadonlySet<TroubleId> = new Set([
-  'certificate-ca',
-  'certificate-name',
-  'certificate-time',
-  'client-host-error',
-  'client-server-name',
-  'client-without-tls',
-  'k3s-address-changed',
-  'k3s-duplicate-name',
-  'plain-to-tls',
-  'tls-to-plain',
-] as const);
-
 function isSettled(cause: Cause | undefined, has: Present): boolean {
   if (cause === undefined) return has.log && has.status;
   if (cause.confidence !== 'confirmed' || specificityOf(cause.trouble ?? null) === 'routine') return false;
-  if (cause.trouble && selfExplanatory.has(cause.trouble)) return true;
+  if (cause.trouble && troubles[cause.trouble]['self-explanatory']) return true;
   // The error does not show why the member is still a learner.
   if (cause.trouble === 'learner-asked') return has.log;
   // That a member is down, unreachable or slow can be confirmed while only its log shows why.
