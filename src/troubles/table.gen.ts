@@ -666,6 +666,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "ALERT_UNKNOWN_CA"
       ]
     },
+    "self-explanatory": true,
     "log": {
       "errors": [
         "signed by unknown authority",
@@ -751,6 +752,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "certificate host mismatch"
       ]
     },
+    "self-explanatory": true,
     "log": {
       "errors": [
         "doesn't contain any IP SANs",
@@ -797,6 +799,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "alert: certificate_expired"
       ]
     },
+    "self-explanatory": true,
     "log": {
       "errors": [
         "certificate has expired",
@@ -899,7 +902,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "the client could not open a socket or write a file on its own host",
     "why": "The error comes from the operating system of the client, not from etcd.",
     "remedy": "Check the resource that the error names (open file limit, memory or disk) where the client runs.",
-    "effect": "none"
+    "effect": "none",
+    "self-explanatory": true
   },
   "client-receive-limit": {
     "told": "a response exceeds the 4 MiB receive limit of the gRPC client",
@@ -917,7 +921,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "the client verifies the certificate against a different name than the address that it dialled",
     "why": "The certificate is valid for the dialled address. The etcd client in Kubernetes before 1.16.3 verifies every endpoint against the name of the first one. A configured TLS server name has the same effect.",
     "remedy": "Upgrade the client (for kube-apiserver, to 1.16.3 or later), or remove its TLS server name setting. The certificate does not need to be reissued.",
-    "effect": "none"
+    "effect": "none",
+    "self-explanatory": true
   },
   "client-slow-operations": {
     "told": "requests to etcd are slow",
@@ -936,7 +941,8 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "told": "the client sent plain HTTP to a port that expects TLS",
     "why": "The client's endpoint starts with http:// or has no scheme, and the server responded with a TLS error.",
     "remedy": "Use https:// in the client's endpoints, and give it the CA and a client certificate (etcdctl --cacert, --cert and --key; with the v2 API, --ca-file, --cert-file and --key-file). etcd needs no change.",
-    "effect": "none"
+    "effect": "none",
+    "self-explanatory": true
   },
   "clock-or-network": {
     "told": "etcd measured a small clock difference to a peer",
@@ -2457,13 +2463,15 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
       "this server is a not a member of the etcd cluster. Found …, expect: {what}",
       "this server is not a member of the etcd cluster. Found …, expect: {what}",
       "this server is a not a member of the etcd cluster"
-    ]
+    ],
+    "self-explanatory": true
   },
   "k3s-duplicate-name": {
     "told": "k3s could not join, because the etcd cluster already has a member with this node's name",
     "why": "The node was reinstalled without being removed from the cluster, or two servers have the same hostname.",
     "remedy": "If the old node is gone, remove it with \"kubectl delete node NAME\". Otherwise give this server a unique --node-name.",
     "effect": "does-not-start",
+    "self-explanatory": true,
     "log": {
       "outside": [
         "duplicate node name found, please use a unique name for this node"
@@ -4493,6 +4501,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
     "why": "Enabling TLS on an existing cluster does not change the http:// peer URLs in the member list.",
     "remedy": "Compare \"etcdctl member list\" with the --listen-peer-urls of each member, and correct the scheme with \"etcdctl member update\".",
     "effect": "away",
+    "self-explanatory": true,
     "log": {
       "errors": [
         "malformed HTTP response …x15…x03"
@@ -5545,6 +5554,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
         "wrong version number"
       ]
     },
+    "self-explanatory": true,
     "log": {
       "errors": [
         "received bogus greeting from client: …x16…x03"
