@@ -1,7 +1,81 @@
-/** The diagnosis of etcd from the metrics of an API server. */
+/** The diagnosis of etcd from the metrics of an API server, with what these metrics cannot show. */
+import { formatBytes, formatNumber } from '../../base/figures.ts';
 import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
-import type { Answer } from '../answer.ts';
+import { apiserverRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/api-server.gen.ts';
+import type { Answer, Remarks, Table } from '../answer.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
+import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { withAccessReport } from '../kube/access-report.ts';
+import { apiServerFindings, databaseBytesOf, providerOf } from '../kube/api-server-checks.ts';
+import { collectionPlan } from '../saved/collection-plans.ts';
 
-export function judgeApiServer(_evidence: ApiServerEvidence): Answer {
-  throw new Error('not implemented');
+const defaultQuotaBytes = 2 * 2 ** 30;
+const sshCheck = 'bench check --ssh HOST1,HOST2,HOST3';
+
+export function judgeApiServer(evidence: ApiServerEvidence): Answer {
+  const diagnosed = diagnoseFindings(apiServerFindings(evidence));
+  const severity = severityOf(diagnosed.findings);
+  const acceptsWrites = diagnosed.findings.some(({ id, status }) => id === 'apiserver-errors' && status === 'pass');
+  const verdict = severity === 'PASS' && !acceptsWrites ? 'INCONCLUSIVE' : severity;
+  const size = diagnosed.findings.find(({ id }) => id === 'apiserver-database-size')!;
+  const showsSize = databaseBytesOf(evidence) !== null && size.status !== 'warn';
+  const answer = checkAnswer({
+    ...diagnosed,
+    verdict,
+    meaning: text.headline.line({ state: text.headline[verdict], version: evidence.version }),
+    checkedAt: evidence.checkedAt,
+    facts: showsSize ? [size.evidence, ...defaultQuotaHint(evidence)] : [],
+    table: resourceTable(evidence),
+    names: ['k3s'],
+  });
+  return withAccessReport({ ...answer, blocks: [...answer.blocks, unseen(evidence)] }, evidence);
+}
+
+/** The quota is unknown, so a size near the default is a hint and not a finding. */
+function defaultQuotaHint(evidence: ApiServerEvidence): readonly string[] {
+  const share = (databaseBytesOf(evidence) ?? 0) / defaultQuotaBytes;
+  const isNear = share >= apiserverRules['apiserver-database-size'].limits.shareWarn && share < 1.1;
+  return isNear && !providerOf(evidence) ? [text.size.nearDefault({ bytes: defaultQuotaBytes })] : [];
+}
+
+function resourceTable({ samples }: ApiServerEvidence): Table {
+  const resources = samples.at(-1)?.resources ?? [];
+  const hasSizes = resources.some(({ bytes }) => bytes !== null);
+  const { title, name, objects, bytes } = text.resources;
+  return {
+    kind: 'table',
+    title,
+    of: 'results',
+    columns: [name, objects, ...(hasSizes ? [bytes] : [])],
+    rows: resources.map((each) => [
+      each.name,
+      formatNumber(each.objects),
+      ...(hasSizes ? [each.bytes === null ? '' : formatBytes(each.bytes)] : []),
+    ]),
+  };
+}
+
+function unseen(evidence: ApiServerEvidence): Remarks {
+  const [advice, ...commands] = fullCheck(evidence);
+  return { kind: 'remarks', title: text.unseen.title, lines: [text.unseen.areas, advice], commands, isVerbatim: true };
+}
+
+function fullCheck(evidence: ApiServerEvidence): readonly [advice: string, ...commands: string[]] {
+  const provider = providerOf(evidence);
+  if (provider) return [`${text.unseen.managed({ provider })} ${text.unseen.application}`];
+  switch (evidence.distribution) {
+    case 'talos': {
+      const unknown = { pod: null, namespace: null, endpoint: null, anyEndpoint: null };
+      const { status, members, log } = collectionPlan({ ...unknown, platform: 'talos', node: 'NODE' })!.commands;
+      return [text.unseen.talos, `${status} > status.txt`, `${members} > members.txt`, `${log} > etcd.log`, 'bench check status.txt members.txt etcd.log'];
+    }
+    case 'k3s':
+      return [text.unseen.k3s, sshCheck];
+    case 'k0s':
+    case 'rke2':
+      return [text.unseen.ssh, sshCheck];
+    default:
+      return [text.unseen.unknown, sshCheck];
+  }
 }

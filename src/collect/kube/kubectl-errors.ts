@@ -30,7 +30,7 @@ const patterns: readonly (readonly [ClassifiedError['kind'], RegExp])[] = [
   ['kubelet', /\(user=[^,]*, verb=\w+, resource=nodes|unable to upgrade connection: Unauthorized/],
   ['kubelet', /provide credentials \( ?pods\/log /],
   ['forbidden', /^Error from server \(Forbidden\)|\bforbidden: User /m],
-  ['not-found', /^Error from server \(NotFound\)|previous terminated container .* not found/m],
+  ['not-found', /from server \(NotFound\)|previous terminated container .* not found/],
   ['login-plugin', /getting credentials: /],
   ['login', /You must be logged in|remote error: tls: (?:expired|bad|unknown) certificate|^error: EOF$/m],
   ['kubeconfig', /^Error in configuration|^error: (?:error loading config file|tls: |unable to load root cert)/m],

@@ -50,9 +50,12 @@ export class KubectlError extends Error {
  * A port-forward. kubectl listens before anything has connected to the pod, so an open tunnel says nothing about the
  * pod's ports. kubectl exits, which closes all ports and connections of the tunnel, in these cases:
  *
- * - The pod refuses or resets ONE forwarded connection. Use separate tunnels for ports that may be closed.
+ * - The pod refuses ONE forwarded connection. Use separate tunnels for ports that may be closed.
+ * - The pod closes one connection while data is still being sent to it (`broken pipe`), as after a rejected handshake.
  * - The connection to the API server or the kubelet is lost. `closed` is then only `lost connection to pod`.
- * - The pod was deleted. kubectl notices that only at the next forwarded connection.
+ * - The pod was deleted. kubectl notices that only when the next connection times out, which can take two minutes.
+ *
+ * A connection that the local side closes or resets does not affect the tunnel. Tested with kubectl 1.34 and containerd.
  */
 export interface Tunnel {
   /** The port on 127.0.0.1 for each requested port of the pod. */
@@ -71,7 +74,7 @@ const loginTimeoutMs = 180_000;
 /** Each kubectl opens a new connection, which a load balancer may send to another API server. */
 const attemptsMax = 3;
 /** The API server's own check of etcd times out after 2 s. */
-const readinessTimeoutMs = 8_000;
+const probeTimeoutMs = 8_000;
 const contextFields =
   '{.clusters[0].cluster.server}|{.users[0].user.exec.interactiveMode}|{.users[0].user.exec.command}';
 
@@ -120,6 +123,12 @@ export class Kubectl {
     }
   }
 
+  /** One GET that never throws. Returns the response, or else kubectl's error, which quotes the response. */
+  async probe(path: string): Promise<string> {
+    const { stdout, stderr } = await this.#get(path, { timeoutMs: probeTimeoutMs, stdin: this.#stdin });
+    return stdout || stderr;
+  }
+
   /** Resolves when all ports are listening. Throws a KubectlError. */
   forward({ namespace, name }: PodName, ports: readonly number[], timeoutMs = requestTimeoutMs): Promise<Tunnel> {
     const wanted = new Set(ports);
@@ -153,7 +162,7 @@ export class Kubectl {
   /** /version needs neither a right nor etcd, but the API server rejects invalid credentials for it too. */
   async #logIn(options: ProcessOptions): Promise<void> {
     for (let attempt = 1; ; attempt++) {
-      const result = await runProcess([...this.words, 'get', '--raw=/version'], options);
+      const result = await this.#get('/version', options);
       if (result.end === 'success') return;
       const error = errorOf(result, options.timeoutMs);
       if (error.kind === 'forbidden') return;
@@ -165,15 +174,19 @@ export class Kubectl {
 
   /** Distinguishes one failed request from an outage. Every user may read /readyz. */
   async #requireReadyServer(): Promise<void> {
-    const options = { timeoutMs: readinessTimeoutMs, stdin: this.#stdin };
+    const options = { timeoutMs: probeTimeoutMs, stdin: this.#stdin };
     const probes = Array.from({ length: attemptsMax }, () =>
-      runProcess([...this.words, 'get', '--raw=/readyz'], options),
+      this.#get('/readyz', options),
     );
     const results = await Promise.all(probes);
     if (results.some(({ end }) => end === 'success')) return;
-    const errors = results.map((result) => errorOf(result, readinessTimeoutMs));
+    const errors = results.map((result) => errorOf(result, probeTimeoutMs));
     if (errors.every(({ kind }) => kind === 'etcd' || kind === 'unavailable'))
       throw this.#failure(errors.find(({ kind }) => kind === 'etcd') ?? errors[0]!);
+  }
+
+  #get(path: string, options: ProcessOptions): Promise<ProcessResult> {
+    return runProcess([...this.words, 'get', `--raw=${path}`], options);
   }
 
   #failure(error: ClassifiedError): Failure {
