@@ -79,12 +79,7 @@ export const localHost: Host = {
     lstat,
     realpath,
     statfs,
-    freeBytes: async (path) => {
-      const { bavail, bsize, blocks } = await statfs(path);
-      // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
-      if (blocks === 0) throw new Error(`${path}: the file system does not report its size`);
-      return bavail * bsize;
-    },
+    freeBytes: async (path) => freeBytesOf(path, await statfs(path)),
     stream: createReadStream,
   },
 };
@@ -97,4 +92,10 @@ export function timeOn({ remote }: Host): number {
 /** The processes on the host that do the work of this check. */
 export function ownPidsOn({ remote }: Host): readonly number[] {
   return remote?.ownPids ?? [process.pid];
+}
+
+export function freeBytesOf(path: string, stats: Pick<StatsFs, 'bavail' | 'bsize' | 'blocks'>): number {
+  // ramfs and some FUSE file systems report no size at all, which is not the same as a full disk.
+  if (stats.blocks === 0) throw new Error(`${path}: the file system does not report its size`);
+  return stats.bavail * stats.bsize;
 }
