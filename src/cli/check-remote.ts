@@ -22,7 +22,7 @@ const scanFlags = ['hash', 'contents', 'traffic'];
 
 /** The flags that the first one would ignore, or that select another subject. */
 const conflicts: readonly (readonly [string, readonly string[]])[] = [
-  ['kube', ['ssh', ...endpointFlags, ...tlsFlags, ...loginFlags, ...hostFlags, ...fileFlags]],
+  ['kube', ['ssh', ...endpointFlags, 'metrics-url', ...hostFlags, ...fileFlags]],
   ['ssh', ['every', ...endpointFlags, ...tlsFlags, ...hostFlags, ...fileFlags]],
   ['since', ['ssh', ...endpointFlags]],
   ['every', ['since']],

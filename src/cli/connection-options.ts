@@ -16,6 +16,7 @@ import { withFlag, withoutFlag } from '../base/shell-line.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import { parseEndpoints, type Endpoint } from '../client/endpoint.ts';
 import { localHost } from '../collect/host.ts';
+import type { Credentials } from '../collect/kube/client-credentials.ts';
 import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
@@ -126,6 +127,8 @@ export interface ClusterAccess {
   /** For all of them. */
   readonly tls: TlsSettings | null;
   readonly metrics: MetricsFinder;
+  /** Names the client certificate and the CA in messages, if they are not from flags. */
+  readonly origins?: { readonly cert?: string; readonly cacert?: string };
 }
 
 /** Also reads the TLS files. Null without `--endpoints`. Throws a Failure for the first error. */
@@ -147,6 +150,13 @@ export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAcces
   const tls = { ...pems, serverName, insecureSkipVerify };
   const [endpoints, ...others] = texts.map((text) => parseEndpoints(text, secure));
   return { endpoints: endpoints!, others, tls: secure ? tls : null, metrics: metricsFinderOf(flags) };
+}
+
+/** The TLS and login flags alone, for `--kube`, which finds the endpoints itself. */
+export async function readGivenCredentials(flags: TypedFlags): Promise<Credentials> {
+  const files = (await readPemFiles(flags)) ?? { caPem: null, certPem: null, keyPem: null };
+  const tls = { ...files, serverName: null, insecureSkipVerify: flags.has('insecure-skip-tls-verify') };
+  return { tls, user: await readUser(flags, process.env) };
 }
 
 type PemFiles = Pick<TlsSettings, 'caPem' | 'certPem' | 'keyPem'>;
