@@ -68,7 +68,7 @@ async function readGiven(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>
 
 export async function silenceOf(
   { message, remedy, cause }: Failure,
-  { endpoints, tls }: ClusterAccess,
+  { endpoints, tls }: Pick<ClusterAccess, 'endpoints' | 'tls'>,
   host: Host,
 ): Promise<SilenceEvidence> {
   const kind = cause instanceof ConnectFailure ? cause.kind : 'timeout';
@@ -81,7 +81,7 @@ export async function silenceOf(
 
 /** The cluster alone. `repeated` has the login of a check that is repeated. */
 export async function askCluster(
-  { endpoints, tls, metrics }: ClusterAccess,
+  { endpoints, tls, metrics, origins }: Omit<ClusterAccess, 'others'>,
   { flags, words }: Typed,
   user: User | null,
   repeated?: ServerCalls,
@@ -101,8 +101,8 @@ export async function askCluster(
     host,
     metrics,
     ownCertificates: [
-      ...newestIn(tls?.certPem ?? '', flags.shown('cert')),
-      ...newestIn(tls?.caPem ?? '', flags.shown('cacert')),
+      ...newestIn(tls?.certPem ?? '', origins?.cert ?? flags.shown('cert')),
+      ...newestIn(tls?.caPem ?? '', origins?.cacert ?? flags.shown('cacert')),
     ],
     command: repeatingCommand(words, undefined),
     probesNetwork: repeated === undefined,

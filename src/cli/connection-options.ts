@@ -126,6 +126,8 @@ export interface ClusterAccess {
   /** For all of them. */
   readonly tls: TlsSettings | null;
   readonly metrics: MetricsFinder;
+  /** Names the client certificate and the CA in messages, if they are not from `--cert` and `--cacert`. */
+  readonly origins?: { readonly cert?: string; readonly cacert?: string };
 }
 
 /** Also reads the TLS files. Null without `--endpoints`. Throws a Failure for the first error. */
