@@ -63,6 +63,7 @@ access:
   gap: '{what}: {why}.'
   evidence:
     pods: The etcd pods could not be listed
+    kubelet: 'The current spec and state[ of {pods}] were not read from the kubelet'
     events: 'The events[ of {pods}] are unknown'
     log: 'The server log[ of {pods}] was not read'
     metrics: 'Disk latency, quota and peer connections[ of {pods}] were not measured'

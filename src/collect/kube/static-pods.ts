@@ -19,7 +19,7 @@ export async function podOnNode(session: KubeSession, mirror: FoundPod): Promise
   const { name, namespace, state } = mirror;
   if (state.node === null) return mirror;
   const path = `/api/v1/nodes/${encodeURIComponent(state.node)}/proxy/pods`;
-  const request = { evidence: 'pods', pod: name, resource: 'nodes/proxy', name: state.node } as const;
+  const request = { evidence: 'kubelet', pod: name, resource: 'nodes/proxy', name: state.node } as const;
   const list = await attempt(session, request, () => getJson(session, path, kubeletTimeoutMs));
   if (at(list, 'kind') !== 'PodList') return mirror;
   const object = listAt(list, 'items').find(
