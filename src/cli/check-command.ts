@@ -37,7 +37,7 @@ async function check(typed: Typed, interrupts: Interrupts): Promise<number> {
   for (const file of ['bundle', 'html', 'junit'].flatMap((name) => flags.text(name) ?? [])) await checkFolderOf(file);
   const profile = profileNamed(flags.text('profile') ?? 'etcd');
   if (flags.has('every') && flags.has('kube'))
-    return (await import('./check-kube.ts')).watchKube(given, profile, interrupts);
+    return (await import('./check-kube-every.ts')).watchKube(given, profile, interrupts);
   if (flags.has('every')) return (await import('./check-every.ts')).checkEvery(given, profile, interrupts);
 
   const seen =

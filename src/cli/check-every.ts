@@ -16,12 +16,10 @@ import type { Profile } from '../checks/profiles.ts';
 import { parseEndpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
 import { askCluster, type ClusterSubject } from './check-cluster.ts';
-import { everyMsOf, type Look, type Watched, watchCluster } from './check-watch.ts';
+import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
 import { type ClusterAccess, readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
-import { Progress, stderrSink } from './progress.ts';
-import { listenAddress } from './run-options.ts';
 
 /**
  * Until it is stopped. Certificates may be renewed meanwhile, so their files are read again before each whole check. While they do not
@@ -29,28 +27,13 @@ import { listenAddress } from './run-options.ts';
  */
 export async function checkEvery(typed: Typed, profile: Profile, interrupts: Interrupts): Promise<number> {
   const { flags } = typed;
-  const lost = ['html', 'bundle', 'junit', 'backup', 'contents', 'traffic', 'hash', 'log', 'config', 'upgrade-to'].find(
-    (name) => flags.has(name),
-  );
-  if (lost !== undefined)
-    throw new Failure('USAGE', `--${lost} applies only to a single check`, { remedy: 'omit --every' });
+  rejectSingleCheckFlags(flags);
   if (!flags.has('endpoints'))
     throw new Failure('USAGE', '--every needs --endpoints', {
       remedy: "pass the cluster's client URLs in --endpoints",
     });
   let access = (await readClusterAccess(flags))!;
-  const metricsAt = flags.text('metrics-listen');
-  const options = {
-    everyMs: everyMsOf(flags.text('every')!),
-    isJson: flags.has('json'),
-    progress: new Progress(stderrSink(), nowMs),
-    metrics:
-      metricsAt === null
-        ? null
-        : await (
-            await import('./metrics-listener.ts')
-          ).MetricsListener.bind(listenAddress('--metrics-listen', metricsAt)),
-  };
+  const options = await watchOptionsOf(flags);
   const user = await readUser(flags, process.env);
   const readAccess = async (): Promise<ClusterAccess> =>
     (access = (await readClusterAccess(flags).catch(() => null)) ?? access);
@@ -59,7 +42,7 @@ export async function checkEvery(typed: Typed, profile: Profile, interrupts: Int
 
 export interface WatchedAccess {
   /** Called before each check, and at each sample. */
-  readonly readAccess: () => Promise<ClusterAccess>;
+  readonly readAccess: () => Promise<Omit<ClusterAccess, 'others'>>;
   readonly user: User | null;
   /** Outlives each check, so that no port is guessed twice. */
   readonly finder: MetricsFinder;

@@ -1,9 +1,11 @@
 /** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Nothing writes to the Raft log. */
 import { ExitCode, Failure } from '../base/failure.ts';
 import type { Answer } from '../checks/answer.ts';
-import { type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
+import type { Beside } from '../checks/beside.ts';
+import { judgeEvidence } from '../checks/evidence/evidence.ts';
 import { withoutSecrets } from '../checks/evidence/redaction.ts';
 import type { Profile } from '../checks/profiles.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
 import type { FoundPod, KubeSession } from '../collect/kube/etcd-pods.ts';
@@ -11,9 +13,8 @@ import { gatherPods } from '../collect/kube/gather-pods.ts';
 import type { Kubectl } from '../collect/kube/kubectl.ts';
 import type { PortProbe } from '../collect/kube/pod-probe.ts';
 import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
-import { quickLook } from '../collect/quick-look.ts';
-import { ServerCalls } from '../collect/server-calls.ts';
-import { examineAsClient, findPods, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
+import { watchAsClient } from './check-every.ts';
+import { besideOf, findPods, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
 import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
@@ -34,8 +35,10 @@ export async function watchKube(typed: Typed, profile: Profile, interrupts: Inte
 }
 
 interface Client {
+  /** The pods that `access` reaches. */
+  readonly instances: string;
   readonly access: ClientAccess;
-  readonly calls: ServerCalls;
+  readonly watched: Watched;
 }
 
 class WatchedPods implements Watched {
@@ -43,8 +46,11 @@ class WatchedPods implements Watched {
   readonly #typed: Typed;
   readonly #profile: Profile;
   readonly #sampler = new PodSampler();
+  /** Null without client credentials. */
   #client: Client | null = null;
-  #last: Evidence | null = null;
+  /** The last full check without client credentials. */
+  #last: PodsEvidence | null = null;
+  #pods: readonly FoundPod[] = [];
 
   constructor(kubectl: Kubectl, typed: Typed, profile: Profile) {
     this.#kubectl = kubectl;
@@ -53,7 +59,21 @@ class WatchedPods implements Watched {
   }
 
   async check(): Promise<Answer> {
-    this.#last = withoutSecrets(await this.#gather(this.#newSession()));
+    const session = this.#newSession();
+    const pods = await findPods(session, this.#typed.flags);
+    if (pods.length === 0) return this.#checkApiServer(session);
+    this.#pods = pods;
+    const instances = pods.map(instanceOf).join();
+    if (this.#client?.instances !== instances) await this.#connect(session, instances);
+    if (this.#client !== null) {
+      return this.#client.watched.check().catch((thrown: unknown) => {
+        this.#disconnect(); // the next check reads the Secrets again, which may have been renewed
+        throw thrown;
+      });
+    }
+    const probes = await this.#sampler.probe(session, pods);
+    const gathered = await gatherPods(session, pods, { probes, isRepeated: true });
+    this.#last = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
     return judgeEvidence(this.#last, this.#profile);
   }
 
@@ -64,41 +84,43 @@ class WatchedPods implements Watched {
       throw thrown;
     });
     if (pods === null) return { seen: 'unreachable', answer: null };
-    const states = pods.map((pod) => `${instanceOf(pod)} ${pod.state.isReady}`);
-    if (this.#client !== null) {
-      const { access, calls } = this.#client;
-      const places = access.endpoints.map((endpoint) => ({ endpoint, tls: access.tls, host: access.host, isTrusted: true }));
-      return { seen: [...states, await quickLook(places, calls)].join('\n'), answer: null };
-    }
-    const samples = await this.#sampler.sample(session, pods);
-    const updated = this.#last?.kind === 'pods' ? withSamples(this.#last, pods, samples) : null;
-    return { seen: [...states, ...samples.map(stateIn)].join('\n'), answer: updated && judgeEvidence(updated, this.#profile) };
+    const { seen, answer } = await (this.#client?.watched.look() ?? this.#sample(session, pods));
+    return { seen: [...pods.map((pod) => `${instanceOf(pod)} ${pod.state.isReady}`), seen].join('\n'), answer };
   }
 
   close(): void {
     this.#sampler.close();
-    this.#client?.access.close();
+    this.#disconnect();
   }
 
-  async #gather(session: KubeSession): Promise<Evidence> {
-    const pods = await findPods(session, this.#typed.flags);
-    if (pods.length === 0) {
-      // The API server's view would make the problems of the pods seem resolved.
-      if (this.#last !== null && this.#last.kind !== 'api-server')
-        throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-      return { kind: 'api-server', evidence: await gatherApiServer(session) };
-    }
-    // Pods may have been replaced, and Secrets renewed.
+  async #sample(session: KubeSession, pods: readonly FoundPod[]): Promise<Look> {
+    const samples = await this.#sampler.sample(session, pods);
+    const answer = this.#last && judgeEvidence(withSamples(this.#last, pods, samples), this.#profile);
+    return { seen: samples.map(stateIn).join('\n'), answer };
+  }
+
+  async #checkApiServer(session: KubeSession): Promise<Answer> {
+    // The API server's metrics would make the problems of the pods seem resolved.
+    if (this.#pods.length > 0)
+      throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
+    return judgeEvidence(withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }), this.#profile);
+  }
+
+  async #connect(session: KubeSession, instances: string): Promise<void> {
+    this.#disconnect();
+    const access = await openClientAccess(session, this.#pods);
+    if (access === null) return;
+    this.#sampler.close();
+    const { user, host, metrics: finder } = access;
+    const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
+      besideOf(await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }));
+    const reach = { readAccess: () => Promise.resolve(access), user, finder, host, beside };
+    this.#client = { instances, access, watched: watchAsClient(reach, this.#typed, this.#profile) };
+  }
+
+  #disconnect(): void {
     this.#client?.access.close();
     this.#client = null;
-    const access = await openClientAccess(session, pods);
-    if (access !== null) {
-      this.#sampler.close();
-      this.#client = { access, calls: new ServerCalls(access.user) };
-      return examineAsClient(session, pods, access, this.#typed, this.#client.calls);
-    }
-    const probes = await this.#sampler.probe(session, pods);
-    return podsEvidenceOf(await gatherPods(session, pods, { probes, isRepeated: true }));
   }
 
   #newSession(): KubeSession {

@@ -14,7 +14,6 @@ import { flagOf } from '../collect/kube/pod-launch.ts';
 import { PodProber } from '../collect/kube/pod-probe.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
 import type { Typed, TypedFlags } from './flags.ts';
-import { metricsFinderOf } from './metrics-sources.ts';
 import { Progress, stderrSink } from './progress.ts';
 
 export type PodsEvidence = Extract<Evidence, { readonly kind: 'pods' }>;
@@ -89,12 +88,11 @@ async function examineAsClient(
   client: ClientAccess,
   typed: Typed,
 ): Promise<Evidence> {
-  const { endpoints, tls, user, host } = client;
-  const access = { endpoints, tls, metrics: metricsFinderOf(typed.flags, configOf(pods)?.configurations) };
-  const asking = askCluster(access, typed, user, undefined, host)
+  const { user, host } = client;
+  const asking = askCluster(client, typed, user, undefined, host)
     .catch(async (thrown: unknown) => {
       if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
-      return { kind: 'silence', evidence: await silenceOf(thrown, access, host) } as const;
+      return { kind: 'silence', evidence: await silenceOf(thrown, client, host) } as const;
     })
     .finally(() => client.close());
   const members = asking.then((asked) => (asked.kind === 'cluster' ? asked.evidence.members : []), () => []);
@@ -107,7 +105,7 @@ export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readon
   return { kube, ...(config && { config }), ...(story && { story }) };
 }
 
-export function configOf(pods: readonly FoundPod[]): Beside['config'] {
+function configOf(pods: readonly FoundPod[]): Beside['config'] {
   // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
   const isOfOpenShift = ({ launch }: FoundPod): boolean => /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
   const configurations = pods.flatMap((pod) => (pod.launch && !isOfOpenShift(pod) ? settingsOf(pod.launch) : []));

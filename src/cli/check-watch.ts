@@ -7,9 +7,11 @@ import type { Answer, Cause } from '../checks/answer.ts';
 import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
 import { capitalized } from '../report/answer-words.ts';
 import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
+import type { TypedFlags } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 import type { MetricsListener } from './metrics-listener.ts';
-import type { Progress } from './progress.ts';
+import { Progress, stderrSink } from './progress.ts';
+import { listenAddress } from './run-options.ts';
 
 /** The cluster as this command reaches it. */
 export interface Watched {
@@ -46,6 +48,27 @@ const everyMsMin = 1_000;
 const checksMax = 3;
 /** The cause while nobody answers. */
 const unreachable = 'unreachable';
+
+const singleCheckFlags = 'html bundle junit backup contents traffic hash log config upgrade-to'.split(' ');
+
+export function rejectSingleCheckFlags(flags: TypedFlags): void {
+  const flag = singleCheckFlags.find((name) => flags.has(name));
+  if (flag !== undefined)
+    throw new Failure('USAGE', `--${flag} applies only to a single check`, { remedy: 'omit --every' });
+}
+
+/** Binds the port of `--metrics-listen`. */
+export async function watchOptionsOf(flags: TypedFlags): Promise<WatchOptions> {
+  const listen = async (address: string): Promise<MetricsListener> =>
+    (await import('./metrics-listener.ts')).MetricsListener.bind(listenAddress('--metrics-listen', address));
+  const metricsAt = flags.text('metrics-listen');
+  return {
+    everyMs: everyMsOf(flags.text('every')!),
+    isJson: flags.has('json'),
+    progress: new Progress(stderrSink(), nowMs),
+    metrics: metricsAt === null ? null : await listen(metricsAt),
+  };
+}
 
 export function everyMsOf(text: string): number {
   const everyMs = parseDurationMs(text);

@@ -12,7 +12,7 @@ import { KubectlError } from './kubectl.ts';
 import { flagOf } from './pod-launch.ts';
 import { isOfRke2, urlsOf } from './pod-ports.ts';
 import type { PortProbe } from './pod-probe.ts';
-import { attempt } from './session.ts';
+import { attempt, type KubeRequest } from './session.ts';
 
 export interface ProbedPod {
   readonly pod: FoundPod;
@@ -55,9 +55,13 @@ export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPo
   }
   const gaps: Gap[] = [];
   for (const { pod } of safe.toSorted((a, b) => fitnessOf(b) - fitnessOf(a)).slice(0, podsMax)) {
-    const request = { evidence: 'status', pod: pod.name, resource: 'pods/exec', name: pod.name } as const;
-    const records = await attempt({ ...session, gaps }, request, () => queryCluster(session, pod, pods));
-    if (records !== null) return { pod: pod.name, records };
+    // A failed member list is a gap only if this pod's status is used.
+    const own: KubeSession = { ...session, gaps: [] };
+    const records = await attempt({ ...session, gaps }, execRequest(pod), () => queryCluster(own, pod, pods));
+    if (records !== null) {
+      session.gaps.push(...own.gaps);
+      return { pod: pod.name, records };
+    }
     if (gaps.at(-1)?.reason === 'forbidden') break;
   }
   session.gaps.push(...gaps);
@@ -77,7 +81,7 @@ function fitnessOf({ probe }: ProbedPod): number {
 }
 
 async function queryCluster(
-  { kubectl }: KubeSession,
+  session: KubeSession,
   pod: FoundPod,
   all: readonly FoundPod[],
 ): Promise<readonly EtcdctlRecord[]> {
@@ -86,20 +90,23 @@ async function queryCluster(
   const run = async (command: readonly string[], file: string): Promise<readonly EtcdctlRecord[]> => {
     const recordsIn = (output: string): readonly EtcdctlRecord[] => parseEtcdctl(output, file).items;
     try {
-      return recordsIn(await kubectl.run([...exec, ...flags, ...command, '--write-out=json'], execTimeoutMs));
+      return recordsIn(await session.kubectl.run([...exec, ...flags, ...command, '--write-out=json'], execTimeoutMs));
     } catch (thrown) {
       // If no member responds, the fault may be in etcdctl's own credentials, which says nothing about the members.
       if (!(thrown instanceof KubectlError) || recordsIn(thrown.stdout).length === 0) throw thrown;
       return [...recordsIn(thrown.stdout), ...recordsIn(thrown.stderr)];
     }
   };
-  const [status, members] = await Promise.allSettled([
+  const [status, members] = await Promise.all([
     run(['endpoint', 'status', '--cluster'], 'endpoint-status.json'),
-    run(['member', 'list'], 'member-list.json'),
+    attempt(session, execRequest(pod), () => run(['member', 'list'], 'member-list.json')),
   ]);
-  if (status.status === 'rejected') throw status.reason;
-  if (status.value.length === 0) throw new KubectlError('etcdctl printed no status');
-  return [...status.value, ...(members.status === 'fulfilled' ? members.value : [])];
+  if (status.length === 0) throw new KubectlError('etcdctl printed no status');
+  return [...status, ...(members ?? [])];
+}
+
+function execRequest({ name }: FoundPod): KubeRequest {
+  return { evidence: 'status', pod: name, resource: 'pods/exec', name };
 }
 
 /** Null unless the pod is of kubeadm, RKE2 or OpenShift. */

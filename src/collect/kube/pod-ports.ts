@@ -1,6 +1,7 @@
 /** The ports of an etcd pod that a port-forward can reach. The container runtime connects to localhost in the pod's network. */
 import type { Endpoint } from '../../client/endpoint.ts';
 import { at } from '../../outputs/kubernetes/objects.ts';
+import { isLocal } from '../ask-servers.ts';
 import { endpointsOf } from '../metrics-routes.ts';
 import type { FoundPod } from './etcd-pods.ts';
 import { flagOf } from './pod-launch.ts';
@@ -17,12 +18,11 @@ export interface PodPorts {
 
 /** RKE2 keeps its flags in a file on the node. */
 const rke2Ports: PodPorts = { metrics: 2381, clientTls: 2379, peerTls: 2380, isGuess: true };
-const reachableHosts = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
 export function portsOf(pod: FoundPod): PodPorts {
   if (isOfRke2(pod)) return rke2Ports;
   const portIn = (flag: string, secure: boolean): number | null =>
-    urlsOf(pod, flag).find((url) => url.secure === secure && reachableHosts.includes(url.host ?? ''))?.port ?? null;
+    urlsOf(pod, flag).find((url) => url.secure === secure && url.host !== null && isLocal(url))?.port ?? null;
   // With --listen-client-http-urls, the client port serves only gRPC.
   const httpFlag = urlsOf(pod, 'listen-client-http-urls').length > 0 ? 'listen-client-http-urls' : 'listen-client-urls';
   return {
