@@ -69,6 +69,7 @@ export const text = {
     "gap": template<'what' | 'why', never>("{what}: {why}."),
     "evidence": {
       "pods": "The etcd pods could not be listed",
+      "kubelet": template<never, 'pods'>("The current spec and state[ of {pods}] were not read from the kubelet"),
       "events": template<never, 'pods'>("The events[ of {pods}] are unknown"),
       "log": template<never, 'pods'>("The server log[ of {pods}] was not read"),
       "metrics": template<never, 'pods'>("Disk latency, quota and peer connections[ of {pods}] were not measured"),
