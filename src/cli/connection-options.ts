@@ -127,7 +127,7 @@ export interface ClusterAccess {
   /** For all of them. */
   readonly tls: TlsSettings | null;
   readonly metrics: MetricsFinder;
-  /** Names the client certificate and the CA in messages, if they are not from flags. */
+  /** Names the client certificate and the CA in messages, if they are not from `--cert` and `--cacert`. */
   readonly origins?: { readonly cert?: string; readonly cacert?: string };
 }
 
