@@ -8,6 +8,7 @@ import type { Profile } from '../checks/profiles.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
+import type { Credentials } from '../collect/kube/client-credentials.ts';
 import type { FoundPod, KubeSession } from '../collect/kube/etcd-pods.ts';
 import { gatherPods } from '../collect/kube/gather-pods.ts';
 import type { Kubectl } from '../collect/kube/kubectl.ts';
@@ -16,6 +17,7 @@ import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts'
 import { watchAsClient } from './check-every.ts';
 import { besideOf, findPods, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
 import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
+import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
 
@@ -24,7 +26,8 @@ export async function watchKube(typed: Typed, profile: Profile, interrupts: Inte
   const options = await watchOptionsOf(typed.flags);
   let watched: WatchedPods | undefined;
   try {
-    watched = new WatchedPods(await openKubectl(typed.flags), typed, profile);
+    const given = await readGivenCredentials(typed.flags);
+    watched = new WatchedPods(await openKubectl(typed.flags), given, typed, profile);
     return await watchCluster(watched, options, interrupts);
   } catch (thrown) {
     await options.metrics?.close();
@@ -43,6 +46,7 @@ interface Client {
 
 class WatchedPods implements Watched {
   readonly #kubectl: Kubectl;
+  readonly #given: Credentials;
   readonly #typed: Typed;
   readonly #profile: Profile;
   readonly #sampler = new PodSampler();
@@ -52,8 +56,9 @@ class WatchedPods implements Watched {
   #last: PodsEvidence | null = null;
   #pods: readonly FoundPod[] = [];
 
-  constructor(kubectl: Kubectl, typed: Typed, profile: Profile) {
+  constructor(kubectl: Kubectl, given: Credentials, typed: Typed, profile: Profile) {
     this.#kubectl = kubectl;
+    this.#given = given;
     this.#typed = typed;
     this.#profile = profile;
   }
@@ -103,17 +108,22 @@ class WatchedPods implements Watched {
     // The API server's metrics would make the problems of the pods seem resolved.
     if (this.#pods.length > 0)
       throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-    return judgeEvidence(withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }), this.#profile);
+    return judgeEvidence(
+      withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }),
+      this.#profile,
+    );
   }
 
   async #connect(session: KubeSession, instances: string): Promise<void> {
     this.#disconnect();
-    const access = await openClientAccess(session, this.#pods);
+    const access = await openClientAccess(session, this.#pods, this.#given);
     if (access === null) return;
     this.#sampler.close();
     const { user, host, metrics: finder } = access;
     const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
-      besideOf(await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }));
+      besideOf(
+        await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),
+      );
     const reach = { readAccess: () => Promise.resolve(access), user, finder, host, beside };
     this.#client = { instances, access, watched: watchAsClient(reach, this.#typed, this.#profile) };
   }

@@ -4,8 +4,10 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import type { Beside } from '../checks/beside.ts';
 import { settingsOf } from '../checks/config/settings.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
+import { ConnectFailure } from '../client/connect-failure.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
+import { addGap } from '../collect/kube/client-credentials.ts';
 import { findEtcdPods, type FoundPod, type KubeSession, type PodQuery } from '../collect/kube/etcd-pods.ts';
 import { type GatheredPods, gatherPods } from '../collect/kube/gather-pods.ts';
 import type { KubeEvidence } from '../collect/kube/kube-evidence.ts';
@@ -13,6 +15,7 @@ import { Kubectl } from '../collect/kube/kubectl.ts';
 import { flagOf } from '../collect/kube/pod-launch.ts';
 import { PodProber } from '../collect/kube/pod-probe.ts';
 import { askCluster, silenceOf } from './check-cluster.ts';
+import { readGivenCredentials } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import { Progress, stderrSink } from './progress.ts';
 
@@ -23,19 +26,21 @@ const clientFlags = ['contents', 'traffic', 'hash'];
 
 export async function examineKube(typed: Typed): Promise<Evidence> {
   const { flags } = typed;
+  const given = await readGivenCredentials(flags);
   const progress = new Progress(stderrSink(), nowMs);
   const session: KubeSession = { kubectl: await openKubectl(flags), reads: [], gaps: [] };
   try {
     progress.status('finding the etcd pods');
     const pods = await findPods(session, flags);
-    const access = pods.length === 0 ? null : await openClientAccess(session, pods);
+    const access = pods.length === 0 ? null : await openClientAccess(session, pods, given);
     if (access === null) rejectClientFlags(flags, pods.length > 0);
     if (pods.length === 0) {
       progress.status("reading the API server's metrics");
       return { kind: 'api-server', evidence: await gatherApiServer(session) };
     }
     progress.status(`checking ${pods.map(({ name }) => name).join(', ')}`);
-    return await (access === null ? examinePods(session, pods) : examineAsClient(session, pods, access, typed));
+    if (access === null) return await examinePods(session, pods);
+    return await examineAsClient(session, pods, access, typed);
   } finally {
     progress.clear();
   }
@@ -91,13 +96,25 @@ async function examineAsClient(
   const { user, host } = client;
   const asking = askCluster(client, typed, user, undefined, host)
     .catch(async (thrown: unknown) => {
-      if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+      if (!(thrown instanceof Failure)) throw thrown;
+      // The Secret may be out of date, or authentication may have been enabled by hand.
+      if (thrown.code === 'AUTH' && !typed.flags.has('user')) {
+        addGap(session, 'failed', `${thrown.message}; pass --user`);
+        return null;
+      }
+      const isOfTunnel = thrown.cause instanceof ConnectFailure && thrown.cause.kind === 'tunnel';
+      if (isOfTunnel || thrown.exitCode !== ExitCode.unreachable) throw thrown;
       return { kind: 'silence', evidence: await silenceOf(thrown, client, host) } as const;
     })
     .finally(() => client.close());
-  const members = asking.then((asked) => (asked.kind === 'cluster' ? asked.evidence.members : []), () => []);
+  const members = asking.then(
+    (asked) => (asked?.kind === 'cluster' ? asked.evidence.members : []),
+    () => [],
+  );
   const [asked, gathered] = await Promise.all([asking, gatherPods(session, pods, { members, isRepeated: false })]);
-  return { ...asked, ...besideOf(gathered) };
+  if (asked !== null) return { ...asked, ...besideOf(gathered) };
+  rejectClientFlags(typed.flags, true);
+  return examinePods(session, pods);
 }
 
 export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readonly kube: KubeEvidence } {
@@ -107,8 +124,14 @@ export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readon
 
 function configOf(pods: readonly FoundPod[]): Beside['config'] {
   // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
-  const isOfOpenShift = ({ launch }: FoundPod): boolean => /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
+  const isOfOpenShift = ({ launch }: FoundPod): boolean =>
+    /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
   const configurations = pods.flatMap((pod) => (pod.launch && !isOfOpenShift(pod) ? settingsOf(pod.launch) : []));
   if (configurations.length === 0) return undefined;
-  return { checkedAt: new Date().toISOString(), name: `namespace ${pods[0]!.namespace}`, configurations, leftOut: null };
+  return {
+    checkedAt: new Date().toISOString(),
+    name: `namespace ${pods[0]!.namespace}`,
+    configurations,
+    leftOut: null,
+  };
 }
