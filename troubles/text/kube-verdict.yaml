@@ -2,7 +2,7 @@
 headline:
   cluster: '{state}: {count} {count|member|members}[ of etcd {versions}][, {leadership}]'
   INCONCLUSIVE: the health of etcd could not be checked
-  metrics: disk latency and quota
+  metrics: 'disk latency and quota on {members}'
   unseen: 'the state of {members}'
 
 members:
@@ -41,6 +41,7 @@ remedy:
     statefulSet: 'Make the change in the StatefulSet ("{command}"), or in its Helm values or custom resource if it has any.'
     managed: 'Make the change in the workload that manages pod {pod}.'
   confirm: 'The server log could not be read, so confirm this first: run "{command}".'
+  slowRequests: 'Find the slow requests in the server log: run "{logs}", and search for "took too long".'
   flag: Correct or remove the flag.
   renew:
     static: 'Renew the certificate on {nodes}. Run "{command}": it finds the certificate file, and prints the renewal steps for this distribution.'
@@ -62,7 +63,7 @@ access:
   title: Not collected
   gap: '{what}: {why}.'
   evidence:
-    pods: The etcd pods could not be listed
+    pods: '{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]'
     events: 'The events[ of {pods}] are unknown'
     log: 'The server log[ of {pods}] was not read'
     metrics: 'Disk latency, quota and peer connections[ of {pods}] were not measured'
@@ -71,7 +72,7 @@ access:
     credentials: The client credentials of etcd were not read, so the checks that need a client were skipped
     api-server: The metrics of the API server were not read
   reason:
-    forbidden: 'this needs [the RBAC permission "{right}"]{isUnnamed|an RBAC permission that you lack|}'
+    forbidden: 'your user lacks an RBAC permission[ ({right})]'
     not-found: 'not found[ ({message})]'
     failed: 'the request failed[ ({message})]'
     starved: etcdctl was not started, because it would compete with etcd for the container's CPU or memory limit

@@ -5,6 +5,7 @@
 import { shellLine } from '../../base/shell-line.ts';
 import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
+import { unnamedPod } from '../../outputs/kubernetes/pod.ts';
 import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
@@ -39,7 +40,7 @@ export class PodRemedies {
     const { problem, reason, finding } = clue;
     const remedy = this.#remedy(problem ?? finding?.trouble, [reason.member], reason);
     // Without a log, a fault in the pod's spec is only the most likely reason.
-    const isUnconfirmed = isInferred(clue) && this.#lacksLog(reason.member);
+    const isUnconfirmed = problem !== null && reason.from === 'settings' && this.#lacksLog(reason.member);
     const nodes = nodesOf(this.#podsOf([reason.member]));
     const confirm = isUnconfirmed && nodes.length > 0 && words.confirm({ command: sshCheck(nodes) });
     return {
@@ -59,10 +60,13 @@ export class PodRemedies {
     switch (trouble) {
       case 'member-down':
       case 'member-silent':
+      case 'failed-reads':
       case 'crash-loop':
       case 'pod-not-ready':
       case 'probe-restarts':
         return this.#inspect(members);
+      case 'slow-applies':
+        return words.slowRequests({ logs: this.#logs(this.#podsOf(members)[0], false) });
       case 'unknown-flag':
         return sentences(words.flag, this.#edit(members));
       case 'out-of-memory':
@@ -115,12 +119,14 @@ export class PodRemedies {
       return words.inspect.noStaticPod({ command: sshCheck(this.#members.some(isNamed) ? members : ['NODE']) });
     }
     if (nodesOf(pods).length > 0) return words.inspect.static({ command: sshCheck(nodesOf(pods)) });
-    const { name, container, restarts } = first.pod;
-    const options = [...(container === null ? [] : ['-c', container]), ...(restarts ? ['--previous'] : [])];
-    return words.inspect.managed({
-      describe: kubectlLine(this.#kube, 'describe', 'pod', name),
-      logs: kubectlLine(this.#kube, 'logs', name, ...options),
-    });
+    const describe = kubectlLine(this.#kube, 'describe', 'pod', first.pod.name);
+    return words.inspect.managed({ describe, logs: this.#logs(first, (first.pod.restarts ?? 0) > 0) });
+  }
+
+  #logs(of: MemberPod | undefined, isPrevious: boolean): string {
+    const { name, container } = of?.pod ?? { name: unnamedPod, container: null };
+    const options = [...(container === null ? [] : ['-c', container]), ...(isPrevious ? ['--previous'] : [])];
+    return kubectlLine(this.#kube, 'logs', name, ...options);
   }
 
   #edit(members: readonly string[]): string | null {
@@ -153,9 +159,4 @@ export class PodRemedies {
     const urls = this.#members.flatMap(({ clientUrls }) => clientUrls.find((url) => URL.canParse(url)) ?? []);
     return words.place.managed({ command: shellLine([...bench, urls.join(',') || 'URLS']) });
   }
-}
-
-/** Whether the clue comes from the pod's spec, and not from anything that etcd or the kubelet reported. */
-export function isInferred({ problem, reason }: Clue): boolean {
-  return problem !== null && reason.from === 'settings';
 }

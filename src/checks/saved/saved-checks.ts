@@ -20,22 +20,26 @@ import { savedQuorumChecks, skipped } from './saved-quorum.ts';
 
 export function savedFindings(cluster: SavedCluster, profile: Profile): readonly Finding[] {
   const { evidence, members } = cluster;
+  if (members.every(({ metrics }) => metrics === null)) return stateFindings(cluster);
+  const ofScrapes = [
+    ...judgeAll([...diskChecks(profile), roundTrip], evidence).map((finding) =>
+      withPeriod(withStalls(finding, cluster), cluster),
+    ),
+    ...judgeAll([connections, watchers], evidence),
+    ...judgeAll([leaderChanges, slowApplies], cluster),
+  ];
+  return [...stateFindings(cluster), ...ofScrapes.map(withoutRepair)];
+}
+
+/** Quorum, alarms, space and membership. */
+export function stateFindings(cluster: SavedCluster): readonly Finding[] {
+  const { evidence } = cluster;
   const sizesInUse = evidence.members.flatMap((member) => statusOf(member)?.dbSizeInUseBytes || []);
   const ofStatus = [raisedAlarms, quotaUsed, ...(sizesInUse.length > 0 ? [fragmentation] : [])];
-  const ofScrapes = members.some(({ metrics }) => metrics !== null)
-    ? [
-        ...judgeAll([...diskChecks(profile), roundTrip], evidence).map((finding) =>
-          withPeriod(withStalls(finding, cluster), cluster),
-        ),
-        ...judgeAll([connections, watchers], evidence),
-        ...judgeAll([leaderChanges, slowApplies], cluster),
-      ]
-    : [];
   const findings = [
     ...judgeAll(savedQuorumChecks, cluster),
     ...judgeAll(ofStatus, evidence),
     ...judgeAll([knownMembership], cluster),
-    ...ofScrapes,
   ].map(withoutRepair);
   // Removing a member is a write, which needs quorum.
   const isStuck = findings.some(({ trouble }) => trouble === 'no-majority');
@@ -136,11 +140,19 @@ const slowApplies: Check<SavedCluster> = {
 
 /** As for a live cluster, except where its headlines would claim more than the files show. */
 export function savedSignals(cluster: SavedCluster, findings: readonly Finding[]): readonly (Measurement | Normal)[] {
+  const fsync = findings.find(({ id }) => id === 'wal-fsync-latency');
+  return stateSignals(cluster, findings).map((signal) =>
+    signal.state === 'abnormal' && signal.signal === fsync?.id
+      ? { ...signal, summary: text.slowDisk({ seen: fsync.evidence }) }
+      : signal,
+  );
+}
+
+/** Without a client connection, it is unknown what fills a database and whose data is correct. */
+export function stateSignals(cluster: SavedCluster, findings: readonly Finding[]): readonly (Measurement | Normal)[] {
   const evidenceOf = (id: string): string => findings.find((finding) => finding.id === id)!.evidence;
   return clusterSignals(cluster.evidence, findings).map((signal) => {
     if (signal.state === 'normal') return signal;
-    if (signal.signal === 'wal-fsync-latency')
-      return { ...signal, summary: text.slowDisk({ seen: evidenceOf(signal.signal) }) };
     if (signal.signal === 'alarms' && signal.problem === 'unequal-data')
       return { ...signal, summary: text.corruptAlarm({ alarms: evidenceOf('alarms') }) };
     if (signal.signal === 'corruption') return { ...signal, summary: evidenceOf('corruption') };

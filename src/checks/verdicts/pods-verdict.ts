@@ -6,14 +6,18 @@ import type { Answer } from '../answer.ts';
 import { type Finding, judgeAll } from '../check.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { certificates } from '../cluster/certificate-checks.ts';
+import { connections, watchers } from '../cluster/client-checks.ts';
+import { diskChecks } from '../cluster/latency.ts';
+import { elections, roundTrip } from '../cluster/speed-checks.ts';
 import { withKubeReport } from '../kube/access-report.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { type PodsInput, type ProbedCluster, probedCluster } from '../kube/probed-cluster.ts';
 import { probedMembersRun } from '../kube/probed-members.ts';
 import type { Profile } from '../profiles.ts';
 import { savedMemberTable } from '../saved/saved-blocks.ts';
-import { savedFindings, savedSignals } from '../saved/saved-checks.ts';
+import { stateFindings, stateSignals } from '../saved/saved-checks.ts';
 import { savedClues } from '../saved/saved-logs.ts';
+import { metricFindings } from '../signals/metrics.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { remarksOn } from './remarks.ts';
 
@@ -25,11 +29,12 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
   const { stops, clues, logs, foreign } = savedClues(cluster, input);
   const measured = [
     ...judgeAll([probedMembersRun], cluster),
-    ...savedFindings(cluster, profile).filter(({ id }) => id !== probedMembersRun.id),
-    ...judgeAll([certificates], evidence),
+    ...stateFindings(cluster).filter(({ id }) => id !== probedMembersRun.id),
+    ...judgeAll([...diskChecks(profile), connections, watchers, elections, roundTrip, certificates], evidence),
+    ...metricFindings(evidence).filter(({ isHistory }) => isHistory !== true),
     ...settingsFindings(input, stops),
   ];
-  const observations = [...stops, ...savedSignals(cluster, measured), ...clues];
+  const observations = [...stops, ...stateSignals(cluster, measured), ...clues];
   const { causes, findings } = diagnoseWithPods(input.kube, evidence, measured, observations);
   const verdict = verdictOf(cluster, findings);
   const answer = checkAnswer({
@@ -68,9 +73,10 @@ function headline(cluster: ProbedCluster, verdict: Verdict): string {
 function describeState({ members }: ProbedCluster, verdict: Verdict): string {
   if (verdict === 'FAIL') return diagnosis.cluster.FAIL;
   const unseen = members.filter(({ state }) => state === 'unknown');
+  const unscraped = members.filter(({ state, metrics }) => state === 'up' && metrics === null);
   const areas = [
     ...(unseen.length > 0 ? [text.headline.unseen({ members: unseen })] : []),
-    ...(members.some(({ state, metrics }) => state === 'up' && metrics === null) ? [text.headline.metrics] : []),
+    ...(unscraped.length > 0 ? [text.headline.metrics({ members: unscraped })] : []),
   ];
   const isBlind = verdict === 'INCONCLUSIVE' && (unseen.length === members.length || areas.length === 0);
   if (isBlind) return text.headline.INCONCLUSIVE;
