@@ -5,7 +5,7 @@ export const text = {
   "headline": {
     "cluster": template<'state' | 'count', 'versions' | 'leadership'>("{state}: {count} {count|member|members}[ of etcd {versions}][, {leadership}]"),
     "INCONCLUSIVE": "the health of etcd could not be checked",
-    "metrics": "disk latency and quota",
+    "metrics": template<'members', never>("disk latency and quota on {members}"),
     "unseen": template<'members', never>("the state of {members}"),
   },
   "members": {
@@ -45,6 +45,7 @@ export const text = {
       "managed": template<'pod', never>("Make the change in the workload that manages pod {pod}."),
     },
     "confirm": template<'command', never>("The server log could not be read, so confirm this first: run \"{command}\"."),
+    "slowRequests": template<'logs', never>("Find the slow requests in the server log: run \"{logs}\", and search for \"took too long\"."),
     "flag": "Correct or remove the flag.",
     "renew": {
       "static": template<'nodes' | 'command', never>("Renew the certificate on {nodes}. Run \"{command}\": it finds the certificate file, and prints the renewal steps for this distribution."),
@@ -68,7 +69,7 @@ export const text = {
     "title": "Not collected",
     "gap": template<'what' | 'why', never>("{what}: {why}."),
     "evidence": {
-      "pods": "The etcd pods could not be listed",
+      "pods": template<'hasPods', 'pods'>("{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]"),
       "events": template<never, 'pods'>("The events[ of {pods}] are unknown"),
       "log": template<never, 'pods'>("The server log[ of {pods}] was not read"),
       "metrics": template<never, 'pods'>("Disk latency, quota and peer connections[ of {pods}] were not measured"),
@@ -78,7 +79,7 @@ export const text = {
       "api-server": "The metrics of the API server were not read",
     },
     "reason": {
-      "forbidden": template<'isUnnamed', 'right'>("this needs [the RBAC permission \"{right}\"]{isUnnamed|an RBAC permission that you lack|}"),
+      "forbidden": template<never, 'right'>("your user lacks an RBAC permission[ ({right})]"),
       "not-found": template<never, 'message'>("not found[ ({message})]"),
       "failed": template<never, 'message'>("the request failed[ ({message})]"),
       "starved": "etcdctl was not started, because it would compete with etcd for the container's CPU or memory limit",
