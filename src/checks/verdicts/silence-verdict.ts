@@ -8,7 +8,8 @@ import type { Beside, SilenceEvidence } from '../beside.ts';
 import { findingOf } from '../check.ts';
 import { checkAnswer } from '../check-verdict.ts';
 import { valueOf } from '../config/settings.ts';
-import { type Clue, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
+import { type Clue, measurementsOf } from '../diagnosis/causes.ts';
+import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { expiryClues } from '../signals/certificates.ts';
 import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
@@ -53,7 +54,9 @@ export function judgeSilence(seen: Seen): Answer {
     : {};
   const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
   const risks = settingsFindings(seen, clues);
-  const diagnosed = diagnoseFindings(
+  const diagnosed = diagnoseWithPods(
+    seen.kube,
+    seen.evidence,
     [finding, ...risks],
     [
       ...clues,
