@@ -65,7 +65,7 @@ describe('missingEvidence', () => {
     const down = { id: 'members', trouble: 'member-down', members: ['infra2'], confidence: 'confirmed' };
     const linesFor = (cause: object): readonly string[] =>
       missingEvidence(input, { verdict: 'FAIL', causes: [cause] } as unknown as Answer).flatMap(({ lines }) => lines);
-    expect(linesFor(down)[0]).toMatch(/log of infra2/);
+    expect(linesFor(down)[0]).toMatch(/log from infra2/);
     expect(linesFor({ ...down, reasons: [{ id: 'unknown-flag' }] })).toEqual([]);
   });
 

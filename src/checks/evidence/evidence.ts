@@ -22,6 +22,7 @@ import { combine } from '../verdicts/files-verdict.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
 import { judgePeriod } from '../verdicts/period-verdict.ts';
+import { withKubeReport } from '../kube/access-report.ts';
 import type { PodsInput } from '../kube/probed-cluster.ts';
 import { judgePods } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
@@ -73,6 +74,11 @@ export interface FilesEvidence extends Pick<Beside, 'config' | 'story'> {
 }
 
 export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): Answer {
+  const answer = judgeByKind(of, profile);
+  return 'kube' in of ? withKubeReport(answer, of.kube) : answer;
+}
+
+function judgeByKind(of: Evidence, profile: Profile): Answer {
   switch (of.kind) {
     case 'cluster':
       if (of.upgrade !== undefined)

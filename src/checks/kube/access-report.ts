@@ -6,8 +6,7 @@ import type { Answer, Remarks } from '../answer.ts';
 import { nodesOf, sshCheck } from './member-pods.ts';
 
 /** The access report of a check of pods. What a static pod did not give can be collected on its node. */
-export function withKubeReport(answer: Answer, kube: KubeEvidence | undefined): Answer {
-  if (kube === undefined) return answer;
+export function withKubeReport(answer: Answer, kube: KubeEvidence): Answer {
   const lacks = kube.gaps.filter(({ evidence }) => evidence !== 'events');
   const nodes = nodesOf(kube.pods.filter(({ pod }) => lacks.some((gap) => (gap.pod ?? pod.name) === pod.name)));
   return withAccessReport(

@@ -33,13 +33,15 @@ export function diagnoseWithPods(
   const ofPods = podStates(kube, pods, down, evidence.checkedAt);
   const running = pods.filter((pod) => !down.includes(pod));
   const ofContainers = cluster ? containerFindings(running, cluster, findings) : { findings: [], observations: [] };
+  // If no endpoint responds, there is no finding about a member, and a pod that is down explains the missing quorum directly.
+  const placed = (clue: Clue): Clue => (cluster === null ? { ...clue, roles: ['voter'] } : clue);
   // Of several causes the first wins: an OOM kill says more than the end of a log, and a log more than a guess.
-  const known = [...ofPods.clues, ...ofContainers.observations, ...observations];
+  const known = [...ofPods.clues.map(placed), ...ofContainers.observations, ...observations];
   const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster)));
   const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
   const diagnosed = diagnoseFindings(
     [...findings, ...ofContainers.findings, ...ofPods.findings].map((finding) => remedies.finding(finding)),
-    [...known, ...guesses, ...ofPods.findings.flatMap((finding) => measurementsOf(finding))].map((each) =>
+    [...known, ...guesses.map(placed), ...ofPods.findings.flatMap((finding) => measurementsOf(finding))].map((each) =>
       'reason' in each ? remedies.clue(each) : each,
     ),
   );
@@ -74,10 +76,7 @@ function podStates(
   const stale = down.filter(({ pod }) => isStatic(pod) && pod.isRunning === true);
   const isStale = ({ id, members }: Finding): boolean =>
     (id === 'pods' && down.length > 0) || (id === 'pod-readiness' && stale.length > 0 && isOfDown(members));
-  return {
-    findings: findings.filter((finding) => !isStale(finding)),
-    clues: clues.map((clue) => (isOfDown(clue.members) ? { ...clue, roles: ['voter'] } : clue)),
-  };
+  return { findings: findings.filter((finding) => !isStale(finding)), clues };
 }
 
 function hasReason({ name }: MemberPod, observations: readonly Observation[]): boolean {
@@ -101,7 +100,7 @@ function smallMemoryLimit({ name: member, usage }: MemberPod, cluster: ClusterEv
   const problem = 'out-of-memory';
   return [
     {
-      ...{ state: 'abnormal', signal: 'memory-limit', problem, effect: 'later', members: [member], roles: ['voter'] },
+      ...{ state: 'abnormal', signal: 'memory-limit', problem, effect: 'later', members: [member] },
       summary: diagnosis.clues.down({ member, reason: words }),
       reason: { member, from: 'settings', id: problem, words, proof: null, remedy: text.memory.remedy },
     },

@@ -142,7 +142,7 @@ export class PodRemedies {
 
   #renew(members: readonly string[]): string {
     const nodes = nodesOf(this.#podsOf(members));
-    return nodes.length === 0 ? words.renew.managed : words.renew.static({ nodes, command: sshCheck(nodes) });
+    return nodes.length === 0 ? words.renew.managed : words.renew.static({ command: sshCheck(nodes) });
   }
 
   #withSteps(remedy: string): string {

@@ -9,7 +9,6 @@ import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Beside } from '../beside.ts';
-import { withKubeReport } from '../kube/access-report.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
@@ -83,13 +82,15 @@ export function judgeCluster(
     names: evidence.members.map(({ name }) => name),
   });
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  const blocks = [
-    ...leads(evidence, causes, beside.local),
-    ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
-    ...answer.blocks,
-    ...followUpRemarks(evidence),
-  ];
-  return withKubeReport({ ...answer, blocks }, beside.kube);
+  return {
+    ...answer,
+    blocks: [
+      ...leads(evidence, causes, beside.local),
+      ...remarksOn(causes, { ...beside, logs, foreign, names, unchecked }),
+      ...answer.blocks,
+      ...followUpRemarks(evidence),
+    ],
+  };
 }
 
 function liveFindings(evidence: ClusterEvidence, settled: ClusterEvidence, profile: Profile): readonly Finding[] {

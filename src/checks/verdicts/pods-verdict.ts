@@ -9,7 +9,6 @@ import { certificates } from '../cluster/certificate-checks.ts';
 import { connections, watchers } from '../cluster/client-checks.ts';
 import { diskChecks } from '../cluster/latency.ts';
 import { elections, roundTrip } from '../cluster/speed-checks.ts';
-import { withKubeReport } from '../kube/access-report.ts';
 import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { type PodsInput, type ProbedCluster, probedCluster } from '../kube/probed-cluster.ts';
 import { probedMembersRun } from '../kube/probed-members.ts';
@@ -47,8 +46,7 @@ export function judgePods(input: PodsInput, profile: Profile): Answer {
     names: members.map(({ name }) => name),
   });
   const names = new Map(evidence.members.map(({ id, name }) => [id, name]));
-  const blocks = [...remarksOn(causes, { ...input, logs, foreign, names }), ...answer.blocks];
-  return withKubeReport({ ...answer, blocks }, input.kube);
+  return { ...answer, blocks: [...remarksOn(causes, { ...input, logs, foreign, names }), ...answer.blocks] };
 }
 
 /** A PASS needs a response from every member, and a leader. Pods that are ready do not show that. */
