@@ -48,7 +48,7 @@ export const text = {
     "slowRequests": template<'logs', never>("Find the slow requests in the server log: run \"{logs}\", and search for \"took too long\"."),
     "flag": "Correct or remove the flag.",
     "renew": {
-      "static": template<'nodes' | 'command', never>("Renew the certificate on {nodes}. Run \"{command}\": it finds the certificate file, and prints the renewal steps for this distribution."),
+      "static": template<'command', never>("Renew the certificate. Run \"{command}\" to get the renewal steps for this distribution."),
       "managed": "Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.",
     },
     "place": {
