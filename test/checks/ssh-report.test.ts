@@ -1,0 +1,98 @@
+/** A report over ssh names the host of every finding, path and command. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { type Answer, blockOf } from '../../src/checks/answer.ts';
+import type { Beside, HostGap } from '../../src/checks/beside.ts';
+import type { Finding } from '../../src/checks/check.ts';
+import { settingsOf } from '../../src/checks/config/settings.ts';
+import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { withHostNames } from '../../src/checks/verdicts/ssh-report.ts';
+import { readBundle } from '../../src/cli/check-bundle.ts';
+import { hostNamesIn } from '../../src/cli/check-ssh.ts';
+import { noOtherFiles } from '../../src/cli/config-files.ts';
+import { joinBesides } from '../../src/cli/join-besides.ts';
+import { launchesIn } from '../../src/config/formats/index.ts';
+
+const recorded = judgeEvidence(readBundle(readFileSync('test/golden/bundles-5/cluster.tgz'), 'cluster.tgz'));
+const peers = 'a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380';
+
+async function besideOf(name: string): Promise<Beside> {
+  const file = `ETCD_NAME=${name}\nETCD_DATA_DIR=/var/lib/etcd\nETCD_INITIAL_CLUSTER=${peers}\n`;
+  const configurations = (await launchesIn(file, '/etc/default/etcd', noOtherFiles)).map((each) => settingsOf(each));
+  return {
+    local: { members: [{ id: null, name, startedAt: null, log: null, certificates: [] }], others: [] },
+    config: { checkedAt: recorded.checkedAt!, name: 'this host', configurations, leftOut: null },
+  };
+}
+
+/** The members a and b, on the hosts ops@one and ops@two. */
+const joined = joinBesides(
+  new Map([
+    ['ops@one', await besideOf('a')],
+    ['ops@two', await besideOf('b')],
+  ]),
+);
+
+function report(changes: Partial<Answer>, gaps: readonly HostGap[] = []): Answer {
+  const ssh = { hosts: ['ops@one', 'ops@two'], gaps, command: ['bench', 'check', '--ssh', 'ops@one,ops@two'] };
+  return withHostNames({ ...recorded, blocks: [], causes: [], ...changes }, { ...joined, ssh, cluster: null });
+}
+
+function finding(changes: Partial<Finding>): Finding {
+  return { ...recorded.findings[0]!, status: 'fail', ...changes };
+}
+
+it('keeps the same file on two hosts apart, and leaves the values alone', () => {
+  const dataDirectories = joined.config!.configurations.map(({ settings }) =>
+    settings.find(({ name }) => name === 'data-dir'),
+  );
+  expect(dataDirectories).toMatchObject([
+    { file: 'ops@one:/etc/default/etcd', text: '/var/lib/etcd' },
+    { file: 'ops@two:/etc/default/etcd', text: '/var/lib/etcd' },
+  ]);
+});
+
+it.for([
+  [['b'], 'no route from ops@two'],
+  [['c'], 'no route from ops@one'],
+  [['a', 'b'], "no route from each member's host"],
+] as const)('names the host from which %j was checked', ([members, evidence]) => {
+  const { findings } = report({ findings: [finding({ members, evidence: 'no route from this host' })] });
+  expect(findings[0]!.evidence).toBe(evidence);
+});
+
+it("runs a member's repair on its host, and cluster commands on the first host", () => {
+  const reason = { member: 'b', from: 'host', id: 'stopped', words: '', proof: null, remedy: null } as const;
+  const cause = {
+    id: 'member-down',
+    members: ['b'],
+    words: '',
+    remedy: null,
+    explains: [],
+    confidence: 'confirmed',
+  } as const;
+  const { findings } = report({
+    causes: [{ ...cause, reasons: [{ ...reason, commands: ['kill -CONT 7'] }] }],
+    findings: [finding({ members: ['b'], commands: ['kill -CONT 7', 'etcdctl defrag', 'etcdctl alarm disarm'] })],
+  });
+  expect(findings[0]!.commands).toEqual([
+    ...['# Run as root on ops@two:', 'kill -CONT 7'],
+    ...['# Run as root on ops@one:', 'etcdctl defrag', 'etcdctl alarm disarm'],
+  ]);
+});
+
+describe('a member whose host supplied no evidence', () => {
+  it('gets the command that includes it', () => {
+    expect(blockOf(report({}), 'remarks')?.commands).toEqual(['bench check --ssh ops@one,ops@two,ops@10.0.0.3']);
+  });
+
+  it('gets the reason instead if the user has named its host', () => {
+    const remarks = blockOf(report({}, [{ host: '10.0.0.3', kind: 'no-sudo' }]), 'remarks');
+    expect(remarks).toMatchObject({ lines: [expect.stringContaining('10.0.0.3') as string], commands: [] });
+  });
+});
+
+it('reads lists of hosts', () => {
+  expect(hostNamesIn(['cp1, cp2,', 'cp1'])).toEqual(['cp1', 'cp2']);
+  expect(() => hostNamesIn([','])).toThrow('--ssh needs');
+});
