@@ -9,7 +9,7 @@ import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Beside } from '../beside.ts';
-import { diagnoseFindings } from '../diagnosis/causes.ts';
+import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { gatherClues } from '../signals/beside.ts';
 import { clusterSignals } from '../signals/cluster.ts';
 import { metricFindings } from '../signals/metrics.ts';
@@ -60,14 +60,14 @@ export function judgeCluster(
     ...backupFindings(evidence),
     ...settingsFindings(beside, stops),
   ].map((finding) => withPasswordHint(finding, evidence));
-  const { causes, findings } = diagnoseFindings(measured, [
+  const { causes, findings } = diagnoseWithPods(beside.kube, settled, measured, [
     ...withObstacles(beside.local?.members ?? [], withHostStops(settled, beside, stops)),
     ...clusterSignals(settled, measured),
     ...resourceClues(settled),
     ...clues,
   ]);
   const verdict = severityOf(findings);
-  const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings);
+  const unchecked = verdict === 'FAIL' ? [] : uncheckedAreas(settled, findings, beside);
   const answer = checkAnswer({
     verdict,
     meaning: headline(evidence, verdict === 'WARNING' && causes.length === 0 ? 'past' : verdict, unchecked),

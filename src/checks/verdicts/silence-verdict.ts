@@ -8,6 +8,7 @@ import { type Finding, findingOf } from '../check.ts';
 import { checkAnswer } from '../check-verdict.ts';
 import { valueOf } from '../config/settings.ts';
 import { type Clue, type Diagnosed, diagnoseFindings, measurementsOf } from '../diagnosis/causes.ts';
+import { diagnoseWithPods } from '../kube/diagnose-with-pods.ts';
 import { expiryClues } from '../signals/certificates.ts';
 import { driftClues } from '../signals/drift.ts';
 import { Logs } from '../signals/logs.ts';
@@ -89,7 +90,9 @@ function diagnoseOne(seen: Silence, clues: readonly Clue[], risks: readonly Find
     ? ({ problem: 'member-down', summary: text.silence.notRunning({ member: local.name }) } as const)
     : {};
   const probed = { members: clues.flatMap(({ reason }) => (reason.from === 'probe' ? reason.member : [])) };
-  return diagnoseFindings(
+  return diagnoseWithPods(
+    seen.kube,
+    seen.evidence,
     [finding, ...risks],
     [
       ...clues,

@@ -1,0 +1,148 @@
+/** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Nothing writes to the Raft log. */
+import { ExitCode, Failure } from '../base/failure.ts';
+import type { Answer } from '../checks/answer.ts';
+import type { Beside } from '../checks/beside.ts';
+import { judgeEvidence } from '../checks/evidence/evidence.ts';
+import { withoutSecrets } from '../checks/evidence/redaction.ts';
+import type { Profile } from '../checks/profiles.ts';
+import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
+import { gatherApiServer } from '../collect/kube/api-server.ts';
+import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
+import type { Credentials } from '../collect/kube/client-credentials.ts';
+import type { FoundPod, KubeSession } from '../collect/kube/etcd-pods.ts';
+import { gatherPods } from '../collect/kube/gather-pods.ts';
+import type { Kubectl } from '../collect/kube/kubectl.ts';
+import type { PortProbe } from '../collect/kube/pod-probe.ts';
+import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
+import { watchAsClient } from './check-every.ts';
+import { besideOf, findPods, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
+import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
+import { readGivenCredentials } from './connection-options.ts';
+import type { Typed } from './flags.ts';
+import type { Interrupts } from './interrupts.ts';
+
+export async function watchKube(typed: Typed, profile: Profile, interrupts: Interrupts): Promise<number> {
+  rejectSingleCheckFlags(typed.flags);
+  const options = await watchOptionsOf(typed.flags);
+  let watched: WatchedPods | undefined;
+  try {
+    const given = await readGivenCredentials(typed.flags);
+    watched = new WatchedPods(await openKubectl(typed.flags), given, typed, profile);
+    return await watchCluster(watched, options, interrupts);
+  } catch (thrown) {
+    await options.metrics?.close();
+    throw thrown;
+  } finally {
+    watched?.close();
+  }
+}
+
+interface Client {
+  /** The pods that `access` reaches. */
+  readonly instances: string;
+  readonly access: ClientAccess;
+  readonly watched: Watched;
+}
+
+class WatchedPods implements Watched {
+  readonly #kubectl: Kubectl;
+  readonly #given: Credentials;
+  readonly #typed: Typed;
+  readonly #profile: Profile;
+  readonly #sampler = new PodSampler();
+  /** Null without client credentials. */
+  #client: Client | null = null;
+  /** The last full check without client credentials. */
+  #last: PodsEvidence | null = null;
+  #pods: readonly FoundPod[] = [];
+
+  constructor(kubectl: Kubectl, given: Credentials, typed: Typed, profile: Profile) {
+    this.#kubectl = kubectl;
+    this.#given = given;
+    this.#typed = typed;
+    this.#profile = profile;
+  }
+
+  async check(): Promise<Answer> {
+    const session = this.#newSession();
+    const pods = await findPods(session, this.#typed.flags);
+    if (pods.length === 0) return this.#checkApiServer(session);
+    this.#pods = pods;
+    const instances = pods.map(instanceOf).join();
+    if (this.#client?.instances !== instances) await this.#connect(session, instances);
+    if (this.#client !== null) {
+      return this.#client.watched.check().catch((thrown: unknown) => {
+        this.#disconnect(); // the next check reads the Secrets again, which may have been renewed
+        throw thrown;
+      });
+    }
+    const probes = await this.#sampler.probe(session, pods);
+    const gathered = await gatherPods(session, pods, { probes, isRepeated: true });
+    this.#last = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
+    return judgeEvidence(this.#last, this.#profile);
+  }
+
+  async look(): Promise<Look> {
+    const session = this.#newSession();
+    const pods = await findPods(session, this.#typed.flags).catch((thrown: unknown) => {
+      if (thrown instanceof Failure) return null;
+      throw thrown;
+    });
+    if (pods === null) return { seen: 'unreachable', answer: null };
+    const { seen, answer } = await (this.#client?.watched.look() ?? this.#sample(session, pods));
+    return { seen: [...pods.map((pod) => `${instanceOf(pod)} ${pod.state.isReady}`), seen].join('\n'), answer };
+  }
+
+  close(): void {
+    this.#sampler.close();
+    this.#disconnect();
+  }
+
+  async #sample(session: KubeSession, pods: readonly FoundPod[]): Promise<Look> {
+    const samples = await this.#sampler.sample(session, pods);
+    const answer = this.#last && judgeEvidence(withSamples(this.#last, pods, samples), this.#profile);
+    return { seen: samples.map(stateIn).join('\n'), answer };
+  }
+
+  async #checkApiServer(session: KubeSession): Promise<Answer> {
+    // The API server's metrics would make the problems of the pods seem resolved.
+    if (this.#pods.length > 0)
+      throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
+    return judgeEvidence(
+      withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }),
+      this.#profile,
+    );
+  }
+
+  async #connect(session: KubeSession, instances: string): Promise<void> {
+    this.#disconnect();
+    const access = await openClientAccess(session, this.#pods, this.#given);
+    if (access === null) return;
+    this.#sampler.close();
+    const { user, host, metrics: finder } = access;
+    const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
+      besideOf(
+        await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),
+      );
+    const reach = { readAccess: () => Promise.resolve(access), user, finder, host, beside };
+    this.#client = { instances, access, watched: watchAsClient(reach, this.#typed, this.#profile) };
+  }
+
+  #disconnect(): void {
+    this.#client?.access.close();
+    this.#client = null;
+  }
+
+  #newSession(): KubeSession {
+    return { kubectl: this.#kubectl, reads: [], gaps: [] };
+  }
+}
+
+/** The last full check, with what the members' metrics have shown since the previous sample. */
+function withSamples(last: PodsEvidence, pods: readonly FoundPod[], samples: readonly PortProbe[]): PodsEvidence {
+  const updated = last.kube.pods.map((each) => {
+    const scrapes = samples[pods.findIndex(({ name }) => name === each.pod.name)]?.scrapes;
+    return each.probe?.port === 'open' && scrapes?.length === 2 ? { ...each, probe: { ...each.probe, scrapes } } : each;
+  });
+  return { ...last, kube: { ...last.kube, pods: updated } };
+}
