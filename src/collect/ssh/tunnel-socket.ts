@@ -10,7 +10,8 @@ export function tunnelSocket(options: Pick<DuplexOptions, 'read' | 'final' | 'de
   });
   const ignore = (): Duplex => stream;
   const tuning = { setNoDelay: ignore, setKeepAlive: ignore, setTimeout: ignore, ref: ignore, unref: ignore };
-  return Object.assign(stream, tuning) as unknown as Socket;
+  Object.assign(stream, tuning);
+  return stream as Socket;
 }
 
 type Send = (bytes: Buffer, done: (error?: Error) => void) => void;
