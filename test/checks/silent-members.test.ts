@@ -17,6 +17,7 @@ function listed(name: string, local: string): ListedMember {
     addresses: [],
     connectMs: null,
     transfer: null,
+    tcp: null,
   } as const;
   const unknown = { clusterId: null, listsLocal: null, hasTls: null, certificateFault: null, clientPort: null };
   return { name, isLocal: name === local, isLearner: false, peer, movedTo: null, ...unknown };
