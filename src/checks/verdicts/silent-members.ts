@@ -6,6 +6,7 @@ import type { Cause } from '../answer.ts';
 import type { Beside, LocalMemberEvidence, SilenceEvidence } from '../beside.ts';
 import { type Finding, merged } from '../check.ts';
 import { type Diagnosed, diagnoseFindings } from '../diagnosis/causes.ts';
+import { startupCause } from '../signals/startup.ts';
 
 export interface Silence extends Beside {
   readonly evidence: SilenceEvidence;
@@ -24,12 +25,17 @@ export function splitByMember(seen: Silence): readonly Silence[] {
   return members.map((member, i) => ({
     ...seen,
     ...(i > 0 && { evidence: inferredFor(member, seen.evidence), isInferred: true }),
-    local: { ...local, members: [member] },
+    local: { ...local, members: [withoutLoad(member)] },
     ...(story && { story: { ...story, members: story.members.filter((log) => ownerOf(log) === member) } }),
     ...(config && {
       config: { ...config, configurations: config.configurations.filter((_, at) => (isInOrder ? at : 0) === i) },
     }),
   }));
+}
+
+/** Without its peers, a member cannot respond even on an idle host, so a busy host is not the reason. */
+function withoutLoad({ resources, ...member }: LocalMemberEvidence): LocalMemberEvidence {
+  return resources === undefined || startupCause(member)?.problem === 'peer-down' ? member : { ...member, resources };
 }
 
 function inferredFor(member: LocalMemberEvidence, first: SilenceEvidence): SilenceEvidence {
