@@ -19,7 +19,7 @@ const inOrder = (name, ...folders) =>
   }));
 
 const checkFolders = `
-  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals saved verdicts upgrade evidence
+  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals saved kube verdicts upgrade evidence
 `.match(/\S+/g);
 
 export default {
@@ -133,6 +133,7 @@ export default {
         'client',
         'metrics',
         'archive',
+        'config',
         'outputs',
       ].map(under),
       'It gathers evidence for the checks and for the load generator, and knows neither.',
