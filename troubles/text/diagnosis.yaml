@@ -145,7 +145,8 @@ remarks:
   unread: 'the log of {member} was not read: {why}'
   readFrom: 'the log of {member} was read from {path}'
   foreign: 'the log of {name}[ ({id})] is not from a member of this cluster'
-  otherEtcds: 'this host has {count} other {count|etcd|etcds}: {etcds}'
+  thisHost: this host
+  otherEtcds: '{host} has {count} other {count|etcd|etcds}: {etcds}'
   running: '{name} (PID {pid})'
   stopped: '{name} (not running)'
 

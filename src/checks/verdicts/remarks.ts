@@ -80,16 +80,18 @@ function inSettings({ config, local, kube }: Seen, used: readonly Reason[]): Rem
 
 function notChecked({ local, unchecked = [] }: Seen): Remarks {
   const others = local?.others ?? [];
-  const etcds = others.map(({ name, pid }) =>
-    pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
-  );
+  const byHost = [...new Set(others.map(({ host }) => host))].map((host) => {
+    const etcds = others
+      .filter((other) => other.host === host)
+      .map(({ name, pid }) =>
+        pid === null ? text.remarks.stopped({ name }) : text.remarks.running({ name, pid: String(pid) }),
+      );
+    return text.remarks.otherEtcds({ host: host ?? text.remarks.thisHost, count: etcds.length, etcds });
+  });
   return {
     kind: 'remarks',
     title: text.remarks.notChecked,
-    lines: [
-      ...unchecked.map(({ remedy }) => remedy),
-      ...(others.length === 0 ? [] : [text.remarks.otherEtcds({ count: others.length, etcds })]),
-    ],
+    lines: [...unchecked.map(({ remedy }) => remedy), ...byHost],
     commands: others.map(({ command }) => command),
   };
 }
