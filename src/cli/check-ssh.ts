@@ -39,7 +39,9 @@ export async function examineOverSsh(typed: Typed): Promise<Evidence> {
     connections.push(connection);
     return surveyHost(name, connection);
   };
-  const [result] = await Promise.allSettled([Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, user))]);
+  const [result] = await Promise.allSettled([
+    Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, user)),
+  ]);
   // After a connection is lost, every member behind it looks as if it were down.
   const [lost] = connections.flatMap((connection) => connection.lost() ?? []);
   await Promise.all(connections.map((connection) => connection.close()));
@@ -64,11 +66,18 @@ async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed,
   const hasClientCertificate = Boolean(first.access?.cert);
   const besides = await Promise.all(
     sites.map((site) =>
-      gatherLocal(site.host, site.etcds, { endpoints: clientUrlsOf(site), cluster, hasClientCertificate, readsLogs: true }),
+      gatherLocal(site.host, site.etcds, {
+        endpoints: clientUrlsOf(site),
+        cluster,
+        hasClientCertificate,
+        readsLogs: true,
+      }),
     ),
   );
   if (cluster !== null) rejectOtherClusters(sites, besides, cluster);
-  const limited = sites.flatMap(({ name, host }): HostGap[] => (host.remote.isRoot ? [] : [{ host: name, kind: 'not-root' }]));
+  const limited = sites.flatMap(({ name, host }): HostGap[] =>
+    host.remote.isRoot ? [] : [{ host: name, kind: 'not-root' }],
+  );
   return {
     ...live,
     ...joinBesides(new Map(sites.map(({ name }, i) => [name, besides[i]!]))),
@@ -90,21 +99,24 @@ function noUsableHost(gaps: readonly HostGap[]): Failure {
 
 /** The advertised URL first, because only that one identifies the member from every host. */
 function clientUrlsOf(site: Site): readonly string[] {
-  return [...new Set([advertisedUrlOf(site), site.access?.endpoints].flatMap((urls) => urls?.split(',') ?? []))];
+  return [
+    ...new Set([advertisedUrlOf(site.etcds[0]), site.access?.endpoints].flatMap((urls) => urls?.split(',') ?? [])),
+  ];
 }
 
 /** If no advertised URL works, the first member may still respond at its loopback URL. */
 async function checkLive(sites: Sites, typed: Typed, user: User | null): Promise<LiveCheck> {
   const [first] = sites;
   const [own, loopback] = clientUrlsOf(first);
-  const advertised = sites.slice(1).flatMap((site) => advertisedUrlOf(site) ?? []);
+  const advertised = sites.slice(1).flatMap((site) => advertisedUrlOf(site.etcds[0]) ?? []);
   const urls = [...new Set([...(own === undefined ? [] : [own]), ...advertised])];
   if (urls.length === 0)
     throw new Failure('SSH', `--ssh found no client URL in the configuration of etcd on ${first.name}`, {
       remedy: 'use --endpoints URL',
     });
   const live = await checkAt(urls, sites, typed, user);
-  if (live.kind === 'cluster' || live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
+  if (live.kind === 'cluster' || live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first))
+    return live;
   const second = await checkAt([loopback], sites, typed, user);
   return second.kind === 'cluster' ? second : live;
 }
@@ -114,7 +126,11 @@ async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, user
   const host = joinHosts(sites.map((site) => site.host));
   const endpoints = parseEndpoints(urls.join(), false);
   const tls = endpoints.some(({ secure }) => secure) ? await readTls(first) : null;
-  const metrics = metricsFinderOf(typed.flags, [], sites.flatMap(({ etcds }) => etcds));
+  const metrics = metricsFinderOf(
+    typed.flags,
+    [],
+    sites.flatMap(({ etcds }) => etcds),
+  );
   const access = { endpoints, others: [], tls, metrics };
   try {
     return await askCluster(access, asTypedOn(first, urls, typed), user, undefined, host);
@@ -145,7 +161,11 @@ function rejectOtherClusters(sites: Sites, besides: readonly Beside[], { members
   const foreign = sites.filter(isForeign).map(({ name }) => name);
   const own = sites.map(({ name }) => name).filter((name) => !foreign.includes(name));
   if (foreign.length === 0 || own.length === 0) return;
-  throw new Failure('USAGE', `--ssh: etcd on ${formatList(foreign)} is not in the same cluster as etcd on ${formatList(own)}`, {
-    remedy: `check one cluster at a time, for example with ${shellLine(['--ssh', own.join()])}`,
-  });
+  throw new Failure(
+    'USAGE',
+    `--ssh: etcd on ${formatList(foreign)} is not in the same cluster as etcd on ${formatList(own)}`,
+    {
+      remedy: `check one cluster at a time, for example with ${shellLine(['--ssh', own.join()])}`,
+    },
+  );
 }

@@ -26,14 +26,20 @@ export interface Site {
 
 export async function surveyHost(name: string, connection: SshHost): Promise<Site | HostGap> {
   const { isRoot } = connection;
-  const [remote, [first, ...others]] = await Promise.all([identifyHost(connection, { name, isRoot }), localMembers(connection)]);
+  const [remote, [first, ...others]] = await Promise.all([
+    identifyHost(connection, { name, isRoot }),
+    localMembers(connection),
+  ]);
   // Without root, a stopped member's manifest and other users' processes may be hidden.
   if (first === undefined) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
   const hostnames = await ownHostnames({ ...connection, remote }, [first, ...others]);
   const host = { ...connection, remote: { ...remote, addresses: [...remote.addresses, ...hostnames] } };
-  const onHost = (etcd: LocalMember): LocalMember => ({ ...etcd, host });
-  const site = await withAccess({ name, host, etcds: [onHost(first), ...others.map(onHost)] });
-  const lacksCertificate = site.access === null || (site.access.endpoints.startsWith('https:') && site.access.cert === null);
+  const etcds = [first, ...others].map((etcd) => ({ ...etcd, host }));
+  // The etcd of an application's pod must not take the place of a control plane member that is down.
+  const member = etcds.find((etcd) => advertisedUrlOf(etcd) !== null) ?? etcds[0]!;
+  const site = await withAccess({ name, host, etcds: [member, ...etcds.filter((etcd) => etcd !== member)] });
+  const lacksCertificate =
+    site.access === null || (site.access.endpoints.startsWith('https:') && site.access.cert === null);
   return !isRoot && lacksCertificate ? { host: name, kind: 'no-sudo' } : site;
 }
 
@@ -51,7 +57,9 @@ async function ownHostnames(host: Host, etcds: readonly LocalMember[]): Promise<
   const names = new Set(advertised.flatMap(({ host: name }) => (name === null || isIP(name) !== 0 ? [] : name)));
   const own = [...names].map(async (name) => {
     const addresses = await host.resolve(name).catch(() => []);
-    const isOwn = addresses.some((each) => each.startsWith('127.') || hasAddress(host, { host: each, socketPath: null }));
+    const isOwn = addresses.some(
+      (each) => each.startsWith('127.') || hasAddress(host, { host: each, socketPath: null }),
+    );
     return isOwn ? [name] : [];
   });
   return (await Promise.all(own)).flat();
@@ -69,8 +77,8 @@ export function peerUrlsOf(etcd: LocalMember): readonly string[] {
 }
 
 /** The member's client URL at an address of its host; null if it advertises none. */
-export function advertisedUrlOf({ host, etcds }: Site): string | null {
-  return urlsIn(etcds[0], 'advertise-client-urls').find((endpoint) => hasAddress(host, endpoint))?.url ?? null;
+export function advertisedUrlOf(etcd: LocalMember): string | null {
+  return urlsIn(etcd, 'advertise-client-urls').find((endpoint) => hasAddress(etcd.host, endpoint))?.url ?? null;
 }
 
 export function isRunning({ etcds }: Site): boolean {

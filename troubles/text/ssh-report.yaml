@@ -1,7 +1,6 @@
 # What a report says about the hosts of --ssh.
 title: Hosts
-# Other templates use this phrase for the host on which the evidence was collected. Over ssh, the host's name replaces it.
-thisHost: this host
+# Replaces "this host" in a statement about several members.
 ownHosts: each member's host
 onHost: 'on {host}: {evidence}'
 runOn: 'Run as root on {hosts}:'

@@ -2,9 +2,10 @@
  * Adapts a report for a reader who is on none of the checked hosts. It names the host that each finding and command refers to, and
  * lists the hosts and members that were not checked. It changes no verdict.
  */
-import { comment, shellLine, withFlag } from '../../base/shell-line.ts';
+import { comment, isComment, shellLine, withFlag } from '../../base/shell-line.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { HostEvidence } from '../../collect/host-facts.ts';
+import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/ssh-report.gen.ts';
 import type { Answer, Block, Cause, Remarks } from '../answer.ts';
 import type { Beside, HostGap, SshEvidence } from '../beside.ts';
@@ -41,10 +42,10 @@ function hostsOf(members: readonly string[], { local, ssh }: OverSsh): readonly 
   return members.length === 0 ? ssh.hosts : [...new Set(members.map(hostOf))];
 }
 
-/** Replaces `text.thisHost` in every string of a part of the report. */
+/** Templates say "this host" for the host on which evidence was collected. Replaces that phrase in a part of the report. */
 function naming<Part>(part: Part, hosts: readonly string[]): Part {
   const name = hosts.length === 1 ? hosts[0]! : text.ownHosts;
-  const phrase = new RegExp(String.raw`\b${text.thisHost}\b`, 'gi');
+  const phrase = new RegExp(String.raw`\b${diagnosis.remarks.thisHost}\b`, 'gi');
   const visit = (value: unknown): unknown => {
     if (typeof value === 'string') return value.replace(phrase, () => name);
     if (Array.isArray(value)) return value.map(visit);
@@ -89,7 +90,11 @@ const ownCommands = /^(ansible-playbook|kubectl|oc) |^bench check .*--ssh\b/;
 
 /** Adds a comment wherever the host changes. */
 function withHeadings(commands: readonly string[], placeOf: (command: string) => readonly string[]): readonly string[] {
-  const headings = commands.map((line) => (ownCommands.test(line) ? null : comment(text.runOn({ hosts: placeOf(line) }))));
+  // Manual steps name their own hosts.
+  if (commands.every((line) => isComment(line) && !/endpoints/i.test(line))) return commands;
+  const headings = commands.map((line) =>
+    ownCommands.test(line) ? null : comment(text.runOn({ hosts: placeOf(line) })),
+  );
   return commands.flatMap((line, i) => (headings[i] && headings[i] !== headings[i - 1] ? [headings[i], line] : [line]));
 }
 
@@ -101,8 +106,7 @@ function namedBlock(block: Block, checked: OverSsh): Block {
     return hosts.length > 0 ? hosts : ssh.hosts.slice(0, 1);
   };
   const commands = [...new Set(block.commands)].map((command) => recheckOverSsh(command, checked));
-  const otherHosts = [...new Set(local?.others.flatMap(({ host }) => host ?? []))];
-  return naming({ ...block, commands: withHeadings(commands, placeOf) }, otherHosts.length > 0 ? otherHosts : ssh.hosts);
+  return naming({ ...block, commands: withHeadings(commands, placeOf) }, ssh.hosts);
 }
 
 function hostRemarks(checked: OverSsh): readonly Remarks[] {
@@ -128,7 +132,11 @@ function isHostname(name: string): boolean {
 }
 
 /** From the member list or, if no endpoint responds, from `--initial-cluster`. */
-function uncheckedMembers({ cluster, config, local }: Checked): readonly { readonly name: string; readonly address: string }[] {
+function uncheckedMembers({
+  cluster,
+  config,
+  local,
+}: Checked): readonly { readonly name: string; readonly address: string }[] {
   const configured = (config?.configurations ?? [])
     .flatMap((settings) => listOf(settings, 'initial-cluster'))
     .map((entry) => ({ id: undefined, name: entry.replace(/=.*/s, ''), peerUrls: [entry.replace(/^[^=]*=/, '')] }));
