@@ -3,7 +3,6 @@ import { template } from '../template.ts';
 
 export const text = {
   "title": "Hosts",
-  "thisHost": "this host",
   "ownHosts": "each member's host",
   "onHost": template<'host' | 'evidence', never>("on {host}: {evidence}"),
   "runOn": template<'hosts', never>("Run as root on {hosts}:"),
