@@ -103,7 +103,10 @@ class WatchedPods implements Watched {
     // The API server's metrics would make the problems of the pods seem resolved.
     if (this.#pods.length > 0)
       throw new Failure('KUBE_PODS', 'the etcd pods can no longer be listed', { exitCode: ExitCode.unreachable });
-    return judgeEvidence(withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }), this.#profile);
+    return judgeEvidence(
+      withoutSecrets({ kind: 'api-server', evidence: await gatherApiServer(session) }),
+      this.#profile,
+    );
   }
 
   async #connect(session: KubeSession, instances: string): Promise<void> {
@@ -113,7 +116,9 @@ class WatchedPods implements Watched {
     this.#sampler.close();
     const { user, host, metrics: finder } = access;
     const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
-      besideOf(await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }));
+      besideOf(
+        await gatherPods(this.#newSession(), this.#pods, { members: Promise.resolve(members), isRepeated: true }),
+      );
     const reach = { readAccess: () => Promise.resolve(access), user, finder, host, beside };
     this.#client = { instances, access, watched: watchAsClient(reach, this.#typed, this.#profile) };
   }

@@ -95,7 +95,10 @@ async function examineAsClient(
       return { kind: 'silence', evidence: await silenceOf(thrown, client, host) } as const;
     })
     .finally(() => client.close());
-  const members = asking.then((asked) => (asked.kind === 'cluster' ? asked.evidence.members : []), () => []);
+  const members = asking.then(
+    (asked) => (asked.kind === 'cluster' ? asked.evidence.members : []),
+    () => [],
+  );
   const [asked, gathered] = await Promise.all([asking, gatherPods(session, pods, { members, isRepeated: false })]);
   return { ...asked, ...besideOf(gathered) };
 }
@@ -107,8 +110,14 @@ export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readon
 
 function configOf(pods: readonly FoundPod[]): Beside['config'] {
   // OpenShift computes the flags in a start script, so checking them would produce findings on a healthy cluster.
-  const isOfOpenShift = ({ launch }: FoundPod): boolean => /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
+  const isOfOpenShift = ({ launch }: FoundPod): boolean =>
+    /\/static-pod-certs\//.test(flagOf(launch, 'cert-file') ?? '');
   const configurations = pods.flatMap((pod) => (pod.launch && !isOfOpenShift(pod) ? settingsOf(pod.launch) : []));
   if (configurations.length === 0) return undefined;
-  return { checkedAt: new Date().toISOString(), name: `namespace ${pods[0]!.namespace}`, configurations, leftOut: null };
+  return {
+    checkedAt: new Date().toISOString(),
+    name: `namespace ${pods[0]!.namespace}`,
+    configurations,
+    leftOut: null,
+  };
 }

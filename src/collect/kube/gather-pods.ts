@@ -8,7 +8,7 @@ import { gatherEvents } from './pod-events.ts';
 import { fetchLogs, storyOf } from './pod-logs.ts';
 import type { PortProbe } from './pod-probe.ts';
 import { gatherUsage } from './pod-usage.ts';
-import { isStatic, podOnNode } from './static-pods.ts';
+import { isOutdated, mayBeStale, podOnNode } from './static-pods.ts';
 
 export interface GatheredPods {
   /** With the kubelet's version of each static pod whose mirror may be stale. */
@@ -39,9 +39,15 @@ export async function gatherPods(
   const pods = await Promise.all(
     listed.map(async (pod, i) => (mayBeStale(pod, probes?.[i]) ? podOnNode(session, pod) : pod)),
   );
-  const measuring = gatherUsage(session, pods);
+  // The limits in an outdated spec are not those of the running container.
+  const measuring = gatherUsage(session, pods).then((all) =>
+    all.map((usage, i) => (isOutdated(pods[i]!, probes?.[i]) ? null : usage)),
+  );
   const runEtcdctl = async (all: readonly PortProbe[]): Promise<EtcdctlOutput | null> =>
-    gatherEtcdctl(session, (await measuring).map((usage, i) => ({ pod: pods[i]!, usage, probe: all[i]! })));
+    gatherEtcdctl(
+      session,
+      (await measuring).map((usage, i) => ({ pod: pods[i]!, usage, probe: all[i]! })),
+    );
   const [usage, events, logs, etcdctl, liveMembers] = await Promise.all([
     measuring,
     gatherEvents(session, pods),
@@ -61,23 +67,11 @@ export async function gatherPods(
     namespace: pods[0]!.namespace,
     pods: named.map(({ name, state }, i) => ({
       pod: state,
-      usage: usage[i]!,
+      usage: usage[i] ?? null,
       ...(probes && { probe: { ...probes[i]!, etcdctl: etcdctl?.pod === name ? etcdctl.records : [] } }),
     })),
   };
   return { pods: named, kube, story: await storyOf(named, logs) };
-}
-
-/** The kubelet's start time of a container and the process's own differ by seconds. */
-const startDifferenceMsMax = 30_000;
-
-/** A mirror is current if its pod is ready, and the process that responds is the one that it describes. */
-function mayBeStale(pod: FoundPod, probe: PortProbe | undefined): boolean {
-  if (!isStatic(pod)) return false;
-  const { isReady, startedAt } = pod.state;
-  if (isReady !== true || probe === undefined) return isReady !== true;
-  const startSeconds = /^process_start_time_seconds (\S+)/m.exec(probe.scrapes[0]?.text ?? '')?.[1];
-  return !(Math.abs(Number(startSeconds) * 1e3 - Date.parse(startedAt ?? '')) <= startDifferenceMsMax);
 }
 
 /** For a pod whose spec does not name its member. A peer URL has the pod's address, or its name in a headless service. */

@@ -22,7 +22,8 @@ export interface KubeRead {
 /** Evidence that could not be collected. */
 export interface Gap {
   /** `kubelet`: the real state of a static pod. The evidence then has the pod's mirror, which may be stale. */
-  readonly evidence: 'pods' | 'kubelet' | 'events' | 'log' | 'metrics' | 'status' | 'usage' | 'credentials' | 'api-server';
+  readonly evidence:
+    'pods' | 'kubelet' | 'events' | 'log' | 'metrics' | 'status' | 'usage' | 'credentials' | 'api-server';
   readonly pod: string | null;
   /** `starved`: etcdctl was not started, because it would share the cgroup of an etcd that is throttled or short of memory. */
   readonly reason: 'forbidden' | 'not-found' | 'failed' | 'starved';

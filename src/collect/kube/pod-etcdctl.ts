@@ -16,7 +16,8 @@ import { attempt, type KubeRequest } from './session.ts';
 
 export interface ProbedPod {
   readonly pod: FoundPod;
-  readonly usage: ContainerUsage;
+  /** Null if the limits are unknown. */
+  readonly usage: ContainerUsage | null;
   readonly probe: PortProbe;
 }
 
@@ -69,7 +70,8 @@ export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPo
 }
 
 /** Whether a process can start in etcd's cgroup without harm. A limit without a measurement is not enough. */
-export function hasHeadroom(usage: ContainerUsage): boolean {
+export function hasHeadroom(usage: ContainerUsage | null): boolean {
+  if (usage === null) return false;
   const { cpuLimitCores, throttledShare, memoryLimitBytes, workingSetBytes } = usage;
   const hasCpu =
     cpuLimitCores === null || (cpuLimitCores >= cpuLimitCoresMin && (throttledShare ?? 1) <= throttledShareMax);

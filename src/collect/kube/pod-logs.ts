@@ -55,5 +55,7 @@ export async function storyOf(
   );
   const story = await readLogSources(sources);
   if (story.members.length === 0) return undefined;
-  return pods.every(isStatic) ? { ...story, members: story.members.map((log) => ({ runner: 'static-pod', ...log })) } : story;
+  return pods.every(isStatic)
+    ? { ...story, members: story.members.map((log) => ({ runner: 'static-pod', ...log })) }
+    : story;
 }

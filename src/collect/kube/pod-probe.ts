@@ -112,7 +112,9 @@ export class PodProber {
       );
       if (certificate === null) break;
       const hosts = urlsOf(this.#pod, flag).flatMap(({ host }) => host ?? []);
-      certificates.push(certificateEvidence(certificate, `${member}'s ${kind} port`, { hosts, isPeer: kind === 'peer' }));
+      certificates.push(
+        certificateEvidence(certificate, `${member}'s ${kind} port`, { hosts, isPeer: kind === 'peer' }),
+      );
     }
     return certificates;
   }

@@ -7,6 +7,9 @@ import { type Kubectl, KubectlError, type PodName, type Tunnel } from './kubectl
 /** The container runtime reported that nothing listens on the port. */
 export class PortRefusedError extends KubectlError {}
 
+class TunnelDroppedError extends KubectlError {}
+
+const droppedConnection = /\bEOF\b|connection reset/;
 const refusal = /error forwarding port \d+.*connection refused/i;
 /** kubectl closes the local connection first, and then prints why and exits. */
 const exitDelayMs = 1_000;
@@ -20,7 +23,20 @@ export class PodTunnel {
   }
 
   /** Calls `talk` with the local end of the pod's port. Throws a KubectlError. One call at a time. */
-  async use<T>(port: number, talk: (local: Endpoint) => Promise<T>): Promise<T> {
+  use<T>(port: number, talk: (local: Endpoint) => Promise<T>): Promise<T> {
+    // A load balancer drops the connections to an API server that has lost its etcd, and sends the next one elsewhere.
+    return this.#useOnce(port, talk).catch((thrown: unknown) => {
+      if (thrown instanceof TunnelDroppedError) return this.#useOnce(port, talk);
+      throw thrown;
+    });
+  }
+
+  close(): void {
+    this.#tunnel?.close();
+    this.#tunnel = null;
+  }
+
+  async #useOnce<T>(port: number, talk: (local: Endpoint) => Promise<T>): Promise<T> {
     const tunnel = this.#tunnel ?? (await this.#connect());
     try {
       return await talk(parseEndpoint(`127.0.0.1:${tunnel.localPorts.get(port)}`));
@@ -31,17 +47,15 @@ export class PodTunnel {
       this.close();
       if (typeof stderr !== 'string') throw new KubectlError(`port ${port}: ${messageOf(thrown)}`);
       if (refusal.test(stderr)) throw new PortRefusedError(`nothing listens on port ${port}`);
-      throw new KubectlError('the port-forward was interrupted');
+      throw new TunnelDroppedError('the port-forward was interrupted');
     }
   }
 
-  close(): void {
-    this.#tunnel?.close();
-    this.#tunnel = null;
-  }
-
   async #connect(): Promise<Tunnel> {
-    const tunnel = await this.#open();
+    const tunnel = await this.#open().catch((thrown: unknown) => {
+      const isDropped = thrown instanceof KubectlError && droppedConnection.test(thrown.message);
+      throw isDropped ? new TunnelDroppedError(thrown.message) : thrown;
+    });
     this.#tunnel = tunnel;
     void tunnel.closed.then(() => {
       if (this.#tunnel === tunnel) this.#tunnel = null;

@@ -5,13 +5,28 @@
  */
 import { at, listAt } from '../../outputs/kubernetes/objects.ts';
 import { etcdPodOf, type FoundPod, type KubeSession } from './etcd-pods.ts';
+import type { PortProbe } from './pod-probe.ts';
 import { attempt, getJson } from './session.ts';
 
 const kubeletTimeoutMs = 10_000;
+/** The start times of a container and of its process differ by seconds. */
+const startDifferenceMsMax = 30_000;
 
 export function isStatic({ object }: FoundPod): boolean {
   const annotations = at(object, 'metadata.annotations') as Record<string, unknown> | undefined;
   return annotations?.['kubernetes.io/config.source'] === 'file';
+}
+
+/** `probe` is absent if the check has client credentials. */
+export function mayBeStale(pod: FoundPod, probe: PortProbe | undefined): boolean {
+  return isStatic(pod) && (pod.state.isReady !== true || (probe?.port ?? 'open') !== 'open' || isOutdated(pod, probe));
+}
+
+/** Whether the process that responds is not the one that the static pod describes. */
+export function isOutdated(pod: FoundPod, probe: PortProbe | undefined): boolean {
+  const startSeconds = /^process_start_time_seconds (\S+)/m.exec(probe?.scrapes[0]?.text ?? '')?.[1];
+  const differenceMs = Number(startSeconds) * 1e3 - Date.parse(pod.state.startedAt ?? '');
+  return isStatic(pod) && Math.abs(differenceMs) > startDifferenceMsMax;
 }
 
 /** Returns the mirror if the kubelet cannot be asked, which leaves a gap. */
@@ -26,7 +41,8 @@ export async function podOnNode(session: KubeSession, mirror: FoundPod): Promise
     (each) => at(each, 'metadata.name') === name && at(each, 'metadata.namespace') === namespace,
   );
   // The manifest was removed, or the kubelet cannot parse it.
-  if (object === undefined) return { ...mirror, state: { ...state, isRunning: false, isReady: false, startedAt: null } };
+  if (object === undefined)
+    return { ...mirror, state: { ...state, isRunning: false, isReady: false, startedAt: null } };
   const pod = await etcdPodOf(object, namespace);
   if (pod === null) return mirror;
   return { ...pod, state: { ...pod.state, addresses: [...new Set([...state.addresses, ...pod.state.addresses])] } };
