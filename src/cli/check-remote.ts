@@ -22,8 +22,8 @@ const scanFlags = ['hash', 'contents', 'traffic'];
 
 /** The flags that the first one would ignore, or that select another subject. */
 const conflicts: readonly (readonly [string, readonly string[]])[] = [
-  ['kube', ['ssh', ...endpointFlags, ...tlsFlags, ...loginFlags, ...hostFlags, ...fileFlags]],
-  ['ssh', [...endpointFlags, ...tlsFlags, ...hostFlags, ...fileFlags]],
+  ['kube', ['ssh', ...endpointFlags, 'metrics-url', ...hostFlags, ...fileFlags]],
+  ['ssh', ['every', ...endpointFlags, ...tlsFlags, ...hostFlags, ...fileFlags]],
   ['since', ['ssh', ...endpointFlags]],
   ['every', ['since']],
 ];
