@@ -119,7 +119,8 @@ export function unanswered(thrown: unknown): null {
 
 /** The server has refused the call, mostly because of wrong credentials. */
 function refusalOf(error: StatusError): Failure {
-  if (error.message === 'etcdserver: user name is empty' || error.code === Code.Unauthenticated) {
+  // Without a token, etcd takes the common name of the client certificate as the user, who need not exist.
+  if (/^etcdserver: user name (is empty|not found)$/.test(error.message) || error.code === Code.Unauthenticated) {
     return new Failure('AUTH', `the target requires authentication: ${error.message}`, { remedy: 'add --user NAME' });
   }
   if (error.message.startsWith('etcdserver: authentication failed')) {
