@@ -102,8 +102,13 @@ async function examineAsClient(
         addGap(session, 'failed', `${thrown.message}; pass --user`);
         return null;
       }
-      const isOfTunnel = thrown.cause instanceof ConnectFailure && thrown.cause.kind === 'tunnel';
-      if (isOfTunnel || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+      const kind = thrown.cause instanceof ConnectFailure ? thrown.cause.kind : 'timeout';
+      if (kind === 'tunnel' || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+      if (kind === 'timeout' && !(await client.reachesPeerPort())) {
+        const message = 'no member responded through its port-forward';
+        session.gaps.push({ evidence: 'status', pod: null, reason: 'failed', right: null, message });
+        return null;
+      }
       return { kind: 'silence', evidence: await silenceOf(thrown, client, host) } as const;
     })
     .finally(() => client.close());

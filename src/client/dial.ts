@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
+import { systemCodeOf } from '../base/failure.ts';
 import { connectTls, type JudgedOptions } from '../base/tls-connect.ts';
 import type { Endpoint } from './endpoint.ts';
 
@@ -53,7 +54,8 @@ export async function withSocket<T>(
     if (socket.destroyed) throw socket.errored ?? new Error('socket hang up');
     return await use(socket, signal);
   } catch (thrown) {
-    if (signal.aborted) throw Object.assign(new Error(`no answer within ${timeoutMs} ms`), { code: 'DIAL_TIMEOUT' });
+    if (signal.aborted && systemCodeOf(thrown) !== 'TUNNEL_FAILED')
+      throw Object.assign(new Error(`no answer within ${timeoutMs} ms`), { code: 'DIAL_TIMEOUT' });
     // For a name with several addresses Node throws an AggregateError without a message.
     throw thrown instanceof AggregateError ? thrown.errors[0] : thrown;
   } finally {

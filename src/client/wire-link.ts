@@ -1,6 +1,7 @@
 /** Connections over our own engine, for the load. */
 import type { Socket } from 'node:net';
 import { nowMs } from '../base/clock.ts';
+import { systemCodeOf } from '../base/failure.ts';
 import { Http2ClientConnection } from '../wire/client-connection.ts';
 import type { ClientConnection } from '../wire/contract.ts';
 import { dial, DialError } from '../wire/socket.ts';
@@ -61,7 +62,7 @@ async function dialWithin(open: Dial, endpoint: Endpoint, timeoutMs: number, sig
   try {
     return await open(endpoint, attempt.signal);
   } catch (thrown) {
-    throw attempt.signal.aborted ? attempt.signal.reason : thrown;
+    throw attempt.signal.aborted && systemCodeOf(thrown) !== 'TUNNEL_FAILED' ? attempt.signal.reason : thrown;
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', cancel);

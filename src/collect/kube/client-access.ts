@@ -2,10 +2,11 @@
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { Host } from '../host.ts';
 import { MetricsFinder } from '../metrics-finder.ts';
+import { probeUrl } from '../network/url-fault.ts';
 import { addGap, type Credentials, describeKey, readCredentials } from './client-credentials.ts';
 import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
-import { clientUrlOf, forwardablePortsOf, usesTls } from './pod-addresses.ts';
+import { clientUrlOf, forwardablePortsOf, peerUrlsOf, usesTls } from './pod-addresses.ts';
 import { PodTunnels } from './pod-tunnels.ts';
 import { attempt } from './session.ts';
 
@@ -18,6 +19,8 @@ export interface ClientAccess extends Credentials {
   readonly metrics: MetricsFinder;
   /** Names the client certificate and the CA in messages, if they are not the user's. */
   readonly origins: { readonly cert?: string; readonly cacert?: string };
+  /** Whether a peer port responds, as it does without quorum. If not, a timeout may be that of the API server or a kubelet. */
+  reachesPeerPort(): Promise<boolean>;
   close(): void;
 }
 
@@ -55,6 +58,13 @@ export async function openClientAccess(
     origins: {
       ...(sources.client && !given.tls?.certPem && { cert: describeKey(sources.client.cert) }),
       ...(sources.ca && !given.tls?.caPem && { cacert: describeKey(sources.ca) }),
+    },
+    reachesPeerPort: async () => {
+      const routes = pods
+        .flatMap(peerUrlsOf)
+        .map((endpoint) => ({ endpoint, tls: credentials.tls, host: tunnels.host }));
+      const probes = await Promise.all(routes.map(probeUrl));
+      return probes.some(({ fault }) => fault === null || fault === 'tls-alert');
     },
     close: () => tunnels.close(),
   };

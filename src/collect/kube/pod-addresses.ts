@@ -50,6 +50,10 @@ export function clientUrlOf(pod: FoundPod, pods: readonly FoundPod[], isSecure: 
   return parseEndpoint(`${isIP(host) === 6 ? `[${host}]` : host}:${client[0]}`, isSecure);
 }
 
+export function peerUrlsOf(pod: FoundPod): readonly Endpoint[] {
+  return urlsIn(pod, 'initial-advertise-peer-urls');
+}
+
 /** Null unless exactly one pod has the address. That of a Service belongs to several. */
 export function podAt({ host, port }: Address, pods: readonly FoundPod[]): FoundPod | null {
   if (host === null) return null;
@@ -60,7 +64,7 @@ export function podAt({ host, port }: Address, pods: readonly FoundPod[]): Found
 }
 
 function hostsOf(pod: FoundPod): readonly (string | null)[] {
-  const urls = [...urlsIn(pod, 'advertise-client-urls'), ...urlsIn(pod, 'initial-advertise-peer-urls')];
+  const urls = [...urlsIn(pod, 'advertise-client-urls'), ...peerUrlsOf(pod)];
   return [...pod.state.addresses, ...urls.map(({ host }) => host)];
 }
 

@@ -72,7 +72,7 @@ export class PodTunnels {
       const isGone = thrown instanceof KubectlError && thrown.reason === 'not-found';
       throw isGone ? refused() : errorFrom(pod, messageOf(thrown));
     });
-    if (tunnel === null) throw errorFrom(pod, 'it did not open in time');
+    if (tunnel === null) throw errorFrom(pod, 'kubectl did not open it in time');
     const whyClosed = async (): Promise<Error | null> => {
       const message = await orAborted(tunnel.closed, AbortSignal.timeout(exitMs));
       return message === null ? null : errorFrom(pod, message);
