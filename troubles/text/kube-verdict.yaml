@@ -42,6 +42,10 @@ remedy:
     managed: 'Make the change in the workload that manages pod {pod}.'
   confirm: 'The server log could not be read, so confirm this first: run "{command}".'
   slowRequests: 'Find the slow requests in the server log: run "{logs}", and search for "took too long".'
+  measure:
+    static: 'Run "{command}" to measure the CPU, disks and network on the nodes.'
+    managed: 'Check the CPU, disks and network of the nodes that run the etcd pods ("{pods}").'
+  badData: 'Do not delete any data or volume yet: whether this member may be replaced depends on the state of the others.'
   flag: Correct or remove the flag.
   renew:
     static: 'Renew the certificate. Run "{command}" to get the renewal steps for this distribution.'

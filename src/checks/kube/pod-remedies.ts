@@ -38,16 +38,14 @@ export class PodRemedies {
 
   clue(clue: Clue): Clue {
     const { problem, reason, finding } = clue;
-    const remedy = this.#remedy(problem ?? finding?.trouble, [reason.member], reason);
-    // Without a log, a fault in the pod's spec is only the most likely reason.
-    const isUnconfirmed = problem !== null && reason.from === 'settings' && this.#lacksLog(reason.member);
-    const nodes = nodesOf(this.#podsOf([reason.member]));
-    const confirm = isUnconfirmed && nodes.length > 0 && words.confirm({ command: sshCheck(nodes) });
+    // The catalogue's steps to replace a member have not been tested on pods.
+    const guarded = reason.isOfData === true ? this.#withSteps(words.badData) : null;
+    const remedy = guarded ?? this.#remedy(problem ?? finding?.trouble, [reason.member], reason);
+    const confirmation = problem !== null && reason.from === 'settings' && this.#confirmation(reason.member);
     return {
       ...clue,
-      // No steps for a replacement are printed, so the remedy of a log, which states its own conditions, is all there is.
-      reason: { ...reason, remedy: remedy && sentences(remedy, confirm), commands: [], isOfData: false },
-      ...(finding && { finding: this.finding(finding) }),
+      reason: { ...reason, remedy: remedy && sentences(remedy, confirmation), commands: [], isOfData: false },
+      ...(finding && { finding: { ...this.finding(finding), ...(guarded && { remedy: guarded }) } }),
     };
   }
 
@@ -65,6 +63,12 @@ export class PodRemedies {
       case 'pod-not-ready':
       case 'probe-restarts':
         return this.#inspect(members);
+      case 'cpu-or-disk':
+      case 'elections':
+      case 'failing-requests':
+      case 'slow-member':
+      case 'slow-requests':
+        return this.#measure();
       case 'slow-applies':
         return words.slowRequests({ logs: this.#logs(this.#podsOf(members)[0], false) });
       case 'unknown-flag':
@@ -103,9 +107,20 @@ export class PodRemedies {
     return this.#pods.filter(({ name }) => members.length === 0 || members.includes(name));
   }
 
-  #lacksLog(member: string): boolean {
-    const [own] = this.#podsOf([member]);
-    return this.#kube.gaps.some(({ evidence, pod }) => evidence === 'log' && (pod === null || pod === own?.pod.name));
+  /** Without the member's log, a fault in the spec of a static pod is only the most likely reason: the spec may be stale. */
+  #confirmation(member: string): string | null {
+    const pods = this.#podsOf([member]);
+    const lacksLog = this.#kube.gaps.some(
+      ({ evidence, pod }) => evidence === 'log' && (pod === null || pod === pods[0]?.pod.name),
+    );
+    return lacksLog && nodesOf(pods).length > 0 ? words.confirm({ command: sshCheck(nodesOf(pods)) }) : null;
+  }
+
+  #measure(): string {
+    const nodes = nodesOf(this.#pods);
+    return nodes.length > 0
+      ? words.measure.static({ command: sshCheck(nodes) })
+      : words.measure.managed({ pods: kubectlLine(this.#kube, 'get', 'pods', '-o', 'wide') });
   }
 
   #inspect(members: readonly string[]): string {

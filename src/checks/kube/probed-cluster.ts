@@ -28,7 +28,7 @@ export interface ProbedCluster extends SavedCluster {
 
 export function probedCluster(given: PodsInput): ProbedCluster {
   const input = asSavedInput(given);
-  const joined = savedMembers(input);
+  const joined = savedMembers(input).toSorted((a, b) => a.name.localeCompare(b.name));
   const pods = memberPods(given.kube, joined);
   const members = joined.map((member) =>
     observe(

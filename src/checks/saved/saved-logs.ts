@@ -23,10 +23,8 @@ export function savedClues(cluster: SavedCluster, beside: Beside): Gathered {
   const story = beside.story && { story: { ...beside.story, members: logs } };
   const gathered = gatherClues({ ...evidence, members }, { ...beside, ...story });
   const unasked = members.filter(({ savedState }) => savedState === 'unknown').map(({ name }) => name);
-  const stops = gathered.stops.map((clue): Clue => {
-    // No steps for a replacement are printed, so the log's remedy, which states its own conditions, is all there is.
-    const stop = { ...clue, reason: { ...clue.reason, isOfData: false } };
-    const { member, id } = clue.reason;
+  const stops = gathered.stops.map((stop): Clue => {
+    const { member, id } = stop.reason;
     const cause = gathered.logs.causes.find(({ trouble, members }) => trouble === id && members.includes(member));
     if (cause === undefined || !unasked.includes(member)) return stop;
     return { ...stop, effect: 'thin-margin', fails: true, roles: ['voter'], finding: findingFor(cause, 'fail') };

@@ -54,9 +54,11 @@ function judgeSavedCluster(cluster: SavedCluster, profile: Profile): Answer {
   const isHealthy = hasLeader && severityOf(own) === 'PASS' && cluster.members.every(({ state }) => state === 'up');
   // The cluster runs with its distribution's manifests, whatever they look like.
   const risks = isHealthy && beside.local ? [] : settingsFindings(beside, stops);
+  // No steps for a replacement are printed, so the log's remedy, which states its own conditions, is all there is.
+  const advised = stops.map((clue): Clue => ({ ...clue, reason: { ...clue.reason, isOfData: false } }));
   const diagnosed = diagnose(
     [...own, ...risks],
-    [...stops, ...savedSignals(cluster, [...own, ...risks]), ...clues],
+    [...advised, ...savedSignals(cluster, [...own, ...risks]), ...clues],
     others,
   );
   const verdict = verdictOf(diagnosed, others, hasLeader);
