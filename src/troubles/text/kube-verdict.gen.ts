@@ -46,6 +46,11 @@ export const text = {
     },
     "confirm": template<'command', never>("The server log could not be read, so confirm this first: run \"{command}\"."),
     "slowRequests": template<'logs', never>("Find the slow requests in the server log: run \"{logs}\", and search for \"took too long\"."),
+    "measure": {
+      "static": template<'command', never>("Run \"{command}\" to measure the CPU, disks and network on the nodes."),
+      "managed": template<'pods', never>("Check the CPU, disks and network of the nodes that run the etcd pods (\"{pods}\")."),
+    },
+    "badData": "Do not delete any data or volume yet: whether this member may be replaced depends on the state of the others.",
     "flag": "Correct or remove the flag.",
     "renew": {
       "static": template<'command', never>("Renew the certificate. Run \"{command}\" to get the renewal steps for this distribution."),
