@@ -38,6 +38,7 @@ remedy:
     noStaticPod: 'The manifest of etcd may be missing or invalid on that node. Run "{command}" to check it.'
   edit:
     static: 'Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}.'
+    anyStatic: 'Make the change in the static pod manifest on each affected node (with kubeadm, /etc/kubernetes/manifests/etcd.yaml), one node at a time.'
     statefulSet: 'Make the change in the StatefulSet ("{command}"), or in its Helm values or custom resource if it has any.'
     managed: 'Make the change in the workload that manages pod {pod}.'
   confirm: 'The server log could not be read, so confirm this first: run "{command}".'

@@ -7,13 +7,16 @@ import { nodesOf, sshCheck } from './member-pods.ts';
 
 /** The access report of a check of pods. What a static pod did not give can be collected on its node. */
 export function withKubeReport(answer: Answer, kube: KubeEvidence): Answer {
-  const lacks = kube.gaps.filter(({ evidence }) => evidence !== 'events');
-  const nodes = nodesOf(kube.pods.filter(({ pod }) => lacks.some((gap) => (gap.pod ?? pod.name) === pod.name)));
-  return withAccessReport(
-    answer,
-    kube,
-    nodes.length === 0 ? [] : [text.access.ssh({ nodes, command: sshCheck(nodes) })],
-  );
+  // A container that is not running has a log, but nothing to measure.
+  const isMoot = ({ evidence, pod: name }: Gap): boolean =>
+    (evidence === 'metrics' || evidence === 'status') &&
+    kube.pods.some(({ pod }) => pod.name === name && pod.isRunning === false);
+  const gaps = kube.gaps.filter((gap) => !isMoot(gap));
+  const lacks = (name: string): boolean =>
+    gaps.some(({ evidence, pod }) => evidence !== 'events' && (pod ?? name) === name);
+  const nodes = nodesOf(kube.pods.filter(({ pod }) => lacks(pod.name)));
+  const advice = nodes.length === 0 ? [] : [text.access.ssh({ nodes, command: sshCheck(nodes) })];
+  return withAccessReport(answer, { ...kube, gaps }, advice);
 }
 
 /** `advice` follows the gaps, if there are any. */

@@ -14,7 +14,7 @@ import type { Contribution } from '../saved/saved-input.ts';
 import { memberState } from '../state/member-state.ts';
 import { scrapesOf } from '../state/scrape-window.ts';
 import { containerFindings } from './container-checks.ts';
-import { isStatic, type MemberPod, memberPods } from './member-pods.ts';
+import { type MemberPod, memberPods } from './member-pods.ts';
 import { PodRemedies } from './pod-remedies.ts';
 
 type Observation = Measurement | Clue | Normal;
@@ -30,18 +30,20 @@ export function diagnoseWithPods(
   const cluster = 'members' in evidence ? evidence : null;
   const pods = memberPods(kube, cluster?.members ?? []);
   const down = pods.filter((pod) => isDown(pod, cluster));
-  const ofPods = podStates(kube, pods, down, evidence.checkedAt);
   const running = pods.filter((pod) => !down.includes(pod));
+  const ofPods = podStates(kube, pods, down, evidence.checkedAt);
   const ofContainers = cluster ? containerFindings(running, cluster, findings) : { findings: [], observations: [] };
   // If no endpoint responds, there is no finding about a member, and a pod that is down explains the missing quorum directly.
   const placed = (clue: Clue): Clue => (cluster === null ? { ...clue, roles: ['voter'] } : clue);
   // Of several causes the first wins: an OOM kill says more than the end of a log, and a log more than a guess.
   const known = [...ofPods.clues.map(placed), ...ofContainers.observations, ...observations];
-  const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster)));
+  const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster))).map(placed);
+  const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
+  const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
   const diagnosed = diagnoseFindings(
-    [...findings, ...ofContainers.findings, ...ofPods.findings].map((finding) => remedies.finding(finding)),
-    [...known, ...guesses.map(placed), ...ofPods.findings.flatMap((finding) => measurementsOf(finding))].map((each) =>
+    [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
+    [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding))].map((each) =>
       'reason' in each ? remedies.clue(each) : each,
     ),
   );
@@ -54,10 +56,6 @@ function isDown({ name, pod }: MemberPod, cluster: ClusterEvidence | null): bool
   return state === 'down' || (state !== 'up' && pod.isRunning === false);
 }
 
-/**
- * A kubelet cannot update its static pod while it is connected to the API server of its own node, which needs that node's etcd. So the
- * pod of a member that is down may seem to run. Its readiness is then not a second problem.
- */
 function podStates(
   kube: KubeEvidence,
   pods: readonly MemberPod[],
@@ -70,13 +68,22 @@ function podStates(
     isRunning: down.includes(each) ? false : null,
   }));
   const states = pods.map(({ name, pod }) => ({ ...pod, memberName: name }));
-  const { findings, clues } = diagnosePods(states, members, Date.parse(checkedAt), kube.kubectl);
-  const isOfDown = (names: readonly string[] = []): boolean =>
-    names.every((name) => down.some((pod) => pod.name === name));
-  const stale = down.filter(({ pod }) => isStatic(pod) && pod.isRunning === true);
-  const isStale = ({ id, members }: Finding): boolean =>
-    (id === 'pods' && down.length > 0) || (id === 'pod-readiness' && stale.length > 0 && isOfDown(members));
-  return { findings: findings.filter((finding) => !isStale(finding)), clues };
+  return diagnosePods(states, members, Date.parse(checkedAt), kube.kubectl);
+}
+
+/**
+ * A kubelet cannot update its static pod while it is connected to the API server of its own node, which needs that node's etcd. So the
+ * pod of a member that is down may be reported as running, not ready or still starting, which is not a second problem.
+ */
+function isRedundant(
+  { id, members = [] }: Finding,
+  down: readonly MemberPod[],
+  explained: readonly MemberPod[],
+): boolean {
+  const isOnlyOf = (pods: readonly MemberPod[]): boolean =>
+    members.every((name) => pods.some((pod) => pod.name === name));
+  if (id === 'pods') return down.length > 0;
+  return (id === 'pod-readiness' && isOnlyOf(down)) || (id === 'pod-start' && isOnlyOf(explained));
 }
 
 function hasReason({ name }: MemberPod, observations: readonly Observation[]): boolean {

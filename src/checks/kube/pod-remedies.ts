@@ -147,7 +147,7 @@ export class PodRemedies {
   #edit(members: readonly string[]): string | null {
     const pods = this.#podsOf(members);
     const [nodes, pod] = [nodesOf(pods), pods[0]?.pod.name];
-    if (nodes.length > 0) return words.edit.static({ nodes });
+    if (nodes.length > 0) return members.length === 0 ? words.edit.anyStatic : words.edit.static({ nodes });
     if (pod === undefined) return null;
     const owner = statefulSetOf(pod);
     return owner === null

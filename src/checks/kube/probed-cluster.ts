@@ -5,6 +5,7 @@ import { isConnected } from '../../collect/metrics-digest.ts';
 import type { SavedEvidence } from '../../collect/saved/saved-evidence.ts';
 import type { EtcdctlRecord, HealthRecord, MemberRecord } from '../../outputs/etcdctl/records.ts';
 import type { Beside } from '../beside.ts';
+import { listOf, valueOf } from '../config/settings.ts';
 import { clusterOf, hasLeader, type ObservedMember, type SavedCluster } from '../saved/saved-cluster.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { type SavedMember, savedMembers } from '../saved/saved-members.ts';
@@ -76,26 +77,24 @@ function impliedAlarms({ probe }: PodEvidence): readonly EtcdctlRecord[] {
 function inferMemberList(
   pods: readonly PodEvidence[],
   scraped: readonly MemberScrapes[],
-  { story }: Pick<Beside, 'story'>,
+  { story, config }: Pick<Beside, 'story' | 'config'>,
 ): readonly MemberRecord[] {
   const peerIds = [...new Set(scraped.flatMap(currentPeers))];
   const named = pods.map(({ pod }) => {
     const name = pod.memberName ?? pod.name;
     const logged = story?.members.findLast((log) => log.name === name && peerIds.includes(log.id ?? ''));
-    return {
-      name,
-      addresses: pod.addresses,
-      id: scraped.find(({ origin }) => origin === pod.name)?.id ?? logged?.id ?? null,
-    };
+    const id = scraped.find(({ origin }) => origin === pod.name)?.id ?? logged?.id ?? null;
+    const settings = config?.configurations.find((each) => valueOf(each, 'name') === name);
+    return { id, name, clientUrls: settings ? listOf(settings, 'advertise-client-urls') : pod.addresses };
   });
   const unclaimed = peerIds.filter((id) => !named.some((member) => member.id === id));
   const unidentified = named.filter(({ id }) => id === null);
   // Where several pods could have several ids, the ids stay unassigned.
   const onlyId = unclaimed.length === 1 && unidentified.length === 1 ? unclaimed[0] : undefined;
-  const podless = unclaimed.slice(unidentified.length).map((id) => ({ name: id, addresses: [], id }));
-  return [...named, ...podless].map(({ name, addresses, id }) => ({
-    ...{ kind: 'member', list: 0, id: id ?? onlyId ?? name, name, isRounded: false, isLearner: null },
-    ...{ peerUrls: [], clientUrls: addresses },
+  const podless = unclaimed.slice(unidentified.length).map((id) => ({ id, name: id, clientUrls: [] }));
+  return [...named, ...podless].map(({ id, name, clientUrls }) => ({
+    ...{ kind: 'member', list: 0, isRounded: false, isLearner: null },
+    ...{ id: id ?? onlyId ?? name, name, clientUrls, peerUrls: [] },
   }));
 }
 
