@@ -41,6 +41,7 @@ export const text = {
     },
     "edit": {
       "static": template<'nodes', never>("Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}."),
+      "anyStatic": "Make the change in the static pod manifest on each affected node (with kubeadm, /etc/kubernetes/manifests/etcd.yaml), one node at a time.",
       "statefulSet": template<'command', never>("Make the change in the StatefulSet (\"{command}\"), or in its Helm values or custom resource if it has any."),
       "managed": template<'pod', never>("Make the change in the workload that manages pod {pod}."),
     },
