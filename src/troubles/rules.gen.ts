@@ -1,6 +1,64 @@
 /** Made by `npm run troubles` of the files in `troubles/checks`: one file because it is not to be read. */
 import type { Rule } from './rule.ts';
 
+export const apiserverRules = {
+  "apiserver-readiness": {
+    "id": "apiserver-readiness",
+    "why": "The API server reports that its requests to etcd fail, but not why. etcd may be down, slow or without a quorum, or may reject the connection.",
+    "remedy": "Run \"bench check\" on a control plane node. If etcd is not running there, save its log (\"crictl ps -a --name etcd\", then \"crictl logs ID > etcd.log 2>&1\"), and run \"bench check etcd.log\".",
+    "title": "The API server can read from etcd",
+    "threshold": "/readyz reports \"etcd ok\"",
+    "warns": "The check fails if the API server's own readiness check of etcd fails twice in a row.",
+    "source": "Kubernetes' API health endpoints",
+    "trouble": "apiserver-storage-failing",
+    "effect": "no-writes"
+  },
+  "apiserver-errors": {
+    "id": "apiserver-errors",
+    "why": "The API server counts failed requests, but does not record why they failed. If reads work and all writes fail, the database may have reached its quota.",
+    "remedy": "Run \"bench check\" on a control plane node. If etcd is not running there, save its log (\"crictl ps -a --name etcd\", then \"crictl logs ID > etcd.log 2>&1\"), and run \"bench check etcd.log\".",
+    "title": "The API server's requests to etcd succeed",
+    "threshold": "less than {shareMin} of the requests fail",
+    "warns": "The check warns if at least {countMin} requests, and {shareMin} of all requests, fail during the check. It fails if at least {writesMin} writes fail and none succeeds.",
+    "limits": {
+      "countMin": 5,
+      "shareMin": 0.05,
+      "writesMin": 3
+    },
+    "source": "etcd mixin, etcdHighNumberOfFailedGRPCRequests",
+    "trouble": "apiserver-storage-failing",
+    "effect": "slow"
+  },
+  "apiserver-latency": {
+    "id": "apiserver-latency",
+    "why": "The API server measures the whole request, so the delay can come from etcd's disk or CPU, from the network, or from the API server itself.",
+    "remedy": "Run \"bench check --endpoints ...\" to measure the disk, CPU and network latency of the members.",
+    "title": "The API server's requests to etcd are fast",
+    "threshold": "less than {shareMin} of the requests take longer than {slowMs}",
+    "warns": "The check warns if at least {countMin} requests for single objects, and {shareMin} of all such requests, take longer than {slowMs} during the check. Lists and watches do not count.",
+    "limits": {
+      "countMin": 3,
+      "shareMin": 0.05,
+      "slowMs": 200
+    },
+    "trouble": "client-slow-operations",
+    "effect": "slow"
+  },
+  "apiserver-database-size": {
+    "id": "apiserver-database-size",
+    "why": "At the quota, etcd raises the NOSPACE alarm and rejects every put.",
+    "remedy": "Delete the objects that you no longer need, starting with the largest resources. The file shrinks only when the provider defragments it.",
+    "title": "The database is well below the provider's limit",
+    "threshold": "{shareWarn} of the limit",
+    "warns": "The check warns if the database file has reached {shareWarn} of the documented limit of EKS or GKE. It is skipped elsewhere, because the API server does not report the quota.",
+    "limits": {
+      "shareWarn": 0.8
+    },
+    "source": "The documentation of EKS and GKE",
+    "trouble": "quota-near"
+  }
+} as const satisfies Record<string, Rule>;
+
 export const backupRules = {
   "backup-age": {
     "id": "backup-age",
@@ -1925,6 +1983,7 @@ export const upgradeRules = {
 
 /** By what they check. */
 export const rules: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
+  apiserver: apiserverRules,
   backup: backupRules,
   cluster: clusterRules,
   config: configRules,
