@@ -35,7 +35,7 @@ export const text = {
     "name": "resource",
     "objects": "objects",
     "bytes": "estimated size",
-    "custom": template<'number', never>("custom resource {number}"),
+    "custom": "custom resource",
   },
   "remedy": {
     "own": "Check etcd itself with the commands under \"Not checked\".",
