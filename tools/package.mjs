@@ -7,6 +7,7 @@
 // libraries and scripts: node comes from npm there.
 // `npm run package -- --arch arm64` makes one for the other processor: node comes from npm, and its C++ library from Debian's
 // package libstdc++6-arm64-cross.
+// The krew manifest etcd-check.yaml lists the archives in DIR. `--url URL` is the directory from which krew will download them.
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -23,9 +24,13 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { imageFault, neededGlibc } from './glibc.mjs';
+import { writeKrewManifest } from './krew.mjs';
 
 const { name, version } = JSON.parse(readFileSync('package.json', 'utf8'));
-const { values, positionals } = parseArgs({ options: { arch: { type: 'string' } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { arch: { type: 'string' }, url: { type: 'string' } },
+  allowPositionals: true,
+});
 const arch = values.arch ?? process.arch;
 const isForeign = arch !== process.arch;
 if (isForeign && arch !== 'arm64') {
@@ -38,17 +43,20 @@ if (isForeign && !foreignLibraries.every((path) => existsSync(path))) {
   process.exit(2);
 }
 const archive = resolve(positionals[0] ?? '.', `${name}-${version}-${process.platform}-${arch}.tar.gz`);
-const manifests = ['deploy/check', 'deploy/node'];
+const manifests = ['deploy/check', 'deploy/node', 'deploy/rbac'];
 const staging = mkdtempSync(join(tmpdir(), `${name}-package-`));
 const root = join(staging, name);
 
-// In an empty root there is no `dirname`, so the shell does it. Node's own libraries go to its children too.
+// In an empty root there is no `dirname`, so the shell does it. Node's own libraries go to its children too, except
+// for the user's kubectl and ssh (src/collect/child-programs.ts).
 const start = `#!/bin/sh
 here=\${0%/*}
 [ "$here" = "$0" ] && here=.
-[ -x "$here/node" ] || { here=\$(readlink -f "$0"); here=\${here%/*}; } # a link elsewhere
+[ -d "$here/node_modules/${name}" ] && [ -x "$here/node" ] || { here=\$(readlink -f "$0"); here=\${here%/*}; } # a link elsewhere
 BENCH_PROGRAM=\${0##*/}
 export BENCH_PROGRAM
+BENCH_USER_LD_LIBRARY_PATH=\${LD_LIBRARY_PATH-}
+export BENCH_USER_LD_LIBRARY_PATH
 LD_LIBRARY_PATH="$here/lib\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
 export LD_LIBRARY_PATH
 exec "$here/node" "$here/node_modules/${name}/dist/cli/main.js" "$@"
@@ -67,6 +75,7 @@ try {
     '--prefer-offline',
     '--no-audit',
     '--no-fund',
+    '--no-bin-links', // krew rejects an archive that contains links
     // Without scripts and --libc, lmdb is compiled for this machine.
     ...(isForeign ? ['--os=linux', `--cpu=${arch}`, '--libc=glibc', '--ignore-scripts'] : []),
     join(staging, filename),
@@ -97,7 +106,21 @@ try {
   const fault = existsSync(dockerfile) ? imageFault(readFileSync(dockerfile, 'utf8'), glibc) : null;
   if (fault === null) {
     // Everybody may run it, and root owns it, whoever packs it with whatever umask.
-    run('tar', 'czf', archive, '--mode=u=rwX,go=rX', '--owner=0', '--group=0', '-C', staging, name);
+    run(
+      'tar',
+      'czf',
+      archive,
+      '--hard-dereference',
+      '--mode=u=rwX,go=rX',
+      '--owner=0',
+      '--group=0',
+      '-C',
+      staging,
+      name,
+    );
+    console.error(
+      `krew manifest: ${writeKrewManifest({ directory: dirname(archive), name, version, baseUrl: values.url })}`,
+    );
     console.error(`For Linux with glibc ${glibc} or newer:`);
     console.log(archive);
   } else {
