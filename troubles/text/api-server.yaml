@@ -32,7 +32,7 @@ resources:
   name: resource
   objects: objects
   bytes: estimated size
-  custom: 'custom resource {number}'
+  custom: custom resource
 
 remedy:
   own: Check etcd itself with the commands under "Not checked".

@@ -12,6 +12,7 @@ import type { SnapshotEvidence } from '../backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../config/config-verdict.ts';
 import type { Setting, Settings } from '../config/settings.ts';
 import type { Evidence } from './evidence.ts';
+import { sharedApiServer } from './shared-api-server.ts';
 import {
   kubeWithoutCredentials,
   kubeWithoutKeyNames,
@@ -93,8 +94,9 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
       return { ...of, evidence: sharedConfig(of.evidence) };
     case 'saved':
       return { kind: 'saved', ...sharedFiles(of) };
-    case 'pods':
     case 'api-server':
+      return { ...of, evidence: sharedApiServer(of.evidence) };
+    case 'pods':
     case 'period':
     case 'log':
     case 'silence':

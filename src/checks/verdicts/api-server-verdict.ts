@@ -68,7 +68,13 @@ function fullCheck(evidence: ApiServerEvidence): readonly [advice: string, ...co
     case 'talos': {
       const unknown = { pod: null, namespace: null, endpoint: null, anyEndpoint: null };
       const { status, members, log } = collectionPlan({ ...unknown, platform: 'talos', node: 'NODE' })!.commands;
-      return [text.unseen.talos, `${status} > status.txt`, `${members} > members.txt`, `${log} > etcd.log`, 'bench check status.txt members.txt etcd.log'];
+      return [
+        text.unseen.talos,
+        `${status} > status.txt`,
+        `${members} > members.txt`,
+        `${log} > etcd.log`,
+        'bench check status.txt members.txt etcd.log',
+      ];
     }
     case 'k3s':
       return [text.unseen.k3s, sshCheck];

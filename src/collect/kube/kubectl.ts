@@ -74,7 +74,7 @@ const loginTimeoutMs = 180_000;
 /** Each kubectl opens a new connection, which a load balancer may send to another API server. */
 const attemptsMax = 3;
 /** The API server's own check of etcd times out after 2 s. */
-const probeTimeoutMs = 8_000;
+const probeTimeoutMs = 12_000;
 const contextFields =
   '{.clusters[0].cluster.server}|{.users[0].user.exec.interactiveMode}|{.users[0].user.exec.command}';
 
@@ -175,9 +175,7 @@ export class Kubectl {
   /** Distinguishes one failed request from an outage. Every user may read /readyz. */
   async #requireReadyServer(): Promise<void> {
     const options = { timeoutMs: probeTimeoutMs, stdin: this.#stdin };
-    const probes = Array.from({ length: attemptsMax }, () =>
-      this.#get('/readyz', options),
-    );
+    const probes = Array.from({ length: attemptsMax }, () => this.#get('/readyz', options));
     const results = await Promise.all(probes);
     if (results.some(({ end }) => end === 'success')) return;
     const errors = results.map((result) => errorOf(result, probeTimeoutMs));
