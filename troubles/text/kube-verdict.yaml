@@ -38,10 +38,15 @@ remedy:
     noStaticPod: 'The manifest of etcd may be missing or invalid on that node. Run "{command}" to check it.'
   edit:
     static: 'Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}.'
+    anyStatic: 'Make the change in the static pod manifest on each affected node (with kubeadm, /etc/kubernetes/manifests/etcd.yaml), one node at a time.'
     statefulSet: 'Make the change in the StatefulSet ("{command}"), or in its Helm values or custom resource if it has any.'
     managed: 'Make the change in the workload that manages pod {pod}.'
   confirm: 'The server log could not be read, so confirm this first: run "{command}".'
   slowRequests: 'Find the slow requests in the server log: run "{logs}", and search for "took too long".'
+  measure:
+    static: 'Run "{command}" to measure the CPU, disks and network on the nodes.'
+    managed: 'Check the CPU, disks and network of the nodes that run the etcd pods ("{pods}").'
+  badData: 'Do not delete any data or volume yet: whether this member may be replaced depends on the state of the others.'
   flag: Correct or remove the flag.
   renew:
     static: 'Renew the certificate. Run "{command}" to get the renewal steps for this distribution.'
