@@ -95,22 +95,7 @@ async function examineAsClient(
 ): Promise<Evidence> {
   const { user, host } = client;
   const asking = askCluster(client, typed, user, undefined, host)
-    .catch(async (thrown: unknown) => {
-      if (!(thrown instanceof Failure)) throw thrown;
-      // The Secret may be out of date, or authentication may have been enabled by hand.
-      if (thrown.code === 'AUTH' && !typed.flags.has('user')) {
-        addGap(session, 'failed', `${thrown.message}; pass --user`);
-        return null;
-      }
-      const kind = thrown.cause instanceof ConnectFailure ? thrown.cause.kind : 'timeout';
-      if (kind === 'tunnel' || thrown.exitCode !== ExitCode.unreachable) throw thrown;
-      if (kind === 'timeout' && !(await client.reachesPeerPort())) {
-        const message = 'no member responded through its port-forward';
-        session.gaps.push({ evidence: 'status', pod: null, reason: 'failed', right: null, message });
-        return null;
-      }
-      return { kind: 'silence', evidence: await silenceOf(thrown, client, host) } as const;
-    })
+    .catch((thrown: unknown) => evidenceOfFailure(thrown, session, client, typed.flags))
     .finally(() => client.close());
   const members = asking.then(
     (asked) => (asked?.kind === 'cluster' ? asked.evidence.members : []),
@@ -120,6 +105,29 @@ async function examineAsClient(
   if (asked !== null) return { ...asked, ...besideOf(gathered) };
   rejectClientFlags(typed.flags, true);
   return examinePods(session, pods);
+}
+
+/** Null, with a gap, if the failure says nothing about the cluster, and the pods can still be checked without a client. */
+async function evidenceOfFailure(
+  thrown: unknown,
+  session: KubeSession,
+  client: ClientAccess,
+  flags: TypedFlags,
+): Promise<Extract<Evidence, { readonly kind: 'silence' }> | null> {
+  if (!(thrown instanceof Failure)) throw thrown;
+  // The Secret may be out of date, or authentication may have been enabled by hand.
+  if (thrown.code === 'AUTH' && !flags.has('user')) {
+    addGap(session, 'failed', `${thrown.message}; pass --user`);
+    return null;
+  }
+  const kind = thrown.cause instanceof ConnectFailure ? thrown.cause.kind : 'timeout';
+  if (kind === 'tunnel' || thrown.exitCode !== ExitCode.unreachable) throw thrown;
+  if (kind === 'timeout' && !(await client.reachesPeerPort())) {
+    const message = 'no member responded through its port-forward';
+    session.gaps.push({ evidence: 'status', pod: null, reason: 'failed', right: null, message });
+    return null;
+  }
+  return { kind: 'silence', evidence: await silenceOf(thrown, client, client.host) };
 }
 
 export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readonly kube: KubeEvidence } {

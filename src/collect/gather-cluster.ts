@@ -73,7 +73,9 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
   const { metrics = new MetricsFinder() } = options;
   const asked = await askServers(endpoints, tls, calls, host);
   if (asked.answers.length === 0) {
-    const failure = asked.failures.get(endpoints[0]!.url);
+    // While one tunnel has failed, the cluster is not known to be silent.
+    const ofTunnel = [...asked.failures.values()].find((each) => failed(each).code === 'tunnel');
+    const failure = ofTunnel ?? asked.failures.get(endpoints[0]!.url);
     throw (user === null ? null : withoutLogin(failure)) ?? targetFailure(failure) ?? failure;
   }
   const cluster = chooseCluster(await Promise.all(asked.answers.map((answer) => withPage(answer, metrics))));

@@ -1,0 +1,24 @@
+/** The delay or failure of our own tunnel is no finding, and hides none that the members report themselves. */
+import { expect, it } from 'vitest';
+import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
+import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
+import { away, healthy, withDown, withMember } from './cluster-cases.ts';
+
+const lost = { ...away, status: unseen('the port-forward to infra3 failed: lost connection to pod', 'tunnel') };
+const down = withDown(healthy, 2);
+
+it.each<[string, ClusterEvidence, readonly string[]]>([
+  ['a failed tunnel', withMember(2, () => lost), []],
+  ['a stalled tunnel', withMember(2, () => ({ ...lost, takesConnections: true })), []],
+  [
+    'a failed tunnel to a member that its peers do not reach either',
+    { ...down, members: down.members.map((each, i) => (i === 2 ? { ...each, ...lost } : each)) },
+    ['members', 'quorum-margin'],
+  ],
+  ['a slow clock probe', withMember(2, () => ({ clockAheadMs: found(1_900), clockErrorMs: 2_000 })), []],
+  ['a wrong clock', withMember(2, () => ({ clockAheadMs: found(9_000), clockErrorMs: 2_000 })), ['clocks']],
+])('judges %s', (_, evidence, expected) => {
+  const { findings } = judgeCluster({ ...evidence, isTunneled: true });
+  expect(findings.filter(({ status }) => status === 'warn' || status === 'fail').map(({ id }) => id)).toEqual(expected);
+});
