@@ -52,14 +52,14 @@ remedy:
     static: 'Renew the certificate. Run "{command}" to get the renewal steps for this distribution.'
     managed: Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.
   place:
-    static: 'on the node {node}, run "{command}"'
-    managed: 'in a pod that has bench and can reach the members, run "{command}" with the credentials of etcd'
-  space: 'Reclaim space: {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'
-  defragment: 'Defragment the database: {run}. It checks that this is safe, and then defragments one member at a time.'
+    static: 'run "{command}" on the node {node}'
+    managed: 'run "{command}" with the credentials of etcd, in a pod that has bench and can reach the members'
+  space: 'To reclaim space, {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'
+  defragment: 'To defragment the database, {run}. It checks that this is safe, and then defragments one member at a time.'
   unequalData: Do not delete any data yet.
   unstarted: Start the member, or remove it if it is not needed.
   learner: Promote the learner once it has caught up.
-  steps: 'The repair needs a direct connection to etcd. To get the steps, {run}.'
+  steps: 'For the exact steps, {run}.'
   noMetrics: 'The metrics could not be read ({why}), so disk latency, quota and clients are unknown.'
 
 access:

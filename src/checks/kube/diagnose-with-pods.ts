@@ -7,7 +7,14 @@ import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Cause } from '../answer.ts';
 import type { SilenceEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
-import { type Clue, type Diagnosed, diagnoseFindings, type Measurement, measurementsOf } from '../diagnosis/causes.ts';
+import {
+  type Clue,
+  type Diagnosed,
+  diagnoseFindings,
+  fullShares,
+  type Measurement,
+  measurementsOf,
+} from '../diagnosis/causes.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { diagnosePods, withoutAnsweredAdvice } from '../saved/pods.ts';
 import type { Contribution } from '../saved/saved-input.ts';
@@ -40,14 +47,26 @@ export function diagnoseWithPods(
   const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster))).map(placed);
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
+  const shares = fullShares(running.length === 0 ? ['unreachable'] : []);
   const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
   const diagnosed = diagnoseFindings(
     [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
-    [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding))].map((each) =>
+    [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>
       'reason' in each ? remedies.clue(each) : each,
     ),
   );
-  return { causes: diagnosed.causes.map(withConfidence), findings: withoutAnsweredAdvice(diagnosed) };
+  const causes = diagnosed.causes.map(withConfidence);
+  return { causes, findings: withoutRepeatedAdvice({ causes, findings: withoutAnsweredAdvice(diagnosed) }) };
+}
+
+/** Several findings often lead to the same next command. The report then shows it once for each cause. */
+function withoutRepeatedAdvice({ causes, findings }: Diagnosed): readonly Finding[] {
+  return findings.map((finding) => {
+    const explains = causes.find((cause) => cause.explains.includes(finding.id))?.explains ?? [];
+    const earlier = explains.slice(0, explains.indexOf(finding.id));
+    const isRepeat = findings.some(({ id, remedy }) => earlier.includes(id) && remedy === finding.remedy);
+    return isRepeat ? { ...finding, remedy: null } : finding;
+  });
 }
 
 function isDown({ name, pod }: MemberPod, cluster: ClusterEvidence | null): boolean {

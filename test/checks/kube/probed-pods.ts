@@ -20,6 +20,13 @@ export interface Member {
 
 export type Members = Partial<Record<Node, Member>>;
 
+export const noUsage: ContainerUsage = {
+  cpuLimitCores: null,
+  throttledShare: null,
+  throttledOverMs: null,
+  workingSetBytes: null,
+  memoryLimitBytes: null,
+};
 export const unprobed: Partial<PodProbe> = { port: 'unknown', scrapes: [], health: null };
 export const stopped: Member = { isDisconnected: true, probe: { ...unprobed, port: 'refused' } };
 
@@ -46,10 +53,7 @@ function podOf(node: Node, members: Members): PodEvidence {
       ...state,
       ...pod,
     }),
-    usage: {
-      ...{ cpuLimitCores: null, throttledShare: null, throttledOverMs: null },
-      ...{ workingSetBytes: null, memoryLimitBytes: null, ...usage },
-    },
+    usage: { ...noUsage, ...usage },
     probe: {
       port: 'open',
       scrapes: ([0, 1] as const).map((i) => ({

@@ -1,0 +1,54 @@
+/** The bundle of `bench check --kube`. */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
+import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
+import { healthy } from '../checks/cluster-cases.ts';
+import { checkedAt, onAll, probedPods } from '../checks/kube/probed-pods.ts';
+
+function withMessage(message: string): Extract<Evidence, { kind: 'pods' }> {
+  const events = [{ reason: 'Unhealthy', message, count: 1, at: checkedAt, ageMs: null }];
+  const probe = { health: { isHealthy: false, reason: message } };
+  return probedPods({ cp1: { pod: { events }, probe } }, [
+    { evidence: 'log', pod: null, reason: 'failed', right: null, message },
+  ]);
+}
+
+function bundleOf(evidence: Evidence): Buffer {
+  const shared = forOthers(withoutSecrets(evidence));
+  return writeBundle(shared, judgeEvidence(shared));
+}
+
+it('hides credentials from every report, and keys from pages', () => {
+  expect(JSON.stringify(withoutSecrets(withMessage('etcdctl --user root:canary get')))).not.toContain('canary');
+  expect(JSON.stringify(withoutHotKeys(withMessage('get /registry/secrets/default/canary')))).not.toContain('canary');
+});
+
+it("writes format 7 without the user's name, context, files or unlisted texts", () => {
+  const pods = withMessage('User "canary" cannot get resource');
+  const kubectl = ['kubectl', '--context=canary', '--kubeconfig=/srv/canary'];
+  const kube = { ...pods.kube, kubectl, note: 'canary' };
+  for (const evidence of [{ ...pods, kube }, { kind: 'cluster', evidence: healthy, host: null, kube } as const]) {
+    const unpacked = gunzipSync(bundleOf(evidence)).toString();
+    expect(unpacked).toContain('"benchCheck": 7');
+    expect(unpacked).not.toContain('canary');
+  }
+});
+
+it.each([
+  ['ALARM NOSPACE', 'quota', 2 ** 31],
+  ['ALARM CORRUPT', 'unequal-data', 4e6],
+])('keeps the reason %s of a failed health check', (reason, trouble, bytes) => {
+  const series = { etcd_mvcc_db_total_size_in_bytes: bytes };
+  const evidence = probedPods(onAll({ probe: { health: { isHealthy: false, reason } }, series }));
+  expect(judgeEvidence(readBundle(bundleOf(evidence), 'x')).causes[0]).toMatchObject({ trouble });
+});
+
+it('reads the recorded bundle of a misspelled flag on a kubeadm cluster', () => {
+  const evidence = readBundle(readFileSync(new URL('../golden/bundles-7/pods.tgz', import.meta.url)), 'x');
+  const answer = judgeEvidence(evidence);
+  expect(answer.causes[0]).toMatchObject({ trouble: 'member-down', members: ['cp2'], reasons: [{ member: 'cp2' }] });
+  expect(Object.keys(documentOf(evidence, answer))).toEqual(expect.arrayContaining(['kube', 'log', 'settings']));
+});
