@@ -6,6 +6,7 @@ headline:
   unseen: 'the state of {members}'
 
 members:
+  threshold: all members
   passed: '{up} {up|is|are} running[; the state of {unknown} is unknown]'
   down: '{member} is down: {signs}'
   apart: '{member} is down or partitioned: {signs}'
@@ -68,7 +69,8 @@ access:
   title: Not collected
   gap: '{what}: {why}.'
   evidence:
-    pods: '{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]'
+    pods: The etcd pods could not be listed
+    kubelet: 'The status and spec[ of {pods}] may be outdated, because the kubelet was not reached'
     events: 'The events[ of {pods}] are unknown'
     log: 'The server log[ of {pods}] was not read'
     metrics: 'Disk latency, quota and peer connections[ of {pods}] were not measured'

@@ -45,7 +45,7 @@ function describeGaps(gaps: readonly Gap[]): readonly string[] {
     const pods = distinct(same.flatMap(({ pod }) => pod ?? []));
     const [what, why] = [text.access.evidence[evidence], text.access.reason[reason]];
     return text.access.gap({
-      what: typeof what === 'string' ? what : what({ pods, hasPods: pods.length > 0 }),
+      what: typeof what === 'string' ? what : what({ pods }),
       why: typeof why === 'string' ? why : why({ right, message }),
     });
   });

@@ -9,6 +9,7 @@ const { members: words } = text;
 
 export const probedMembersRun: Check<ProbedCluster> = {
   ...clusterRules.members,
+  threshold: words.threshold,
   judge: ({ members }) => {
     const inState = (state: ProbedMember['state']): readonly ProbedMember[] =>
       members.filter((member) => member.state === state);
