@@ -9,6 +9,7 @@ export const text = {
     "unseen": template<'members', never>("the state of {members}"),
   },
   "members": {
+    "threshold": "all members",
     "passed": template<'up', 'unknown'>("{up} {up|is|are} running[; the state of {unknown} is unknown]"),
     "down": template<'member' | 'signs', never>("{member} is down: {signs}"),
     "apart": template<'member' | 'signs', never>("{member} is down or partitioned: {signs}"),
@@ -75,7 +76,8 @@ export const text = {
     "title": "Not collected",
     "gap": template<'what' | 'why', never>("{what}: {why}."),
     "evidence": {
-      "pods": template<'hasPods', 'pods'>("{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]"),
+      "pods": "The etcd pods could not be listed",
+      "kubelet": template<never, 'pods'>("The status and spec[ of {pods}] may be outdated, because the kubelet was not reached"),
       "events": template<never, 'pods'>("The events[ of {pods}] are unknown"),
       "log": template<never, 'pods'>("The server log[ of {pods}] was not read"),
       "metrics": template<never, 'pods'>("Disk latency, quota and peer connections[ of {pods}] were not measured"),
