@@ -33,7 +33,9 @@ export function containerFindings(
   const containers = pods.flatMap(({ name, usage }): Container[] => {
     const member = evidence.members.find((each) => each.name === name);
     if (member === undefined || usage === null) return [];
-    return [{ ...usage, name, harm: harmOf(member, evidence, earlier), usedCores: usedCoresOf(member) }];
+    // If its state is unknown, only our tunnel may have failed.
+    const harm = member.savedState === 'unknown' ? null : harmOf(member, evidence, earlier);
+    return [{ ...usage, name, harm, usedCores: usedCoresOf(member) }];
   });
   const judged = [cpuQuota, memoryLimit].flatMap((check) => {
     const finding = judgeResource(check, containers);

@@ -37,8 +37,11 @@ export function diagnoseWithPods(
   const cluster = 'members' in evidence ? evidence : null;
   const pods = memberPods(kube, cluster?.members ?? []);
   const down = pods.filter((pod) => isDown(pod, cluster));
-  const running = pods.filter((pod) => !down.includes(pod));
   const ofPods = podStates(kube, pods, down, evidence.checkedAt);
+  // A starved member can look down, but a reason for its exit says more than its throttling.
+  const hasExited = (each: MemberPod): boolean =>
+    down.includes(each) && (each.pod.isRunning === false || hasReason(each, [...ofPods.clues, ...observations]));
+  const running = pods.filter((each) => !hasExited(each));
   const ofContainers = cluster ? containerFindings(running, cluster, findings) : { findings: [], observations: [] };
   // If no endpoint responds, there is no finding about a member, and a pod that is down explains the missing quorum directly.
   const placed = (clue: Clue): Clue => (cluster === null ? { ...clue, roles: ['voter'] } : clue);
@@ -47,7 +50,7 @@ export function diagnoseWithPods(
   const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster))).map(placed);
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
-  const shares = fullShares(running.length === 0 ? ['unreachable'] : []);
+  const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
   const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
   const diagnosed = diagnoseFindings(
     [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),

@@ -65,6 +65,12 @@ describe('judgePods', () => {
       { cp2: { usage: { workingSetBytes: 95e6, memoryLimitBytes: 100e6 } } },
       ...['WARNING', 'memory-pressure cp2'],
     ],
+    [
+      'a member that is too starved to respond',
+      { cp2: { ...throttled(0.95, minuteMs), isDisconnected: true, probe: unprobed } },
+      'FAIL',
+      'cpu-quota cp2',
+    ],
     ['a CPU limit that is rarely reached', { cp2: throttled(0.01, monthMs) }, 'PASS'],
     ['a limit that only the check uses up', { cp2: throttled(0.01, monthMs, saturated) }, 'PASS'],
     ['recent throttling of a slow member', { cp2: throttled(0.4, minuteMs, slow) }, 'WARNING', 'cpu-quota cp2'],
