@@ -9,6 +9,7 @@ export const text = {
     "unseen": template<'members', never>("the state of {members}"),
   },
   "members": {
+    "threshold": "all members",
     "passed": template<'up', 'unknown'>("{up} {up|is|are} running[; the state of {unknown} is unknown]"),
     "down": template<'member' | 'signs', never>("{member} is down: {signs}"),
     "apart": template<'member' | 'signs', never>("{member} is down or partitioned: {signs}"),
@@ -58,15 +59,15 @@ export const text = {
       "managed": "Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.",
     },
     "place": {
-      "static": template<'node' | 'command', never>("on the node {node}, run \"{command}\""),
-      "managed": template<'command', never>("in a pod that has bench and can reach the members, run \"{command}\" with the credentials of etcd"),
+      "static": template<'command' | 'node', never>("run \"{command}\" on the node {node}"),
+      "managed": template<'command', never>("run \"{command}\" with the credentials of etcd, in a pod that has bench and can reach the members"),
     },
-    "space": template<'run', never>("Reclaim space: {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes."),
-    "defragment": template<'run', never>("Defragment the database: {run}. It checks that this is safe, and then defragments one member at a time."),
+    "space": template<'run', never>("To reclaim space, {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes."),
+    "defragment": template<'run', never>("To defragment the database, {run}. It checks that this is safe, and then defragments one member at a time."),
     "unequalData": "Do not delete any data yet.",
     "unstarted": "Start the member, or remove it if it is not needed.",
     "learner": "Promote the learner once it has caught up.",
-    "steps": template<'run', never>("The repair needs a direct connection to etcd. To get the steps, {run}."),
+    "steps": template<'run', never>("For the exact steps, {run}."),
     "noMetrics": template<'why', never>("The metrics could not be read ({why}), so disk latency, quota and clients are unknown."),
   },
   "access": {
@@ -75,7 +76,8 @@ export const text = {
     "title": "Not collected",
     "gap": template<'what' | 'why', never>("{what}: {why}."),
     "evidence": {
-      "pods": template<'hasPods', 'pods'>("{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]"),
+      "pods": "The etcd pods could not be listed",
+      "kubelet": template<never, 'pods'>("The status and spec[ of {pods}] may be outdated, because the kubelet was not reached"),
       "events": template<never, 'pods'>("The events[ of {pods}] are unknown"),
       "log": template<never, 'pods'>("The server log[ of {pods}] was not read"),
       "metrics": template<never, 'pods'>("Disk latency, quota and peer connections[ of {pods}] were not measured"),
