@@ -1,8 +1,8 @@
 /** What `bench check --kube`, `--ssh` and `--prometheus` share: the rules for their flags, and the cleanup on a signal. */
-import { ExitCode, Failure, shortened } from '../base/failure.ts';
+import { Failure, shortened } from '../base/failure.ts';
 import { stopPrograms } from '../collect/child-programs.ts';
 import type { Typed } from './flags.ts';
-import { type Interrupts, signals } from './interrupts.ts';
+import { interrupted, type Interrupts, signals } from './interrupts.ts';
 
 /** Each flag needs one of these. */
 const requirements: Readonly<Record<string, readonly string[]>> = {
@@ -64,8 +64,8 @@ export function isPeriod({ flags }: Typed): boolean {
  */
 export async function withChildPrograms<T>(interrupts: Interrupts, check: () => Promise<T>): Promise<T> {
   let interrupt = (): void => {};
-  const interrupted = new Promise<never>((_resolve, reject) => {
-    interrupt = () => reject(new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted }));
+  const interruption = new Promise<never>((_resolve, reject) => {
+    interrupt = () => reject(interrupted());
   });
   const onSignal = (): void => {
     if (!interrupts.watching) interrupt();
@@ -73,7 +73,7 @@ export async function withChildPrograms<T>(interrupts: Interrupts, check: () => 
   for (const signal of signals) process.on(signal, onSignal);
   interrupts.abandon.addEventListener('abort', interrupt);
   try {
-    return await Promise.race([check(), interrupted]);
+    return await Promise.race([check(), interruption]);
   } finally {
     stopPrograms();
     for (const signal of signals) process.off(signal, onSignal);

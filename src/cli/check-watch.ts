@@ -1,5 +1,5 @@
 /** `bench check --every`: looks at a cluster until it is stopped, and says what changes. */
-import { nowMs, sleep } from '../base/clock.ts';
+import { nowMs, orAborted, sleep } from '../base/clock.ts';
 import { formatClock, formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatCount, formatList } from '../base/figures.ts';
@@ -8,7 +8,7 @@ import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
 import { capitalized } from '../report/answer-words.ts';
 import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
 import type { TypedFlags } from './flags.ts';
-import type { Interrupts } from './interrupts.ts';
+import { interrupted, type Interrupts } from './interrupts.ts';
 import type { MetricsListener } from './metrics-listener.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { listenAddress } from './run-options.ts';
@@ -87,7 +87,7 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
   const startedMs = nowMs();
   const causes = new Changes();
   let changes = 0;
-  let state = await stateOf(cluster, null);
+  let state = await firstState(cluster, stop);
   const first = causes.next(state, nowMs());
   let seen = ''; // unlike any look: the first one leads to another check, for what changed while this one ran
   let [lookedMs, checkedMs] = [startedMs, startedMs];
@@ -101,14 +101,19 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
     await sleep(Math.max(everyMs / 2, lookedMs + everyMs - nowMs()), stop);
     if (stop.aborted) break;
     lookedMs = nowMs();
-    const look = await cluster.look();
+    // Ctrl-C also stops kubectl, so a check that it interrupts would report a failure of the cluster.
+    const look = await orAborted(cluster.look(), stop);
+    if (look === null) break;
     const known = new Set(causes.causes.map(({ id }) => id));
     const isNews = look.answer?.causes.some(({ id }) => !known.has(id)) ?? false;
     const isDue =
       isNews || look.seen !== seen || lookedMs - checkedMs >= (causes.causes.length === 0 ? calmMs : troubledMs);
     if (isDue) {
       checkedMs = lookedMs;
-      [state, seen] = await steadyState(cluster, { causes: causes.causes, findings: state.findings }, look.seen);
+      const before = { causes: causes.causes, findings: state.findings };
+      const steady = await orAborted(steadyState(cluster, before, look.seen), stop);
+      if (steady === null) break;
+      [state, seen] = steady;
     } else if (isReached(state)) state = look.answer ?? state;
     if (isReached(state)) answeredMs = Date.now();
     const change = causes.next(state, nowMs());
@@ -121,6 +126,12 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
   await metrics?.close();
   if (!isJson) process.stdout.write(`${summary(nowMs() - startedMs, changes, state)}\n`);
   return state.exitCode;
+}
+
+async function firstState(cluster: Watched, stop: AbortSignal): Promise<State> {
+  const state = await orAborted(stateOf(cluster, null), stop);
+  if (state === null) throw interrupted();
+  return state;
 }
 
 /** A check during which something happens sees half of it, and is done again. Also returns the look before the last one. */

@@ -7,7 +7,7 @@
  * Promises: between `watch` and `release` no signal ends the process by itself.
  */
 import { readFileSync } from 'node:fs';
-import { systemCodeOf } from '../base/failure.ts';
+import { ExitCode, Failure, systemCodeOf } from '../base/failure.ts';
 
 /** How often to check for a new parent. */
 const parentPollMs = 100;
@@ -25,6 +25,11 @@ export const internalError = 'an internal error';
 
 /** A closed type, because a node flushes its data after every reason except `internalError`. */
 export type InterruptReason = NodeJS.Signals | typeof parentEnd | typeof stdinEnd | typeof internalError;
+
+/** Ends a command that was interrupted before it had a result. */
+export function interrupted(): Failure {
+  return new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted });
+}
 
 export class Interrupts {
   readonly #stop = new AbortController();
