@@ -80,11 +80,18 @@ export function notInstalled(): Failure {
   });
 }
 
+/** The values of `--context` and `--kubeconfig`. */
+type Selection = Partial<Readonly<Record<'context' | 'kubeconfig', string | null>>>;
+
 /** For the errors of `kubectl config view --minify`. */
-export function unusableKubeconfig(program: string, message: string, context: string | null): Failure {
+export function unusableKubeconfig(program: string, message: string, { context, kubeconfig }: Selection): Failure {
   const listing = `"${program} config get-contexts" lists the contexts`;
-  if (context !== null && /cannot locate context|context .* does not exist|context was not found/.test(message))
+  if (context && /cannot locate context|context .* does not exist|context was not found/.test(message))
     return new Failure('KUBECONFIG', `the kubeconfig has no context "${context}"`, { remedy: listing });
+  if (kubeconfig && message.includes('current-context must exist'))
+    return new Failure('KUBECONFIG', `--kubeconfig ${kubeconfig} does not exist, or has no current context`, {
+      remedy: 'check the path, or add --context NAME',
+    });
   if (message.includes('current-context must exist'))
     return new Failure('KUBECONFIG', `${program} found no kubeconfig with a current context`, {
       remedy: 'pass --kubeconfig FILE or --context NAME, or set KUBECONFIG',
@@ -104,7 +111,7 @@ export function failureOf({ kind, message }: ClassifiedError, program: string, s
   const useSsh = 'run bench check --ssh HOSTS with the control-plane nodes';
   switch (kind) {
     case 'kubeconfig':
-      return unusableKubeconfig(program, message, null);
+      return unusableKubeconfig(program, message, {});
     case 'login':
       return new Failure('KUBE_LOGIN', `the API server at ${server} rejected your credentials`, {
         remedy: 'your token or client certificate may have expired: log in again, or get a new kubeconfig',

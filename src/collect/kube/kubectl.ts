@@ -167,7 +167,7 @@ export class Kubectl {
       const error = errorOf(result, options.timeoutMs);
       if (error.kind === 'forbidden') return;
       if (result.end === 'timeout' && options.onPrompt) throw this.#failure({ ...error, kind: 'login-plugin' });
-      const isSlow = result.end === 'timeout' || /timeout/i.test(error.message);
+      const isSlow = result.end === 'timeout' || error.message.includes('i/o timeout');
       if (error.kind !== 'unavailable' || isSlow || attempt === attemptsMax) throw this.#failure(error);
     }
   }
@@ -214,7 +214,7 @@ async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Con
     // In a pod, kubectl needs no kubeconfig: it uses the service account.
     const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
     if (inCluster && words.length === 1) return { words, server: inCluster, hasPlugin: false, interactiveMode: '' };
-    throw unusableKubeconfig(program, errorOf(result, requestTimeoutMs).message, context);
+    throw unusableKubeconfig(program, errorOf(result, requestTimeoutMs).message, { context, kubeconfig });
   }
   throw notInstalled();
 }
