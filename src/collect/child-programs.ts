@@ -14,7 +14,7 @@ const running = new Set<ChildProcess>();
 
 /** Emits `error` with the code ENOENT if the program is not in PATH. */
 export function startProgram([program, ...args]: readonly string[]): ChildProcessWithoutNullStreams {
-  const child = spawn(program!, args, { env: userEnvironment(), windowsHide: true });
+  const child = spawn(program!, args, { env: userEnvironment() });
   child.stdin?.on('error', () => {}); // the exit code says more than EPIPE
   return tracked(child);
 }
@@ -24,7 +24,7 @@ export function startWithStdin(
   [program, ...args]: readonly string[],
   stdin: 'inherit' | 'ignore',
 ): ChildProcessByStdio<null, Readable, Readable> {
-  return tracked(spawn(program!, args, { env: userEnvironment(), windowsHide: true, stdio: [stdin, 'pipe', 'pipe'] }));
+  return tracked(spawn(program!, args, { env: userEnvironment(), stdio: [stdin, 'pipe', 'pipe'] }));
 }
 
 /** Runs automatically when this process exits, but not when an unhandled signal kills it: see cli/check-remote.ts. */

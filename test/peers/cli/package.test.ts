@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -75,6 +76,23 @@ describe.skipIf(isRefused())(`the package${isRefused() ? ': mount is refused her
   it('runs for every user, though it was packed with umask 077', () => {
     const { stdout, stderr } = withinAs('65532:65532', '/quorumbench/bench', '--version');
     expect(stdout, stderr).toMatch(/^quorumbench /);
+  });
+
+  it('is a kubectl plugin through a link, and has a krew manifest', () => {
+    const archive = join(
+      root,
+      readdirSync(root).find((file) => file.endsWith('.tar.gz'))!,
+    );
+    const [sha256] = run('sha256sum', archive).split(' ');
+    expect(readFileSync(join(root, 'etcd-check.yaml'), 'utf8')).toContain(`sha256: ${sha256}`);
+    expect(run('find', join(root, 'quorumbench'), '-type', 'l'), 'krew rejects links').toBe('');
+
+    const plugin = join(root, 'tmp/kubectl-etcd_check');
+    symlinkSync(join(root, 'quorumbench/bench'), plugin);
+    const kubectl = '#!/bin/sh\necho "error: libraries ${LD_LIBRARY_PATH-unset}" >&2; exit 1\n';
+    writeFileSync(join(root, 'tmp/kubectl'), kubectl, { mode: 0o755 });
+    const { stderr } = spawnSync(plugin, { encoding: 'utf8', env: { PATH: `${root}/tmp:/usr/bin:/bin` } });
+    expect(stderr).toContain('libraries unset');
   });
 
   it('has the workloads as files, with their schema for editors', () => {
