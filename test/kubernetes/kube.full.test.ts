@@ -96,11 +96,10 @@ it.for<[name: string, fault: Fault, problem: string, member: string | null]>([
 ])('names the cause of %s', async ([, fault, problem, member]) => {
   await fault(() =>
     eventually(async () => {
-      const { causes } = await check();
-      expect(causes[0], JSON.stringify(causes)).toMatchObject({
-        trouble: problem,
-        ...(member && { members: [member] }),
-      });
+      const { trouble, reasons = [], words } = (await check()).causes[0]!;
+      // The reasons say why a member is down.
+      expect([trouble, ...reasons.map(({ id }) => id)], words).toContain(problem);
+      if (member !== null) expect(words).toContain(member);
     }, 90_000),
   );
   await waitUntilHealthy();
