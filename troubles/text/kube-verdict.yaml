@@ -6,6 +6,7 @@ headline:
   unseen: 'the state of {members}'
 
 members:
+  threshold: all members
   passed: '{up} {up|is|are} running[; the state of {unknown} is unknown]'
   down: '{member} is down: {signs}'
   apart: '{member} is down or partitioned: {signs}'
@@ -38,23 +39,28 @@ remedy:
     noStaticPod: 'The manifest of etcd may be missing or invalid on that node. Run "{command}" to check it.'
   edit:
     static: 'Make the change in the static pod manifest on {nodes} (with kubeadm, /etc/kubernetes/manifests/etcd.yaml){nodes||, one node at a time}.'
+    anyStatic: 'Make the change in the static pod manifest on each affected node (with kubeadm, /etc/kubernetes/manifests/etcd.yaml), one node at a time.'
     statefulSet: 'Make the change in the StatefulSet ("{command}"), or in its Helm values or custom resource if it has any.'
     managed: 'Make the change in the workload that manages pod {pod}.'
   confirm: 'The server log could not be read, so confirm this first: run "{command}".'
   slowRequests: 'Find the slow requests in the server log: run "{logs}", and search for "took too long".'
+  measure:
+    static: 'Run "{command}" to measure the CPU, disks and network on the nodes.'
+    managed: 'Check the CPU, disks and network of the nodes that run the etcd pods ("{pods}").'
+  badData: 'Do not delete any data or volume yet: whether this member may be replaced depends on the state of the others.'
   flag: Correct or remove the flag.
   renew:
     static: 'Renew the certificate. Run "{command}" to get the renewal steps for this distribution.'
     managed: Renew the certificate in the Secret that the pods mount. Then restart the pods one at a time.
   place:
-    static: 'on the node {node}, run "{command}"'
-    managed: 'in a pod that has bench and can reach the members, run "{command}" with the credentials of etcd'
-  space: 'Reclaim space: {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'
-  defragment: 'Defragment the database: {run}. It checks that this is safe, and then defragments one member at a time.'
+    static: 'run "{command}" on the node {node}'
+    managed: 'run "{command}" with the credentials of etcd, in a pod that has bench and can reach the members'
+  space: 'To reclaim space, {run}. It compacts and defragments the database, and disarms a NOSPACE alarm once there is free space. If live keys fill the quota, delete some or raise --quota-backend-bytes.'
+  defragment: 'To defragment the database, {run}. It checks that this is safe, and then defragments one member at a time.'
   unequalData: Do not delete any data yet.
   unstarted: Start the member, or remove it if it is not needed.
   learner: Promote the learner once it has caught up.
-  steps: 'The repair needs a direct connection to etcd. To get the steps, {run}.'
+  steps: 'For the exact steps, {run}.'
   noMetrics: 'The metrics could not be read ({why}), so disk latency, quota and clients are unknown.'
 
 access:
@@ -63,7 +69,8 @@ access:
   title: Not collected
   gap: '{what}: {why}.'
   evidence:
-    pods: '{hasPods|The kubelet did not confirm the status of|The etcd pods could not be listed}[ {pods}, so it may be outdated]'
+    pods: The etcd pods could not be listed
+    kubelet: 'The status and spec[ of {pods}] may be outdated, because the kubelet was not reached'
     events: 'The events[ of {pods}] are unknown'
     log: 'The server log[ of {pods}] was not read'
     metrics: 'Disk latency, quota and peer connections[ of {pods}] were not measured'

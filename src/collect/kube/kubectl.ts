@@ -74,7 +74,7 @@ const loginTimeoutMs = 180_000;
 /** Each kubectl opens a new connection, which a load balancer may send to another API server. */
 const attemptsMax = 3;
 /** The API server's own check of etcd times out after 2 s. */
-const probeTimeoutMs = 8_000;
+const probeTimeoutMs = 12_000;
 const contextFields =
   '{.clusters[0].cluster.server}|{.users[0].user.exec.interactiveMode}|{.users[0].user.exec.command}';
 
@@ -167,7 +167,7 @@ export class Kubectl {
       const error = errorOf(result, options.timeoutMs);
       if (error.kind === 'forbidden') return;
       if (result.end === 'timeout' && options.onPrompt) throw this.#failure({ ...error, kind: 'login-plugin' });
-      const isSlow = result.end === 'timeout' || /timeout/i.test(error.message);
+      const isSlow = result.end === 'timeout' || error.message.includes('i/o timeout');
       if (error.kind !== 'unavailable' || isSlow || attempt === attemptsMax) throw this.#failure(error);
     }
   }
@@ -175,9 +175,7 @@ export class Kubectl {
   /** Distinguishes one failed request from an outage. Every user may read /readyz. */
   async #requireReadyServer(): Promise<void> {
     const options = { timeoutMs: probeTimeoutMs, stdin: this.#stdin };
-    const probes = Array.from({ length: attemptsMax }, () =>
-      this.#get('/readyz', options),
-    );
+    const probes = Array.from({ length: attemptsMax }, () => this.#get('/readyz', options));
     const results = await Promise.all(probes);
     if (results.some(({ end }) => end === 'success')) return;
     const errors = results.map((result) => errorOf(result, probeTimeoutMs));
@@ -216,7 +214,7 @@ async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Con
     // In a pod, kubectl needs no kubeconfig: it uses the service account.
     const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
     if (inCluster && words.length === 1) return { words, server: inCluster, hasPlugin: false, interactiveMode: '' };
-    throw unusableKubeconfig(program, errorOf(result, requestTimeoutMs).message, context);
+    throw unusableKubeconfig(program, errorOf(result, requestTimeoutMs).message, { context, kubeconfig });
   }
   throw notInstalled();
 }
