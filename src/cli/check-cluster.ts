@@ -74,8 +74,15 @@ export async function silenceOf(
   const kind = cause instanceof ConnectFailure ? cause.kind : 'timeout';
   const [first] = endpoints;
   return {
-    ...{ checkedAt: new Date(timeOn(host)).toISOString(), endpoints: endpoints.map(({ url }) => url), why: message, remedy, kind },
-    certificate: kind === 'certificate' ? await certificateAt(first!, tls, { of: first!.url, isPeer: true, host }) : null,
+    ...{
+      checkedAt: new Date(timeOn(host)).toISOString(),
+      endpoints: endpoints.map(({ url }) => url),
+      why: message,
+      remedy,
+      kind,
+    },
+    certificate:
+      kind === 'certificate' ? await certificateAt(first!, tls, { of: first!.url, isPeer: true, host }) : null,
   };
 }
 

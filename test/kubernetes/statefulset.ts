@@ -22,6 +22,7 @@ export interface Variant {
 }
 
 export async function createStatefulSet(): Promise<void> {
+  await deleteStatefulSet(); // a lab that is kept may have one from an aborted run
   const ca = await TestCa.create('etcd-ca', { validFromDays: -30, validToDays: 365 });
   const tlsFiles = async (validToDays: number): Promise<Record<string, string>> => {
     const names = { commonName: 'etcd', dnsNames: [`*.${domain}`, 'localhost'], ipAddresses: ['127.0.0.1'] };
