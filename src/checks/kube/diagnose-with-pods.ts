@@ -15,6 +15,7 @@ import {
   type Measurement,
   measurementsOf,
 } from '../diagnosis/causes.ts';
+import { catalogue } from '../diagnosis/graph.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { diagnosePods, withoutAnsweredAdvice } from '../saved/pods.ts';
 import type { Contribution } from '../saved/saved-input.ts';
@@ -108,10 +109,11 @@ function isRedundant(
   return (id === 'pod-readiness' && isOnlyOf(down)) || (id === 'pod-start' && isOnlyOf(explained));
 }
 
+/** Whether a clue explains why the member is down. That its peers log failed connections does not. */
 function hasReason({ name }: MemberPod, observations: readonly Observation[]): boolean {
-  return observations.some(
-    (each) => 'reason' in each && each.problem !== null && each.effect !== 'slow' && each.members.includes(name),
-  );
+  const stopsMember = ({ problem }: Clue): boolean =>
+    problem !== null && catalogue.scopesOf(problem, 'member-down').length > 0;
+  return observations.some((each) => 'reason' in each && each.members.includes(name) && stopsMember(each));
 }
 
 /** An idle etcd with an empty database needs about this much. */
