@@ -69,7 +69,8 @@ function cluesOf(seen: Silence, logs: Logs): readonly Clue[] {
   return reasonsFor(seen, logs, isTlsFailure(seen)).map((clue) => ({
     ...clue,
     roles: ['voter'],
-    reason: { ...clue.reason, isOfData: false },
+    // Pods have their own remedy for lost data.
+    reason: seen.kube ? clue.reason : { ...clue.reason, isOfData: false },
   }));
 }
 
