@@ -52,7 +52,7 @@ export function diagnoseWithPods(
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
-  const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
+  const remedies = new PodRemedies(kube, pods, evidence);
   const diagnosed = diagnoseFindings(
     [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
     [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>

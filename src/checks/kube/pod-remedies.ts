@@ -3,12 +3,13 @@
  * host, so each is replaced by the check or the repair that works from there, and says where to run it.
  */
 import { shellLine } from '../../base/shell-line.ts';
-import type { MemberEvidence } from '../../collect/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
 import { unnamedPod } from '../../outputs/kubernetes/pod.ts';
 import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
+import type { SilenceEvidence } from '../beside.ts';
 import type { Finding } from '../check.ts';
 import type { Clue } from '../diagnosis/causes.ts';
 import { sentences } from '../signals/resources/reading.ts';
@@ -25,11 +26,14 @@ export class PodRemedies {
   readonly #kube: KubeEvidence;
   readonly #pods: readonly MemberPod[];
   readonly #members: readonly MemberEvidence[];
+  readonly #clientUrls: readonly string[];
 
-  constructor(kube: KubeEvidence, pods: readonly MemberPod[], members: readonly MemberEvidence[]) {
+  constructor(kube: KubeEvidence, pods: readonly MemberPod[], evidence: ClusterEvidence | SilenceEvidence) {
     this.#kube = kube;
     this.#pods = pods;
-    this.#members = members;
+    this.#members = 'members' in evidence ? evidence.members : [];
+    this.#clientUrls =
+      'members' in evidence ? evidence.members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1)) : evidence.endpoints;
   }
 
   finding(finding: Finding): Finding {
@@ -54,6 +58,8 @@ export class PodRemedies {
     members: readonly string[],
     { remedy, commands = [] }: Advice,
   ): string | null {
+    if (trouble === 'no-answer' && this.#pods.every(({ pod }) => pod.isReady === true))
+      return words.onlyTunnel({ run: this.#run('check') });
     if (remedy === null) return null;
     switch (trouble) {
       case 'member-down':
@@ -171,7 +177,7 @@ export class PodRemedies {
     const [node] = nodesOf([...this.#pods.filter(responds), ...this.#pods]);
     const bench = ['bench', ...command, '--endpoints'];
     if (node !== undefined) return words.place.static({ node, command: shellLine(['sudo', ...bench, 'local']) });
-    const urls = this.#members.flatMap(({ clientUrls }) => clientUrls.find((url) => URL.canParse(url)) ?? []);
+    const urls = this.#clientUrls.filter((url) => URL.canParse(url));
     return words.place.managed({ command: shellLine([...bench, urls.join(',') || 'URLS']) });
   }
 }

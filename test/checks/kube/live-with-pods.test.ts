@@ -58,19 +58,26 @@ describe('a cluster with pods', () => {
   });
 });
 
+const silence = {
+  checkedAt,
+  endpoints: ['http://db-0.db:2379'],
+  why: 'connection refused',
+  remedy: null,
+  kind: 'refused',
+  certificate: null,
+} as const;
+
 it.each([
   ['OOM kills', oomKilled, ['out-of-memory', 'out-of-memory', 'out-of-memory']],
   ['crash loops', { pod: crashing }, undefined],
 ])('explains by %s that no endpoint responds', (_, member, reasons) => {
-  const evidence = {
-    checkedAt,
-    endpoints: ['http://db-0.db:2379'],
-    why: 'connection refused',
-    remedy: null,
-    kind: 'refused',
-    certificate: null,
-  } as const;
-  const { causes } = judgeEvidence({ kind: 'silence', evidence, kube: statefulSet(member, member, member) });
+  const { causes } = judgeEvidence({ kind: 'silence', evidence: silence, kube: statefulSet(member, member, member) });
   expect(causes).toHaveLength(1);
   expect(causes[0]!.reasons?.map(({ id }) => id)).toEqual(reasons);
+});
+
+it('doubts the port-forward if no endpoint responds although every pod is ready', () => {
+  expect(adviceOf(judgeEvidence({ kind: 'silence', evidence: silence, kube: statefulSet() }))).toContain(
+    'port-forward',
+  );
 });
