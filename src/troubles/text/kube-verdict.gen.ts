@@ -53,6 +53,7 @@ export const text = {
       "managed": template<'pods', never>("Check the CPU, disks and network of the nodes that run the etcd pods (\"{pods}\")."),
     },
     "badData": "Do not delete any data or volume yet: whether this member may be replaced depends on the state of the others.",
+    "onlyTunnel": template<'run', never>("Kubernetes reports every etcd pod as ready, so the port-forward or the API server may be at fault, and not etcd. Repeat the check. To bypass the API server, {run}."),
     "flag": "Correct or remove the flag.",
     "renew": {
       "static": template<'command', never>("Renew the certificate. Run \"{command}\" to get the renewal steps for this distribution."),
