@@ -15,6 +15,7 @@ import {
   type Measurement,
   measurementsOf,
 } from '../diagnosis/causes.ts';
+import { catalogue } from '../diagnosis/graph.ts';
 import type { Normal } from '../diagnosis/observation.ts';
 import { diagnosePods, withoutAnsweredAdvice } from '../saved/pods.ts';
 import type { Contribution } from '../saved/saved-input.ts';
@@ -51,7 +52,7 @@ export function diagnoseWithPods(
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
-  const remedies = new PodRemedies(kube, pods, cluster?.members ?? []);
+  const remedies = new PodRemedies(kube, pods, evidence);
   const diagnosed = diagnoseFindings(
     [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
     [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>
@@ -108,10 +109,11 @@ function isRedundant(
   return (id === 'pod-readiness' && isOnlyOf(down)) || (id === 'pod-start' && isOnlyOf(explained));
 }
 
+/** Whether a clue explains why the member is down. That its peers log failed connections does not. */
 function hasReason({ name }: MemberPod, observations: readonly Observation[]): boolean {
-  return observations.some(
-    (each) => 'reason' in each && each.problem !== null && each.effect !== 'slow' && each.members.includes(name),
-  );
+  const stopsMember = ({ problem }: Clue): boolean =>
+    problem !== null && catalogue.scopesOf(problem, 'member-down').length > 0;
+  return observations.some((each) => 'reason' in each && each.members.includes(name) && stopsMember(each));
 }
 
 /** An idle etcd with an empty database needs about this much. */
