@@ -75,7 +75,6 @@ try {
     '--prefer-offline',
     '--no-audit',
     '--no-fund',
-    '--no-bin-links', // krew rejects an archive that contains links
     // Without scripts and --libc, lmdb is compiled for this machine.
     ...(isForeign ? ['--os=linux', `--cpu=${arch}`, '--libc=glibc', '--ignore-scripts'] : []),
     join(staging, filename),
@@ -106,18 +105,9 @@ try {
   const fault = existsSync(dockerfile) ? imageFault(readFileSync(dockerfile, 'utf8'), glibc) : null;
   if (fault === null) {
     // Everybody may run it, and root owns it, whoever packs it with whatever umask.
-    run(
-      'tar',
-      'czf',
-      archive,
-      '--hard-dereference',
-      '--mode=u=rwX,go=rX',
-      '--owner=0',
-      '--group=0',
-      '-C',
-      staging,
-      name,
-    );
+    const owner = ['--mode=u=rwX,go=rX', '--owner=0', '--group=0'];
+    const withoutLinks = ['--exclude=.bin', '--hard-dereference']; // krew rejects an archive that contains links
+    run('tar', 'czf', archive, ...owner, ...withoutLinks, '-C', staging, name);
     console.error(
       `krew manifest: ${writeKrewManifest({ directory: dirname(archive), name, version, baseUrl: values.url })}`,
     );
