@@ -7,6 +7,7 @@ import type { MemberEvidence } from './cluster-evidence.ts';
 import type { HistoryEvidence, HourEvidence, QueryFault, RevisionFallEvidence } from './history-evidence.ts';
 import { localHost } from './host.ts';
 import { faultOf, Prometheus, QueryError, type Series, type TimeRange } from './prometheus/client.ts';
+import { keyOf, selectorOf, withoutLabels } from './prometheus/selectors.ts';
 
 const hourSeconds = 3_600;
 const daySeconds = 24 * hourSeconds;
@@ -33,7 +34,7 @@ export async function gatherHistory(
     if (targets.length === 0) return unknown('does not scrape these members', 'unscraped');
     const names = new Map(members.map(({ id, name }) => [id, name]));
     const memberAt = new Map(targets.map(({ labels }) => [targetOf(labels), names.get(labels['server_id']!) ?? '']));
-    return await historyOf({ prometheus, week, ids, matchers: matchersOf(targets), memberAt });
+    return await historyOf({ prometheus, week, ids, targets, memberAt });
   } catch (thrown) {
     return unknown(`cannot be queried: ${messageOf(thrown)}`, faultOf(thrown));
   }
@@ -48,7 +49,7 @@ async function withoutNamesakes(
   members: readonly Scrapeable[],
   time: number,
 ): Promise<readonly Series[]> {
-  const starts = await prometheus.query(`process_start_time_seconds{${matchersOf(targets)}}`, { time });
+  const starts = await prometheus.query(`process_start_time_seconds${selectorFor(targets)}`, { time });
   const startAt = new Map(starts.map(({ labels, samples }) => [targetOf(labels), samples[0]?.[1]]));
   const own = targets.filter(({ labels }) => {
     const member = members.find(({ id }) => id === labels['server_id']);
@@ -73,26 +74,24 @@ interface Scraped {
   readonly week: TimeRange;
   /** The ids of the members, for a regular expression. */
   readonly ids: string;
-  /** Select the targets that are members. */
-  readonly matchers: string;
+  /** The `etcd_server_id` series of the members. */
+  readonly targets: readonly Series[];
   /** The name of the member at each target. Two jobs may scrape the same one. */
   readonly memberAt: ReadonlyMap<string, string>;
 }
 
 /** Identifies a target by the labels that Prometheus gives it. `instance` alone can be equal in two clusters. */
 function targetOf(labels: Series['labels']): string {
-  const own = Object.entries(labels).filter(([name]) => name !== '__name__' && name !== 'server_id');
-  return JSON.stringify(own.sort());
+  return keyOf(withoutLabels(labels, seriesLabels));
 }
 
-function matchersOf(targets: readonly Series[]): string {
-  const names = new Set(targets.flatMap(({ labels }) => Object.keys(labels)));
-  const matchers = [...names].flatMap((name) => {
-    if (name === '__name__' || name === 'server_id' || !/^\w+$/.test(name)) return [];
-    const values = new Set(targets.map(({ labels }) => (labels[name] ?? '').replace(/[\\.+*?()|[\]{}^$]/g, '\\$&')));
-    return [`${name}=~${JSON.stringify([...values].join('|'))}`];
-  });
-  return matchers.join();
+const seriesLabels = ['__name__', 'server_id'];
+
+function selectorFor(targets: readonly Series[], ...more: readonly string[]): string {
+  return selectorOf(
+    targets.map(({ labels }) => withoutLabels(labels, seriesLabels)),
+    ...more,
+  );
 }
 
 async function historyOf(scraped: Scraped): Promise<HistoryEvidence> {
@@ -104,7 +103,7 @@ async function historyOf(scraped: Scraped): Promise<HistoryEvidence> {
       faults[check] = faultOf(thrown);
       return null;
     });
-  const of = `{${scraped.matchers}}`;
+  const of = selectorFor(scraped.targets);
   // A p99 of fewer than 1,000 values says little.
   const p99 = (histogram: string): string =>
     `1000 * histogram_quantile(0.99, rate(${histogram}_bucket${of}[1h])) and increase(${histogram}_count${of}[1h]) >= 1000`;
@@ -137,11 +136,11 @@ function timeOf(seconds: number): string {
 type Growth = Pick<HistoryEvidence, 'bytesPerDay' | 'growthHours'>;
 
 /** The growth of the member with the longest history. Others may have joined, and copied the whole database, since then. */
-async function growthOf({ prometheus, week, ids, matchers }: Scraped): Promise<Growth | null> {
+async function growthOf({ prometheus, week, ids, targets }: Scraped): Promise<Growth | null> {
   // A member reports 0 while it starts. Before it was at this target, another one may have been.
   const series = await prometheus.query(
-    `etcd_mvcc_db_total_size_in_use_in_bytes{${matchers}} > 0
-      unless ignoring (server_id) etcd_server_id{${matchers},server_id!~"${ids}"}`,
+    `etcd_mvcc_db_total_size_in_use_in_bytes${selectorFor(targets)} > 0
+      unless ignoring (server_id) etcd_server_id${selectorFor(targets, `server_id!~"${ids}"`)}`,
     week,
   );
   const spans = series.map(({ samples }) => ({ samples, seconds: samples.at(-1)![0] - samples[0]![0] }));
@@ -175,8 +174,8 @@ function usualPace(samples: Series['samples']): number {
  * A member's revision only falls when it gets older data. If most members fall, the cluster was restored; if one does, it was
  * replaced.
  */
-async function revisionFallOf({ prometheus, week, matchers }: Scraped): Promise<RevisionFallEvidence | null> {
-  const revision = `etcd_debugging_mvcc_current_revision{${matchers}}`;
+async function revisionFallOf({ prometheus, week, targets }: Scraped): Promise<RevisionFallEvidence | null> {
+  const revision = `etcd_debugging_mvcc_current_revision${selectorFor(targets)}`;
   const [hourly, highest] = await Promise.all([
     prometheus.query(`${revision} > 1`, week), // it is 0 or 1 while a member starts
     prometheus.query(`max_over_time(${revision}[7d])`, { time: week.end }),

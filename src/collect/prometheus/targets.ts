@@ -1,20 +1,31 @@
 /** Finds the members of one etcd cluster in Prometheus, and the series of their nodes and containers. */
-import type { Prometheus, TimeRange } from './client.ts';
+import { ExitCode, Failure } from '../../base/failure.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { shellLine } from '../../base/shell-line.ts';
+import type { Prometheus, Series, TimeRange } from './client.ts';
+import { type Cluster, clustersOf, isMixed, type Member, type Target } from './grouping.ts';
+import { joinMembers } from './joins.ts';
+import { keyOf, type Labels, matcherOf, selectorOf, selects, withoutLabels } from './selectors.ts';
+import { clusterLabels, lastSeen, type Period, podOf, sightingsOf, withoutDuplicates } from './sightings.ts';
 
-export type Labels = Readonly<Record<string, string>>;
+export type { Labels };
 
 export interface ScrapedCluster {
   /** What tells this cluster from the others: `{ job: 'kube-etcd' }`. */
   readonly labels: Labels;
+  /** Sorted by name. */
   readonly members: readonly ScrapedMember[];
 }
 
 export interface ScrapedMember {
   /** The pod, the node or else the instance. Unique in the cluster. */
   readonly name: string;
-  /** In hex, as in the label `To` of peer series; null if `etcd_server_id` is dropped. */
+  /** In hex, as in the label `To` of peer series; the newest if it changed. Null if no series shows it. */
   readonly id: string | null;
-  /** Each set selects the series of one target. A pod that gets a new address is a new target. */
+  /**
+   * Each set selects the series of one target. A pod that gets a new address is a new target. A second job or HA replica is
+   * listed only if it fills a gap; the targets then overlap in time, so never add their values.
+   */
   readonly etcd: readonly Labels[];
   /** The same for node_exporter; empty if none is known. */
   readonly node: readonly Labels[];
@@ -22,15 +33,157 @@ export interface ScrapedMember {
   readonly container: readonly Labels[];
 }
 
-/** `selector` has the user's label matchers. Throws a Failure if no cluster matches, or several do. */
+/** From `--match`: a target must have one of the values of each label. */
+export type Match = ReadonlyMap<string, readonly string[]>;
+
+/** Grouping compares all pairs of targets. */
+const targetsMax = 600;
+const choicesMax = 12;
+
+/** Throws a Failure if no cluster matches (NO_ETCD_SERIES), or several do. Throws a QueryError if a query fails. */
 export async function findCluster(
   prometheus: Prometheus,
-  range: TimeRange,
-  selector: string | null,
+  period: Period | TimeRange,
+  match: Match | null,
 ): Promise<ScrapedCluster> {
-  const series = await prometheus.query(`etcd_server_id{${selector ?? ''}}`, range);
-  const members = series.map(({ labels: { job = '', instance = '', server_id: id = null } }) => ({
-    ...{ name: instance, id, etcd: [{ job, instance }], node: [], container: [] },
+  const targets = await findTargets(prometheus, period, match ?? new Map());
+  const clusters = clustersOf(targets);
+  if (clusters.length > 1) throw severalClusters(clusters, match ?? new Map());
+  const cluster = clusters[0]!;
+  if (isMixed(cluster)) {
+    throw new Failure('SEVERAL_CLUSTERS', 'Prometheus has several etcd clusters, and no label separates them', {
+      remedy: `repeat --match instance=INSTANCE for each member of one cluster, out of ${listed(valuesOf('instance', targets), ', ')}`,
+    });
+  }
+  const scraped = cluster.map((member) => withoutDuplicates(member.toSorted(byCompleteness)));
+  const labelSets = scraped.map((member) => member.map(({ labels }) => labels));
+  const joined = await joinMembers(prometheus, period, labelSets);
+  const names = namesOf(scraped);
+  const members = cluster.map((member, i) => ({
+    name: names[i]!,
+    id: idOf(member, targets),
+    etcd: labelSets[i]!.map((labels) => exclusive(labels, targets)),
+    ...joined[i]!,
   }));
-  return { labels: {}, members };
+  return {
+    labels: sharedLabels(scraped.flat()),
+    members: members.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+  };
+}
+
+/** Every stack keeps `etcd_server_has_leader`. The other metrics may be dropped. */
+async function findTargets(prometheus: Prometheus, period: Period, match: Match): Promise<readonly Target[]> {
+  const matchers = [...match].map(([name, values]) => matcherOf(name, values));
+  const found = await sightingsOf(prometheus, `etcd_server_has_leader{${matchers.join()}}`, period);
+  if (found.length === 0)
+    throw new Failure('NO_ETCD_SERIES', 'Prometheus has no etcd metrics', { exitCode: ExitCode.unreachable });
+  if (found.length > targetsMax) {
+    throw new Failure('SEVERAL_CLUSTERS', `Prometheus has ${found.length} etcd targets`, {
+      remedy: 'select one cluster with --match LABEL=VALUE',
+    });
+  }
+  const jobs = found.map(({ labels: { job = '' } }) => ({ job }));
+  const read = async (metric: string, own: readonly string[], ...more: readonly string[]) => {
+    const selector = selectorOf(jobs, ...matchers, ...more);
+    const all = await sightingsOf(prometheus, `${metric}${selector}`, period);
+    const byTarget = groupBy(all, ({ labels }) => keyOf(withoutLabels(labels, own)));
+    return (target: Series): readonly Series[] => byTarget.get(keyOf(target.labels)) ?? [];
+  };
+  const instances = matcherOf('instance', valuesOf('instance', found));
+  const [ids, links, roundTrips, starts, leads] = await Promise.all([
+    read('etcd_server_id', ['server_id']),
+    read('etcd_network_active_peers', ['Local', 'Remote']),
+    read('etcd_network_peer_round_trip_time_seconds_bucket', ['To', 'le'], 'le="+Inf"'),
+    read('process_start_time_seconds', [], instances),
+    read('etcd_server_is_leader', []),
+  ]);
+  const numbers = (all: readonly Series[]): number[] => all.flatMap(({ samples }) => samples.map(([, value]) => value));
+  return found.map((target) => ({
+    ...target,
+    ids: newestFirst([...ids(target), ...links(target)], 'server_id', 'Local'),
+    peers: newestFirst([...links(target), ...roundTrips(target)], 'Remote', 'To'),
+    startTimes: [...new Set(numbers(starts(target)))],
+    alwaysLeads: leads(target).length > 0 && numbers(leads(target)).every((value) => value === 1),
+  }));
+}
+
+/** The distinct member IDs in either label. */
+function newestFirst(all: readonly Series[], name: string, otherName: string): readonly string[] {
+  const ids = all.toSorted((a, b) => lastSeen(b) - lastSeen(a)).map(({ labels }) => labels[name] ?? labels[otherName]);
+  return [...new Set(ids.flatMap((id) => (id === undefined || id === '0' ? [] : id)))];
+}
+
+function valuesOf(name: string, all: readonly Series[]): string[] {
+  return [...new Set(all.map(({ labels }) => labels[name] ?? ''))].sort();
+}
+
+/** A job that keeps the member ID usually keeps the other metrics too. */
+function byCompleteness(a: Target, b: Target): number {
+  return Math.sign(b.ids.length) - Math.sign(a.ids.length) || b.samples.length - a.samples.length;
+}
+
+/** If the member's own ID is dropped, it is the only ID that the other members have as a peer and this member has not. */
+function idOf(member: Member, all: readonly Target[]): string | null {
+  const [reported] = member.toSorted((a, b) => lastSeen(b) - lastSeen(a)).flatMap(({ ids }) => ids);
+  if (reported !== undefined) return reported;
+  const own = member.flatMap(({ peers }) => peers);
+  const [id, ...others] = new Set(all.flatMap(({ peers }) => peers).filter((peer) => !own.includes(peer)));
+  return own.length > 0 && others.length === 0 ? (id ?? null) : null;
+}
+
+/** Uses the first kind of name that is unique. */
+function namesOf(members: Cluster): readonly string[] {
+  const newest = members.map((member) => member.toSorted((a, b) => lastSeen(b) - lastSeen(a))[0]!.labels);
+  const kinds = [
+    newest.map((labels) => podOf(labels) ?? labels['node'] ?? labels['instance'] ?? ''),
+    newest.map(({ instance = '' }) => instance),
+  ];
+  const unique = kinds.find((names) => !names.includes('') && new Set(names).size === names.length);
+  return unique ?? newest.map(({ instance = 'member' }, i) => `${instance}#${i + 1}`);
+}
+
+/** If another target has the same labels and more, requires those to be missing. */
+function exclusive(labels: Labels, all: readonly Target[]): Labels {
+  const names = all.flatMap((other) => (selects(labels, other.labels) ? Object.keys(other.labels) : []));
+  return Object.fromEntries(names.map((name) => [name, labels[name] ?? '']));
+}
+
+function sharedLabels(targets: readonly Target[]): Labels {
+  const entries = [...clusterLabels, 'job'].map((name) => [name, valuesOf(name, targets)] as const);
+  return Object.fromEntries(
+    entries.flatMap(([name, [value, ...others]]) => (value && others.length === 0 ? [[name, value]] : [])),
+  );
+}
+
+function severalClusters(clusters: readonly Cluster[], match: Match): Failure {
+  const choices = clusters.map((cluster) => {
+    const others = clusters.filter((other) => other !== cluster).flat(2);
+    const flags = [...new Map([...match, ...matchOf(cluster.flat(), others)])].flatMap(([name, values]) =>
+      values.flatMap((value) => ['--match', `${name}=${value}`]),
+    );
+    return `${shellLine(flags)} (${cluster.length} ${cluster.length === 1 ? 'member' : 'members'})`;
+  });
+  return new Failure('SEVERAL_CLUSTERS', `Prometheus has ${clusters.length} etcd clusters`, {
+    remedy: `choose one with ${listed(choices.sort(), ' or ')}`,
+  });
+}
+
+/** Selects all of `own` and none of `others`, with a single label if possible. */
+function matchOf(own: readonly Target[], others: readonly Target[]): Match {
+  const names = [...clusterLabels, 'job', 'service', 'pod', 'instance'];
+  const remaining = (name: string, among: readonly Target[]): readonly Target[] =>
+    among.filter(({ labels }) => valuesOf(name, own).includes(labels[name] ?? ''));
+  const single = names.find((name) => valuesOf(name, own).length === 1 && remaining(name, others).length === 0);
+  const match = new Map<string, readonly string[]>();
+  let left = others;
+  for (const name of single === undefined ? names : [single]) {
+    if (remaining(name, left).length < left.length) match.set(name, valuesOf(name, own));
+    left = remaining(name, left);
+  }
+  return match;
+}
+
+function listed(items: readonly string[], separator: string): string {
+  const more = items.length > choicesMax ? [`${items.length - choicesMax} more`] : [];
+  return [...items.slice(0, choicesMax), ...more].join(separator);
 }

@@ -1,0 +1,79 @@
+/** Lists the series that existed during a period, and interprets the labels that monitoring stacks attach to their targets. */
+import type { Prometheus, Series, TimeRange } from './client.ts';
+import { type Labels, withoutLabels } from './selectors.ts';
+
+export type Period = Omit<TimeRange, 'step'>;
+
+/** Enough to tell whether two targets existed at the same time. */
+const windowsMax = 120;
+
+/** One sample for each window in which a series has any. The windows leave no gaps, so a short-lived series is found too. */
+export async function sightingsOf(prometheus: Prometheus, series: string, { start, end }: Period): Promise<Series[]> {
+  const step = Math.max(1, Math.ceil((end - start) / windowsMax));
+  const first = end - Math.max(0, Math.ceil((end - start) / step) - 1) * step;
+  const found = await prometheus.query(`max_over_time(${series}[${step}s])`, { start: first, end, step });
+  // VictoriaMetrics keeps the metric name.
+  const seen = found.filter(({ samples }) => samples.length > 0);
+  return seen.map(({ labels, samples }) => ({ labels: withoutLabels(labels, ['__name__']), samples }));
+}
+
+/** Drops the duplicates that a second job or an HA replica scraped, unless they fill a gap. Earlier ones are preferred. */
+export function withoutDuplicates<T extends Series>(all: readonly T[]): readonly T[] {
+  const kept: T[] = [];
+  for (const each of all) {
+    const covered = new Set(kept.flatMap(({ samples }) => samples.map(([time]) => time)));
+    const isGap = ([time]: Series['samples'][number]): boolean =>
+      !covered.has(time) && !kept.some((other) => isBetweenScrapes(time, other) && areConcurrent(each, other));
+    if (each.samples.some(isGap)) kept.push(each);
+  }
+  return kept;
+}
+
+/** In a short period, a window is shorter than the scrape interval, and two jobs are seen in different windows. */
+function isBetweenScrapes(time: number, { samples }: Series): boolean {
+  const intervals = samples.slice(1).map(([next], i) => next - samples[i]![0]);
+  const usual = intervals.sort((a, b) => a - b)[intervals.length >> 1] ?? 0;
+  return samples.some(([seen]) => Math.abs(seen - time) < usual);
+}
+
+export function lastSeen({ samples }: Series): number {
+  return samples.at(-1)![0];
+}
+
+/** False if one replaced the other. */
+export function areConcurrent(a: Series, b: Series): boolean {
+  return a.samples[0]![0] < lastSeen(b) && b.samples[0]![0] < lastSeen(a);
+}
+
+/** Labels that name a Kubernetes cluster, a tenant or an environment. Addresses and pod names are unique only within one. */
+export const siteLabels = [
+  ...['cluster', 'cluster_name', 'cluster_id', 'k8s_cluster', 'k8s_cluster_name', 'kubernetes_cluster', '_id'],
+  ...['tenant', 'tenant_id', 'env', 'environment'],
+];
+
+/** The members of one etcd cluster do not differ in these. */
+export const clusterLabels = [...siteLabels, 'etcd_cluster', 'namespace', 'kubernetes_namespace'];
+
+/** A label that only one side has is no conflict, because each job adds its own labels. */
+export function conflict(a: Labels, b: Labels, names: readonly string[]): boolean {
+  return names.some((name) => a[name] !== undefined && b[name] !== undefined && a[name] !== b[name]);
+}
+
+export function pickLabels(labels: Labels, names: readonly string[]): Labels {
+  return Object.fromEntries(Object.entries(labels).filter(([name]) => names.includes(name)));
+}
+
+/** `instance` without its port. */
+export function hostOf({ instance = '' }: Labels): string {
+  return instance.replace(/:\d+$/, '');
+}
+
+/** Undefined for the pod of Rancher's PushProx or of a Pushgateway, which only relays etcd's metrics. */
+export function podOf(labels: Labels): string | undefined {
+  const pod = labels['pod'] ?? labels['kubernetes_pod_name'] ?? labels['pod_name'];
+  return pod === undefined || /pushprox|pushgateway/.test(pod) ? undefined : pod;
+}
+
+export function namespaceOf(labels: Labels): string | undefined {
+  return labels['namespace'] ?? labels['kubernetes_namespace'];
+}
