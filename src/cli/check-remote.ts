@@ -11,6 +11,11 @@ const requirements: Readonly<Record<string, readonly string[]>> = {
   namespace: ['kube'],
   selector: ['kube'],
   since: ['prometheus'],
+  until: ['prometheus'],
+  match: ['prometheus'],
+  'prometheus-token-file': ['prometheus'],
+  'prometheus-header': ['prometheus'],
+  'prometheus-cacert': ['prometheus'],
 };
 
 const endpointFlags = ['endpoints', 'discovery-srv', 'insecure-discovery'];
@@ -25,7 +30,12 @@ const conflicts: readonly (readonly [string, readonly string[]])[] = [
   ['kube', ['ssh', ...endpointFlags, ...tlsFlags, ...loginFlags, ...hostFlags, ...fileFlags]],
   ['ssh', [...endpointFlags, ...tlsFlags, ...hostFlags, ...fileFlags]],
   ['since', ['ssh', ...endpointFlags]],
+  ['until', ['ssh', ...endpointFlags]],
+  ['match', ['ssh', ...endpointFlags]],
   ['every', ['since']],
+  // kubectl cannot pass these to a Service.
+  ['kube', ['prometheus-token-file', 'prometheus-header', 'prometheus-cacert']],
+  ['prometheus', ['namespace', 'selector']],
 ];
 
 /** Throws a Failure USAGE for the first flag that makes no sense together with the others. */

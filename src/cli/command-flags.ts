@@ -252,7 +252,7 @@ export const checkFlags: readonly Flag[] = [
     {
       name: 'prometheus',
       value: 'URL',
-      help: 'Prometheus server that scrapes the cluster. The report then covers disk latency and leader changes over the past week, and predicts when the database will reach its quota.',
+      help: 'Prometheus server that scrapes the cluster; with --kube, its Service as NAMESPACE/SERVICE[:PORT]. Alone, it diagnoses the period from --since. With --endpoints, the report also covers disk latency and leader changes over the past week, and predicts when the database will reach its quota.',
     },
     {
       name: 'hash',
@@ -299,7 +299,30 @@ export const checkFlags: readonly Flag[] = [
     },
   ]),
   ...group('Diagnose a past incident from Prometheus', [
-    { name: 'since', value: 'TIME', help: 'With --prometheus: the start of the period, such as 12h.' },
+    {
+      name: 'since',
+      value: 'TIME',
+      help: 'With --prometheus: the start of the period, as a duration before now (12h, 2d) or a timestamp (2026-03-01T22:00, in UTC unless it has an offset). Default: 12 hours before the end.',
+    },
+    { name: 'until', value: 'TIME', help: 'With --prometheus: the end of the period. Default: now.' },
+    {
+      name: 'match',
+      value: 'LABEL=VALUE',
+      repeatable: true,
+      help: 'With --prometheus: select one of several etcd clusters by a label of its targets. Repeat a label to allow several values.',
+    },
+    {
+      name: 'prometheus-token-file',
+      value: 'FILE',
+      help: 'File with a bearer token for Prometheus. Default: the token in BENCH_PROMETHEUS_TOKEN.',
+    },
+    {
+      name: 'prometheus-header',
+      value: 'HEADER',
+      repeatable: true,
+      help: "Extra HTTP header for Prometheus, such as 'X-Scope-OrgID: team-a'. Use @FILE for a header that contains a secret.",
+    },
+    { name: 'prometheus-cacert', value: 'FILE', help: "CA bundle that verifies Prometheus' certificate." },
   ]),
   ...group('Check logs, configuration and backups (with or without --endpoints)', [
     {
