@@ -22,6 +22,7 @@ import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { followUpOptions } from './follow-up-options.ts';
 import { Progress, stderrSink } from './progress.ts';
+import { prometheusAtUrl, withoutPrometheusSecrets } from './prometheus-options.ts';
 import { repeatingCommand } from './run-finish.ts';
 
 export type ClusterSubject = Extract<Evidence, { readonly kind: 'cluster' }>;
@@ -102,10 +103,10 @@ export async function askCluster(
       ...newestIn(tls?.certPem ?? '', flags.shown('cert')),
       ...newestIn(tls?.caPem ?? '', flags.shown('cacert')),
     ],
-    command: repeatingCommand(words, undefined),
+    command: repeatingCommand(withoutPrometheusSecrets(words), undefined),
     probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
-    prometheus: flags.text('prometheus'),
+    prometheus: await prometheusAtUrl(flags),
     backup: flags.text('backup'),
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),

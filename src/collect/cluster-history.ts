@@ -5,20 +5,14 @@
 import { messageOf } from '../base/failure.ts';
 import type { MemberEvidence } from './cluster-evidence.ts';
 import type { HistoryEvidence, HourEvidence, QueryFault, RevisionFallEvidence } from './history-evidence.ts';
-import { localHost } from './host.ts';
-import { faultOf, Prometheus, QueryError, type Series, type TimeRange } from './prometheus/client.ts';
+import { faultOf, type Prometheus, QueryError, type Series, type TimeRange } from './prometheus/client.ts';
 import { keyOf, selectorOf, withoutLabels } from './prometheus/selectors.ts';
 
 const hourSeconds = 3_600;
 const daySeconds = 24 * hourSeconds;
 
-/** Throws a Failure USAGE if `url` is none. If nothing can be learned, `failed.prometheus` says why. */
-export async function gatherHistory(
-  url: string,
-  members: readonly Scrapeable[],
-  host = localHost,
-): Promise<HistoryEvidence> {
-  const prometheus = new Prometheus(url, host);
+/** If nothing can be learned, `failed.prometheus` says why. */
+export async function gatherHistory(prometheus: Prometheus, members: readonly Scrapeable[]): Promise<HistoryEvidence> {
   const end = Math.floor(Date.now() / 1e3);
   const week = { start: end - 7 * daySeconds, end, step: hourSeconds };
   const ids = members.map(({ id }) => id).join('|');

@@ -28,6 +28,7 @@ import { gatherHistory } from './cluster-history.ts';
 import { type KeyMark, keyMarksAt } from './distribution-marks.ts';
 import { type FollowUpOptions, inspect, type InspectionOptions, withFollowUps } from './follow-ups.ts';
 import { type Host, localHost } from './host.ts';
+import type { Prometheus } from './prometheus/client.ts';
 import { gatherKeySets } from './key-sets.ts';
 import { type Scrape, witnessOf } from './member-witnesses.ts';
 import { MetricsFinder } from './metrics-finder.ts';
@@ -43,7 +44,7 @@ export interface GatherOptions extends InspectionOptions {
   readonly endpoints: readonly Endpoint[];
   readonly tls: TlsSettings | null;
   readonly user: User | null;
-  /** Reaches the members and Prometheus. Default: the local host. */
+  /** Reaches the members. Default: the local host. */
   readonly host?: Host;
   /** Default: one without `--metrics-url` and configuration. */
   readonly metrics?: MetricsFinder;
@@ -53,8 +54,8 @@ export interface GatherOptions extends InspectionOptions {
   readonly command: readonly string[];
   /** Compares the hashes of the members' data, whatever its size. Each member reads its whole database for that. */
   readonly hashAll: boolean;
-  /** URL of a Prometheus that scrapes the members. */
-  readonly prometheus: string | null;
+  /** A Prometheus that scrapes the members. */
+  readonly prometheus: Prometheus | null;
   /** The path of a snapshot, or of a folder with snapshots. */
   readonly backup: string | null;
   /** Sends small and large requests to every member, on each protocol. */
@@ -110,7 +111,7 @@ export async function gatherCluster(options: GatherOptions): Promise<ClusterEvid
     downgrade,
     keyMarks,
     ...(probing && { network: await probing }),
-    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members, host),
+    history: options.prometheus === null ? null : await gatherHistory(options.prometheus, members),
     backup,
     keySets: await gatherKeySets(surveyed),
     ...(await inspect(surveyed, options)),

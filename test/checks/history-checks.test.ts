@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { gatherHistory } from '../../src/collect/cluster-history.ts';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
+import { Prometheus } from '../../src/collect/prometheus/client.ts';
 import { found } from '../../src/collect/seen.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import { judgeCluster } from '../../src/checks/verdicts/cluster-verdict.ts';
@@ -33,7 +34,10 @@ it.each([
   const server = createServer((_, response) => response.writeHead(status, { connection: 'close' }).end(page));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  const history = await gatherHistory(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, healthy.members);
+  const history = await gatherHistory(
+    new Prometheus(`http://127.0.0.1:${(server.address() as AddressInfo).port}`),
+    healthy.members,
+  );
   expect(finding('prometheus', { ...healthy, history })?.remedy).toMatch(remedy);
 });
 

@@ -1,15 +1,14 @@
-/** A client for the HTTP API of Prometheus. */
-import { unescape as unescaped } from 'node:querystring';
-import { formatBytes } from '../../base/figures.ts';
-import { withoutLogin } from '../../base/login-in-url.ts';
-import { httpRequest, type HttpResponse, serverNameOf } from '../../client/dial.ts';
-import { parseEndpoint } from '../../client/endpoint.ts';
-import { Failure, messageOf, systemCodeOf } from '../../base/failure.ts';
-import type { QueryFault } from '../history-evidence.ts';
-import { type Host, localHost } from '../host.ts';
+/** A client for the query API of Prometheus, Thanos, Mimir and VictoriaMetrics. */
+import { shortened } from '../../base/failure.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { httpTransport } from './http-transport.ts';
+import { keyOf, type Labels } from './selectors.ts';
+import { faultAt, QueryError, type Transport } from './transport.ts';
+
+export { faultOf, QueryError } from './transport.ts';
 
 export interface Series {
-  readonly labels: Readonly<Record<string, string>>;
+  readonly labels: Labels;
   /** Times in Unix seconds with their values, of which NaN and infinite ones are left out. An instant query has one. */
   readonly samples: readonly (readonly [number, number])[];
 }
@@ -20,107 +19,104 @@ export interface TimeRange {
   readonly step: number;
 }
 
-const timeoutMs = 15_000;
-const redirectsMax = 10;
-/** A week of hourly values of nine members has 100 KB. */
-const answerBytesMax = 32 * 1024 * 1024;
+type QueryTime = { readonly time: number } | TimeRange;
+
+/** Prometheus rejects a query with more points per series. */
+const pointsMax = 11_000;
+/** Prometheus runs 20 queries at once, and its alert rules need some of them. */
+const concurrentMax = 4;
+const warningsMax = 5;
 /** Some errors repeat the whole query. */
 const reasonCharsMax = 200;
-
-/** Queries a Prometheus, or what has its HTTP API: Thanos, VictoriaMetrics, Grafana's proxy. */
-export class Prometheus {
-  /** Without the user and the password. */
-  readonly address: string;
-  readonly #host: Host;
-  readonly #base: URL;
-  readonly #headers: Readonly<Record<string, string>>;
-
-  /** Throws a Failure USAGE if `url` is none. */
-  constructor(url: string, host = localHost) {
-    if (!/^https?:/.test(url) || !URL.canParse(url)) {
-      throw new Failure('USAGE', `--prometheus ${withoutLogin(url)} is not a URL`, {
-        remedy: 'use a URL such as http://HOST:9090',
-      });
-    }
-    const base = new URL(url);
-    const login = `${unescaped(base.username)}:${unescaped(base.password)}`; // takes a lone % too
-    this.#headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
-    if (!base.pathname.endsWith('/')) base.pathname += '/';
-    this.#host = host;
-    this.#base = base;
-    this.address = `${base.origin}${base.pathname}`.replace(/\/$/, '');
-  }
-
-  /** An instant query, or one over a range. If it fails, it throws an error that says why. */
-  async query(query: string, time: { readonly time: number } | TimeRange): Promise<Series[]> {
-    const url = new URL('time' in time ? 'api/v1/query' : 'api/v1/query_range', this.#base);
-    url.search = this.#base.search; // it may name a tenant
-    for (const [name, value] of Object.entries({ query, ...time })) url.searchParams.set(name, String(value));
-    const { status, body } = await this.#get(url).catch(rethrowAsQueryError);
-    const answer = parsed(body);
-    if (answer === null)
-      throw new QueryError(faultAt(status) ?? 'path', `HTTP ${status}, and the body is not a Prometheus API response`);
-    if (Array.isArray(answer)) return answer;
-    throw new QueryError(
-      faultAt(status) ?? (overLimit.test(answer) ? 'limit' : 'unreached'),
-      `HTTP ${status}, ${answer.slice(0, reasonCharsMax)}`,
-    );
-  }
-
-  /** Follows redirects. The credentials go only to the origin that the user named. */
-  async #get(url: URL, redirects = 0): Promise<HttpResponse> {
-    const secure = url.protocol === 'https:';
-    const at = { ...parseEndpoint(url.origin), port: Number(url.port || (secure ? 443 : 80)), authority: url.host };
-    const response = await httpRequest(at, {
-      dial: this.#host.dial,
-      tls: secure ? serverNameOf(at) : null,
-      timeoutMs,
-      path: url.pathname + url.search,
-      headers: url.origin === this.#base.origin ? this.#headers : {},
-      bytesMax: answerBytesMax,
-    });
-    const next = Math.floor(response.status / 100) === 3 ? response.headers.location : undefined;
-    return next === undefined || redirects === redirectsMax ? response : this.#get(new URL(next, url), redirects + 1);
-  }
-}
-
-export class QueryError extends Error {
-  readonly fault: QueryFault;
-
-  constructor(fault: QueryFault, message: string) {
-    super(message);
-    this.fault = fault;
-  }
-}
-
-export function faultOf(thrown: unknown): QueryFault {
-  return thrown instanceof QueryError ? thrown.fault : 'unreached';
-}
-
-function faultAt(status: number): QueryFault | null {
-  if (status === 401 || status === 403) return 'login';
-  return status === 404 ? 'path' : null;
-}
-
-/** Prometheus, Thanos and VictoriaMetrics have no status for it, and each has its own words. */
+/** These errors have no status of their own, and each server words them differently. */
 const overLimit = /too many|limit|exceed|larger than|timed out/i;
 
-function rethrowAsQueryError(thrown: unknown): never {
-  const code = systemCodeOf(thrown) ?? '';
-  if (code === 'DIAL_TIMEOUT') throw new QueryError('limit', `no answer within ${timeoutMs / 1e3} s`);
-  if (code === 'DIAL_TOO_LARGE')
-    throw new QueryError('limit', `its response is larger than ${formatBytes(answerBytesMax)}`);
-  throw new QueryError(untrusted.test(code) ? 'certificate' : 'unreached', messageOf(thrown));
+export class Prometheus {
+  /** Without credentials. */
+  readonly address: string;
+  /** Called after each successful request. */
+  onResponse: () => void = () => {};
+  readonly #transport: Transport;
+  readonly #warnings = new Set<string>();
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  /** Throws a Failure USAGE if `server` is a string but not a URL. */
+  constructor(server: string | Transport) {
+    this.#transport = typeof server === 'string' ? httpTransport(server) : server;
+    this.address = this.#transport.address;
+  }
+
+  /** The server's warnings so far. Thanos returns partial results with a warning when one of its stores is down. */
+  get warnings(): readonly string[] {
+    return [...this.#warnings];
+  }
+
+  /** An instant query, or a range query, which is split if it has too many points. Throws a QueryError. */
+  async query(query: string, time: QueryTime): Promise<Series[]> {
+    const parts = 'time' in time ? [time] : splitRange(time);
+    const results = await Promise.all(parts.map((part) => this.#inTurn(() => this.#request(query, part))));
+    if (results.length === 1) return results[0]!;
+    return [...groupBy(results.flat(), ({ labels }) => keyOf(labels)).values()].map((pieces) => ({
+      labels: pieces[0]!.labels,
+      samples: pieces.flatMap(({ samples }) => samples),
+    }));
+  }
+
+  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#running < concurrentMax) this.#running++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await work();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running--;
+      else next();
+    }
+  }
+
+  async #request(query: string, time: QueryTime): Promise<Series[]> {
+    const parameters = new URLSearchParams({ query });
+    for (const [name, value] of Object.entries(time)) parameters.set(name, String(value));
+    const { status, body } = await this.#transport.send(`api/v1/query${'time' in time ? '' : '_range'}`, parameters);
+    const { series, error, warnings = [] } = parseResponse(body);
+    if (series !== undefined) {
+      for (const warning of warnings) if (this.#warnings.size < warningsMax) this.#warnings.add(this.#quoted(warning));
+      this.onResponse();
+      return series;
+    }
+    if (error === undefined) {
+      const fault = faultAt(status) ?? (status >= 500 ? 'unreached' : 'path');
+      throw new QueryError(fault, `HTTP ${status}, and the body is not a Prometheus API response`);
+    }
+    const fault = faultAt(status) ?? (overLimit.test(error) ? 'limit' : 'unreached');
+    throw new QueryError(fault, `HTTP ${status}, ${this.#quoted(error)}`);
+  }
+
+  /** A proxy may repeat the credentials that it rejects. */
+  #quoted(text: string): string {
+    const redacted = this.#transport.secrets.reduce((rest, secret) => rest.replaceAll(secret, '…'), text);
+    return shortened(redacted.replace(/\p{Cc}+/gu, ' '), reasonCharsMax);
+  }
 }
 
-/** OpenSSL's codes for a certificate whose authority is not known. */
-const untrusted = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/;
+function splitRange({ start, end, step }: TimeRange): readonly TimeRange[] {
+  const span = pointsMax * step;
+  return Array.from({ length: Math.max(0, Math.floor((end - start) / span)) + 1 }, (_, i) => ({
+    start: start + i * span,
+    end: Math.min(end, start + (i + 1) * span - step),
+    step,
+  }));
+}
 
-interface Answer {
+interface RawResponse {
   readonly data?: { readonly result?: readonly RawSeries[] };
-  readonly error?: string;
+  readonly warnings?: readonly string[];
+  readonly error?: unknown;
   /** The error of Grafana, and of some proxies. */
-  readonly message?: string;
+  readonly message?: unknown;
+  /** VictoriaMetrics sets this instead of a warning. */
+  readonly isPartial?: boolean;
 }
 
 interface RawSeries {
@@ -129,13 +125,25 @@ interface RawSeries {
   readonly values?: readonly (readonly [number, string])[];
 }
 
-/** The series, or the error in the answer; null for any other page. */
-function parsed(text: string): Series[] | string | null {
+interface Response {
+  readonly series?: Series[] | undefined;
+  readonly error?: string | undefined;
+  readonly warnings?: readonly string[];
+}
+
+/** Empty for any other page. */
+function parseResponse(text: string): Response {
   try {
-    const { data, error, message } = JSON.parse(text) as Answer;
-    return data?.result?.map(seriesOf) ?? error ?? message ?? null;
+    const { data, warnings, error, message, isPartial } = JSON.parse(text) as RawResponse;
+    // "PromQL warning" and "PromQL info" comment on the expression, not on the data.
+    const aboutData = (warnings ?? []).filter((warning) => !warning.startsWith('PromQL '));
+    return {
+      series: data?.result?.map(seriesOf),
+      error: [error, message].find((each) => typeof each === 'string'),
+      warnings: isPartial === true ? [...aboutData, 'partial response'] : aboutData,
+    };
   } catch {
-    return null;
+    return {};
   }
 }
 

@@ -1,10 +1,11 @@
 /** Finds the members of one etcd cluster in Prometheus, and the series of their nodes and containers. */
-import { ExitCode, Failure } from '../../base/failure.ts';
+import { Failure } from '../../base/failure.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shellLine } from '../../base/shell-line.ts';
 import type { Prometheus, Series, TimeRange } from './client.ts';
 import { type Cluster, clustersOf, isMixed, type Member, type Target } from './grouping.ts';
 import { joinMembers } from './joins.ts';
+import { explainNoSeries } from './no-series.ts';
 import { keyOf, type Labels, matcherOf, selectorOf, selects, withoutLabels } from './selectors.ts';
 import { clusterLabels, lastSeen, type Period, podOf, sightingsOf, withoutDuplicates } from './sightings.ts';
 
@@ -40,7 +41,7 @@ export type Match = ReadonlyMap<string, readonly string[]>;
 const targetsMax = 600;
 const choicesMax = 12;
 
-/** Throws a Failure if no cluster matches (NO_ETCD_SERIES), or several do. Throws a QueryError if a query fails. */
+/** Throws a Failure if no cluster matches, or several do. Throws a QueryError if a query fails. */
 export async function findCluster(
   prometheus: Prometheus,
   period: Period | TimeRange,
@@ -75,8 +76,7 @@ export async function findCluster(
 async function findTargets(prometheus: Prometheus, period: Period, match: Match): Promise<readonly Target[]> {
   const matchers = [...match].map(([name, values]) => matcherOf(name, values));
   const found = await sightingsOf(prometheus, `etcd_server_has_leader{${matchers.join()}}`, period);
-  if (found.length === 0)
-    throw new Failure('NO_ETCD_SERIES', 'Prometheus has no etcd metrics', { exitCode: ExitCode.unreachable });
+  if (found.length === 0) throw await explainNoSeries(prometheus, period, match.size > 0);
   if (found.length > targetsMax) {
     throw new Failure('SEVERAL_CLUSTERS', `Prometheus has ${found.length} etcd targets`, {
       remedy: 'select one cluster with --match LABEL=VALUE',

@@ -1,7 +1,6 @@
 /** A check reaches a real cluster only through its Host. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { type AddressInfo, Socket } from 'node:net';
+import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -21,17 +20,9 @@ it.each(['plain text', 'TLS'])('opens no connection of its own, in %s', async (k
   await Promise.all([writeFile(files.certFile, certPem), writeFile(files.keyFile, keyPem)]);
   const tls = kind === 'TLS' ? { ...defaultTls, caPem: ca.certPem } : null;
   const etcds = await startEtcdCluster(3, kind === 'TLS' ? { tls: files } : {});
-  const prometheus = createServer(({ url = '' }, response) =>
-    url.startsWith('/moved')
-      ? response.end('{"data":{"result":[]}}')
-      : response.writeHead(302, { location: `/moved${url}` }).end(),
-  );
   onTestFinished(async () => {
-    prometheus.close();
     await Promise.all(etcds.map((etcd) => etcd.kill().then(() => etcd.stop())));
   });
-  await new Promise<void>((resolve) => prometheus.listen(0, '127.0.0.1', resolve));
-  const prometheusPort = (prometheus.address() as AddressInfo).port;
 
   const dialed: number[] = [];
   const host: Host = {
@@ -55,18 +46,17 @@ it.each(['plain text', 'TLS'])('opens no connection of its own, in %s', async (k
       hashAll: true,
       backup: null,
       contents: { timeMs: 5_000, onPage: () => {} },
-      prometheus: `http://127.0.0.1:${prometheusPort}`,
+      prometheus: null,
     });
 
-  const { members, history } = await gather();
+  const { members } = await gather();
   for (const { status, metrics, hash, clockAheadMs, scrapes, certificates } of members) {
     expect([status, metrics, hash, clockAheadMs].map(({ missing }) => missing)).toEqual([null, null, null, null]);
     expect(scrapes!.length).toBeGreaterThanOrEqual(2);
     expect(certificates.length > 0).toBe(kind === 'TLS');
   }
-  expect(history?.faults).toEqual({ prometheus: 'unscraped' });
   const ports = etcds.flatMap(({ url, peerUrl }) => [url, peerUrl].map((each) => parseEndpoint(each).port));
-  expect(new Set(dialed)).toEqual(new Set([...ports, prometheusPort]));
+  expect(new Set(dialed)).toEqual(new Set(ports));
 
   // A stalled member gets further probes.
   process.kill(etcds[2]!.pid, 'SIGSTOP');

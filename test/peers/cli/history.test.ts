@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { gatherHistory } from '../../../src/collect/cluster-history.ts';
+import { Prometheus as Client } from '../../../src/collect/prometheus/client.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { healthy } from '../../checks/cluster-cases.ts';
 import { bench } from '../../tools/bench.ts';
@@ -110,7 +111,7 @@ it.each<readonly [string, readonly string[], number | null, object]>([
   ['is younger than a day', ['e1'], null, { growthHours: null }],
 ])('a cluster that %s', async (_, ids, mibPerDay, expected) => {
   const members = ids.map((id) => ({ id, name: id, metrics }));
-  const history = await gatherHistory(prometheus.url, members);
+  const history = await gatherHistory(new Client(prometheus.url), members);
   expect(history).toMatchObject({ failed: {}, ...expected });
   expect(history.bytesPerDay === null ? null : Math.round(history.bytesPerDay / mib)).toBe(mibPerDay);
 });
@@ -160,7 +161,7 @@ it('a query over the limit of Prometheus costs its own check only', async () => 
   const strict = await startPrometheusWith(scraping(etcd), '', ['--query.max-samples=10']);
   const [id] = etcdctl('member', 'list').split(',');
   await expect.poll(() => strict.query('count_over_time(etcd_server_id[1m])')).toBeGreaterThan(1); // a rate needs two
-  const { failed } = await gatherHistory(strict.url, [{ id: id!, name: 'infra0', metrics }]);
+  const { failed } = await gatherHistory(new Client(strict.url), [{ id: id!, name: 'infra0', metrics }]);
   await strict.stop();
   expect(failed['worst-hour-disk']).toMatch(/^HTTP 422, query processing would load too many samples/);
   expect(failed).not.toHaveProperty('prometheus');

@@ -1,0 +1,29 @@
+/** How a query reaches Prometheus, and how it can fail. */
+import type { QueryFault } from '../history-evidence.ts';
+
+export interface Transport {
+  /** For reports and messages, so without credentials. */
+  readonly address: string;
+  /** The credentials, which must be removed from anything that the server returns. */
+  readonly secrets: readonly string[];
+  /** `path` is relative, such as `api/v1/query`. Throws a QueryError if there is no response. */
+  send(path: string, parameters: URLSearchParams): Promise<{ readonly status: number; readonly body: string }>;
+}
+
+export class QueryError extends Error {
+  readonly fault: QueryFault;
+
+  constructor(fault: QueryFault, message: string) {
+    super(message);
+    this.fault = fault;
+  }
+}
+
+export function faultOf(thrown: unknown): QueryFault {
+  return thrown instanceof QueryError ? thrown.fault : 'unreached';
+}
+
+export function faultAt(status: number): QueryFault | null {
+  if (status === 401 || status === 403) return 'login';
+  return status === 404 ? 'path' : null;
+}
