@@ -6,10 +6,8 @@ import { documentOf, type Evidence, judgeEvidence } from '../checks/evidence/evi
 import { withoutKeys } from '../checks/evidence/shared-story.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/evidence/redaction.ts';
 import { type Profile, profileNamed } from '../checks/profiles.ts';
-import { renderAnswerPage } from '../report/answer-html.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { checkJunit } from '../report/junit.ts';
-import { writeBundle } from './check-bundle.ts';
 import { examineCluster } from './check-cluster.ts';
 import { examineDirectories, logBeside } from './check-directories.ts';
 import { examineBackup, readConfig } from './check-files.ts';
@@ -121,7 +119,14 @@ async function saveReports(of: Evidence, answer: Answer, profile: Profile, flags
   // Who looks at a cluster wants its prefixes in the page. Logs are shown around.
   const shown = (): Evidence =>
     of.kind !== 'log' ? withoutHotKeys(of) : showsKeys ? of : { ...of, story: withoutKeys(of.story) };
-  if (bundle !== null) await saveFile(bundle, writeBundle(shared(), judged(shared())));
-  if (page !== null) await saveFile(page, renderAnswerPage(judged(shown()), `${toolName} ${toolVersion()}`));
+  // Both load the chart library, which would slow down every other check.
+  if (bundle !== null) {
+    const { writeBundle } = await import('./check-bundle.ts');
+    await saveFile(bundle, writeBundle(shared(), judged(shared())));
+  }
+  if (page !== null) {
+    const { renderAnswerPage } = await import('../report/answer-html.ts');
+    await saveFile(page, renderAnswerPage(judged(shown()), `${toolName} ${toolVersion()}`));
+  }
   if (xml !== null) await saveFile(xml, checkJunit(judged(withoutHotKeys(of))));
 }

@@ -9,10 +9,10 @@ import { unseen } from '../collect/seen.ts';
 import type { SnapshotEvidence } from '../checks/backup/backup-verdict.ts';
 import type { ConfigEvidence } from '../checks/config/config-verdict.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import { bundleBytesMax, readBundle } from './check-bundle.ts';
 import { tellWaiting } from './output.ts';
 
 export async function openBundle(path: string): Promise<Evidence> {
+  const { bundleBytesMax, readBundle } = await import('./check-bundle.ts');
   return readBundle(await contentOf(path, bundleBytesMax), path);
 }
 
