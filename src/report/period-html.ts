@@ -1,0 +1,95 @@
+/** The timeline of a period: its incidents by member, and below them the metrics on the same time axis. */
+import { maxOf } from '../base/extremes.ts';
+import { formatNumber, formatShare } from '../base/figures.ts';
+import type { Incident, Period, PeriodChart } from '../checks/answer.ts';
+import { capitalized } from './answer-words.ts';
+import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from './charts/axes.ts';
+import type { Line } from './charts/line.ts';
+import { type Band, bandChart, metricChart, type PeriodPlace } from './charts/period-chart.ts';
+import { layoutsFor } from './charts/svg.ts';
+import { html, type Markup } from './markup.ts';
+import { describeSpan } from './period-words.ts';
+
+const colors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
+const nameCharsMax = 22;
+/** Above this ratio of peak to median, a linear axis would hide the normal latency. */
+const linearRatioMax = 20;
+
+/** `names` are those of all members. */
+export function periodSection(period: Period, names: readonly string[]): Markup {
+  const { fromMs, toMs, incidents, charts } = period;
+  const named = [
+    ...charts.flatMap(({ lines }) => lines.map(({ member }) => member)),
+    ...incidents.flatMap(({ members }) => members),
+  ];
+  const everyName = [...new Set([...names, ...named])];
+  const members = everyName.filter(
+    (name) => names.includes(name) || incidents.some((each) => each.members.includes(name)),
+  );
+  const labels = shortNames(everyName);
+  const look = (member: string): Pick<Line, 'name' | 'color'> => {
+    const i = everyName.indexOf(member);
+    return { name: labels[i]!, color: colors[i % colors.length]! };
+  };
+  const layouts = layoutsFor(labels);
+  const place = (id: string, label: string): PeriodPlace => ({ id, label, layouts, fromMs, toMs });
+  const bands = incidents.map((incident, i) => bandOf(incident, i + 1, names));
+  const lanes = members.map((member) => ({
+    ...look(member),
+    bands: bands.filter((_, i) => incidents[i]!.members.length === 0 || incidents[i]!.members.includes(member)),
+  }));
+  const strips = charts.map((each, i) => {
+    const lines = each.lines.map(({ member, values }): Line => {
+      const stepMs = (toMs - fromMs) / Math.max(1, values.length - 1);
+      return { ...look(member), points: values.map((value, at) => [at * stepMs, value]) };
+    });
+    return strip(each.title, metricChart(place(`metric${i}`, each.title), { ...scaled(lines, each.unit), bands }));
+  });
+  return html`<section>
+    <h2>Timeline</h2>
+    <p class="lead">
+      ${describeSpan(period, period)}. ${incidents.length > 0 && 'Red marks a failure, and yellow a warning.'}
+    </p>
+    ${incidents.length > 0 && strip('Incidents by member', bandChart(place('incidents', 'Incidents by member'), lanes))}
+    ${strips}
+  </section>`;
+}
+
+function strip(title: string, drawing: Markup): Markup {
+  return html`<div class="strip">
+    <header><h3>${title}</h3></header>
+    ${drawing}
+  </div>`;
+}
+
+function bandOf({ fromMs, toMs, status, title }: Incident, number: number, members: readonly string[]): Band {
+  const ink = status === 'fail' ? '--fail' : '--invalid';
+  return { fromMs, toMs, ink, tint: `${ink}-tint`, names: [`${number}. ${capitalized(title, members)}`, `${number}`] };
+}
+
+/** Long names leave no room for the plot. Pod and node names differ at their ends. */
+function shortNames(names: readonly string[]): readonly string[] {
+  const short = names.map((name) => (name.length <= nameCharsMax ? name : `…${name.slice(1 - nameCharsMax)}`));
+  if (new Set(short).size === names.length) return short;
+  return names.map((name) => (name.length <= nameCharsMax ? name : `${name.slice(0, nameCharsMax - 1)}…`));
+}
+
+function scaled(lines: readonly Line[], unit: PeriodChart['unit']): Omit<Parameters<typeof metricChart>[1], 'bands'> {
+  const values = lines.flatMap(({ points }) => points.flatMap(([, value]) => value ?? []));
+  const max = maxOf(values, 0) || 1;
+  switch (unit) {
+    case 'bytes':
+      return { lines, yAxis: bytesAxis(max) };
+    case 'share':
+      return { lines, yAxis: linearAxis({ max: Math.max(max, 0.03), format: formatShare }) };
+    case 'count':
+      return { lines, yAxis: linearAxis({ max: max <= 1 ? 1 : Math.max(max, 3), format: countLabel }) };
+    case 'per-second':
+      return { lines, yAxis: linearAxis({ max, format: (value) => `${formatNumber(value)}/s` }) };
+    case 'ms': {
+      const median = values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
+      const isLinear = values.some((value) => value <= 0) || max <= median * linearRatioMax;
+      return { lines, yAxis: isLinear ? linearAxis({ max, format: latencyLabel }) : logAxis(values, latencyLabel) };
+    }
+  }
+}
