@@ -9,7 +9,7 @@ import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
-import type { Answer } from '../answer.ts';
+import { type Answer, blockOf, type Incident } from '../answer.ts';
 import { judgeBackup, type SnapshotEvidence } from '../backup/backup-verdict.ts';
 import { checkDocument, type CheckVerdict } from '../check-verdict.ts';
 import { judgeCluster } from '../verdicts/cluster-verdict.ts';
@@ -133,6 +133,30 @@ export interface CombinedDocument extends CheckVerdict {
   readonly collectedAt?: string | null;
   /** Only for `bench check FILE…`: what each file was used for, or why it could not be used. */
   readonly files?: readonly Pick<SavedFile, 'path' | 'uses' | 'problem'>[];
+  /** Only for `--prometheus` alone: the period that was checked, and its incidents in the order of `causes`. */
+  readonly period?: { readonly start: string; readonly end: string };
+  readonly incidents?: readonly IncidentDocument[];
+}
+
+export interface IncidentDocument extends Pick<Incident, 'title' | 'status' | 'members' | 'isOngoing'> {
+  /** The id of its cause. */
+  readonly cause: string;
+  readonly start: string;
+  readonly end: string;
+}
+
+function periodDocument(answer: Answer): Pick<CombinedDocument, 'period' | 'incidents'> {
+  const period = blockOf(answer, 'period');
+  if (period === undefined) return {};
+  const span = ({ fromMs, toMs }: Pick<Incident, 'fromMs' | 'toMs'>): Pick<IncidentDocument, 'start' | 'end'> => ({
+    start: new Date(fromMs).toISOString(),
+    end: new Date(toMs).toISOString(),
+  });
+  const incidents = period.incidents.map((incident, i) => {
+    const { title, status, members, isOngoing } = incident;
+    return { cause: answer.causes[i]!.id, title, status, members, ...span(incident), isOngoing };
+  });
+  return { period: span(period), incidents };
 }
 
 /** What `--json` prints. */
@@ -143,6 +167,7 @@ export function documentOf(of: Evidence, answer: Answer): CombinedDocument | Log
   const restore = backupIn(of)?.tried;
   return {
     ...checkDocument(answer),
+    ...periodDocument(answer),
     ...(story && { log: logDocument(judgeLogs(story)) }),
     ...(config && { settings: risksIn(config) }),
     ...(local && { local }),
