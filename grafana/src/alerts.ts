@@ -23,6 +23,8 @@ export interface Alert {
   /** One line, with the member or the cluster. */
   readonly summary: string;
   readonly means: string;
+  /** The `bench check` command that finds the cause. */
+  readonly diagnose: string;
   readonly confirm: string;
   readonly remedy: string;
 }
@@ -39,6 +41,22 @@ const members = `count by (${ofCluster}) (${memberUp})`;
 const atCluster = '{{ with $labels.cluster }}{{ . }}: {{ end }}';
 const atMember = '{{ with $labels.member }} at {{ . }}{{ end }}';
 
+/** The labels that select the alert's cluster. Recording rules keep only these. A quote would end the shell word. */
+const match = ofCluster
+  .split(', ')
+  .map((label) => `{{ with $labels.${label} }} --match '${label}={{ reReplaceAll "'" "" . }}'{{ end }}`)
+  .join('');
+
+/** Two hours reach back to before the condition of any of these alerts began. */
+const fromHistory = `bench check --prometheus {{ or $externalURL "URL" }} --since 2h${match}`;
+
+/** For problems that need the members' current state, logs or keys. */
+function live(flags = ''): string {
+  return `bench check --endpoints URL${flags} (in Kubernetes: bench check --kube${flags})`;
+}
+
+const onHosts = 'bench check --ssh HOST1,HOST2,HOST3';
+
 /** Of `bench check --every 30s --metrics-listen …`, which says why. */
 const watched: readonly Alert[] = [
   {
@@ -50,7 +68,8 @@ const watched: readonly Alert[] = [
     for: '1m',
     summary: `${atCluster}check "{{ $labels.check }}" is failing${atMember}`,
     means: 'A check of "bench check --every" has been failing for more than a minute.',
-    confirm: 'Run "bench check --endpoints URL" for the full report.',
+    diagnose: live(),
+    confirm: 'Find this check in the report of "bench check".',
     remedy: 'Apply the fix that the report gives for this check.',
   },
   {
@@ -61,7 +80,8 @@ const watched: readonly Alert[] = [
     condition: '`bench check --every` has diagnosed a root cause.',
     summary: `${atCluster}bench check diagnosed "{{ $labels.cause }}"${atMember}`,
     means: '"bench check --every" has identified a root cause. Other alerts for this cluster may be its symptoms.',
-    confirm: 'Run "bench check --endpoints URL", or read the output of "bench check --every".',
+    diagnose: live(),
+    confirm: 'Read the output of "bench check --every".',
     remedy: 'Fix this cause before you investigate other alerts for the cluster.',
   },
   {
@@ -72,6 +92,7 @@ const watched: readonly Alert[] = [
     condition: 'No member has responded to `bench check --every` for five minutes.',
     summary: `${atCluster}bench check cannot reach any member`,
     means: 'No member has responded to "bench check --every" for five minutes.',
+    diagnose: onHosts,
     confirm:
       'Run "etcdctl endpoint health" on a member. If the member is healthy, the host that runs bench check has lost its connection to the cluster.',
     remedy: 'If the members are down, start them. Otherwise, repair the network between bench check and the cluster.',
@@ -89,6 +110,7 @@ const availability: readonly Alert[] = [
     summary: '{{ $labels.job }} {{ $labels.cluster }} has lost quorum',
     means:
       'Prometheus cannot scrape half or more of the members. If those members are down, the cluster cannot accept writes.',
+    diagnose: onHosts,
     confirm:
       'Run "etcdctl endpoint health --cluster". If all members are healthy, only the scrapes are failing: see Status > Targets in Prometheus.',
     remedy:
@@ -103,6 +125,7 @@ const availability: readonly Alert[] = [
     for: '10m',
     summary: '{{ $labels.job }} {{ $labels.cluster }} will lose quorum if one more member fails',
     means: 'At least one member is down, and the cluster cannot tolerate another failure.',
+    diagnose: live(),
     confirm: 'Run "etcdctl endpoint health --cluster" to see which members do not respond.',
     remedy:
       'Start the missing member with its existing data. Run "bench fix replace" only if that data is lost. Never start a member with an empty data directory until you have removed the member from the cluster.',
@@ -116,6 +139,7 @@ const availability: readonly Alert[] = [
     for: '1m',
     summary: '{{ $labels.instance }} has no leader',
     means: 'Writes and linearizable reads through this member fail.',
+    diagnose: live(),
     confirm:
       'Run "etcdctl endpoint status --cluster -w table". If the other members have a leader, this member is partitioned from them.',
     remedy:
@@ -131,6 +155,7 @@ const availability: readonly Alert[] = [
     for: '5m',
     summary: 'Member {{ $labels.Remote }} is unreachable from {{ $value }} of its peers',
     means: 'Other members have no connection to this member. The member is down or partitioned.',
+    diagnose: live(),
     confirm:
       'Run "etcdctl member list" to find the address of the member. Then run "etcdctl endpoint health" against that address.',
     remedy:
@@ -144,6 +169,7 @@ const availability: readonly Alert[] = [
     condition: `The leader changed more than ${clusterRules.elections.limits.perHour} times in the last hour.`,
     summary: '{{ $labels.job }} {{ $labels.cluster }} had {{ $value | printf "%.0f" }} leader changes in the last hour',
     ...about('elections'),
+    diagnose: fromHistory,
     confirm: 'Check the WAL fsync latency, CPU usage and peer round-trip time of the leader just before each change.',
   },
 ];
@@ -158,6 +184,7 @@ const space: readonly Alert[] = [
     for: '10m',
     summary: 'The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota',
     ...about('quota-near'),
+    diagnose: live(' --contents'),
     confirm: 'Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.',
   },
   {
@@ -169,6 +196,7 @@ const space: readonly Alert[] = [
     for: '1m',
     summary: 'The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota',
     means: 'etcd is about to reject writes with "database space exceeded", or already rejects them.',
+    diagnose: live(' --contents'),
     confirm: 'Run "etcdctl alarm list". A NOSPACE alarm means that etcd is rejecting writes.',
     remedy: troubles.quota.remedy,
   },
@@ -183,6 +211,7 @@ const space: readonly Alert[] = [
     summary: 'The database of {{ $labels.instance }} is projected to reach its quota within three days',
     means:
       'The database uses more than half of its quota and has grown quickly over the last six hours. At the quota, etcd rejects writes.',
+    diagnose: live(' --contents'),
     confirm: 'Graph the database size over the last few days to distinguish steady growth from a one-time jump.',
     remedy: `Find out which keys are growing, and check that compaction runs (Kubernetes compacts every 5 minutes). ${troubles['quota-near'].remedy}`,
   },
@@ -198,6 +227,7 @@ const speed: readonly Alert[] = [
     for: '10m',
     summary: 'WAL fsync p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}',
     ...about('slow-disk'),
+    diagnose: fromHistory,
     confirm: `Run "iostat -x 1" on the host to see whether the disk is saturated. WAL fsync p99 should be below ${fsyncLimits.ms} ms.`,
   },
   {
@@ -209,6 +239,7 @@ const speed: readonly Alert[] = [
     for: '10m',
     summary: 'Backend commit p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}',
     ...about('slow-commits'),
+    diagnose: fromHistory,
     confirm: `Run "iostat -x 1" on the host to see whether the disk is saturated. Backend commit p99 should be below ${commitLimits.ms} ms.`,
   },
   {
@@ -221,6 +252,7 @@ const speed: readonly Alert[] = [
     summary: '{{ $labels.instance }} is {{ $value }} Raft entries behind',
     means:
       'The member has not applied entries that the cluster committed a minute ago. Serializable reads from this member return stale data. The member may also be too far behind to help commit new writes.',
+    diagnose: live(),
     confirm:
       'Run "etcdctl endpoint status --cluster -w table" twice, and check whether the RAFT APPLIED INDEX of the member is catching up.',
     remedy:
@@ -235,6 +267,7 @@ const speed: readonly Alert[] = [
     for: '10m',
     summary: '{{ $value }} watchers on {{ $labels.instance }} are receiving events late',
     ...about('slow-watcher'),
+    diagnose: live(),
     confirm:
       'Check whether etcd_debugging_mvcc_pending_events_total and etcd_debugging_mvcc_slow_watcher_total keep growing.',
   },
@@ -248,6 +281,7 @@ const speed: readonly Alert[] = [
     summary:
       'The round-trip time from {{ $labels.instance }} to member {{ $labels.To }} is {{ $value | humanizeDuration }}',
     ...about('far-apart'),
+    diagnose: fromHistory,
     confirm: 'Run "ping" between the two hosts. If ping is fast, one of the members is starved of CPU.',
   },
   {
@@ -260,6 +294,7 @@ const speed: readonly Alert[] = [
     summary:
       '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} are failing',
     means: 'Requests are failing with server-side errors.',
+    diagnose: live(),
     confirm:
       'Check the gRPC status codes. Unavailable means that there is no leader or that requests time out. ResourceExhausted usually means a full quota.',
     remedy:

@@ -9,13 +9,17 @@ const groups = [
 ];
 
 /** The description holds it all, because most messages show that annotation and no other. */
-function alertRule({ name, severity, value, limit, for: lasts, summary, means, confirm, remedy }: Alert): object {
+function alertRule(alert: Alert): object {
+  const { name, severity, value, limit, for: lasts, summary, means, diagnose, confirm, remedy } = alert;
   return {
     alert: name,
     expr: `${value} ${limit}`,
     ...(lasts === undefined ? {} : { for: lasts }),
     labels: { severity },
-    annotations: { summary, description: `${means}\nTo confirm: ${confirm}\nWhat to do: ${remedy}\n` },
+    annotations: {
+      summary,
+      description: `${means}\nTo diagnose: ${diagnose}\nTo confirm: ${confirm}\nWhat to do: ${remedy}\n`,
+    },
   };
 }
 

@@ -280,9 +280,13 @@ it('are rules to promtool', () => {
 });
 
 function testRules(fires: readonly Case[], silent: readonly Case[]): string {
+  return runTests(promtoolTests(fires, silent));
+}
+
+function runTests(tests: object): string {
   const folder = mkdtempSync(join(tmpdir(), 'qb-rules-'));
   const path = join(folder, 'tests.yml');
-  writeFileSync(path, JSON.stringify(promtoolTests(fires, silent))); // JSON is YAML
+  writeFileSync(path, JSON.stringify(tests)); // JSON is YAML
   try {
     return execFileSync('promtool', ['test', 'rules', path], { encoding: 'utf8', stdio: 'pipe' });
   } finally {
@@ -292,6 +296,26 @@ function testRules(fires: readonly Case[], silent: readonly Case[]): string {
 
 it('fire when they should, alone, and are silent otherwise', () => {
   expect(testRules(fires, silent)).toContain('SUCCESS');
+});
+
+it("select the alert's cluster in the command that diagnoses it", () => {
+  const { name, means, confirm, remedy } = alerts.find((each) => each.name === 'EtcdLeaderUnstable')!;
+  const command = "bench check --prometheus URL --since 2h --match 'job=etcd' --match 'namespace=milvus'";
+  const alert = {
+    exp_labels: { severity: 'warning', job: 'etcd', namespace: 'milvus' },
+    exp_annotations: {
+      summary: 'etcd  had 60 leader changes in the last hour',
+      description: `${means}\nTo diagnose: ${command}\nTo confirm: ${confirm}\nWhat to do: ${remedy}\n`,
+    },
+  };
+  const test = {
+    interval: '1m',
+    input_series: [
+      { series: 'etcd_server_leader_changes_seen_total{job="etcd",namespace="milvus"}', values: '0+1x70' },
+    ],
+    alert_rule_test: [{ eval_time: '65m', alertname: name, exp_alerts: [alert] }],
+  };
+  expect(runTests({ rule_files: [rules], tests: [test] })).toContain('SUCCESS');
 });
 
 it('know members by the names that monitoring gives their jobs, and nothing else', () => {

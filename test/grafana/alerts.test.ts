@@ -1,0 +1,17 @@
+/** Each alert names a command that diagnoses it. */
+import { expect, it } from 'vitest';
+import { alerts } from '../../grafana/src/alerts.ts';
+import { rejectUnusableFlags } from '../../src/cli/check-remote.ts';
+import { checkFlags } from '../../src/cli/command-flags.ts';
+import { parseWords } from '../../src/cli/flags.ts';
+
+it.each(alerts)('$name names a valid bench check command', ({ diagnose }) => {
+  const expanded = diagnose.replace(/\{\{ (with .*?|end) \}\}/g, '').replace(/\{\{.*?\}\}/g, 'VALUE');
+  const commands = [...expanded.matchAll(/bench check ([^()]+)/g)].map(([, line]) => line!.trim().split(' '));
+  expect(commands).not.toEqual([]);
+  for (const words of commands) {
+    const typed = parseWords(words, checkFlags);
+    expect(typed.positional).toEqual([]);
+    rejectUnusableFlags({ ...typed, words });
+  }
+});
