@@ -27,6 +27,7 @@ groups:
           summary: '{{ $labels.job }} {{ $labels.cluster }} has lost quorum'
           description: |
             Prometheus cannot scrape half or more of the members. If those members are down, the cluster cannot accept writes.
+            To diagnose: bench check --ssh HOST1,HOST2,HOST3
             To confirm: Run "etcdctl endpoint health --cluster". If all members are healthy, only the scrapes are failing: see Status > Targets in Prometheus.
             What to do: Start the members that are down, with their existing data. If most members have lost their data, and only then, run "bench fix restore" with the remaining data directories or a snapshot.
       - alert: EtcdQuorumAtRisk
@@ -38,6 +39,7 @@ groups:
           summary: '{{ $labels.job }} {{ $labels.cluster }} will lose quorum if one more member fails'
           description: |
             At least one member is down, and the cluster cannot tolerate another failure.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Run "etcdctl endpoint health --cluster" to see which members do not respond.
             What to do: Start the missing member with its existing data. Run "bench fix replace" only if that data is lost. Never start a member with an empty data directory until you have removed the member from the cluster.
       - alert: EtcdNoLeader
@@ -49,6 +51,7 @@ groups:
           summary: '{{ $labels.instance }} has no leader'
           description: |
             Writes and linearizable reads through this member fail.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Run "etcdctl endpoint status --cluster -w table". If the other members have a leader, this member is partitioned from them.
             What to do: Check that the members can reach each other on the peer port (2380). Then check for CPU saturation or a slow disk, which both delay heartbeats.
       - alert: EtcdPeerUnreachable
@@ -60,6 +63,7 @@ groups:
           summary: Member {{ $labels.Remote }} is unreachable from {{ $value }} of its peers
           description: |
             Other members have no connection to this member. The member is down or partitioned.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Run "etcdctl member list" to find the address of the member. Then run "etcdctl endpoint health" against that address.
             What to do: Start the member, or repair the network. Before 3.6, etcd also reports a removed member as unreachable until the other members restart.
       - alert: EtcdLeaderUnstable
@@ -70,6 +74,7 @@ groups:
           summary: '{{ $labels.job }} {{ $labels.cluster }} had {{ $value | printf "%.0f" }} leader changes in the last hour'
           description: |
             Each election blocks writes for about one election timeout.
+            To diagnose: bench check --prometheus {{ or $externalURL "URL" }} --since 2h{{ with $labels.job }} --match 'job={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.namespace }} --match 'namespace={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.cluster }} --match 'cluster={{ reReplaceAll "'" "" . }}'{{ end }}
             To confirm: Check the WAL fsync latency, CPU usage and peer round-trip time of the leader just before each change.
             What to do: Run "bench check --log" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.
       - alert: EtcdSpaceLow
@@ -81,6 +86,7 @@ groups:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota
           description: |
             At the quota, etcd raises the NOSPACE alarm and rejects every put.
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
             To confirm: Run "etcdctl endpoint status --cluster -w table" and compare DB SIZE with --quota-backend-bytes.
             What to do: Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceFull
@@ -92,6 +98,7 @@ groups:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota
           description: |
             etcd is about to reject writes with "database space exceeded", or already rejects them.
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
             To confirm: Run "etcdctl alarm list". A NOSPACE alarm means that etcd is rejecting writes.
             What to do: Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdSpaceRunsOut
@@ -103,6 +110,7 @@ groups:
           summary: The database of {{ $labels.instance }} is projected to reach its quota within three days
           description: |
             The database uses more than half of its quota and has grown quickly over the last six hours. At the quota, etcd rejects writes.
+            To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
             To confirm: Graph the database size over the last few days to distinguish steady growth from a one-time jump.
             What to do: Find out which keys are growing, and check that compaction runs (Kubernetes compacts every 5 minutes). Run "bench fix space": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.
       - alert: EtcdFsyncSlow
@@ -114,6 +122,7 @@ groups:
           summary: WAL fsync p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           description: |
             Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.
+            To diagnose: bench check --prometheus {{ or $externalURL "URL" }} --since 2h{{ with $labels.job }} --match 'job={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.namespace }} --match 'namespace={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.cluster }} --match 'cluster={{ reReplaceAll "'" "" . }}'{{ end }}
             To confirm: Run "iostat -x 1" on the host to see whether the disk is saturated. WAL fsync p99 should be below 10 ms.
             What to do: Find out what else writes to that disk. If the disk is still slow without those writes, put the data directory, or only the WAL, on a dedicated SSD. Setting --wal-dir alone breaks an existing member: move its WAL files as "bench explain slow-disk" describes.
       - alert: EtcdCommitSlow
@@ -125,6 +134,7 @@ groups:
           summary: Backend commit p99 on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           description: |
             Reads and writes on that member wait during a backend commit.
+            To diagnose: bench check --prometheus {{ or $externalURL "URL" }} --since 2h{{ with $labels.job }} --match 'job={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.namespace }} --match 'namespace={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.cluster }} --match 'cluster={{ reReplaceAll "'" "" . }}'{{ end }}
             To confirm: Run "iostat -x 1" on the host to see whether the disk is saturated. Backend commit p99 should be below 25 ms.
             What to do: Move the data directory to a faster, dedicated disk.
       - alert: EtcdMemberBehind
@@ -136,6 +146,7 @@ groups:
           summary: '{{ $labels.instance }} is {{ $value }} Raft entries behind'
           description: |
             The member has not applied entries that the cluster committed a minute ago. Serializable reads from this member return stale data. The member may also be too far behind to help commit new writes.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Run "etcdctl endpoint status --cluster -w table" twice, and check whether the RAFT APPLIED INDEX of the member is catching up.
             What to do: If the member was just added or restarted, wait for it to catch up. Otherwise, check for a slow disk, CPU saturation, or a slow network link to the leader.
       - alert: EtcdWatchersSlow
@@ -147,6 +158,7 @@ groups:
           summary: '{{ $value }} watchers on {{ $labels.instance }} are receiving events late'
           description: |
             The client's cache is stale, and etcd buffers its events in memory. After the next compaction, the client must list all keys again.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Check whether etcd_debugging_mvcc_pending_events_total and etcd_debugging_mvcc_slow_watcher_total keep growing.
             What to do: Identify the client with "bench check --endpoints local --traffic" on that member's host, and restart it. If it falls behind again, give it more CPU or a faster network, or have it watch fewer keys.
       - alert: EtcdRoundTripSlow
@@ -158,6 +170,7 @@ groups:
           summary: The round-trip time from {{ $labels.instance }} to member {{ $labels.To }} is {{ $value | humanizeDuration }}
           description: |
             Every write waits for a round trip to a quorum. With the default timeouts, long round trips trigger elections. Both network latency and a member that is starved of CPU slow down the round trip.
+            To diagnose: bench check --prometheus {{ or $externalURL "URL" }} --since 2h{{ with $labels.job }} --match 'job={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.namespace }} --match 'namespace={{ reReplaceAll "'" "" . }}'{{ end }}{{ with $labels.cluster }} --match 'cluster={{ reReplaceAll "'" "" . }}'{{ end }}
             To confirm: Run "ping" between the two hosts. If ping is fast, one of the members is starved of CPU.
             What to do: Run "ping" between the hosts. If ping is as slow as the round trips that etcd reports, check the network path, and compare the round trip time with --heartbeat-interval and --election-timeout. If ping is fast, check both members for CPU starvation or throttling.
       - alert: EtcdRequestsFail
@@ -169,6 +182,7 @@ groups:
           summary: '{{ $value | humanizePercentage }} of {{ $labels.grpc_method }} requests to {{ $labels.job }} {{ $labels.cluster }} are failing'
           description: |
             Requests are failing with server-side errors.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
             To confirm: Check the gRPC status codes. Unavailable means that there is no leader or that requests time out. ResourceExhausted usually means a full quota.
             What to do: Check the other alerts for this cluster to find the cause. If there are none, read the server log of the leader.
       - alert: BenchCheckFails
@@ -180,7 +194,8 @@ groups:
           summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}check "{{ $labels.check }}" is failing{{ with $labels.member }} at {{ . }}{{ end }}'
           description: |
             A check of "bench check --every" has been failing for more than a minute.
-            To confirm: Run "bench check --endpoints URL" for the full report.
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
+            To confirm: Find this check in the report of "bench check".
             What to do: Apply the fix that the report gives for this check.
       - alert: BenchCheckCause
         expr: bench_check_cause == 1
@@ -190,7 +205,8 @@ groups:
           summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}bench check diagnosed "{{ $labels.cause }}"{{ with $labels.member }} at {{ . }}{{ end }}'
           description: |
             "bench check --every" has identified a root cause. Other alerts for this cluster may be its symptoms.
-            To confirm: Run "bench check --endpoints URL", or read the output of "bench check --every".
+            To diagnose: bench check --endpoints URL (in Kubernetes: bench check --kube)
+            To confirm: Read the output of "bench check --every".
             What to do: Fix this cause before you investigate other alerts for the cluster.
       - alert: BenchCheckBlind
         expr: time() - bench_check_last_success_timestamp_seconds > 300
@@ -200,5 +216,6 @@ groups:
           summary: '{{ with $labels.cluster }}{{ . }}: {{ end }}bench check cannot reach any member'
           description: |
             No member has responded to "bench check --every" for five minutes.
+            To diagnose: bench check --ssh HOST1,HOST2,HOST3
             To confirm: Run "etcdctl endpoint health" on a member. If the member is healthy, the host that runs bench check has lost its connection to the cluster.
             What to do: If the members are down, start them. Otherwise, repair the network between bench check and the cluster.

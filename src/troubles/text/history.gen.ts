@@ -27,10 +27,10 @@ export const text = {
   "prometheus": {
     "passed": "Prometheus responds, and scrapes the members",
     "remedy": {
-      "login": "Pass a user with read access: --prometheus https://USER:PASSWORD@HOST.",
+      "login": "Pass a token with read access in --prometheus-token-file, or a user in the URL: --prometheus https://USER:PASSWORD@HOST.",
       "unscraped": "Pass the Prometheus that scrapes the members, or add the members to the scrape configuration of this Prometheus.",
       "noMetric": "Keep this metric in Prometheus: metric_relabel_configs may be dropping it.",
-      "certificate": "Pass the CA that signed the Prometheus certificate to Node.js: NODE_EXTRA_CA_CERTS=ca.crt.",
+      "certificate": "Pass the CA that signed the Prometheus certificate in --prometheus-cacert.",
       "limit": "Raise --query.max-samples or --query.timeout in Prometheus, or retry when it is less busy.",
       "path": "Pass the URL up to /api/v1, including any proxy path: https://HOST/prometheus. For Grafana, use https://HOST/api/datasources/proxy/uid/UID.",
       "untold": "Fix the reported error, and check again.",
