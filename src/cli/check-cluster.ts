@@ -93,6 +93,7 @@ export async function askCluster(
     });
   }
   const progress = new Progress(stderrSink(), nowMs);
+  const prometheus = await prometheusAtUrl(flags);
   const evidence = await gatherCluster({
     endpoints,
     tls,
@@ -106,13 +107,15 @@ export async function askCluster(
     command: repeatingCommand(withoutPrometheusSecrets(words), undefined),
     probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
-    prometheus: await prometheusAtUrl(flags),
+    prometheus,
     backup: flags.text('backup'),
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
   });
   progress.clear();
+  for (const warning of prometheus?.warnings ?? [])
+    progress.line(`warning: Prometheus may have returned partial data: ${warning}`);
   const facts = await hostOf(endpoints.filter(isHere), host);
   return { kind: 'cluster', evidence: await withLocalLimits(evidence, host), host: facts };
 }

@@ -16,7 +16,7 @@ import { prometheusAtUrl, tokenVariable } from './prometheus-options.ts';
 export async function examinePeriod({ flags }: Typed): Promise<Evidence> {
   const period = readPeriod(flags, Math.floor(Date.now() / 1e3));
   const match = readMatch(flags);
-  const prometheus = flags.has('kube') ? await prometheusInKubernetes(flags) : (await prometheusAtUrl(flags))!;
+  const prometheus = await connect(flags);
   const progress = new Progress(stderrSink(), nowMs);
   let queries = 0;
   prometheus.onResponse = () => progress.status(`querying ${prometheus.address}: ${++queries} done`);
@@ -52,8 +52,14 @@ const kubeRemedies: Partial<Record<QueryFault, string>> = {
     'check that the Service has a ready pod, or run "kubectl port-forward" to it and pass that URL without --kube',
 };
 
-async function prometheusInKubernetes(flags: TypedFlags): Promise<Prometheus> {
+async function connect(flags: TypedFlags): Promise<Prometheus> {
   const service = parseServiceName(flags.text('prometheus')!);
+  if (!flags.has('kube')) {
+    if (service === null) return (await prometheusAtUrl(flags))!;
+    throw new Failure('USAGE', `${flags.shown('prometheus')} is not a URL`, {
+      remedy: 'add --kube if it is a Kubernetes Service, or use a URL such as http://HOST:9090',
+    });
+  }
   if (service === null) {
     throw new Failure('USAGE', 'with --kube, --prometheus must be NAMESPACE/SERVICE[:PORT]', {
       remedy: 'name a Service such as monitoring/prometheus-operated:9090, or omit --kube to use a URL',

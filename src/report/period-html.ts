@@ -48,7 +48,7 @@ export function periodSection(period: Period, names: readonly string[]): Markup 
   return html`<section>
     <h2>Timeline</h2>
     <p class="lead">
-      ${describeSpan(period, period)}. ${incidents.length > 0 && 'Red marks a failure, and yellow a warning.'}
+      ${describeSpan(period, period)}. ${incidents.length > 0 && 'Red marks a failure, and amber a warning.'}
     </p>
     ${incidents.length > 0 && strip('Incidents by member', bandChart(place('incidents', 'Incidents by member'), lanes))}
     ${strips}
@@ -83,7 +83,10 @@ function scaled(lines: readonly Line[], unit: PeriodChart['unit']): Omit<Paramet
     case 'share':
       return { lines, yAxis: linearAxis({ max: Math.max(max, 0.03), format: formatShare }) };
     case 'count':
-      return { lines, yAxis: linearAxis({ max: max <= 1 ? 1 : Math.max(max, 3), format: countLabel }) };
+      return {
+        lines,
+        yAxis: { ...linearAxis({ max, format: countLabel }), ...(max < 3 && { max: Math.ceil(max), interval: 1 }) },
+      };
     case 'per-second':
       return { lines, yAxis: linearAxis({ max, format: (value) => `${formatNumber(value)}/s` }) };
     case 'ms': {

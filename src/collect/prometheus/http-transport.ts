@@ -44,6 +44,8 @@ export function httpTransport(url: string, { headers: given = {}, ca }: HttpAcce
   const follow = async (first: URL, form?: string): Promise<HttpResponse> => {
     for (let [target, redirects] = [first, 0]; ; redirects++) {
       const response = await request(target, target.origin === base.origin ? { headers, ca } : {}, form);
+      if (response.status === 400 && /HTTP request (was sent )?to (an )?HTTPS/.test(response.body))
+        throw new QueryError('unreached', 'this port requires https://');
       const next = Math.floor(response.status / 100) === 3 ? response.headers.location : undefined;
       if (next === undefined || redirects === redirectsMax || !URL.canParse(next, target.href)) return response;
       target = new URL(next, target);

@@ -1,7 +1,7 @@
 /** Explains why Prometheus has no etcd metrics for a period. */
 import { ExitCode, Failure } from '../../base/failure.ts';
 import type { Prometheus, Series } from './client.ts';
-import { type Period, sightingsOf } from './sightings.ts';
+import { type Period, sightingsOf, windowOf } from './sightings.ts';
 
 const jobsMax = 8;
 
@@ -38,7 +38,7 @@ export async function explainNoSeries(prometheus: Prometheus, period: Period, is
   const later = period.end < now ? await firstSeen(prometheus, { start: period.end, end: now }) : null;
   if (later !== null) {
     return failure(
-      `has no etcd metrics ${during}, but has some from about ${utc(later)}`,
+      `has no etcd metrics ${during}: its first later sample is from ${utc(later)}`,
       'the period may be older than its retention, so choose a later one',
     );
   }
@@ -48,9 +48,12 @@ export async function explainNoSeries(prometheus: Prometheus, period: Period, is
   );
 }
 
+/** To the minute: each round narrows the search to the first window that has a sample. */
 async function firstSeen(prometheus: Prometheus, period: Period): Promise<number | null> {
   const found = await sightingsOf(prometheus, 'etcd_server_has_leader', period).catch(() => []);
-  return found.length === 0 ? null : Math.min(...found.map(({ samples }) => samples[0]![0]));
+  if (found.length === 0) return null;
+  const [end, window] = [Math.min(...found.map(({ samples }) => samples[0]![0])), windowOf(period)];
+  return window <= 60 ? end : ((await firstSeen(prometheus, { start: end - window, end })) ?? end);
 }
 
 function jobNames(all: readonly Series[]): string {

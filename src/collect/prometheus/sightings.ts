@@ -7,9 +7,14 @@ export type Period = Omit<TimeRange, 'step'>;
 /** Enough to tell whether two targets existed at the same time. */
 const windowsMax = 120;
 
+/** In seconds. */
+export function windowOf({ start, end }: Period): number {
+  return Math.max(1, Math.ceil((end - start) / windowsMax));
+}
+
 /** One sample for each window in which a series has any. The windows leave no gaps, so a short-lived series is found too. */
 export async function sightingsOf(prometheus: Prometheus, series: string, { start, end }: Period): Promise<Series[]> {
-  const step = Math.max(1, Math.ceil((end - start) / windowsMax));
+  const step = windowOf({ start, end });
   const first = end - Math.max(0, Math.ceil((end - start) / step) - 1) * step;
   const found = await prometheus.query(`max_over_time(${series}[${step}s])`, { start: first, end, step });
   // VictoriaMetrics keeps the metric name.
