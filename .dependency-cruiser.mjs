@@ -19,7 +19,7 @@ const inOrder = (name, ...folders) =>
   }));
 
 const checkFolders = `
-  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals saved verdicts upgrade evidence
+  diagnosis run cause decision compare machine directories config state repairs cluster backup log signals saved period verdicts upgrade evidence
 `.match(/\S+/g);
 
 export default {

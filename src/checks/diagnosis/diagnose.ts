@@ -160,7 +160,7 @@ function fits({ cause, scope }: Edge<Abnormal>, effect: Abnormal): boolean {
 function gapMs({ interval: cause }: Abnormal, { interval: effect }: Abnormal): number {
   if (cause === undefined) return effect?.isOngoing === false ? Infinity : 0;
   if (effect === undefined) return cause.isOngoing ? 0 : Infinity;
-  return Math.max(0, cause.fromMs - effect.fromMs, effect.toMs - cause.toMs);
+  return Math.max(0, Math.max(cause.fromMs - effect.fromMs, effect.toMs - cause.toMs) - (effect.toleranceMs ?? 0));
 }
 
 function sharesMember(a: Abnormal, b: Abnormal): boolean {

@@ -42,4 +42,6 @@ export interface Interval {
   readonly toMs: number;
   /** The evidence ends before the problem does. */
   readonly isOngoing: boolean;
+  /** How imprecise the times are, if the evidence is sampled. */
+  readonly toleranceMs?: number;
 }
