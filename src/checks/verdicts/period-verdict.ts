@@ -1,8 +1,118 @@
-/** The incidents of a period, from the history in Prometheus. */
+/**
+ * The incidents of a period, from the history in Prometheus. As with logs, only a problem that persists at the end of the evidence
+ * fails the check.
+ */
 import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
+import { periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { Answer, Cause, Incident, Period, Remarks, Table } from '../answer.ts';
+import { checkAnswer, type CheckWord, severityOf } from '../check-verdict.ts';
+import { type Finding, findingOf } from '../check.ts';
+import { chartsOf } from '../period/charts.ts';
+import { findConsensusEvents } from '../period/consensus.ts';
+import { coverageOf } from '../period/coverage.ts';
+import { causeOf, describeOccurrence, formatSpan } from '../period/describe.ts';
+import { eventKinds, type PeriodCheck } from '../period/events.ts';
+import { cover, History, total } from '../period/history.ts';
+import { diagnoseEvents, type Occurrence, type PeriodIncident } from '../period/incidents.ts';
+import { findSlowLinks } from '../period/links.ts';
+import { findLoadEvents } from '../period/load.ts';
+import { judgeLevels } from '../period/normal.ts';
+import { findOutages } from '../period/outages.ts';
+import { findResourceEvents } from '../period/resources.ts';
 import type { Profile } from '../profiles.ts';
-import type { Answer } from '../answer.ts';
 
-export function judgePeriod(_evidence: PeriodEvidence, _profile: Profile): Answer {
-  throw new Error('not implemented');
+const minorLinesMax = 5;
+
+export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer {
+  const history = new History(evidence);
+  const outages = findOutages(history);
+  const events = [
+    ...outages.events,
+    ...findConsensusEvents(history, outages.events),
+    ...findResourceEvents(history, profile),
+    ...findLoadEvents(history),
+  ];
+  const { incidents, minor } = diagnoseEvents(history, [...events, ...findSlowLinks(history, events)]);
+  const causes = incidents.map((incident) => causeOf(history, incident, profile));
+  const levels = Object.entries(judgeLevels(history, profile)).map(([id, level]) => findingOf(periodRules[id as PeriodCheck], level));
+  const findings = levels.map((level) => withIncidents(level, incidents, causes));
+  const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings });
+  const severity = severityOf(findings);
+  const verdict = severity === 'PASS' && !coverage.isEnough ? 'INCONCLUSIVE' : severity;
+  const answer = checkAnswer({
+    ...{ verdict, causes, findings, checkedAt: evidence.checkedAt, notes: coverage.notes },
+    meaning: headline(history, verdict, incidents),
+    names: history.members.map(({ name }) => name),
+    table: memberTable(history),
+  });
+  return { ...answer, blocks: [periodBlock(history, incidents), minorEvents(history, minor), ...answer.blocks] };
+}
+
+function isOngoing({ occurrences }: PeriodIncident): boolean {
+  return occurrences.some((each) => each.isOngoing);
+}
+
+/** A check also warns about the effects of another check's incident. Its own warning about a level is no incident. */
+function withIncidents(level: Finding, incidents: readonly PeriodIncident[], causes: readonly Cause[]): Finding {
+  const isOwn = ({ kind }: Pick<PeriodIncident, 'kind'>): boolean => eventKinds[kind].check === level.id;
+  const own = incidents.flatMap((incident, i) => (isOwn(incident) ? { incident, ...causes[i]! } : []));
+  const effects = incidents.flatMap(({ occurrences }) => occurrences.flatMap((each) => each.effects)).filter(isOwn);
+  if (level.status === 'warn' && own.length === 0) return { ...level, isHistory: true };
+  if (own.length === 0) return effects.length === 0 ? level : { ...level, status: 'warn', evidence: effects[0]!.summary };
+  const { problem, effect } = eventKinds[own[0]!.incident.kind];
+  return {
+    ...{ ...level, trouble: problem, effect },
+    status: own.some(({ incident }) => isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
+    members: [...new Set(own.flatMap(({ members }) => members))],
+    evidence: own.map(({ words }) => words).join('. '),
+    remedy: [...new Set(own.map(({ remedy }) => remedy))].join(' '),
+  };
+}
+
+/** More load than usual is not a failure while etcd copes with it. */
+function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
+  return (kind !== 'writeFlood' && kind !== 'heavyReads') || occurrences.some(({ effects }) => effects.some(({ isMinor }) => isMinor !== true));
+}
+
+function headline(history: History, verdict: CheckWord, incidents: readonly PeriodIncident[]): string {
+  const facts = { period: formatSpan(history, { ...history.whole, from: 1 }), members: history.members.length };
+  if (verdict === 'INCONCLUSIVE') return text.headline.tooLittleData(facts);
+  if (incidents.length === 0) return text.headline.quiet(facts);
+  const ongoing = incidents.filter(isOngoing).length;
+  return (ongoing > 0 ? text.headline.ongoing : text.headline.over)({ ...facts, count: incidents.length, ongoing });
+}
+
+function periodBlock(history: History, incidents: readonly PeriodIncident[]): Period {
+  const shown = incidents.map((incident): Incident => {
+    const { kind, members, occurrences } = incident;
+    const { from, to } = cover(occurrences.map(({ span }) => span));
+    const stopsWrites = occurrences.flatMap(({ roots, effects }) => [...roots, ...effects]).some((event) => eventKinds[event.kind].effect === 'no-writes');
+    return {
+      ...{ fromMs: history.endMs(Math.max(0, from - 1)), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
+      title: text.title({ title: text.titles[kind], count: occurrences.length > 1 ? occurrences.length : null }),
+      status: stopsWrites || (isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
+    };
+  });
+  const effects = incidents.flatMap(({ occurrences }) => occurrences[0]!.effects);
+  const charts = chartsOf(history, [...incidents, ...effects].map(({ kind }) => eventKinds[kind].chart));
+  return { kind: 'period', fromMs: history.endMs(0), toMs: history.endMs(history.length - 1), incidents: shown, charts };
+}
+
+/** Restarts and leader changes are worth knowing even if they did no harm. The other minor events appear only with `--all`. */
+function minorEvents(history: History, minor: readonly Occurrence[]): Remarks {
+  const isNotable = ({ roots }: Occurrence): boolean => ['rollingRestart', 'leaderChange', 'down'].includes(roots[0]!.kind);
+  const notable = minor.filter(isNotable).slice(-minorLinesMax);
+  const describe = (each: Occurrence): string => describeOccurrence(history, each);
+  return { kind: 'remarks', title: text.minorEvents, lines: notable.map(describe), more: minor.filter((each) => !notable.includes(each)).map(describe) };
+}
+
+function memberTable(history: History): Table {
+  const rows = history.members.map((member) => [
+    member.name,
+    text.table.share({ share: total(history.map((i) => history.up(member, i))) / history.length }),
+    `${history.restarts(member).length}`,
+  ]);
+  const { title, member, scraped, restarts } = text.table;
+  return { kind: 'table', title, of: 'settings', columns: [member, scraped, restarts], rows };
 }

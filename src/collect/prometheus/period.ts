@@ -1,19 +1,141 @@
 /** The history of a cluster during a period, for `bench check --prometheus URL --since TIME`. */
-import type { Prometheus, TimeRange } from './client.ts';
-import type { ScrapedCluster } from './targets.ts';
+import { messageOf } from '../../base/failure.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { Prometheus, Series, TimeRange } from './client.ts';
+import { periodSeries, type SeriesId, type SeriesSpec } from './period-series.ts';
+import { selectorOf, selects } from './selectors.ts';
+import type { ScrapedCluster, ScrapedMember } from './targets.ts';
 
 export interface PeriodEvidence {
   readonly checkedAt: string;
   /** The address of Prometheus, without credentials. */
   readonly source: string;
+  /** Value `i` of every series covers the `step` seconds that end at `start + i * step`. */
   readonly range: TimeRange;
+  readonly scrapeSeconds: number;
+  readonly members: readonly MemberHistory[];
+  readonly failedQueries: readonly { readonly metric: string; readonly error: string }[];
 }
 
-export function gatherPeriod(
-  prometheus: Prometheus,
-  _cluster: ScrapedCluster,
+export interface MemberHistory extends Pick<ScrapedMember, 'name' | 'id'> {
+  readonly series: SeriesSet;
+  /** The member's own view of each peer, by the peer's ID. */
+  readonly peers: Readonly<Record<string, SeriesSet>>;
+}
+
+export type SeriesSet = Partial<Record<SeriesId, Values>>;
+
+/** One value for each step; null if the step has no sample. A counter has its increase since the previous value. */
+export type Values = readonly (number | null)[];
+
+type Querier = Pick<Prometheus, 'query' | 'address'>;
+
+/** A day of 15 s scrapes fits. Prometheus allows 11,000. */
+const stepsMax = 6_000;
+/** Shorter steps contain too few fsyncs for a mean. */
+const stepSecondsMin = 5;
+const defaultScrapeSeconds = 60;
+/** Prometheus runs 20 queries at a time, and has other users. */
+const parallelQueries = 4;
+
+/** A failed query costs only its series. Throws the first error if all of them fail. */
+export async function gatherPeriod(
+  prometheus: Querier,
+  { members }: ScrapedCluster,
   period: Omit<TimeRange, 'step'>,
 ): Promise<PeriodEvidence> {
-  const range = { ...period, step: 60 };
-  return Promise.resolve({ checkedAt: new Date().toISOString(), source: prometheus.address, range });
+  const scrapeSeconds = await detectScrapeInterval(prometheus, members, period);
+  const range = chooseRange(period, scrapeSeconds);
+  const histories = members.map(({ name, id }) => ({ name, id, series: {} as SeriesSet, peers: new Map<string, SeriesSet>() }));
+  const wanted = (Object.entries(periodSeries) as [SeriesId, SeriesSpec][]).filter(([, { from = 'etcd' }]) =>
+    members.some((member) => member[from].length > 0),
+  );
+  const failures: { metric: string; thrown: unknown }[] = [];
+  await inParallel(wanted, async ([id, spec]) => {
+    const found = await prometheus.query(queryOf(spec, members, range.step), range).catch((thrown: unknown) => {
+      failures.push({ metric: spec.metric, thrown });
+      return [];
+    });
+    for (const [i, { series, peers }] of histories.entries()) {
+      const own = found.filter(({ labels }) => members[i]![spec.from ?? 'etcd'].some((set) => selects(set, labels)));
+      for (const [peer, all] of groupBy(own, ({ labels }) => spec.peer && labels[spec.peer])) {
+        const values = mergedValues(all, spec, range);
+        if (peer === undefined) series[id] = values;
+        else peers.set(peer, { ...peers.get(peer), [id]: values });
+      }
+    }
+  });
+  if (failures.length === wanted.length) throw failures[0]!.thrown;
+  return {
+    checkedAt: new Date().toISOString(),
+    source: prometheus.address,
+    range,
+    scrapeSeconds,
+    members: histories.map((history) => ({ ...history, peers: Object.fromEntries(history.peers) })),
+    failedQueries: failures.map(({ metric, thrown }) => ({ metric, error: messageOf(thrown) })),
+  };
+}
+
+/** The median interval of the slowest target, so that gaps do not matter. */
+async function detectScrapeInterval(
+  prometheus: Querier,
+  members: readonly ScrapedMember[],
+  { start, end }: Omit<TimeRange, 'step'>,
+): Promise<number> {
+  const selector = selectorOf(members.flatMap(({ etcd }) => etcd));
+  const step = Math.max(1, Math.ceil((end - start) / 100));
+  // The time between the last two samples is their difference divided by their rate.
+  const samples = `process_cpu_seconds_total${selector}[5m]`;
+  const queries = [`idelta(${samples}) / (irate(${samples}) > 0) > 0`, `300 / count_over_time(up${selector}[5m])`];
+  for (const query of queries) {
+    const found = await prometheus.query(query, { start, end, step }).catch(() => []);
+    const medians = found.flatMap(({ samples: all }) => all.map(([, value]) => value).sort((a, b) => a - b)[all.length >> 1] ?? []);
+    if (medians.length > 0) return Math.max(1, Math.round(Math.max(...medians)));
+  }
+  return defaultScrapeSeconds;
+}
+
+/** A step is a whole number of scrapes, and the last step ends with the period. */
+export function chooseRange({ start, end }: Omit<TimeRange, 'step'>, scrapeSeconds: number): TimeRange {
+  const step = scrapeSeconds * Math.ceil(Math.max(stepSecondsMin, (end - start) / stepsMax) / scrapeSeconds);
+  return { start: end - step * Math.floor((end - start) / step), end, step };
+}
+
+/**
+ * Each window is exactly one step, so every sample counts once. A counter is read by its maximum: `increase()` would extrapolate,
+ * and lose what was counted while scrapes failed.
+ */
+function queryOf({ metric, from, read, where, without }: SeriesSpec, members: readonly ScrapedMember[], step: number): string {
+  const targets = members.flatMap((member) => member[from ?? 'etcd']);
+  const reduce = { increase: 'max_over_time', max: 'max_over_time', avg: 'avg_over_time', changes: 'changes' }[read];
+  const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}[${step}s])`;
+  return without === undefined ? query : `sum without (${without}) (${query})`;
+}
+
+/** Duplicate targets report the same events, so the values of a step are never added. */
+function mergedValues(all: readonly Series[], { read }: SeriesSpec, { start, end, step }: TimeRange): Values {
+  const values = new Array<number | null>((end - start) / step + 1).fill(null);
+  for (const { samples } of all) {
+    for (const [time, value] of read === 'increase' ? increases(samples) : samples) {
+      const i = Math.round((time - start) / step);
+      if (i in values) values[i] = Math.max(values[i] ?? -Infinity, Math.round(value * 1e5) / 1e5);
+    }
+  }
+  return values;
+}
+
+/** A counter that decreases was reset, and has counted its new value since. */
+function increases(samples: Series['samples']): Series['samples'] {
+  return samples.map(([time, value], i) => {
+    const before = samples[i - 1]?.[1] ?? value;
+    return [time, value < before ? value : value - before];
+  });
+}
+
+async function inParallel<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+  const queue = items.values();
+  const worker = async (): Promise<void> => {
+    for (const item of queue) await work(item);
+  };
+  await Promise.all(Array.from({ length: parallelQueries }, worker));
 }

@@ -1,0 +1,61 @@
+/** The charts of a period's HTML report. */
+import { minOf } from '../../base/extremes.ts';
+import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { PeriodChart } from '../answer.ts';
+import { failureCounts } from './consensus.ts';
+import { combine, type History, known, largest } from './history.ts';
+import { commitMs, fsyncMs, roundTripMs, scrapeMs } from './latencies.ts';
+import { writeRates } from './load.ts';
+import { throttledShares } from './resources.ts';
+
+export type ChartId = keyof typeof text.charts;
+
+interface Chart {
+  readonly unit: PeriodChart['unit'];
+  readonly values: (history: History, member: MemberHistory) => Values | undefined;
+  /** A drop is the anomaly, so a point shows the minimum of its steps instead of the maximum. */
+  readonly showsDips?: true;
+}
+
+const charts: Readonly<Record<ChartId, Chart>> = {
+  up: { unit: 'share', values: (history, member) => history.map((i) => history.up(member, i)), showsDips: true },
+  hasLeader: { unit: 'share', values: (_, { series }) => series.hasLeader, showsDips: true },
+  isLeader: { unit: 'share', values: (_, { series }) => series.isLeader },
+  fsync: { unit: 'ms', values: fsyncMs },
+  commit: { unit: 'ms', values: commitMs },
+  scrape: { unit: 'ms', values: scrapeMs },
+  roundTrip: { unit: 'ms', values: (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest) },
+  throttled: { unit: 'share', values: throttledShares },
+  memory: { unit: 'bytes', values: (_, { series }) => series.memoryBytes },
+  database: { unit: 'bytes', values: (_, { series }) => series.databaseBytes },
+  openFiles: { unit: 'count', values: (_, { series }) => series.openFiles },
+  writes: { unit: 'per-second', values: writeRates },
+  sent: { unit: 'bytes', values: (history, member) => history.perSecond(member, 'sentBytes') },
+  failures: { unit: 'per-second', values: (history, member) => failureCounts(history, member).map((count) => count && count / history.stepSeconds) },
+};
+
+const overview: readonly ChartId[] = ['up', 'fsync', 'writes', 'database'];
+const chartsMax = 8;
+const pointsMax = 600;
+
+/** The `relevant` charts, followed by an overview. Charts without data are left out. */
+export function chartsOf(history: History, relevant: readonly ChartId[]): readonly PeriodChart[] {
+  return [...new Set([...relevant, ...overview])]
+    .map((id) => {
+      const { unit, values, showsDips } = charts[id];
+      const lines = history.members.map((member) => ({ member: member.name, values: downsample(values(history, member) ?? [], showsDips ? minOf : largest) }));
+      return { title: text.charts[id], unit, lines: lines.filter((line) => known(line.values).length > 0) };
+    })
+    .filter(({ lines }) => lines.length > 0)
+    .slice(0, chartsMax);
+}
+
+function downsample(values: Values, reduce: (values: readonly number[]) => number): Values {
+  const points = Math.min(pointsMax, values.length);
+  const edge = (point: number): number => Math.floor((point * values.length) / points);
+  return Array.from({ length: points }, (_, point) => {
+    const inside = known(values, { from: edge(point), to: edge(point + 1) - 1 });
+    return inside.length === 0 ? null : Number(reduce(inside).toPrecision(4));
+  });
+}

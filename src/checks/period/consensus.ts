@@ -1,0 +1,141 @@
+/** Partitions, lost quorum and leader changes, and the symptoms that clients notice. */
+import { maxOf } from '../../base/extremes.ts';
+import type { SeriesId } from '../../collect/prometheus/period-series.ts';
+import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { PeriodEvent } from './events.ts';
+import { added, combine, contains, type History, known, largest, quantile, type Span, stepsOf, total } from './history.ts';
+import { heardFrom } from './outages.ts';
+
+const { leaderlessSecondsMin } = periodRules.leader.limits;
+const { sustainedSecondsMin, factorMin } = periodRules.requests.limits;
+/** A request that cannot complete fails after 7 s, so failures come in bursts. */
+const burstGapSeconds = 15;
+
+/** `outages` are the events of `findOutages`. */
+export function findConsensusEvents(history: History, outages: readonly PeriodEvent[]): readonly PeriodEvent[] {
+  return [
+    ...history.members.flatMap((member) => [...partitions(history, member), ...lags(history, member)]),
+    ...leaderlessTimes(history, outages),
+    ...leaderChanges(history),
+    ...bursts(history, 'lateHeartbeats', 1),
+    ...bursts(history, 'slowApplies', clusterRules['slow-applies'].limits.countMin),
+    ...failures(history),
+  ];
+}
+
+/** One scrape without a leader may have caught an ordinary election. */
+function outlastsElection(history: History, seconds: number): boolean {
+  return Math.round(seconds) >= Math.max(leaderlessSecondsMin, 2 * history.scrapeSeconds);
+}
+
+function partitions(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const others = combine(history.others(member).map(({ series }) => series.hasLeader), largest);
+  const own = history.steady(member, 'hasLeader');
+  const apart = (i: number): number => Math.max(0, (others[i] ?? 0) - (own[i] ?? 1));
+  const heard = heardFrom(history, member);
+  return history
+    .spans((i) => apart(i) > 0, burstGapSeconds)
+    .flatMap((span) => {
+      const seconds = history.secondsOf(span, apart);
+      const isUnheard = known(heard, history.widen(span, 0, 1)).some((bytes) => bytes < quantile(heard, 0.5) / 2);
+      if (!outlastsElection(history, seconds) && !(isUnheard && seconds >= leaderlessSecondsMin)) return [];
+      return { kind: 'partitioned' as const, members: [member], span, summary: text.events.partitioned({ member, ms: seconds * 1e3 }) };
+    });
+}
+
+function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): readonly PeriodEvent[] {
+  const { members } = history;
+  const hasLeader = combine(members.map(({ series }) => series.hasLeader), largest);
+  const size = maxOf(members.map(({ peers }) => 1 + Object.values(peers).filter((peer) => peer.roundTrips).length), members.length);
+  const isDown = (member: MemberHistory, i: number): boolean =>
+    history.up(member, i) === 0 && outages.some((event) => event.kind !== 'rollingRestart' && event.members.includes(member) && contains(event.span, i));
+  const lacksQuorum = (i: number): boolean => members.filter((member) => isDown(member, i)).length >= size / 2;
+  const leaderless = (i: number): number => (lacksQuorum(i) ? 1 : 1 - (hasLeader[i] ?? 1));
+  return history
+    .spans((i) => leaderless(i) > 0, burstGapSeconds)
+    .flatMap((span): PeriodEvent[] => {
+      const seconds = history.secondsOf(span, leaderless);
+      const isQuorumLost = stepsOf(span).some(lacksQuorum);
+      if (!isQuorumLost && !outlastsElection(history, seconds)) return [];
+      const summary = (isQuorumLost ? text.events.noQuorum : text.events.noLeader)({ ms: seconds * 1e3 });
+      const event = { kind: 'noLeader', members: [], span, summary } as const;
+      // Members that run and can reach each other elect a leader within seconds.
+      const isSplit = size > 1 && members.length === size && members.every((member) => stepsOf(span).every((i) => history.up(member, i) === 1)) &&
+        members.some((member) => known(heardFrom(history, member), span).includes(0));
+      return isSplit ? [{ kind: 'split', members, span, summary: text.events.split }, event] : [event];
+    });
+}
+
+function leaderChanges(history: History): readonly PeriodEvent[] {
+  const leaders = leadersOf(history);
+  let previous: MemberHistory | undefined;
+  const changed = leaders.map((leader) => {
+    const isNew = leader !== undefined && previous !== undefined && leader !== previous;
+    previous = leader ?? previous;
+    return isNew;
+  });
+  // A member that rejoins counts the leader as new, so only what most members counted is an election.
+  const counted = history.members.map((member) => history.steady(member, 'leaderChanges'));
+  const countIn = (span: Span): number => quantile(counted.map((values) => total(values, span)), 0.49);
+  return history
+    .spans((i) => changed[i]! || counted.some((values) => (values[i] ?? 0) > 0), history.stepSeconds)
+    .flatMap((span) => {
+      const count = Math.max(countIn(span), stepsOf(span).filter((i) => changed[i]).length);
+      const [before, after] = [leaders.slice(0, span.from).findLast(Boolean), leaders.slice(span.to).find(Boolean)];
+      const summary = count === 1 && before && after && before !== after ? text.events.leaderMoved({ before, after }) : text.events.leaderChanges({ count });
+      return count === 0 ? [] : { kind: 'leaderChange' as const, members: [], span, summary, count, isMinor: count <= clusterRules.elections.limits.perHour };
+    });
+}
+
+/** The leader in each step. A stalled leader keeps claiming the role, so the newer claim wins. */
+function leadersOf(history: History): readonly (MemberHistory | undefined)[] {
+  let claims: readonly MemberHistory[] = [];
+  return history.map((i) => {
+    const now = history.members.filter(({ series }) => (series.isLeader?.[i] ?? 0) > 0);
+    claims = [...claims.filter((member) => now.includes(member)), ...now.filter((member) => !claims.includes(member))];
+    return claims.at(-1);
+  });
+}
+
+/** The member had not applied what the cluster had committed `sustainedSecondsMin` earlier. */
+function lags(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const committed = combine(history.members.map(({ series }) => series.commitIndex), largest);
+  const applied = history.steady(member, 'appliedIndex');
+  const delay = history.steps(Math.max(sustainedSecondsMin, 2 * history.scrapeSeconds));
+  return history
+    .spans((i) => (applied[i] ?? Infinity) < (committed[i - delay] ?? 0), burstGapSeconds)
+    .map((span) => {
+      const count = maxOf(stepsOf(span).map((i) => (committed[i] ?? 0) - (applied[i] ?? Infinity)));
+      return { kind: 'behind', members: [member], span, summary: text.events.behind({ member, count }) };
+    });
+}
+
+function bursts(history: History, kind: 'lateHeartbeats' | 'slowApplies', countMin: number): readonly PeriodEvent[] {
+  return history.members.flatMap((member) =>
+    burstsIn(history, history.events(member, kind), countMin).map(({ count, ...burst }) => ({ ...burst, kind, members: [member], summary: text.events[kind]({ member, count }) })),
+  );
+}
+
+export function failureCounts(history: History, member: MemberHistory): Values {
+  const ids: readonly SeriesId[] = ['failedProposals', 'failedRequests'];
+  return combine(ids.map((id) => history.events(member, id)), largest);
+}
+
+function failures(history: History): readonly PeriodEvent[] {
+  const counts = combine(history.members.map((member) => failureCounts(history, member)), added);
+  return burstsIn(history, counts, clusterRules['failing-requests'].limits.countMin).map(({ count, ...burst }) => ({
+    ...burst, kind: 'failedRequests', members: [], summary: text.events.failedRequests({ count }),
+  }));
+}
+
+/** A burst is minor unless it is sustained, with at least one event per second. */
+function burstsIn(history: History, counts: Values, countMin: number): readonly { span: Span; count: number; isMinor: boolean }[] {
+  const background = quantile(counts, 0.25) * factorMin;
+  return history
+    .spans((i) => (counts[i] ?? 0) > background, burstGapSeconds)
+    .map((span) => ({ span, count: total(counts, span) }))
+    .filter(({ count }) => count >= countMin)
+    .map(({ span, count }) => ({ span, count, isMinor: history.seconds(span) < 2 * sustainedSecondsMin || count < history.seconds(span) }));
+}

@@ -1,0 +1,65 @@
+/** Turns incidents into the causes of a report. */
+import { capital } from '../../base/figures.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { Cause } from '../answer.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import type { Profile } from '../profiles.ts';
+import { eventKinds, type PeriodEvent } from './events.ts';
+import type { History, Span } from './history.ts';
+import type { Occurrence, PeriodIncident } from './incidents.ts';
+import { normalDuring } from './normal.ts';
+
+const timesMax = 6;
+const effectsMax = 4;
+const dayMs = 86_400_000;
+
+/** In UTC. The date is included unless the whole period lies within one day. */
+export function formatTime(history: History, ms: number): string {
+  const iso = new Date(ms).toISOString();
+  const isOneDay = Math.floor(history.endMs(-1) / dayMs) === Math.floor(history.endMs(history.length - 1) / dayMs);
+  return isOneDay ? iso.slice(11, 19) : `${iso.slice(0, 10)} ${iso.slice(11, 19)}`;
+}
+
+export function formatSpan(history: History, { from, to }: Span): string {
+  const [start, end] = [formatTime(history, history.endMs(from - 1)), formatTime(history, history.endMs(to))];
+  return text.span({ from: start, to: start.slice(0, -8) === end.slice(0, -8) ? end.slice(-8) : end });
+}
+
+export function describeOccurrence(history: History, { roots, span, isOngoing }: Occurrence): string {
+  const when = isOngoing ? text.since({ from: formatTime(history, history.endMs(span.from - 1)) }) : formatSpan(history, span);
+  return text.occurrence({ when, what: roots.map(({ summary }) => summary).join('; ') });
+}
+
+export function causeOf(history: History, { kind, members, occurrences }: PeriodIncident, profile: Profile): Cause {
+  const { problem, confidence } = eventKinds[kind];
+  const worst = occurrences.reduce((a, b) => (b.isOngoing || (!a.isOngoing && history.seconds(b.span) > history.seconds(a.span)) ? b : a));
+  const headline = capital(describeOccurrence(history, worst));
+  const times = occurrences.slice(-timesMax).map(({ span }) => formatSpan(history, span));
+  const sentences = [
+    confidence === 'unknown' ? text.causeNotFound({ symptom: headline }) : headline,
+    ...(worst.effects.length > 0 ? [text.effects({ effects: describeEffects(worst.effects).join('; ') })] : []),
+    ...(occurrences.length > 1 ? [text.repeated({ count: occurrences.length, isComplete: occurrences.length <= timesMax, times })] : []),
+  ];
+  return {
+    ...{ id: problem, trouble: problem, members, confidence, explains: [] },
+    words: sentences.join('. '),
+    remedy: [text.remedies[kind], ...(worst.isOngoing ? [text.checkNow] : [])].join(' '),
+    ...(confidence === 'unknown' && { ruledOut: ruledOut(history, worst, profile) }),
+  };
+}
+
+/** One clause for each kind of effect, preferably about a major event. */
+function describeEffects(effects: readonly PeriodEvent[]): readonly string[] {
+  return [...groupBy(effects, ({ kind }) => kind).values()]
+    .map((same) => (same.find(({ isMinor }) => isMinor !== true) ?? same[0]!).summary)
+    .slice(0, effectsMax);
+}
+
+function ruledOut(history: History, { roots, span }: Occurrence, profile: Profile): NonNullable<Cause['ruledOut']> {
+  const { kind } = roots[0]!;
+  const { problem, effect } = eventKinds[kind];
+  const symptom = { state: 'abnormal', signal: kind, problem, effect, members: [] } as const;
+  const [diagnosis] = diagnose([symptom, ...normalDuring(history, span, profile)]);
+  return diagnosis!.ruledOut.map(({ problem: trouble, by }) => ({ trouble, evidence: by.summary }));
+}

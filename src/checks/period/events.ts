@@ -1,0 +1,71 @@
+/** What the series of a period can show, and the problem of the catalogue that each kind of event is evidence of. */
+import type { MemberHistory } from '../../collect/prometheus/period.ts';
+import type { Effect } from '../../troubles/rule.ts';
+import type { periodRules } from '../../troubles/rules.gen.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
+import type { Confidence } from '../diagnosis/diagnose.ts';
+import type { ChartId } from './charts.ts';
+import type { Span } from './history.ts';
+
+export interface PeriodEvent {
+  readonly kind: EventKind;
+  /** Empty if it concerns the whole cluster. */
+  readonly members: readonly Pick<MemberHistory, 'name'>[];
+  readonly span: Span;
+  /** A clause with the measured values. */
+  readonly summary: string;
+  /** Too small to be an incident, unless it has effects. */
+  readonly isMinor?: boolean;
+  /** How many times it happened, for restarts and leader changes. */
+  readonly count?: number;
+}
+
+export type PeriodCheck = keyof typeof periodRules;
+
+interface Kind {
+  readonly problem: TroubleId;
+  readonly effect: Effect;
+  readonly check: PeriodCheck;
+  readonly chart: ChartId;
+  /** `likely`: inferred from etcd's behavior. `unknown`: the series cannot show why it happened. */
+  readonly confidence: Confidence;
+  /** How much earlier or later than its cause the event can appear in the series. */
+  readonly lagSeconds?: number;
+}
+
+
+const kind = (problem: TroubleId, effect: Effect, check: PeriodCheck, chart: ChartId, confidence: Confidence = 'confirmed'): Kind => ({ problem, effect, check, chart, confidence });
+
+/** Causes come before their symptoms, which is the order that the engine expects. */
+const kinds = {
+  oomKill: kind('out-of-memory', 'thin-margin', 'members', 'memory'),
+  reboot: kind('member-down', 'thin-margin', 'members', 'up'),
+  crashLoop: kind('crash-loop', 'thin-margin', 'members', 'up', 'unknown'),
+  down: kind('member-down', 'thin-margin', 'members', 'up', 'unknown'),
+  rollingRestart: kind('member-down', 'later', 'members', 'up'),
+  throttled: kind('cpu-quota', 'slow', 'cpu', 'throttled'),
+  paused: kind('standstill', 'thin-margin', 'members', 'up', 'unknown'),
+  unreachable: kind('cut-off', 'thin-margin', 'network', 'up', 'likely'),
+  partitioned: kind('cut-off', 'thin-margin', 'network', 'hasLeader'),
+  split: kind('no-way-between', 'no-writes', 'network', 'hasLeader'),
+  quota: kind('quota', 'no-writes', 'quota', 'database'),
+  descriptors: kind('few-descriptors', 'slow', 'load', 'openFiles'),
+  defragmentation: kind('defragmentation', 'slow', 'disk', 'database'),
+  writeFlood: { ...kind('heavy-writer', 'slow', 'load', 'writes'), lagSeconds: 60 },
+  heavyReads: { ...kind('large-reads', 'slow', 'load', 'sent'), lagSeconds: 30 },
+  starved: kind('cpu', 'slow', 'cpu', 'scrape', 'likely'),
+  stalledDisk: kind('slow-disk', 'slow', 'disk', 'fsync'),
+  slowDisk: kind('slow-disk', 'slow', 'disk', 'fsync'),
+  slowCommits: kind('slow-commits', 'slow', 'disk', 'commit'),
+  slowNetwork: { ...kind('slow-network', 'slow', 'network', 'roundTrip', 'likely'), lagSeconds: 45 },
+  noLeader: kind('no-leader', 'no-writes', 'leader', 'hasLeader', 'unknown'),
+  behind: { ...kind('member-behind', 'slow', 'requests', 'writes', 'unknown'), lagSeconds: 30 },
+  lateHeartbeats: kind('late-heartbeats', 'slow', 'leader', 'fsync', 'unknown'),
+  leaderChange: kind('elections', 'slow', 'leader', 'isLeader', 'unknown'),
+  failedRequests: { ...kind('failing-requests', 'slow', 'requests', 'failures', 'unknown'), lagSeconds: 20 },
+  slowApplies: { ...kind('slow-applies', 'slow', 'requests', 'commit', 'unknown'), lagSeconds: 20 },
+} as const satisfies Readonly<Record<string, Kind>>;
+
+export type EventKind = keyof typeof kinds;
+
+export const eventKinds: Readonly<Record<EventKind, Kind>> = kinds;

@@ -1,0 +1,173 @@
+/** Arithmetic on the series of a period. All series share one grid of steps, so a time is the index of a step. */
+import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import type { SeriesId } from '../../collect/prometheus/period-series.ts';
+import type { MemberHistory, PeriodEvidence, Values } from '../../collect/prometheus/period.ts';
+
+/** Both ends are included. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Restart {
+  readonly step: number;
+  /** Unix seconds. */
+  readonly time: number;
+}
+
+/** Start times are derived from the boot time, which can jitter. */
+const jitterSeconds = 2;
+
+export class History {
+  readonly members: readonly MemberHistory[];
+  readonly stepSeconds: number;
+  readonly scrapeSeconds: number;
+  readonly length: number;
+  /** The last step in which any member was scraped; -1 if none was. */
+  readonly lastStep: number;
+  readonly #start: number;
+  readonly #steady = new Map<MemberHistory, readonly boolean[]>();
+
+  constructor({ members, range, scrapeSeconds }: PeriodEvidence) {
+    this.members = members;
+    this.stepSeconds = range.step;
+    this.scrapeSeconds = scrapeSeconds;
+    this.length = (range.end - range.start) / range.step + 1;
+    this.#start = range.start;
+    this.lastStep = this.map((i) => this.isScraped(i)).lastIndexOf(true);
+    for (const member of members) {
+      const restarts = new Set(this.restarts(member).map(({ step }) => step));
+      const isClean = (i: number): boolean => this.up(member, i) === 1 && !restarts.has(i);
+      this.#steady.set(member, this.map((i) => isClean(i) && isClean(i - 1)));
+    }
+  }
+
+  map<T>(at: (step: number) => T): T[] {
+    return Array.from({ length: this.length }, (_, i) => at(i));
+  }
+
+  /** The share of successful scrapes; null if there was no attempt. Pushed and federated metrics have no `up`. */
+  up({ series }: MemberHistory, i: number): number | null {
+    return series.up?.[i] ?? ((series.hasLeader?.[i] ?? null) === null ? null : 1);
+  }
+
+  /** False in a gap of Prometheus itself. */
+  isScraped(i: number): boolean {
+    return this.members.some((member) => this.up(member, i) !== null);
+  }
+
+  others(member: MemberHistory): readonly MemberHistory[] {
+    return this.members.filter((other) => other !== member);
+  }
+
+  restarts(member: MemberHistory, id: 'startTime' | 'bootTime' = 'startTime'): readonly Restart[] {
+    const known = (member.series[id] ?? []).flatMap((time, step) => (time === null ? [] : { time, step }));
+    return known
+      .filter(({ time }, i) => i > 0 && time - known[i - 1]!.time > jitterSeconds && time > this.#start - this.stepSeconds)
+      .map(({ time, step }) => ({ time, step: Math.max(0, Math.min(step, Math.ceil((time - this.#start) / this.stepSeconds))) }));
+  }
+
+  /** Omits the steps around a failed scrape or a restart, whose increases belong to an unknown length of time. */
+  steady(member: MemberHistory, id: SeriesId): Values {
+    const isSteady = this.#steady.get(member)!;
+    return this.map((i) => (isSteady[i]! ? (member.series[id]?.[i] ?? null) : null));
+  }
+
+  perSecond(member: MemberHistory, id: SeriesId): Values {
+    return this.steady(member, id).map((value) => value && value / this.stepSeconds);
+  }
+
+  /** Omits the first increase after a gap of Prometheus, because the events may have happened at any time in the gap. */
+  events(member: MemberHistory, id: SeriesId): Values {
+    return this.map((i) => (this.isScraped(i - 1) || this.isScraped(i - 2) ? (member.series[id]?.[i] ?? null) : null));
+  }
+
+  /** The runs of steps that match. Runs that are at most `bridgeSeconds` apart are joined. */
+  spans(matches: (step: number) => boolean, bridgeSeconds = 0): readonly Span[] {
+    const found: Span[] = [];
+    for (let i = 0; i < this.length; i++) {
+      if (!matches(i)) continue;
+      const last = found.at(-1);
+      if (last !== undefined && (i - last.to - 1) * this.stepSeconds <= bridgeSeconds) found[found.length - 1] = { from: last.from, to: i };
+      else found.push({ from: i, to: i });
+    }
+    return found;
+  }
+
+  steps(seconds: number): number {
+    return Math.ceil(seconds / this.stepSeconds);
+  }
+
+  seconds({ from, to }: Span): number {
+    return (to - from + 1) * this.stepSeconds;
+  }
+
+  /** The time that a condition held, given its share of each step. */
+  secondsOf(span: Span, shareAt: (step: number) => number): number {
+    return sum(stepsOf(span), shareAt) * this.stepSeconds;
+  }
+
+  widen({ from, to }: Span, beforeSeconds: number, afterSeconds = beforeSeconds): Span {
+    return { from: Math.max(0, from - this.steps(beforeSeconds)), to: Math.min(this.length - 1, to + this.steps(afterSeconds)) };
+  }
+
+  /** When a step ends, in Unix milliseconds. */
+  endMs(step: number): number {
+    return (this.#start + step * this.stepSeconds) * 1e3;
+  }
+
+  get whole(): Span {
+    return { from: 0, to: this.length - 1 };
+  }
+}
+
+export function stepsOf({ from, to }: Span): number[] {
+  return Array.from({ length: to - from + 1 }, (_, i) => from + i);
+}
+
+export function contains({ from, to }: Span, step: number): boolean {
+  return from <= step && step <= to;
+}
+
+export function overlap(a: Span, b: Span): boolean {
+  return a.from <= b.to && b.from <= a.to;
+}
+
+export function cover(spans: readonly Span[]): Span {
+  return spans.reduce((a, b) => ({ from: Math.min(a.from, b.from), to: Math.max(a.to, b.to) }));
+}
+
+export function known(values: Values | undefined, span?: Span): number[] {
+  return (values ?? []).slice(span?.from, span && span.to + 1).filter((value) => value !== null);
+}
+
+export function total(values: Values | undefined, span?: Span): number {
+  return sum(known(values, span), (value) => value);
+}
+
+export function peak(values: Values | undefined, span?: Span): number {
+  return maxOf(known(values, span), 0);
+}
+
+/** 0 without values. */
+export function quantile(values: Values | undefined, share: number, span?: Span): number {
+  const sorted = known(values, span).sort((a, b) => a - b);
+  return sorted[Math.floor(sorted.length * share)] ?? 0;
+}
+
+/** The lower quartile, because incidents may fill more than half of a short period. */
+export function usual(values: Values | undefined): number {
+  return quantile(values, 0.25);
+}
+
+/** Combines the values that several series have in each step. */
+export function combine(all: readonly (Values | undefined)[], reduce: (values: number[]) => number): Values {
+  return (all.find((values) => values !== undefined) ?? []).map((_, i) => {
+    const values = all.flatMap((each) => each?.[i] ?? []);
+    return values.length === 0 ? null : reduce(values);
+  });
+}
+
+export const added = (values: readonly number[]): number => sum(values, (value) => value);
+export const largest = (values: readonly number[]): number => maxOf(values);

@@ -1,0 +1,159 @@
+/** Passes the events of a period to the diagnosis engine. An incident is a root cause with its effects. */
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
+import { clusterRules } from '../../troubles/rules.gen.ts';
+import type { TroubleId } from '../../troubles/table.gen.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import { catalogue, type Graph } from '../diagnosis/graph.ts';
+import type { Abnormal } from '../diagnosis/observation.ts';
+import { type EventKind, eventKinds, type PeriodEvent } from './events.ts';
+import { cover, type History, overlap, type Span } from './history.ts';
+
+export interface Occurrence {
+  /** One for each member that had the same problem at the same time. */
+  readonly roots: readonly PeriodEvent[];
+  readonly effects: readonly PeriodEvent[];
+  readonly span: Span;
+  readonly isOngoing: boolean;
+}
+
+export interface PeriodIncident {
+  readonly kind: EventKind;
+  readonly members: readonly string[];
+  /** In order of time. There are several only if the incident kept recurring. */
+  readonly occurrences: readonly Occurrence[];
+}
+
+export interface Diagnosed {
+  /** The worst first. */
+  readonly incidents: readonly PeriodIncident[];
+  /** Too small to be incidents, in order of time. */
+  readonly minor: readonly Occurrence[];
+}
+
+interface Observed extends Abnormal {
+  readonly event: PeriodEvent;
+}
+
+/** Two occurrences are easier to read one by one. */
+const repeatsMin = 3;
+/** The engine compares all pairs of events. */
+const eventsPerKindMax = 200;
+const kindOrder = Object.keys(eventKinds) as readonly EventKind[];
+
+/** Symptoms that any cause on any member can have, each of which also explains those after it. */
+const symptoms: readonly TroubleId[] = ['no-leader', 'member-behind', 'late-heartbeats', 'elections', 'failing-requests', 'slow-applies'];
+
+/** Edges that the catalogue cannot have, because they only hold between events that coincide in time. */
+const coinciding: Partial<Record<TroubleId, readonly TroubleId[]>> = {
+  'out-of-memory': ['large-reads'],
+  'cpu-quota': ['cut-off'],
+  quota: ['heavy-writer'],
+  'heavy-writer': ['cpu', 'slow-disk', 'slow-commits', 'slow-network'],
+  'large-reads': ['cpu', 'slow-commits', 'slow-network'],
+  defragmentation: ['slow-commits'],
+};
+
+const graph: Graph = {
+  ...catalogue,
+  scopesOf: (cause, effect) => {
+    if (symptoms.includes(effect)) return symptoms.indexOf(cause) < symptoms.indexOf(effect) ? ['cluster'] : [];
+    if (coinciding[cause]?.includes(effect)) return ['cluster'];
+    return cause === effect ? [] : catalogue.scopesOf(cause, effect).filter((scope) => scope !== 'voter');
+  },
+};
+
+export function diagnoseEvents(history: History, events: readonly PeriodEvent[]): Diagnosed {
+  const observations = strongest(history, events).map((event) => observationOf(history, event));
+  const found = diagnose<Observed>(observations, graph).map(({ root, effects }) => ({
+    roots: [root.event],
+    effects: effects.map(({ event }) => event).sort(byKind),
+    span: root.event.span,
+    isOngoing: root.interval!.isOngoing,
+  }));
+  const occurrences = joinSimultaneous(found);
+  const reported = new Set(occurrences.filter((each) => isIncident(each) || isFrequentElection(history, each, occurrences)));
+  const incidents = [...groupBy(reported, (each) => JSON.stringify([each.roots[0]!.kind, namesOf(each)])).values()]
+    .flatMap((same) => (same.length >= repeatsMin ? [same.toSorted(byTime)] : same.map((each) => [each])))
+    .map((all) => ({ kind: all[0]!.roots[0]!.kind, members: namesOf(all[0]!), occurrences: all }));
+  const rank = ({ occurrences: all }: PeriodIncident): number => Math.min(...all.map((each) => occurrences.indexOf(each)));
+  return {
+    incidents: incidents.sort((a, b) => rank(a) - rank(b)),
+    minor: occurrences.filter((each) => !reported.has(each)).sort(byTime),
+  };
+}
+
+/** In the order that the engine expects. Of a kind with too many events, the major and the long ones are kept. */
+function strongest(history: History, events: readonly PeriodEvent[]): readonly PeriodEvent[] {
+  const weight = ({ isMinor = false, span }: PeriodEvent): number => (isMinor ? 0 : history.length) + span.to - span.from;
+  return [...groupBy(events, ({ kind }) => kind).values()]
+    .flatMap((all) => all.sort((a, b) => weight(b) - weight(a)).slice(0, eventsPerKindMax))
+    .sort((a, b) => byKind(a, b) || byTime(a, b));
+}
+
+function observationOf(history: History, event: PeriodEvent): Observed {
+  const { kind, members, span } = event;
+  const { problem, effect, lagSeconds = 10 } = eventKinds[kind];
+  const isOngoing = span.to >= history.lastStep - Number(kind !== 'down') && isStillSeen(history, event);
+  const toleranceMs = (lagSeconds + history.stepSeconds + history.scrapeSeconds) * 1e3;
+  return {
+    ...{ state: 'abnormal', signal: kind, problem, effect, event },
+    members: members.map(({ name }) => name),
+    interval: { fromMs: history.endMs(span.from - 1), toMs: history.endMs(span.to), isOngoing, toleranceMs },
+  };
+}
+
+/** A leader change is over when it is seen, and so is the outage of a member that responds again. */
+function isStillSeen(history: History, { kind, members, span }: PeriodEvent): boolean {
+  if (kind === 'crashLoop') return true;
+  if (kind === 'leaderChange' || kind === 'stalledDisk') return false;
+  if (eventKinds[kind].check !== 'members') return span.to >= history.lastStep;
+  const member = history.members.find(({ name }) => name === members[0]!.name);
+  return member === undefined || (history.up(member, history.lastStep) ?? 0) === 0;
+}
+
+/** The same problem on several members at the same time is one incident. */
+function joinSimultaneous(all: readonly Occurrence[]): readonly Occurrence[] {
+  const joined: Occurrence[] = [];
+  for (const next of all) {
+    const i = joined.findIndex(({ roots, span }) => roots[0]!.kind === next.roots[0]!.kind && overlap(span, next.span));
+    const first = joined[i];
+    if (first === undefined) joined.push(next);
+    else
+      joined[i] = {
+        roots: [...first.roots, ...next.roots],
+        effects: [...first.effects, ...next.effects].sort(byKind),
+        span: cover([first.span, next.span]),
+        isOngoing: first.isOngoing || next.isOngoing,
+      };
+  }
+  return joined;
+}
+
+/** A minor event counts if it had a major effect, or if an election coincided with something else. */
+function isIncident({ roots, effects }: Occurrence): boolean {
+  const all = [...roots, ...effects];
+  const kinds = new Set(all.map(({ kind }) => kind));
+  if (kinds.has('rollingRestart')) return false;
+  const isConfirmed = kinds.has('starved') && kinds.size > 1;
+  return all.some(({ isMinor }) => isMinor !== true) || isConfirmed || (kinds.has('leaderChange') && [...kinds].filter((kind) => kind !== 'slowApplies').length > 1);
+}
+
+function isFrequentElection(history: History, occurrence: Occurrence, all: readonly Occurrence[]): boolean {
+  const isElection = ({ roots }: Occurrence): boolean => roots[0]!.kind === 'leaderChange';
+  const hour = history.widen(occurrence.span, 1_800);
+  const near = all.filter((other) => isElection(other) && overlap(other.span, hour));
+  return isElection(occurrence) && sum(near, ({ roots }) => roots[0]!.count ?? 1) > clusterRules.elections.limits.perHour;
+}
+
+function namesOf({ roots }: Occurrence): readonly string[] {
+  return [...new Set(roots.flatMap(({ members }) => members.map(({ name }) => name)))].sort();
+}
+
+function byKind(a: PeriodEvent, b: PeriodEvent): number {
+  return kindOrder.indexOf(a.kind) - kindOrder.indexOf(b.kind);
+}
+
+function byTime(a: { readonly span: Span }, b: { readonly span: Span }): number {
+  return a.span.from - b.span.from;
+}

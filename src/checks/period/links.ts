@@ -1,0 +1,68 @@
+/** Slow links between members, from the smoothed round trip that etcd publishes for each peer. */
+import { groupBy } from '../../base/group-by.ts';
+import type { Values } from '../../collect/prometheus/period.ts';
+import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import { eventKinds, type PeriodEvent } from './events.ts';
+import { contains, type History, largest, peak, quantile, type Span, stepsOf, usual } from './history.ts';
+import { roundTripMs, scrapeMs } from './latencies.ts';
+
+interface Link {
+  readonly ends: readonly string[];
+  readonly means: Values;
+  readonly isSlow: readonly boolean[];
+}
+
+const { roundTripMsMax } = clusterRules['round-trip'].limits;
+const { factorMin } = periodRules.requests.limits;
+/** etcd publishes the round trip only this often. */
+const publishSeconds = 30;
+/** After a delay has ended, each published value is less than this share of the one before. */
+const decayShare = 0.6;
+/** A probe that hung while its peer was away is published up to this much later. */
+const aftermathSeconds = 75;
+
+/** `earlier` are the other events. A member that is away or starved also delays the probes of its links. */
+export function findSlowLinks(history: History, earlier: readonly PeriodEvent[]): readonly PeriodEvent[] {
+  const links = linksOf(history, earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check)));
+  return history
+    .spans((i) => links.some(({ isSlow }) => isSlow[i]), publishSeconds + history.scrapeSeconds)
+    .map((published) => {
+      const slow = links.filter(({ isSlow }) => stepsOf(published).some((i) => isSlow[i]));
+      const peakMs = largest(slow.map(({ means }) => peak(means, published)));
+      const span = history.widen(published, publishSeconds / 2, 0);
+      const worst = slow.filter(({ means }) => peak(means, published) > peakMs / factorMin);
+      const members = blame(history, worst, span).map((name) => ({ name }));
+      const summary = text.events.slowNetwork({ members, peakMs, usualMs: usual(slow[0]!.means) || null });
+      const isMinor = slow.length < 2 || (peakMs < 2 * roundTripMsMax && history.seconds(published) <= publishSeconds);
+      return { kind: 'slowNetwork', members, span, summary, isMinor };
+    });
+}
+
+function linksOf(history: History, disturbances: readonly PeriodEvent[]): readonly Link[] {
+  return history.members.flatMap(({ name, peers }) =>
+    Object.entries(peers).map(([id, peer]) => {
+      const ends = [name, history.members.find((other) => other.id === id)?.name ?? id];
+      const disturbed = disturbances
+        .filter(({ members }) => members.some((member) => ends.includes(member.name)))
+        .map(({ span }) => history.widen(span, 1, aftermathSeconds));
+      const means = roundTripMs(peer);
+      const threshold = Math.max(roundTripMsMax, usual(means) * factorMin);
+      const previous = (i: number): number => peak(means, { from: Math.max(0, i - 1 - history.steps(publishSeconds)), to: i - 1 });
+      const isSlow = means.map((ms, i) => ms !== null && ms > threshold && ms > decayShare * previous(i) && !disturbed.some((span) => contains(span, i)));
+      return { ends, means, isSlow };
+    }),
+  );
+}
+
+/** The members that are part of every slow link. If that leaves several, Prometheus may have seen the delay at one of them. */
+function blame(history: History, links: readonly Link[], span: Span): readonly string[] {
+  const ends = [...groupBy(links.flatMap((link) => link.ends), (name) => name)];
+  const shared = ends.filter(([, uses]) => uses.length === links.length);
+  const names = (shared.length > 0 ? shared : ends).map(([name]) => name).sort();
+  const delayed = history.members.filter((member) => {
+    const scrapes = scrapeMs(history, member);
+    return names.includes(member.name) && quantile(scrapes, 0.75, span) > Math.max(roundTripMsMax, 3 * quantile(scrapes, 0.5));
+  });
+  return delayed.length === 1 ? [delayed[0]!.name] : names;
+}

@@ -1,0 +1,93 @@
+/** Floods of writes, heavy reads, and the limits that clients can exhaust: the quota and file descriptors. */
+import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { PeriodEvent } from './events.ts';
+import { added, combine, type History, largest, peak, type Span, total, usual } from './history.ts';
+
+const { sustainedSecondsMin } = periodRules.requests.limits;
+const { factorMin, writesPerSecMin, writtenBytesMin, readBytesMin } = periodRules.load.limits;
+
+export function findLoadEvents(history: History): readonly PeriodEvent[] {
+  const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [...heavyReads(history, member), ...descriptors(history, member)];
+  return [...fullQuota(history), ...writeFloods(history), ...history.members.flatMap(ofMember)];
+}
+
+/** Raft entries per second. The commit index is a gauge that survives restarts. */
+export function writeRates(history: History, member: MemberHistory): Values {
+  const index = member.series.commitIndex;
+  return history.steady(member, 'commitIndex').map((now, i) => {
+    const before = index?.[i - 1] ?? 0;
+    return now === null || before === 0 ? null : Math.max(0, now - before) / history.stepSeconds;
+  });
+}
+
+function surges(rates: Values, rateMin: number): (step: number) => boolean {
+  const threshold = Math.max(rateMin, usual(rates) * factorMin);
+  return (i) => (rates[i] ?? 0) > threshold;
+}
+
+function isBrief(history: History, span: Span): boolean {
+  return history.seconds(span) < sustainedSecondsMin || (span.from === span.to && history.stepSeconds < 2 * sustainedSecondsMin);
+}
+
+function writeFloods(history: History): readonly PeriodEvent[] {
+  // A member that catches up commits faster than clients write.
+  const writes = combine(history.members.map((member) => writeRates(history, member)), (rates) => rates.sort((a, b) => a - b)[(rates.length - 1) >> 1]!);
+  const bytes = combine(history.members.map((member) => history.perSecond(member, 'receivedBytes')), added);
+  const [isMany, isLarge] = [surges(writes, writesPerSecMin), surges(bytes, writtenBytesMin)];
+  return history
+    .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
+    .map((span) => {
+      const rates = { peakPerSec: peak(writes, span), usualPerSec: usual(writes), bytes: peak(bytes, span) || null };
+      return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates), isMinor: isBrief(history, span) };
+    });
+}
+
+function heavyReads(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const sent = history.perSecond(member, 'sentBytes');
+  return history
+    .spans(surges(sent, readBytesMin), sustainedSecondsMin)
+    .filter((span) => total(member.series.backups, history.widen(span, 0, 1)) === 0)
+    .map((span) => {
+      const summary = text.events.heavyReads({ member, peakBytes: peak(sent, span), usualBytes: usual(sent) });
+      const isMinor = isBrief(history, span) || peak(sent, span) < clusterRules['bulk-reads'].limits.bulkBytesMin / 2;
+      return { kind: 'heavyReads', members: [member], span, summary, isMinor };
+    });
+}
+
+/** A quota of -1 is disabled. */
+export function quotaShares(history: History, { series }: MemberHistory): Values {
+  return history.map((i) => {
+    const [size, quota] = [series.databaseBytes?.[i] ?? null, series.quotaBytes?.[i] ?? 0];
+    return size === null || quota <= 0 ? null : size / quota;
+  });
+}
+
+/**
+ * No metric shows the NOSPACE alarm. Its rejections have the same status as "too many requests", so the database must also be
+ * large. They continue after a defragmentation, until the alarm is disarmed.
+ */
+function fullQuota(history: History): readonly PeriodEvent[] {
+  const { members } = history;
+  const shares = combine(members.map((member) => quotaShares(history, member)), largest);
+  const rejected = combine(members.map((member) => history.events(member, 'rejectedWrites')), added);
+  return history
+    .spans((i) => (rejected[i] ?? 0) > 0 || (shares[i] ?? 0) >= 1, 2 * sustainedSecondsMin)
+    .filter((span) => peak(shares, history.widen(span, 1)) >= periodRules.quota.limits.rejectingShareMin)
+    .map((span) => {
+      const largestOf = (id: 'databaseBytes' | 'quotaBytes'): number => largest(members.map(({ series }) => peak(series[id], span)));
+      const facts = { bytes: largestOf('databaseBytes'), quotaBytes: largestOf('quotaBytes'), count: total(rejected, span) || null };
+      return { kind: 'quota', members: [], span, summary: text.events.quota(facts) };
+    });
+}
+
+/** etcd keeps this many descriptors for its own files, and accepts no connection beyond the rest. */
+const reservedDescriptors = 150;
+
+function descriptors(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const { openFiles, openFilesMax } = member.series;
+  return history
+    .spans((i) => (openFiles?.[i] ?? 0) >= Math.max(reservedDescriptors, (openFilesMax?.[i] ?? Infinity) - reservedDescriptors), sustainedSecondsMin)
+    .map((span) => ({ kind: 'descriptors', members: [member], span, summary: text.events.descriptors({ member, count: peak(openFiles, span), limit: peak(openFilesMax, span) }) }));
+}

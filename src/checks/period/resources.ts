@@ -1,0 +1,123 @@
+/** Slow disks and CPU starvation. Each is judged against a limit, and against the member's own usual value. */
+import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { Profile } from '../profiles.ts';
+import type { PeriodEvent } from './events.ts';
+import { type History, known, peak, quantile, type Span, total, usual } from './history.ts';
+import { commitMs, fsyncMs, fsyncsOver, scrapeMs } from './latencies.ts';
+
+const { sustainedSecondsMin } = periodRules.requests.limits;
+const { factorMin, stallSecondsMin, slowFsyncsMin } = periodRules.disk.limits;
+const dipSeconds = 15;
+
+export function findResourceEvents(history: History, profile: Profile): readonly PeriodEvent[] {
+  const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [
+    ...slowFsyncs(history, member, profile),
+    ...slowCommits(history, member, profile),
+    ...defragmentations(history, member),
+    ...throttling(history, member),
+    ...starvation(history, member),
+  ];
+  return history.members.flatMap(ofMember);
+}
+
+/** A value is slow above the limit if it is also unusual, and above `alertMs` in any case. */
+function slowAbove(values: Values, limitMs: number, alertMs: number): number {
+  return Math.max(limitMs, Math.min(alertMs, usual(values) * factorMin));
+}
+
+/** The values exceed the threshold for long enough. One long step is not enough, because one outlier can raise its mean. */
+function isSustained(history: History, values: Values, threshold: number, span: Span): boolean {
+  const steps = known(values, span).filter((value) => value > threshold).length;
+  return steps > 1 && steps * history.stepSeconds >= sustainedSecondsMin;
+}
+
+function slowFsyncs(history: History, member: MemberHistory, profile: Profile): readonly PeriodEvent[] {
+  const means = fsyncMs(history, member);
+  const threshold = slowAbove(means, profile.fsync.ms, clusterRules['wal-fsync-latency'].limits.alertMs);
+  const stalls = fsyncsOver(history, member, 1024);
+  // In a long step, a short episode hardly moves the mean.
+  const slow = fsyncsOver(history, member, profile.fsync.ms > 128 ? 1024 : 128);
+  const slowMin = Math.max(slowFsyncsMin, usual(slow) * factorMin);
+  return history
+    .spans((i) => (means[i] ?? 0) > threshold || (stalls[i] ?? 0) > 0 || (slow[i] ?? 0) >= slowMin, dipSeconds)
+    .map((span): PeriodEvent => {
+      const facts = { member, usualMs: usual(means) || null };
+      const count = total(stalls, span);
+      const seconds = total(member.series.fsyncSeconds, span) - (total(member.series.fsyncs, span) * usual(means)) / 1e3;
+      if (count > 0 && count <= 2 && total(slow, span) < slowMin && seconds >= count) {
+        // An fsync is counted when it returns.
+        const from = Math.max(0, span.from - Math.floor(seconds / history.stepSeconds));
+        const summary = text.events.stalledDisk({ ...facts, ms: seconds * 1e3 });
+        return { kind: 'stalledDisk', members: [member], span: { ...span, from }, summary, isMinor: seconds < stallSecondsMin };
+      }
+      const isMinor = !isSustained(history, means, 2 * threshold, span) && total(slow, span) < slowMin && seconds < stallSecondsMin * 2;
+      const summary = text.events.slowDisk({ ...facts, peakMs: peak(means, span), count: count || null });
+      const first = Math.floor(((stalls[span.from] ?? 0) > 0 ? (member.series.fsyncSeconds?.[span.from] ?? 0) : 0) / history.stepSeconds);
+      return { kind: 'slowDisk', members: [member], span: { ...span, from: Math.max(0, span.from - first) }, summary, isMinor };
+    });
+}
+
+function slowCommits(history: History, member: MemberHistory, profile: Profile): readonly PeriodEvent[] {
+  const means = commitMs(history, member);
+  const { alertMs } = clusterRules['backend-commit-latency'].limits;
+  const threshold = slowAbove(means, profile.commit.ms, alertMs);
+  return history
+    .spans((i) => (means[i] ?? 0) > threshold, dipSeconds)
+    .filter((span) => isSustained(history, means, Math.max(threshold, alertMs / 2), span))
+    .map((span) => ({ kind: 'slowCommits', members: [member], span, summary: text.events.slowCommits({ member, peakMs: peak(means, span), usualMs: usual(means) }) }));
+}
+
+function defragmentations(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const spent = history.events(member, 'defragSeconds');
+  return history
+    .spans((i) => (spent[i] ?? 0) >= 1)
+    .map((span) => {
+      const seconds = total(spent, span);
+      const summary = text.events.defragmentation({ member, ms: seconds * 1e3 });
+      return { kind: 'defragmentation', members: [member], span: history.widen(span, seconds, 0), summary, isMinor: seconds < stallSecondsMin };
+    });
+}
+
+export function throttledShares(history: History, { series }: MemberHistory): Values {
+  return history.map((i) => {
+    const [periods, throttled] = [series.cpuPeriods?.[i] ?? 0, series.throttledPeriods?.[i] ?? null];
+    return periods === 0 || throttled === null ? null : Math.min(1, throttled / periods);
+  });
+}
+
+function throttling(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const { throttledShareMin, severeShareMin } = clusterRules['cpu-quota'].limits;
+  const shares = throttledShares(history, member);
+  // cAdvisor is often scraped less frequently than etcd.
+  return history
+    .spans((i) => (shares[i] ?? 0) >= throttledShareMin, 60)
+    .map((span) => {
+      const share = peak(shares, span);
+      const isMinor = share < severeShareMin || history.seconds(span) < sustainedSecondsMin;
+      return { kind: 'throttled', members: [member], span: history.widen(span, dipSeconds, 0), summary: text.events.throttled({ member, share }), isMinor };
+    });
+}
+
+/**
+ * Serving /metrics needs CPU but no disk, so slow scrapes show starvation without cAdvisor. A slow link also delays scrapes, but
+ * not the work that etcd times internally.
+ */
+function starvation(history: History, member: MemberHistory): readonly PeriodEvent[] {
+  const scrapes = scrapeMs(history, member);
+  const threshold = Math.max(periodRules.cpu.limits.scrapeMsMin, quantile(scrapes, 0.5) * factorMin);
+  const [fsyncs, commits] = [fsyncMs(history, member), commitMs(history, member)];
+  const cpu = history.perSecond(member, 'cpuSeconds');
+  return history
+    .spans((i) => (scrapes[i] ?? 0) > threshold, dipSeconds)
+    .filter((span) => isSustained(history, scrapes, threshold, span))
+    .filter((span) => {
+      const mean = (values: Values): number => total(values, span) / Math.max(1, known(values, span).length);
+      const isDelayed = (values: Values): boolean => mean(values) > Math.max(2, quantile(values, 0.5) * factorMin);
+      const isCapped = known(cpu, span).length > 0 && mean(cpu) < quantile(cpu, 0.5) * 0.6;
+      const isDiskBound = mean(fsyncs) * 3 > mean(scrapes);
+      return !isDiskBound && (isDelayed(fsyncs) || isDelayed(commits) || isCapped || total(member.series.lateHeartbeats, span) > 0);
+    })
+    .map((span) => ({ kind: 'starved', members: [member], span, isMinor: true, summary: text.events.starved({ member, peakMs: peak(scrapes, span), usualMs: quantile(scrapes, 0.5) }) }));
+}

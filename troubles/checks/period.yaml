@@ -1,0 +1,80 @@
+# The checks of a period, with --prometheus and --since. src/troubles/rule.ts says what the fields are.
+
+members:
+  title: Every member kept running
+  threshold: no restart or outage, except for a rolling restart
+  warns: The check reports a member that restarted, or that stopped responding to both Prometheus and its peers. {crashLoopRestartsMin} restarts in quick succession are a crash loop. One short restart of each member in turn is routine.
+  limits:
+    # Outages that are closer together are one outage.
+    uptimeSecondsMin: 30
+    crashLoopRestartsMin: 3
+    rollingDownSecondsMax: 20
+    rollingPauseSecondsMin: 2
+    rollingPauseSecondsMax: 120
+    # Of the usual traffic from a member to its peers, and of its usual CPU use.
+    peerTrafficShareMax: 0.5
+    pausedCpuShareMax: 0.4
+    # With less data, a period without incidents is inconclusive.
+    coveredShareMin: 0.8
+  trouble: member-down
+
+leader:
+  title: The cluster had a stable leader
+  threshold: '{leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour'
+  limits:
+    leaderlessSecondsMin: 5
+    perHour: cluster.elections.perHour
+  trouble: elections
+
+disk:
+  title: The disks were fast
+  threshold: a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s
+  limits:
+    factorMin: 5
+    stallSecondsMin: 5
+    # Of fsyncs above 128 ms in one step.
+    slowFsyncsMin: 30
+  source: etcd FAQ, "failed to send out heartbeat on time"
+  trouble: slow-disk
+  remedy: Run "bench check" on the member's host to measure the disk. For network disks, pass --profile cloud.
+
+cpu:
+  title: The members had enough CPU
+  threshold: throttling by a CPU limit, or scrapes above {scrapeMsMin} ms while etcd's own work was also delayed
+  limits:
+    scrapeMsMin: 150
+  trouble: cpu-quota
+
+network:
+  title: The members could reach each other quickly
+  threshold: no partition, and peer round trips below {roundTripMsMax} ms
+  limits:
+    roundTripMsMax: cluster.round-trip.roundTripMsMax
+  trouble: slow-network
+
+quota:
+  title: The database stayed below its quota
+  threshold: no rejected writes, and less than {quotaShareWarn} of the quota at the end of the period
+  limits:
+    quotaShareWarn: cluster.quota-used.quotaShareWarn
+    # Below it, rejected writes are not attributed to the quota.
+    rejectingShareMin: 0.5
+  trouble: quota-near
+
+load:
+  title: The load stayed near its usual level
+  threshold: '{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readBytesMin} of responses per second'
+  limits:
+    factorMin: 5
+    writesPerSecMin: 150
+    writtenBytesMin: 1048576
+    readBytesMin: 2097152
+  trouble: heavy-writer
+
+requests:
+  title: Requests completed
+  threshold: no failures or slow applies at {factorMin} times the usual rate for {sustainedSecondsMin} s
+  limits:
+    factorMin: 5
+    sustainedSecondsMin: 15
+  trouble: failing-requests

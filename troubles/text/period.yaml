@@ -1,0 +1,175 @@
+# The report of a period in Prometheus. src/troubles/template.ts describes the syntax.
+headline:
+  quiet: 'no incident in {members} {members|member|members} from {period}'
+  over: '{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over'
+  ongoing: '{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end'
+  tooLittleData: 'no incident found, but Prometheus lacks data for too much of {period}'
+
+span: '{from} to {to} UTC'
+since: 'since {from} UTC'
+occurrence: '{when}: {what}'
+causeNotFound: '{symptom}; cause not found'
+effects: 'At the same time, {effects}'
+repeated: 'This happened {count} times{isComplete|:|, most recently} {times}'
+title: '{title}[ ({count} times)]'
+checkNow: 'To see the current state and the repair steps, run "bench check --endpoints local" on a member''s host, or "bench check --kube".'
+minorEvents: Events that were not incidents
+
+events:
+  oomKill: '{member} was OOM-killed[ {times} times][ and was down for about {ms}][ (etcd used up to {bytes})]'
+  nodeOomKill: '{member} exited[ {times} times] when the kernel of its node OOM-killed a process[, and was down for about {ms}][ (etcd used up to {bytes})]'
+  reboot: 'the node of {member} rebooted[, and the member was down for about {ms}]'
+  crashLoop: '{member} was in a crash loop, and restarted at least {count} times'
+  down: '{member} was down for about {ms}, and then restarted[ ({times} restarts)]'
+  restarted: '{member} restarted[ {times} times]'
+  stillDown: '{member} has not responded to Prometheus or to its peers'
+  unscraped: 'the member with ID {member}, which Prometheus does not scrape, was disconnected from its peers'
+  rollingRestart: the members restarted one at a time (a rolling restart)
+  paused: '{member} was paused: it responded to neither Prometheus nor its peers for about {ms}, and then continued without a restart'
+  unreachable: '{member} was probably cut off from the network: Prometheus and its peers lost contact for about {ms}, but the process did not restart'
+  partitioned: '{member} was partitioned from its peers: it kept running, but had no leader for about {ms} while the others had one'
+  split: all members were running, but the network between them was partitioned
+  throttled: '{member} was CPU-throttled in up to {share} of scheduler periods'
+  starved: '{member} was probably starved of CPU: its internal work slowed down, and serving its metrics took up to {peakMs} (usually {usualMs})'
+  barelyRan: '{member} was probably starved of CPU: for about {ms} it used little CPU time, its scrapes timed out, and its peers heard from it only intermittently'
+  blockedByDisk: 'the disk of {member} stalled: the member waited for WAL fsyncs, and did not respond for about {ms}'
+  stalledDisk: 'the disk of {member} stalled: a WAL fsync took {ms}[ (usually {usualMs})]'
+  slowDisk: 'the disk of {member} was slow: the mean WAL fsync took up to {peakMs}[ (usually {usualMs})][, with {count} above 1 s]'
+  slowCommits: 'the mean backend commit on {member} took up to {peakMs} (usually {usualMs})'
+  defragmentation: 'a defragmentation blocked {member} for {ms}'
+  slowNetwork: 'the network {members|to|between} {members} was probably slow or lossy: peer round trips took up to {peakMs}[ (usually {usualMs})]'
+  quota: 'the database reached its quota ({bytes} of {quotaBytes})[, and etcd rejected {count} writes]'
+  descriptors: '{member} ran out of file descriptors for new connections ({count} open, limit {limit})'
+  writeFlood: 'clients flooded the cluster with writes: up to {peakPerSec} (usually {usualPerSec})[, and up to {bytes}/s of requests]'
+  heavyReads: 'clients read heavily from {member}: it sent up to {peakBytes}/s (usually {usualBytes}/s)'
+  noQuorum: 'the cluster had no quorum for about {ms}, and could not accept writes'
+  noLeader: 'the cluster had no leader for about {ms}, and could not accept writes'
+  leaderMoved: 'the leader changed from {before} to {after}'
+  leaderChanges: 'the leader changed {count} {count|time|times}'
+  behind: '{member} fell up to {count} Raft entries behind'
+  lateHeartbeats: '{member} sent {count} {count|heartbeat|heartbeats} late'
+  failedRequests: '{count} requests failed or timed out'
+  slowApplies: '{count} requests on {member} took longer than 100 ms'
+
+titles:
+  oomKill: OOM kill
+  reboot: Node reboot
+  crashLoop: Crash loop
+  down: Member down
+  rollingRestart: Rolling restart
+  throttled: CPU throttling
+  paused: Process paused
+  unreachable: Member unreachable
+  partitioned: Network partition
+  split: Network partition
+  quota: Quota exceeded
+  descriptors: Out of file descriptors
+  defragmentation: Defragmentation
+  writeFlood: Flood of writes
+  heavyReads: Heavy reads
+  starved: CPU starvation
+  stalledDisk: Stalled disk
+  slowDisk: Slow disk
+  slowCommits: Slow backend commits
+  slowNetwork: Slow network
+  noLeader: No leader
+  behind: Member behind
+  lateHeartbeats: Late heartbeats
+  leaderChange: Leader changes
+  failedRequests: Failed requests
+  slowApplies: Slow requests
+
+# These must be harmless, and useful after the incident is over.
+remedies:
+  oomKill: 'Confirm the kill with "journalctl -k" on the node, or with "kubectl describe pod". Then raise the memory limit of etcd, or find the large reads or other processes that used the memory.'
+  reboot: 'If the reboot was not planned, read the end of "journalctl -b -1" on the node.'
+  crashLoop: 'Metrics do not show why a process exits. Save the member''s server log of that time, and run "bench check --log FILE".'
+  down: 'Metrics do not show whether the member was stopped, was killed or crashed. Save its server log of that time, and run "bench check --log FILE".'
+  rollingRestart: No action is needed if the restart was planned.
+  throttled: Raise or remove the CPU limit of the etcd container (resources.limits.cpu).
+  paused: 'Look for a VM snapshot or live migration, a frozen container, swapping or SIGSTOP at that time. If "journalctl" on the node has the same gap for other services, the whole node was paused.'
+  unreachable: 'Check the network and firewall of the node at that time. If "journalctl" on the node has a gap, the whole node was paused instead.'
+  partitioned: Look for firewall, network policy or routing changes at that time that affected the peer port (usually 2380) of the member.
+  split: Look for firewall, network policy or routing changes at that time that affected the peer port (usually 2380).
+  quota: 'Run "bench check --contents" against the cluster. It shows what fills the database, and whether the NOSPACE alarm is still active.'
+  descriptors: Find the client that opened so many connections, or raise the limit (LimitNOFILE).
+  defragmentation: Defragment one member at a time, outside peak hours, and the leader last.
+  writeFlood: 'Find the job or controller that ran at that time. If the load returns, "bench check --traffic" shows which keys are written.'
+  heavyReads: 'Find the client that listed or watched large ranges at that time. "bench check --log FILE" on the member''s server log shows the slow requests and their prefixes.'
+  starved: Check whether etcd has a CPU limit (resources.limits.cpu or CPUQuota=), and what else used the CPUs of the node at that time.
+  stalledDisk: 'Look for I/O errors in "journalctl -k" on the node, and for volume snapshots or storage failovers at that time.'
+  slowDisk: 'Find out what else used the disk at that time, such as a backup or an image pull, and whether the volume reached its IOPS limit. "bench check" on the node measures the disk.'
+  slowCommits: Find out what else used the disk of the data directory at that time, such as a backup, or whether a large compaction ran.
+  slowNetwork: Check the link for congestion, packet loss and traffic shaping at that time. etcd publishes round trips every 30 s, so the times are approximate.
+  noLeader: &readLogs 'Save the server logs of all members for that time, and run "bench check --log FILE" on them.'
+  behind: *readLogs
+  lateHeartbeats: *readLogs
+  leaderChange: *readLogs
+  failedRequests: *readLogs
+  slowApplies: *readLogs
+
+normal:
+  fsync: 'the mean WAL fsync took at most {ms}'
+  throttled: 'throttled in at most {share} of scheduler periods'
+  roundTrip: 'peer round trips took at most {ms}'
+  sent: 'no member sent more than {bytes}/s to clients'
+
+levels:
+  members: no member had an outage or restarted on its own
+  leader: the cluster had a leader, and leader changes were rare
+  disk: 'the mean WAL fsync usually took {usualMs}, and at most {peakMs}'
+  slowDisk: 'the mean WAL fsync on {members} usually took {usualMs}, which is above the limit of {limitMs}'
+  network: 'peer round trips usually took {usualMs}'
+  slowNetwork: 'peer round trips usually took {usualMs}, which is above the limit of {limitMs}'
+  quota: 'the database used {share} of its quota at the end of the period'
+  load: 'writes usually arrived at {usualPerSec}, and at most at {peakPerSec}'
+  requests: '{count} {count|request|requests} failed'
+
+missing:
+  members: Prometheus has no process_start_time_seconds for etcd, so restarts are invisible
+  leader: Prometheus has no etcd_server_has_leader
+  disk: Prometheus has no WAL fsyncs in etcd_disk_wal_fsync_duration_seconds
+  cpu: Prometheus has no cAdvisor throttling metrics for etcd, so CPU starvation can only be inferred
+  network: Prometheus has no etcd_network_peer_round_trip_time_seconds, which a single member does not export
+  quota: Prometheus has no etcd_server_quota_backend_bytes, or the quota is disabled
+  load: Prometheus has no etcd_server_proposals_committed_total
+  requests: Prometheus has no etcd_server_proposals_failed_total
+
+areas:
+  members: restarts
+  leader: leadership
+  disk: disk latency
+  cpu: CPU throttling
+  network: peer latency
+  quota: the quota
+  load: load
+  requests: failed requests
+
+coverage:
+  gaps: 'Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period'
+  blindSpot: 'Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed'
+  failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
+  checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]'
+
+table:
+  title: Members
+  member: member
+  scraped: scraped
+  restarts: restarts
+  share: '{share}'
+
+charts:
+  up: Successful scrapes
+  hasLeader: Has a leader
+  isLeader: Is the leader
+  fsync: Mean WAL fsync
+  commit: Mean backend commit
+  scrape: Scrape duration
+  roundTrip: Slowest peer round trip
+  throttled: CPU-throttled periods
+  memory: Resident memory
+  database: Database size
+  openFiles: Open file descriptors
+  writes: Committed proposals
+  sent: Bytes sent to clients per second
+  failures: Failed requests
