@@ -1451,6 +1451,114 @@ export const machineRules = {
   }
 } as const satisfies Record<string, Rule>;
 
+export const periodRules = {
+  "members": {
+    "id": "members",
+    "why": "The member does not respond to clients, and its peers receive nothing from it.",
+    "remedy": "Find out from its log why etcd stopped (\"bench check --log\"), and start it. Replace the member only if its data or its host is lost: \"bench check --endpoints ...\" prints the procedure.",
+    "title": "Every member kept running",
+    "threshold": "no restart or outage, except for a rolling restart",
+    "warns": "The check reports a member that restarted, or that stopped responding to both Prometheus and its peers. {crashLoopRestartsMin} restarts in quick succession are a crash loop. One short restart of each member in turn is routine.",
+    "limits": {
+      "uptimeSecondsMin": 30,
+      "crashLoopRestartsMin": 3,
+      "rollingDownSecondsMax": 20,
+      "rollingPauseSecondsMin": 2,
+      "rollingPauseSecondsMax": 120,
+      "peerTrafficShareMax": 0.5,
+      "pausedCpuShareMax": 0.4,
+      "coveredShareMin": 0.8
+    },
+    "trouble": "member-down"
+  },
+  "leader": {
+    "id": "leader",
+    "why": "Each election blocks writes for about one election timeout.",
+    "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
+    "title": "The cluster had a stable leader",
+    "threshold": "{leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour",
+    "limits": {
+      "leaderlessSecondsMin": 5,
+      "perHour": 3
+    },
+    "trouble": "elections"
+  },
+  "disk": {
+    "id": "disk",
+    "why": "Every write waits for an fsync on a quorum of members. Slow fsyncs also delay heartbeats, which triggers elections.",
+    "remedy": "Run \"bench check\" on the member's host to measure the disk. For network disks, pass --profile cloud.",
+    "title": "The disks were fast",
+    "threshold": "a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s",
+    "limits": {
+      "factorMin": 5,
+      "stallSecondsMin": 5,
+      "slowFsyncsMin": 30
+    },
+    "source": "etcd FAQ, \"failed to send out heartbeat on time\"",
+    "trouble": "slow-disk"
+  },
+  "cpu": {
+    "id": "cpu",
+    "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
+    "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
+    "title": "The members had enough CPU",
+    "threshold": "throttling by a CPU limit, or scrapes above {scrapeMsMin} ms while etcd's own work was also delayed",
+    "limits": {
+      "scrapeMsMin": 150
+    },
+    "trouble": "cpu-quota"
+  },
+  "network": {
+    "id": "network",
+    "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
+    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
+    "title": "The members could reach each other quickly",
+    "threshold": "no partition, and peer round trips below {roundTripMsMax} ms",
+    "limits": {
+      "roundTripMsMax": 50
+    },
+    "trouble": "slow-network"
+  },
+  "quota": {
+    "id": "quota",
+    "why": "At the quota, etcd raises the NOSPACE alarm and rejects every put.",
+    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
+    "title": "The database stayed below its quota",
+    "threshold": "no rejected writes, and less than {quotaShareWarn} of the quota at the end of the period",
+    "limits": {
+      "quotaShareWarn": 0.8,
+      "rejectingShareMin": 0.5
+    },
+    "trouble": "quota-near"
+  },
+  "load": {
+    "id": "load",
+    "why": "Reducing these writes helps immediately. A faster disk or a larger quota helps only temporarily.",
+    "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
+    "title": "The load stayed near its usual level",
+    "threshold": "{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readBytesMin} of responses per second",
+    "limits": {
+      "factorMin": 5,
+      "writesPerSecMin": 150,
+      "writtenBytesMin": 1048576,
+      "readBytesMin": 2097152
+    },
+    "trouble": "heavy-writer"
+  },
+  "requests": {
+    "id": "requests",
+    "why": "A request waits for the leader, for a quorum of members to write to disk, and for earlier requests to be applied. The request fails if these waits exceed its timeout.",
+    "remedy": "Check the member's server log, CPU and disk: run \"bench check --endpoints local\" on its host. If etcd is fast, check whether the client's timeout is too short.",
+    "title": "Requests completed",
+    "threshold": "no failures or slow applies at {factorMin} times the usual rate for {sustainedSecondsMin} s",
+    "limits": {
+      "factorMin": 5,
+      "sustainedSecondsMin": 15
+    },
+    "trouble": "failing-requests"
+  }
+} as const satisfies Record<string, Rule>;
+
 export const podsRules = {
   "pods": {
     "id": "pods",
@@ -1932,6 +2040,7 @@ export const rules: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   history: historyRules,
   hosts: hostsRules,
   machine: machineRules,
+  period: periodRules,
   pods: podsRules,
   run: runRules,
   upgrade: upgradeRules,
