@@ -14,6 +14,9 @@ members:
     # Of the usual traffic from a member to its peers, and of its usual CPU use.
     peerTrafficShareMax: 0.5
     pausedCpuShareMax: 0.4
+    hungScrapeSecondsMin: 2
+    # Of a gap, the time that was spent in WAL fsyncs.
+    blockedShareMin: 0.8
     # With less data, a period without incidents is inconclusive.
     coveredShareMin: 0.8
   trouble: member-down
@@ -31,7 +34,7 @@ disk:
   threshold: a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s
   limits:
     factorMin: 5
-    stallSecondsMin: 5
+    stallSecondsMin: 4
     # Of fsyncs above 128 ms in one step.
     slowFsyncsMin: 30
   source: etcd FAQ, "failed to send out heartbeat on time"
@@ -63,12 +66,13 @@ quota:
 
 load:
   title: The load stayed near its usual level
-  threshold: '{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readBytesMin} of responses per second'
+  threshold: '{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readsPerSecMin} reads or {readBytesMin} of responses per second'
   limits:
     factorMin: 5
     writesPerSecMin: 150
     writtenBytesMin: 1048576
-    readBytesMin: 2097152
+    readBytesMin: 4194304
+    readsPerSecMin: 500
   trouble: heavy-writer
 
 requests:

@@ -26,6 +26,7 @@ events:
   unscraped: 'the member with ID {member}, which Prometheus does not scrape, was disconnected from its peers'
   rollingRestart: the members restarted one at a time (a rolling restart)
   paused: '{member} was paused: it responded to neither Prometheus nor its peers for about {ms}, and then continued without a restart'
+  hung: '{member} was probably paused: a scrape waited {ms} for its response'
   unreachable: '{member} was probably cut off from the network: Prometheus and its peers lost contact for about {ms}, but the process did not restart'
   partitioned: '{member} was partitioned from its peers: it kept running, but had no leader for about {ms} while the others had one'
   split: all members were running, but the network between them was partitioned
@@ -33,7 +34,8 @@ events:
   starved: '{member} was probably starved of CPU: its internal work slowed down, and serving its metrics took up to {peakMs} (usually {usualMs})'
   barelyRan: '{member} was probably starved of CPU: for about {ms} it used little CPU time, its scrapes timed out, and its peers heard from it only intermittently'
   blockedByDisk: 'the disk of {member} stalled: the member waited for WAL fsyncs, and did not respond for about {ms}'
-  stalledDisk: 'the disk of {member} stalled: a WAL fsync took {ms}[ (usually {usualMs})]'
+  stalledDisk: 'the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs together} took {ms}[ (usually {usualMs})]'
+  slowFsync: 'the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs} took more than {isLong|4|1} s[ (usually {usualMs})]'
   slowDisk: 'the disk of {member} was slow: the mean WAL fsync took up to {peakMs}[ (usually {usualMs})][, with {count} above 1 s]'
   slowCommits: 'the mean backend commit on {member} took up to {peakMs} (usually {usualMs})'
   defragmentation: 'a defragmentation blocked {member} for {ms}'
@@ -41,7 +43,7 @@ events:
   quota: 'the database reached its quota ({bytes} of {quotaBytes})[, and etcd rejected {count} writes]'
   descriptors: '{member} ran out of file descriptors for new connections ({count} open, limit {limit})'
   writeFlood: 'clients flooded the cluster with writes: up to {peakPerSec} (usually {usualPerSec})[, and up to {bytes}/s of requests]'
-  heavyReads: 'clients read heavily from {member}: it sent up to {peakBytes}/s (usually {usualBytes}/s)'
+  heavyReads: 'clients read heavily from {member}: it sent up to {peakBytes}/s (usually {usualBytes}/s)[, and served range requests at up to {peakPerSec}]'
   noQuorum: 'the cluster had no quorum for about {ms}, and could not accept writes'
   noLeader: 'the cluster had no leader for about {ms}, and could not accept writes'
   leaderMoved: 'the leader changed from {before} to {after}'
@@ -109,6 +111,7 @@ remedies:
   slowApplies: *readLogs
 
 normal:
+  noOomKill: the node recorded no OOM kill
   fsync: 'the mean WAL fsync took at most {ms}'
   throttled: 'throttled in at most {share} of scheduler periods'
   roundTrip: 'peer round trips took at most {ms}'
@@ -150,6 +153,7 @@ coverage:
   blindSpot: 'Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed'
   failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
   checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]'
+  coarse: Steps this long can hide the cause of a short incident. For exact times, check a shorter period
 
 table:
   title: Members

@@ -5,8 +5,8 @@ import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { added, combine, contains, type History, known, largest, quantile, type Span, stepsOf, total } from './history.ts';
-import { heardFrom } from './outages.ts';
+import { added, combine, contains, type History, known, largest, lowerMedian, quantile, type Span, stepsOf, total } from './history.ts';
+import { heardFrom } from './peers.ts';
 
 const { leaderlessSecondsMin } = periodRules.leader.limits;
 const { sustainedSecondsMin, factorMin } = periodRules.requests.limits;
@@ -31,16 +31,19 @@ function outlastsElection(history: History, seconds: number): boolean {
 }
 
 function partitions(history: History, member: MemberHistory): readonly PeriodEvent[] {
-  const others = combine(history.others(member).map(({ series }) => series.hasLeader), largest);
+  // A leader that has stalled still believes that it leads, so one member's view is not enough.
+  const others = combine(history.others(member).map(({ series }) => series.hasLeader), lowerMedian);
   const own = history.steady(member, 'hasLeader');
   const apart = (i: number): number => Math.max(0, (others[i] ?? 0) - (own[i] ?? 1));
   const heard = heardFrom(history, member);
+  const usualBytes = quantile(heard, 0.5);
   return history
     .spans((i) => apart(i) > 0, burstGapSeconds)
     .flatMap((span) => {
       const seconds = history.secondsOf(span, apart);
-      const isUnheard = known(heard, history.widen(span, 0, 1)).some((bytes) => bytes < quantile(heard, 0.5) / 2);
-      if (!outlastsElection(history, seconds) && !(isUnheard && seconds >= leaderlessSecondsMin)) return [];
+      const isUnheard = known(heard, history.widen(span, 0, 1)).some((bytes) => bytes < usualBytes / 2);
+      const isAlone = history.others(member).every((other) => stepsOf(history.widen(span, 1)).every((i) => history.up(other, i) === 1));
+      if (!outlastsElection(history, seconds) && !(isUnheard && isAlone && seconds >= leaderlessSecondsMin)) return [];
       return { kind: 'partitioned' as const, members: [member], span, summary: text.events.partitioned({ member, ms: seconds * 1e3 }) };
     });
 }
@@ -78,7 +81,7 @@ function leaderChanges(history: History): readonly PeriodEvent[] {
   });
   // A member that rejoins counts the leader as new, so only what most members counted is an election.
   const counted = history.members.map((member) => history.steady(member, 'leaderChanges'));
-  const countIn = (span: Span): number => quantile(counted.map((values) => total(values, span)), 0.49);
+  const countIn = (span: Span): number => lowerMedian(counted.map((values) => total(values, span)));
   return history
     .spans((i) => changed[i]! || counted.some((values) => (values[i] ?? 0) > 0), history.stepSeconds)
     .flatMap((span) => {

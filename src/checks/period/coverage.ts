@@ -14,6 +14,7 @@ export interface Coverage {
 }
 
 const listedMax = 3;
+const preciseStepSecondsMax = 30;
 
 export function coverageOf(
   history: History,
@@ -34,6 +35,7 @@ export function coverageOf(
     ...longest(blind, ({ span }) => span).map(({ member, span }) => text.coverage.blindSpot({ member, when: formatSpan(history, span) })),
     ...failedQueries.slice(0, 1).map(({ metric, error }) => text.coverage.failedQueries({ count: failedQueries.length, metric, error })),
     ...(share === 0 ? [] : [text.coverage.checked({ checked: titlesOf(false), unchecked: titlesOf(true), stepMs: stepSeconds * 1e3, scrapeMs: scrapeSeconds * 1e3 })]),
+    ...(stepSeconds > Math.max(scrapeSeconds, preciseStepSecondsMax) ? [text.coverage.coarse] : []),
   ];
   // If no member has responded since some time, the cluster may be down.
   const endsBlind = history.lastStep > 0 && !hasData[history.lastStep] && !hasData[history.lastStep - 1];

@@ -6,7 +6,7 @@ import type { Cause } from '../answer.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import type { Profile } from '../profiles.ts';
 import { eventKinds, type PeriodEvent } from './events.ts';
-import type { History, Span } from './history.ts';
+import { type History, known, type Span, total } from './history.ts';
 import type { Occurrence, PeriodIncident } from './incidents.ts';
 import { normalDuring } from './normal.ts';
 
@@ -17,17 +17,17 @@ const dayMs = 86_400_000;
 /** In UTC. The date is included unless the whole period lies within one day. */
 export function formatTime(history: History, ms: number): string {
   const iso = new Date(ms).toISOString();
-  const isOneDay = Math.floor(history.endMs(-1) / dayMs) === Math.floor(history.endMs(history.length - 1) / dayMs);
+  const isOneDay = Math.floor(history.startMs(0) / dayMs) === Math.floor(history.endMs(history.length - 1) / dayMs);
   return isOneDay ? iso.slice(11, 19) : `${iso.slice(0, 10)} ${iso.slice(11, 19)}`;
 }
 
 export function formatSpan(history: History, { from, to }: Span): string {
-  const [start, end] = [formatTime(history, history.endMs(from - 1)), formatTime(history, history.endMs(to))];
+  const [start, end] = [formatTime(history, history.startMs(from)), formatTime(history, history.endMs(to))];
   return text.span({ from: start, to: start.slice(0, -8) === end.slice(0, -8) ? end.slice(-8) : end });
 }
 
 export function describeOccurrence(history: History, { roots, span, isOngoing }: Occurrence): string {
-  const when = isOngoing ? text.since({ from: formatTime(history, history.endMs(span.from - 1)) }) : formatSpan(history, span);
+  const when = isOngoing ? text.since({ from: formatTime(history, history.startMs(span.from)) }) : formatSpan(history, span);
   return text.occurrence({ when, what: roots.map(({ summary }) => summary).join('; ') });
 }
 
@@ -58,6 +58,11 @@ function describeEffects(effects: readonly PeriodEvent[]): readonly string[] {
 
 function ruledOut(history: History, { roots, span }: Occurrence, profile: Profile): NonNullable<Cause['ruledOut']> {
   const { kind } = roots[0]!;
+  if (kind === 'down' || kind === 'crashLoop') {
+    const members = history.members.filter((member) => roots.some((root) => root.members.includes(member)));
+    const isCounted = members.length > 0 && members.every(({ series }) => known(series.nodeOomKills, span).length > 0 && total(series.nodeOomKills, span) === 0);
+    return isCounted ? [{ trouble: 'out-of-memory', evidence: text.normal.noOomKill }] : [];
+  }
   const { problem, effect } = eventKinds[kind];
   const symptom = { state: 'abnormal', signal: kind, problem, effect, members: [] } as const;
   const [diagnosis] = diagnose([symptom, ...normalDuring(history, span, profile)]);

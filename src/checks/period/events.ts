@@ -31,6 +31,10 @@ interface Kind {
   readonly confidence: Confidence;
   /** How much earlier or later than its cause the event can appear in the series. */
   readonly lagSeconds?: number;
+  /** It is over by the time that the series show it. */
+  readonly isMomentary?: true;
+  /** For how long the series may look normal while it continues. */
+  readonly silenceSeconds?: number;
 }
 
 
@@ -40,28 +44,28 @@ const kind = (problem: TroubleId, effect: Effect, check: PeriodCheck, chart: Cha
 const kinds = {
   oomKill: kind('out-of-memory', 'thin-margin', 'members', 'memory'),
   reboot: kind('member-down', 'thin-margin', 'members', 'up'),
-  crashLoop: kind('crash-loop', 'thin-margin', 'members', 'up', 'unknown'),
+  crashLoop: { ...kind('crash-loop', 'thin-margin', 'members', 'up', 'unknown'), silenceSeconds: 15 },
   down: kind('member-down', 'thin-margin', 'members', 'up', 'unknown'),
   rollingRestart: kind('member-down', 'later', 'members', 'up'),
-  throttled: kind('cpu-quota', 'slow', 'cpu', 'throttled'),
+  throttled: { ...kind('cpu-quota', 'slow', 'cpu', 'throttled'), silenceSeconds: 30 },
   paused: kind('standstill', 'thin-margin', 'members', 'up', 'unknown'),
   unreachable: kind('cut-off', 'thin-margin', 'network', 'up', 'likely'),
   partitioned: kind('cut-off', 'thin-margin', 'network', 'hasLeader'),
   split: kind('no-way-between', 'no-writes', 'network', 'hasLeader'),
-  quota: kind('quota', 'no-writes', 'quota', 'database'),
+  quota: { ...kind('quota', 'no-writes', 'quota', 'database'), silenceSeconds: 10 },
   descriptors: kind('few-descriptors', 'slow', 'load', 'openFiles'),
-  defragmentation: kind('defragmentation', 'slow', 'disk', 'database'),
+  defragmentation: { ...kind('defragmentation', 'slow', 'disk', 'database'), isMomentary: true },
   writeFlood: { ...kind('heavy-writer', 'slow', 'load', 'writes'), lagSeconds: 60 },
   heavyReads: { ...kind('large-reads', 'slow', 'load', 'sent'), lagSeconds: 30 },
   starved: kind('cpu', 'slow', 'cpu', 'scrape', 'likely'),
-  stalledDisk: kind('slow-disk', 'slow', 'disk', 'fsync'),
+  stalledDisk: { ...kind('slow-disk', 'slow', 'disk', 'fsync'), isMomentary: true },
   slowDisk: kind('slow-disk', 'slow', 'disk', 'fsync'),
   slowCommits: kind('slow-commits', 'slow', 'disk', 'commit'),
-  slowNetwork: { ...kind('slow-network', 'slow', 'network', 'roundTrip', 'likely'), lagSeconds: 45 },
+  slowNetwork: { ...kind('slow-network', 'slow', 'network', 'roundTrip', 'likely'), lagSeconds: 45, silenceSeconds: 30 },
   noLeader: kind('no-leader', 'no-writes', 'leader', 'hasLeader', 'unknown'),
   behind: { ...kind('member-behind', 'slow', 'requests', 'writes', 'unknown'), lagSeconds: 30 },
   lateHeartbeats: kind('late-heartbeats', 'slow', 'leader', 'fsync', 'unknown'),
-  leaderChange: kind('elections', 'slow', 'leader', 'isLeader', 'unknown'),
+  leaderChange: { ...kind('elections', 'slow', 'leader', 'isLeader', 'unknown'), isMomentary: true },
   failedRequests: { ...kind('failing-requests', 'slow', 'requests', 'failures', 'unknown'), lagSeconds: 20 },
   slowApplies: { ...kind('slow-applies', 'slow', 'requests', 'commit', 'unknown'), lagSeconds: 20 },
 } as const satisfies Readonly<Record<string, Kind>>;

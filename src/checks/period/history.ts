@@ -112,6 +112,11 @@ export class History {
     return { from: Math.max(0, from - this.steps(beforeSeconds)), to: Math.min(this.length - 1, to + this.steps(afterSeconds)) };
   }
 
+  /** When a step begins, or the period if that is later. */
+  startMs(step: number): number {
+    return this.endMs(Math.max(0, step - 1));
+  }
+
   /** When a step ends, in Unix milliseconds. */
   endMs(step: number): number {
     return (this.#start + step * this.stepSeconds) * 1e3;
@@ -163,7 +168,7 @@ export function usual(values: Values | undefined): number {
 
 /** Combines the values that several series have in each step. */
 export function combine(all: readonly (Values | undefined)[], reduce: (values: number[]) => number): Values {
-  return (all.find((values) => values !== undefined) ?? []).map((_, i) => {
+  return Array.from({ length: maxOf(all.map((each) => each?.length ?? 0), 0) }, (_, i) => {
     const values = all.flatMap((each) => each?.[i] ?? []);
     return values.length === 0 ? null : reduce(values);
   });
@@ -171,3 +176,4 @@ export function combine(all: readonly (Values | undefined)[], reduce: (values: n
 
 export const added = (values: readonly number[]): number => sum(values, (value) => value);
 export const largest = (values: readonly number[]): number => maxOf(values);
+export const lowerMedian = (values: readonly number[]): number => quantile(values, 0.499);

@@ -58,6 +58,8 @@ const graph: Graph = {
   ...catalogue,
   scopesOf: (cause, effect) => {
     if (symptoms.includes(effect)) return symptoms.indexOf(cause) < symptoms.indexOf(effect) ? ['cluster'] : [];
+    // The catalogue's member-down includes a member that is too slow to respond. Here it has exited.
+    if (effect === 'member-down') return [];
     if (coinciding[cause]?.includes(effect)) return ['cluster'];
     return cause === effect ? [] : catalogue.scopesOf(cause, effect).filter((scope) => scope !== 'voter');
   },
@@ -94,22 +96,22 @@ function strongest(history: History, events: readonly PeriodEvent[]): readonly P
 function observationOf(history: History, event: PeriodEvent): Observed {
   const { kind, members, span } = event;
   const { problem, effect, lagSeconds = 10 } = eventKinds[kind];
-  const isOngoing = span.to >= history.lastStep - Number(kind !== 'down') && isStillSeen(history, event);
+  const isOngoing = lastsUntilEnd(history, event);
   const toleranceMs = (lagSeconds + history.stepSeconds + history.scrapeSeconds) * 1e3;
   return {
     ...{ state: 'abnormal', signal: kind, problem, effect, event },
     members: members.map(({ name }) => name),
-    interval: { fromMs: history.endMs(span.from - 1), toMs: history.endMs(span.to), isOngoing, toleranceMs },
+    interval: { fromMs: history.startMs(span.from), toMs: history.endMs(span.to), isOngoing, toleranceMs },
   };
 }
 
-/** A leader change is over when it is seen, and so is the outage of a member that responds again. */
-function isStillSeen(history: History, { kind, members, span }: PeriodEvent): boolean {
-  if (kind === 'crashLoop') return true;
-  if (kind === 'leaderChange' || kind === 'stalledDisk') return false;
-  if (eventKinds[kind].check !== 'members') return span.to >= history.lastStep;
-  const member = history.members.find(({ name }) => name === members[0]!.name);
-  return member === undefined || (history.up(member, history.lastStep) ?? 0) === 0;
+function lastsUntilEnd(history: History, { kind, members, span }: PeriodEvent): boolean {
+  const { isMomentary = false, silenceSeconds = 0, check } = eventKinds[kind];
+  if (isMomentary || span.to < history.lastStep - history.steps(silenceSeconds)) return false;
+  const member = history.members.find(({ name }) => name === members[0]?.name);
+  // The last step of an outage also contains the member's return.
+  const isBack = check === 'members' && kind !== 'crashLoop' && member !== undefined && (history.up(member, span.to) ?? 0) > 0;
+  return !isBack;
 }
 
 /** The same problem on several members at the same time is one incident. */

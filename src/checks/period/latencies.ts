@@ -2,7 +2,7 @@
 import type { MemberHistory, SeriesSet, Values } from '../../collect/prometheus/period.ts';
 import type { History } from './history.ts';
 
-const fsyncBuckets = { 32: 'fsyncsWithin32Ms', 128: 'fsyncsWithin128Ms', 1024: 'fsyncsWithin1024Ms' } as const;
+const fsyncBuckets = { 32: 'fsyncsWithin32Ms', 128: 'fsyncsWithin128Ms', 1024: 'fsyncsWithin1024Ms', 4096: 'fsyncsWithin4096Ms' } as const;
 
 export function fsyncsOver(history: History, member: MemberHistory, ms: keyof typeof fsyncBuckets): Values {
   return excess(history.steady(member, 'fsyncs'), member.series[fsyncBuckets[ms]]);

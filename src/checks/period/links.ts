@@ -20,22 +20,23 @@ const publishSeconds = 30;
 /** After a delay has ended, each published value is less than this share of the one before. */
 const decayShare = 0.6;
 /** A probe that hung while its peer was away is published up to this much later. */
-const aftermathSeconds = 75;
+const aftermathSeconds = 60;
 
 /** `earlier` are the other events. A member that is away or starved also delays the probes of its links. */
 export function findSlowLinks(history: History, earlier: readonly PeriodEvent[]): readonly PeriodEvent[] {
   const links = linksOf(history, earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check)));
   return history
     .spans((i) => links.some(({ isSlow }) => isSlow[i]), publishSeconds + history.scrapeSeconds)
-    .map((published) => {
+    .flatMap((published): PeriodEvent[] => {
       const slow = links.filter(({ isSlow }) => stepsOf(published).some((i) => isSlow[i]));
       const peakMs = largest(slow.map(({ means }) => peak(means, published)));
       const span = history.widen(published, publishSeconds / 2, 0);
       const worst = slow.filter(({ means }) => peak(means, published) > peakMs / factorMin);
       const members = blame(history, worst, span).map((name) => ({ name }));
       const summary = text.events.slowNetwork({ members, peakMs, usualMs: usual(slow[0]!.means) || null });
-      const isMinor = slow.length < 2 || (peakMs < 2 * roundTripMsMax && history.seconds(published) <= publishSeconds);
-      return { kind: 'slowNetwork', members, span, summary, isMinor };
+      // One delayed probe can raise one link, or several links slightly.
+      const isOutlier = history.seconds(published) <= publishSeconds && (slow.length < 2 || peakMs < 2 * roundTripMsMax);
+      return isOutlier ? [] : [{ kind: 'slowNetwork', members, span, summary }];
     });
 }
 

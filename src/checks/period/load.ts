@@ -1,12 +1,12 @@
 /** Floods of writes, heavy reads, and the limits that clients can exhaust: the quota and file descriptors. */
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
-import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
+import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { added, combine, type History, largest, peak, type Span, total, usual } from './history.ts';
+import { added, combine, type History, largest, lowerMedian, peak, type Span, total, usual } from './history.ts';
 
 const { sustainedSecondsMin } = periodRules.requests.limits;
-const { factorMin, writesPerSecMin, writtenBytesMin, readBytesMin } = periodRules.load.limits;
+const { factorMin, writesPerSecMin, writtenBytesMin, readsPerSecMin, readBytesMin } = periodRules.load.limits;
 
 export function findLoadEvents(history: History): readonly PeriodEvent[] {
   const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [...heavyReads(history, member), ...descriptors(history, member)];
@@ -27,32 +27,35 @@ function surges(rates: Values, rateMin: number): (step: number) => boolean {
   return (i) => (rates[i] ?? 0) > threshold;
 }
 
-function isBrief(history: History, span: Span): boolean {
-  return history.seconds(span) < sustainedSecondsMin || (span.from === span.to && history.stepSeconds < 2 * sustainedSecondsMin);
+/** A single short step may be the backlog that clients send after an outage. */
+function isSustained(history: History, span: Span): boolean {
+  return history.seconds(span) >= sustainedSecondsMin * (span.from === span.to ? 2 : 1);
 }
 
 function writeFloods(history: History): readonly PeriodEvent[] {
   // A member that catches up commits faster than clients write.
-  const writes = combine(history.members.map((member) => writeRates(history, member)), (rates) => rates.sort((a, b) => a - b)[(rates.length - 1) >> 1]!);
+  const writes = combine(history.members.map((member) => writeRates(history, member)), lowerMedian);
   const bytes = combine(history.members.map((member) => history.perSecond(member, 'receivedBytes')), added);
   const [isMany, isLarge] = [surges(writes, writesPerSecMin), surges(bytes, writtenBytesMin)];
   return history
     .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
+    .filter((span) => isSustained(history, span))
     .map((span) => {
       const rates = { peakPerSec: peak(writes, span), usualPerSec: usual(writes), bytes: peak(bytes, span) || null };
-      return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates), isMinor: isBrief(history, span) };
+      return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates) };
     });
 }
 
 function heavyReads(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const sent = history.perSecond(member, 'sentBytes');
+  const ranges = history.perSecond(member, 'ranges');
+  const [isMany, isLarge] = [surges(ranges, readsPerSecMin), surges(sent, readBytesMin)];
   return history
-    .spans(surges(sent, readBytesMin), sustainedSecondsMin)
-    .filter((span) => total(member.series.backups, history.widen(span, 0, 1)) === 0)
+    .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
+    .filter((span) => isSustained(history, span) && total(member.series.backups, history.widen(span, 0, 1)) === 0)
     .map((span) => {
-      const summary = text.events.heavyReads({ member, peakBytes: peak(sent, span), usualBytes: usual(sent) });
-      const isMinor = isBrief(history, span) || peak(sent, span) < clusterRules['bulk-reads'].limits.bulkBytesMin / 2;
-      return { kind: 'heavyReads', members: [member], span, summary, isMinor };
+      const summary = text.events.heavyReads({ member, peakBytes: peak(sent, span), usualBytes: usual(sent), peakPerSec: peak(ranges, span) || null });
+      return { kind: 'heavyReads', members: [member], span, summary };
     });
 }
 

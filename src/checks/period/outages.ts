@@ -3,12 +3,13 @@
  * fault: a new start time or the member's peers must confirm it.
  */
 import { maxOf } from '../../base/extremes.ts';
-import type { SeriesId } from '../../collect/prometheus/period-series.ts';
-import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
+import type { MemberHistory } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { added, largest, combine, contains, cover, type History, known, peak, quantile, type Span, stepsOf, total } from './history.ts';
+import { explainSilence, type Explanation, type Gap, hasOomKill } from './silence.ts';
+import { peerViews } from './peers.ts';
+import { combine, contains, cover, type History, largest, peak, type Span, total } from './history.ts';
 
 const { limits } = periodRules.members;
 
@@ -18,22 +19,12 @@ export interface Outages {
   readonly blindSpots: readonly { readonly member: MemberHistory; readonly span: Span }[];
 }
 
-interface Gap {
-  readonly history: History;
-  readonly member: MemberHistory;
-  readonly span: Span;
-  /** For how long scrapes failed. */
-  readonly ms: number;
-}
-
-type Explanation = Pick<PeriodEvent, 'kind' | 'summary' | 'count'>;
-
 export function findOutages(history: History): Outages {
   const gaps = history.members.flatMap((member) => gapsOf(history, member));
   const explained = gaps.map((gap) => ({ ...gap, why: explainRestart(gap) ?? explainSilence(gap) }));
   const events = explained.flatMap(({ member, span, why }) => (why === null ? [] : { ...why, members: [member], span }));
   return {
-    events: [...withRollingRestarts(history, events), ...unscrapedOutages(history)],
+    events: [...withRollingRestarts(history, events), ...unscrapedOutages(history), ...history.members.flatMap((member) => shortPauses(history, member, gaps))],
     blindSpots: explained.filter(({ why }) => why === null),
   };
 }
@@ -41,29 +32,34 @@ export function findOutages(history: History): Outages {
 function gapsOf(history: History, member: MemberHistory): readonly Gap[] {
   const restarts = new Set(history.restarts(member).map(({ step }) => step));
   const joined = history.map((i) => history.up(member, i) !== null).indexOf(true);
-  const isRemoved = (i: number): boolean => peerViews(history, member, 'peerKnown').some((values) => values[i] === 0);
+  const listed = peerViews(history, member, 'peerKnown');
+  const isRemoved = (i: number): boolean => listed.some((values) => values[i] === 0);
   // Kubernetes drops the target of a deleted pod. A single missing step is only jitter.
   const isDropped = (i: number): boolean => i > joined && history.isScraped(i) && history.up(member, i) === null;
   const failed = (i: number): number => {
     const share = isDropped(i) && (isDropped(i - 1) || isDropped(i + 1)) ? 1 : 1 - (history.up(member, i) ?? 1);
-    return share > 0 && isRemoved(i) ? 0 : share;
+    // A scrape that began during a pause succeeds when the pause ends.
+    const waited = history.up(member, i - 1) === 0 && isHung(member, i) ? member.series.scrapeSeconds![i]! / history.stepSeconds : 0;
+    return isRemoved(i) ? 0 : Math.min(1, Math.max(share, waited));
   };
   return history
     .spans((i) => failed(i) > 0 || restarts.has(i), limits.uptimeSecondsMin)
     .map((span) => ({ history, member, span, ms: history.secondsOf(span, failed) * 1e3 }));
 }
 
-/** What each of the other members reports about this one. */
-function peerViews(history: History, member: MemberHistory, id: SeriesId): readonly Values[] {
-  return history.others(member).flatMap(({ peers }) => {
-    const values = peers[member.id ?? '']?.[id];
-    return values === undefined ? [] : [values];
-  });
+function isHung({ series }: MemberHistory, i: number): boolean {
+  return (series.scrapeSeconds?.[i] ?? 0) >= limits.hungScrapeSecondsMin;
 }
 
-/** The bytes that the other members received from this one. Unlike `peerActive`, it also shows a silent partition. */
-export function heardFrom(history: History, member: MemberHistory): Values {
-  return combine(peerViews(history, member, 'peerReceivedBytes'), added);
+/** A pause that is shorter than the scrape timeout only delays one scrape. */
+function shortPauses(history: History, member: MemberHistory, gaps: readonly Gap[]): readonly PeriodEvent[] {
+  return history
+    .spans((i) => isHung(member, i), limits.uptimeSecondsMin)
+    .filter((span) => span.from === span.to && !gaps.some((gap) => gap.member === member && contains(history.widen(gap.span, 1), span.from)))
+    .map((span) => {
+      const summary = text.events.hung({ member, ms: peak(member.series.scrapeSeconds, span) * 1e3 });
+      return { kind: 'paused', members: [member], span, summary, isMinor: true };
+    });
 }
 
 function explainRestart({ history, member, span, ms }: Gap): Explanation | null {
@@ -74,62 +70,21 @@ function explainRestart({ history, member, span, ms }: Gap): Explanation | null 
   const seen = Math.max(starts, starts && total(series.startTimeChanges, span), total(series.containerRestarts, near));
   if (seen === 0) return null;
   // A process that lives for less than a scrape interval is visible only to its peers.
-  const disconnects = maxOf(peerViews(history, member, 'peerDisconnects').map((values) => total(values, history.widen(span, 1, 0))));
+  const disconnects = maxOf(peerViews(history, member, 'peerDisconnects').map((values) => total(values, history.widen(span, 1))));
   const count = seen > 1 ? Math.max(seen, disconnects) : 1;
   const facts = { member, count, times: count > 1 ? count : null, ms: ms || null };
   if (history.restarts(member, 'bootTime').some(({ step }) => contains(near, step)))
     return { kind: 'reboot', count, summary: text.events.reboot(facts) };
   const memory = { ...facts, bytes: peak(series.memoryBytes, history.widen(span, 60, 0)) || null };
-  if (total(series.containerOomKills, near) > 0 || series.wasOomKilled?.[near.to] === 1)
+  if (total(series.containerOomKills, near) > 0 || peak(series.wasOomKilled, { from: Math.min(span.to + 1, near.to), to: near.to }) === 1)
     return { kind: 'oomKill', count, summary: text.events.oomKill(memory) };
   const exit = count > 1 ? span : { from: span.from, to: span.from };
-  if (total(series.nodeOomKills, history.widen(exit, history.scrapeSeconds)) > 0)
+  if (hasOomKill(history, series.nodeOomKills, exit))
     return { kind: 'oomKill', count, summary: text.events.nodeOomKill(memory) };
   if (count >= limits.crashLoopRestartsMin) return { kind: 'crashLoop', count, summary: text.events.crashLoop(facts) };
+  if (span.to >= history.lastStep && history.up(member, span.to) === 0)
+    return { kind: 'down', count, summary: text.events.stillDown({ member }) };
   return { kind: 'down', count, summary: ms === 0 ? text.events.restarted(facts) : text.events.down(facts) };
-}
-
-/** The same process responded before and after the gap, or the member has not returned yet. */
-function explainSilence(gap: Gap): Explanation | null {
-  const { history, member, span, ms } = gap;
-  const heard = heardFrom(history, member);
-  const failedSteps = stepsOf(span).filter((i) => history.up(member, i) !== 1);
-  const heardMeanwhile = failedSteps.flatMap((i) => heard[i] ?? []);
-  const before = quantile(heard, 0.5, history.widen({ from: span.from, to: span.from }, 120, 0));
-  const isQuieter = heardMeanwhile.some((bytes) => bytes < before * limits.peerTrafficShareMax);
-  const isDisconnected = peerViews(history, member, 'peerActive').some((values) => known(values, span).some((share) => share < 1));
-  const hasRunLittle = cpuShareDuring(gap) < limits.pausedCpuShareMax;
-  const isFelt = history.others(member).some(({ series }) => total(series.leaderChanges, span) > 0 || known(series.hasLeader, span).some((share) => share < 1));
-  if (!isQuieter && !isDisconnected && !isFelt && !(hasRunLittle && failedSteps.length > 1 && heardMeanwhile.length === 0)) return null;
-  const facts = { member, ms };
-  if (span.to >= history.lastStep) return explainOngoing(gap);
-  const hasRun = heardMeanwhile.length > 2 && heardMeanwhile.slice(1, -1).filter((bytes) => bytes > 0).length > heardMeanwhile.length / 3;
-  const after = history.widen(span, 0, 1);
-  if (hasRun && total(member.series.fsyncSeconds, after) * 1e3 > ms / 2)
-    return { kind: 'stalledDisk', summary: text.events.blockedByDisk(facts) };
-  if (hasRun && hasRunLittle) return { kind: 'starved', summary: text.events.barelyRan(facts) };
-  // A follower that keeps running without its leader counts the leader's return as a change. A paused one does not.
-  const hasLostLeader = !isFelt && total(member.series.leaderChanges, after) > 0;
-  const node = known(member.series.nodeUp, span);
-  const isNodeReachable = node.length > 0 && node.every((share) => share === 1);
-  if (hasRun || hasLostLeader || !(hasRunLittle || isNodeReachable)) return { kind: 'unreachable', summary: text.events.unreachable(facts) };
-  return { kind: 'paused', summary: text.events.paused(facts) };
-}
-
-function explainOngoing({ history, member, span, ms }: Gap): Explanation {
-  const exit = history.widen({ from: span.from, to: span.from }, history.scrapeSeconds);
-  return total(member.series.nodeOomKills, exit) + total(member.series.containerOomKills, exit) > 0
-    ? { kind: 'oomKill', summary: text.events.nodeOomKill({ member, ms }) }
-    : { kind: 'down', summary: text.events.stillDown({ member }) };
-}
-
-/** The CPU time that the process used while its scrapes failed, as a share of its usual use. NaN if unknown. */
-function cpuShareDuring({ history, member, span, ms }: Gap): number {
-  const rate = quantile(history.perSecond(member, 'cpuSeconds'), 0.5, history.widen(span, 120));
-  const around = history.widen(span, 0, 1);
-  if ((member.series.cpuSeconds?.[around.to] ?? null) === null) return NaN;
-  const unused = rate * history.seconds(around) - total(member.series.cpuSeconds, around);
-  return 1 - unused / ((rate * ms) / 1e3);
 }
 
 /** Replaces a series of short restarts, one for each member and one at a time, with one routine event. */

@@ -34,28 +34,32 @@ function isSustained(history: History, values: Values, threshold: number, span: 
 }
 
 function slowFsyncs(history: History, member: MemberHistory, profile: Profile): readonly PeriodEvent[] {
+  const { alertMs } = clusterRules['wal-fsync-latency'].limits;
   const means = fsyncMs(history, member);
-  const threshold = slowAbove(means, profile.fsync.ms, clusterRules['wal-fsync-latency'].limits.alertMs);
-  const stalls = fsyncsOver(history, member, 1024);
+  const threshold = slowAbove(means, profile.fsync.ms, alertMs);
+  const [stalls, longStalls] = [fsyncsOver(history, member, 1024), fsyncsOver(history, member, 4096)];
   // In a long step, a short episode hardly moves the mean.
-  const slow = fsyncsOver(history, member, profile.fsync.ms > 128 ? 1024 : 128);
+  const slow = profile.fsync.ms > 128 ? stalls : fsyncsOver(history, member, 128);
   const slowMin = Math.max(slowFsyncsMin, usual(slow) * factorMin);
+  const usualMs = usual(means) || null;
+  const extraSeconds = (span: Span): number => total(member.series.fsyncSeconds, span) - (total(member.series.fsyncs, span) * (usualMs ?? 0)) / 1e3;
   return history
     .spans((i) => (means[i] ?? 0) > threshold || (stalls[i] ?? 0) > 0 || (slow[i] ?? 0) >= slowMin, dipSeconds)
-    .map((span): PeriodEvent => {
-      const facts = { member, usualMs: usual(means) || null };
-      const count = total(stalls, span);
-      const seconds = total(member.series.fsyncSeconds, span) - (total(member.series.fsyncs, span) * usual(means)) / 1e3;
-      if (count > 0 && count <= 2 && total(slow, span) < slowMin && seconds >= count) {
-        // An fsync is counted when it returns.
-        const from = Math.max(0, span.from - Math.floor(seconds / history.stepSeconds));
-        const summary = text.events.stalledDisk({ ...facts, ms: seconds * 1e3 });
-        return { kind: 'stalledDisk', members: [member], span: { ...span, from }, summary, isMinor: seconds < stallSecondsMin };
+    .flatMap((seen): PeriodEvent[] => {
+      // An fsync is counted when it returns.
+      const earlier = longStalls[seen.from] ? Math.floor(extraSeconds({ ...seen, to: seen.from }) / history.stepSeconds) : 0;
+      const where = { members: [member], span: { ...seen, from: Math.max(0, seen.from - Math.max(0, earlier)) } };
+      const count = total(stalls, seen);
+      const isLasting = isSustained(history, means, 2 * threshold, seen) || total(slow, seen) >= slowMin || count > 2;
+      if (isLasting || (count === 0 && peak(means, seen) > Math.max(threshold, alertMs))) {
+        const summary = text.events.slowDisk({ member, usualMs, peakMs: peak(means, seen), count: count || null });
+        return [{ kind: 'slowDisk', ...where, summary, isMinor: !isLasting }];
       }
-      const isMinor = !isSustained(history, means, 2 * threshold, span) && total(slow, span) < slowMin && seconds < stallSecondsMin * 2;
-      const summary = text.events.slowDisk({ ...facts, peakMs: peak(means, span), count: count || null });
-      const first = Math.floor(((stalls[span.from] ?? 0) > 0 ? (member.series.fsyncSeconds?.[span.from] ?? 0) : 0) / history.stepSeconds);
-      return { kind: 'slowDisk', members: [member], span: { ...span, from: Math.max(0, span.from - first) }, summary, isMinor };
+      if (count === 0) return [];
+      const isLong = total(longStalls, seen) > 0;
+      const ms = extraSeconds(seen) * 1e3;
+      const summary = isLong && ms > 4096 ? text.events.stalledDisk({ member, usualMs, ms, count }) : text.events.slowFsync({ member, usualMs, isLong, count });
+      return [{ kind: 'stalledDisk', ...where, summary, isMinor: !isLong }];
     });
 }
 
@@ -90,9 +94,10 @@ export function throttledShares(history: History, { series }: MemberHistory): Va
 function throttling(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const { throttledShareMin, severeShareMin } = clusterRules['cpu-quota'].limits;
   const shares = throttledShares(history, member);
+  const threshold = Math.max(throttledShareMin, Math.min(severeShareMin, 2 * usual(shares)));
   // cAdvisor is often scraped less frequently than etcd.
   return history
-    .spans((i) => (shares[i] ?? 0) >= throttledShareMin, 60)
+    .spans((i) => (shares[i] ?? 0) >= threshold, 60)
     .map((span) => {
       const share = peak(shares, span);
       const isMinor = share < severeShareMin || history.seconds(span) < sustainedSecondsMin;

@@ -37,7 +37,7 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   const causes = incidents.map((incident) => causeOf(history, incident, profile));
   const levels = Object.entries(judgeLevels(history, profile)).map(([id, level]) => findingOf(periodRules[id as PeriodCheck], level));
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
-  const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings });
+  const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings: levels });
   const severity = severityOf(findings);
   const verdict = severity === 'PASS' && !coverage.isEnough ? 'INCONCLUSIVE' : severity;
   const answer = checkAnswer({
@@ -76,7 +76,7 @@ function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
 }
 
 function headline(history: History, verdict: CheckWord, incidents: readonly PeriodIncident[]): string {
-  const facts = { period: formatSpan(history, { ...history.whole, from: 1 }), members: history.members.length };
+  const facts = { period: formatSpan(history, history.whole), members: history.members.length };
   if (verdict === 'INCONCLUSIVE') return text.headline.tooLittleData(facts);
   if (incidents.length === 0) return text.headline.quiet(facts);
   const ongoing = incidents.filter(isOngoing).length;
@@ -89,7 +89,7 @@ function periodBlock(history: History, incidents: readonly PeriodIncident[]): Pe
     const { from, to } = cover(occurrences.map(({ span }) => span));
     const stopsWrites = occurrences.flatMap(({ roots, effects }) => [...roots, ...effects]).some((event) => eventKinds[event.kind].effect === 'no-writes');
     return {
-      ...{ fromMs: history.endMs(Math.max(0, from - 1)), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
+      ...{ fromMs: history.startMs(from), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
       title: text.title({ title: text.titles[kind], count: occurrences.length > 1 ? occurrences.length : null }),
       status: stopsWrites || (isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
     };

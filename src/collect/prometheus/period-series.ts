@@ -56,6 +56,7 @@ export const periodSeries = {
   fsyncsWithin32Ms: bucket(fsync, '0.032'),
   fsyncsWithin128Ms: bucket(fsync, '0.128'),
   fsyncsWithin1024Ms: bucket(fsync, '1.024'),
+  fsyncsWithin4096Ms: bucket(fsync, '4.096'),
   fsyncSeconds: counter(`${fsync}_sum`),
   commits: bucket(commit, '+Inf'),
   commitSeconds: counter(`${commit}_sum`),
@@ -64,6 +65,7 @@ export const periodSeries = {
   databaseBytes: peak('etcd_mvcc_db_total_size_in_bytes'),
   quotaBytes: peak('etcd_server_quota_backend_bytes'),
 
+  ranges: counter('etcd_mvcc_range_total'),
   sentBytes: counter('etcd_network_client_grpc_sent_bytes_total'),
   receivedBytes: counter('etcd_network_client_grpc_received_bytes_total'),
   failedRequests: unaryCalls('grpc_code=~"Unavailable|DeadlineExceeded|Internal|DataLoss"'),

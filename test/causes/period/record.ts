@@ -6,6 +6,9 @@ import { join } from 'node:path';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { sleep } from '../../../src/base/clock.ts';
+import { Prometheus } from '../../../src/collect/prometheus/client.ts';
+import { gatherPeriod, type PeriodEvidence } from '../../../src/collect/prometheus/period.ts';
+import { findCluster } from '../../../src/collect/prometheus/targets.ts';
 import type { Member } from '../../incidents/member.ts';
 import { Scene, until } from '../../incidents/scene.ts';
 import type { Release } from '../../tools/releases.ts';
@@ -18,16 +21,22 @@ export interface Truth {
   readonly incidents: readonly { fault: string; members: readonly string[]; start: number; end: number }[];
 }
 
+export interface Recording {
+  readonly truth: Truth;
+  /** One for each scrape interval. */
+  readonly evidence: readonly PeriodEvidence[];
+}
+
 /** Each interval is a job of its own, so that one recording tests all of them. */
-export const scrapeIntervals = [1, 5, 15];
+const scrapeIntervals = [1, 5, 15];
 const faultMs = 35_000;
 const quietMs = 55_000;
-const nodeCollectors = ['cpu', 'diskstats', 'meminfo', 'netstat', 'pressure', 'stat', 'uname', 'vmstat'];
+const nodeCollectors = ['stat', 'uname', 'vmstat'];
 
 const now = (): number => Math.round(Date.now() / 1e3);
 
-/** Writes the TSDB and truth.json to `folder`. */
-export async function record(folder: string, release: Release['version'], faults: readonly string[]): Promise<void> {
+/** Keeps the TSDB in `folder`. */
+export async function record(folder: string, release: Release['version'], faults: readonly string[]): Promise<Recording> {
   const scene = await startCluster(release);
   const prometheus = startPrometheus(folder, scene.members);
   await sleep(5_000);
@@ -44,10 +53,18 @@ export async function record(folder: string, release: Release['version'], faults
     await undo();
     incidents.push({ fault: name, members, start: began, end: now() });
     await sleep(quietMs);
-    writeFileSync(join(folder, 'truth.json'), JSON.stringify({ start, end: now(), incidents } satisfies Truth));
   }
+  const truth = { start, end: now(), incidents };
+  const evidence = await Promise.all(scrapeIntervals.map((seconds) => gather(truth, seconds)));
   prometheus.kill();
   await once(prometheus, 'exit');
+  return { truth, evidence };
+}
+
+async function gather({ start, end }: Truth, seconds: number): Promise<PeriodEvidence> {
+  const prometheus = new Prometheus('http://127.0.0.1:9090');
+  const cluster = await findCluster(prometheus, { start, end }, new Map([['job', [`etcd-${seconds}s`]]]));
+  return gatherPeriod(prometheus, cluster, { start, end });
 }
 
 async function startCluster(release: Release['version']): Promise<Scene> {
