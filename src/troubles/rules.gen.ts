@@ -1467,6 +1467,8 @@ export const periodRules = {
       "rollingPauseSecondsMax": 120,
       "peerTrafficShareMax": 0.5,
       "pausedCpuShareMax": 0.4,
+      "hungScrapeSecondsMin": 2,
+      "blockedShareMin": 0.8,
       "coveredShareMin": 0.8
     },
     "trouble": "member-down"
@@ -1491,7 +1493,7 @@ export const periodRules = {
     "threshold": "a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s",
     "limits": {
       "factorMin": 5,
-      "stallSecondsMin": 5,
+      "stallSecondsMin": 4,
       "slowFsyncsMin": 30
     },
     "source": "etcd FAQ, \"failed to send out heartbeat on time\"",
@@ -1536,12 +1538,13 @@ export const periodRules = {
     "why": "Reducing these writes helps immediately. A faster disk or a larger quota helps only temporarily.",
     "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "The load stayed near its usual level",
-    "threshold": "{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readBytesMin} of responses per second",
+    "threshold": "{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readsPerSecMin} reads or {readBytesMin} of responses per second",
     "limits": {
       "factorMin": 5,
       "writesPerSecMin": 150,
       "writtenBytesMin": 1048576,
-      "readBytesMin": 2097152
+      "readBytesMin": 4194304,
+      "readsPerSecMin": 500
     },
     "trouble": "heavy-writer"
   },
