@@ -161,6 +161,8 @@ export interface Incident {
   readonly members: readonly string[];
   readonly title: string;
   readonly status: 'warn' | 'fail';
+  /** Each time that the incident occurred, oldest first. Default: once, from `fromMs` to `toMs`. */
+  readonly occurrences?: readonly Pick<Incident, 'fromMs' | 'toMs'>[];
 }
 
 export interface PeriodChart {

@@ -21,6 +21,7 @@ import {
 } from './answer-words.ts';
 import { clientLines } from './clients.ts';
 import { contentsLines } from './contents.ts';
+import { chronologyTable } from './period-words.ts';
 import { printable, textTable, wrapText } from './text.ts';
 import { trafficLines } from './traffic.ts';
 
@@ -149,8 +150,11 @@ function blockLines(block: Block, options: BlockOptions): readonly string[] {
       return tableLines(outageTable(block.outages), all);
     case 'timeline':
       return timelineLines(block, options);
+    case 'period': {
+      const table = chronologyTable(block); // the cause of a single incident already has its times
+      return table.rows.length > 1 ? tableLines(table, all) : [];
+    }
     case 'targets': // told above
-    case 'period':
     case 'members': // a picture
       return [];
   }

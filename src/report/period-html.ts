@@ -8,7 +8,8 @@ import type { Line } from './charts/line.ts';
 import { type Band, bandChart, metricChart, type PeriodPlace } from './charts/period-chart.ts';
 import { layoutsFor } from './charts/svg.ts';
 import { html, type Markup } from './markup.ts';
-import { describeSpan } from './period-words.ts';
+import { answerTable } from './page-parts.ts';
+import { chronologyOf, chronologyTable, describePeriod } from './period-words.ts';
 
 const colors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
 const nameCharsMax = 22;
@@ -17,7 +18,8 @@ const linearRatioMax = 20;
 
 /** `names` are those of all members. */
 export function periodSection(period: Period, names: readonly string[]): Markup {
-  const { fromMs, toMs, incidents, charts } = period;
+  const { fromMs, toMs, charts } = period;
+  const incidents = chronologyOf(period);
   const named = [
     ...charts.flatMap(({ lines }) => lines.map(({ member }) => member)),
     ...incidents.flatMap(({ members }) => members),
@@ -48,11 +50,17 @@ export function periodSection(period: Period, names: readonly string[]): Markup 
   return html`<section>
     <h2>Timeline</h2>
     <p class="lead">
-      ${describeSpan(period, period)}. ${incidents.length > 0 && 'Red marks a failure, and amber a warning.'}
+      ${describePeriod(period)}. ${incidents.length > 0 && 'Red marks a failure, and amber a warning.'}
     </p>
     ${incidents.length > 0 && strip('Incidents by member', bandChart(place('incidents', 'Incidents by member'), lanes))}
-    ${strips}
+    ${incidents.length > 0 && numberedTable(period)} ${strips}
   </section>`;
+}
+
+/** The numbers are those of the bands. */
+function numberedTable(period: Period): Markup {
+  const { columns, rows, ...table } = chronologyTable(period);
+  return answerTable({ ...table, columns: ['', ...columns], rows: rows.map((row, i) => [`${i + 1}`, ...row]) });
 }
 
 function strip(title: string, drawing: Markup): Markup {

@@ -1,21 +1,43 @@
 /** How the terminal and the page write the times of a period. All are in UTC, so that a report reads the same everywhere. */
-import type { Incident, Period } from '../checks/answer.ts';
+import type { Incident, Period, Table } from '../checks/answer.ts';
 
 /** Beyond this, the samples are too far apart to show seconds. */
 const secondsShownMs = 3 * 3_600_000;
 
-/** `2026-03-14 02:10 to 02:25 UTC`. The second date appears only if it differs. */
-export function describeSpan(span: Pick<Period, 'fromMs' | 'toMs'>, period: Period): string {
-  const [from, to] = [timeOf(span.fromMs, period), timeOf(span.toMs, period)];
-  if (from === to) return `${from} UTC`;
-  return `${from} to ${to.startsWith(from.slice(0, 11)) ? to.slice(11) : to} UTC`;
+type Span = Pick<Period, 'fromMs' | 'toMs'>;
+
+/** `2026-03-14 02:10 to 14:10 UTC` */
+export function describePeriod(period: Period): string {
+  return `${timeOf(period.fromMs, period)} to ${endOf(period, period)} UTC`;
 }
 
-/** `2026-03-14 02:10 to 02:25 UTC (15 min)` */
-export function describeIncidentTime(incident: Incident, period: Period): string {
-  const length = describeLength(incident.toMs - incident.fromMs);
-  if (incident.isOngoing) return `${timeOf(incident.fromMs, period)} UTC until the end of the period (${length})`;
-  return `${describeSpan(incident, period)}${incident.toMs > incident.fromMs ? ` (${length})` : ''}`;
+/** Every occurrence of each incident, in the order of time. */
+export function chronologyOf({ incidents }: Period): readonly Incident[] {
+  const all = incidents.flatMap(({ occurrences, ...incident }) =>
+    (occurrences ?? [incident]).map((span, i, { length }) => ({
+      ...{ ...incident, ...span },
+      isOngoing: incident.isOngoing && i === length - 1,
+    })),
+  );
+  return all.sort((a, b) => a.fromMs - b.fromMs);
+}
+
+export function chronologyTable(period: Period): Table {
+  const rows = chronologyOf(period).map(({ fromMs, toMs, isOngoing, title, members }) => [
+    timeOf(fromMs, period),
+    isOngoing ? 'ongoing' : endOf({ fromMs, toMs }, period),
+    describeLength(toMs - fromMs),
+    title,
+    members.length === 0 ? 'all' : members.join(', '),
+  ]);
+  const columns = ['start (UTC)', 'end', 'duration', 'incident', 'members'];
+  return { kind: 'table', title: 'Incidents', of: 'results', columns, rows };
+}
+
+/** Has a date only if the span began on another day. */
+function endOf({ fromMs, toMs }: Span, period: Period): string {
+  const [from, to] = [timeOf(fromMs, period), timeOf(toMs, period)];
+  return to.startsWith(from.slice(0, 11)) ? to.slice(11) : to;
 }
 
 function timeOf(ms: number, { fromMs, toMs }: Period): string {
