@@ -43,9 +43,10 @@ disk:
 
 cpu:
   title: The members had enough CPU
-  threshold: throttling by a CPU limit, or scrapes above {scrapeMsMin} ms while etcd's own work was also delayed
+  threshold: throttling by a CPU limit, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed
   limits:
-    scrapeMsMin: 150
+    scrapeMsMin: 80
+    scrapeFactorMin: 3
   trouble: cpu-quota
 
 network:

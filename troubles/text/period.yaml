@@ -11,7 +11,6 @@ occurrence: '{when}: {what}'
 causeNotFound: '{symptom}; cause not found'
 effects: 'At the same time, {effects}'
 repeated: 'This happened {count} times{isComplete|:|, most recently} {times}'
-title: '{title}[ ({count} times)]'
 checkNow: 'To see the current state and the repair steps, run "bench check --endpoints local" on a member''s host, or "bench check --kube".'
 minorEvents: Events that were not incidents
 

@@ -32,7 +32,10 @@ const charts: Readonly<Record<ChartId, Chart>> = {
   openFiles: { unit: 'count', values: (_, { series }) => series.openFiles },
   writes: { unit: 'per-second', values: writeRates },
   sent: { unit: 'bytes', values: (history, member) => history.perSecond(member, 'sentBytes') },
-  failures: { unit: 'per-second', values: (history, member) => failureCounts(history, member).map((count) => count && count / history.stepSeconds) },
+  failures: {
+    unit: 'per-second',
+    values: (history, member) => failureCounts(history, member).map((count) => count && count / history.stepSeconds),
+  },
 };
 
 const overview: readonly ChartId[] = ['up', 'fsync', 'writes', 'database'];
@@ -44,7 +47,10 @@ export function chartsOf(history: History, relevant: readonly ChartId[]): readon
   return [...new Set([...relevant, ...overview])]
     .map((id) => {
       const { unit, values, showsDips } = charts[id];
-      const lines = history.members.map((member) => ({ member: member.name, values: downsample(values(history, member) ?? [], showsDips ? minOf : largest) }));
+      const lines = history.members.map((member) => ({
+        member: member.name,
+        values: downsample(values(history, member) ?? [], showsDips ? minOf : largest),
+      }));
       return { title: text.charts[id], unit, lines: lines.filter((line) => known(line.values).length > 0) };
     })
     .filter(({ lines }) => lines.length > 0)

@@ -5,7 +5,19 @@ import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { added, combine, contains, type History, known, largest, lowerMedian, quantile, type Span, stepsOf, total } from './history.ts';
+import {
+  added,
+  combine,
+  contains,
+  type History,
+  known,
+  largest,
+  lowerMedian,
+  quantile,
+  type Span,
+  stepsOf,
+  total,
+} from './history.ts';
 import { heardFrom } from './peers.ts';
 
 const { leaderlessSecondsMin } = periodRules.leader.limits;
@@ -27,12 +39,15 @@ export function findConsensusEvents(history: History, outages: readonly PeriodEv
 
 /** One scrape without a leader may have caught an ordinary election. */
 function outlastsElection(history: History, seconds: number): boolean {
-  return Math.round(seconds) >= Math.max(leaderlessSecondsMin, 2 * history.scrapeSeconds);
+  return seconds >= Math.max(leaderlessSecondsMin, 2 * history.scrapeSeconds);
 }
 
 function partitions(history: History, member: MemberHistory): readonly PeriodEvent[] {
   // A leader that has stalled still believes that it leads, so one member's view is not enough.
-  const others = combine(history.others(member).map(({ series }) => series.hasLeader), lowerMedian);
+  const others = combine(
+    history.others(member).map(({ series }) => series.hasLeader),
+    lowerMedian,
+  );
   const own = history.steady(member, 'hasLeader');
   const apart = (i: number): number => Math.max(0, (others[i] ?? 0) - (own[i] ?? 1));
   const heard = heardFrom(history, member);
@@ -42,18 +57,34 @@ function partitions(history: History, member: MemberHistory): readonly PeriodEve
     .flatMap((span) => {
       const seconds = history.secondsOf(span, apart);
       const isUnheard = known(heard, history.widen(span, 0, 1)).some((bytes) => bytes < usualBytes / 2);
-      const isAlone = history.others(member).every((other) => stepsOf(history.widen(span, 1)).every((i) => history.up(other, i) === 1));
+      const isAlone = history
+        .others(member)
+        .every((other) => stepsOf(history.widen(span, 1)).every((i) => history.up(other, i) === 1));
       if (!outlastsElection(history, seconds) && !(isUnheard && isAlone && seconds >= leaderlessSecondsMin)) return [];
-      return { kind: 'partitioned' as const, members: [member], span, summary: text.events.partitioned({ member, ms: seconds * 1e3 }) };
+      return {
+        kind: 'partitioned' as const,
+        members: [member],
+        span,
+        summary: text.events.partitioned({ member, ms: seconds * 1e3 }),
+      };
     });
 }
 
 function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): readonly PeriodEvent[] {
   const { members } = history;
-  const hasLeader = combine(members.map(({ series }) => series.hasLeader), largest);
-  const size = maxOf(members.map(({ peers }) => 1 + Object.values(peers).filter((peer) => peer.roundTrips).length), members.length);
+  const hasLeader = combine(
+    members.map(({ series }) => series.hasLeader),
+    largest,
+  );
+  const size = maxOf(
+    members.map(({ peers }) => 1 + Object.values(peers).filter((peer) => peer.roundTrips).length),
+    members.length,
+  );
   const isDown = (member: MemberHistory, i: number): boolean =>
-    history.up(member, i) === 0 && outages.some((event) => event.kind !== 'rollingRestart' && event.members.includes(member) && contains(event.span, i));
+    history.up(member, i) === 0 &&
+    outages.some(
+      (event) => event.kind !== 'rollingRestart' && event.members.includes(member) && contains(event.span, i),
+    );
   const lacksQuorum = (i: number): boolean => members.filter((member) => isDown(member, i)).length >= size / 2;
   const leaderless = (i: number): number => (lacksQuorum(i) ? 1 : 1 - (hasLeader[i] ?? 1));
   return history
@@ -65,7 +96,10 @@ function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): rea
       const summary = (isQuorumLost ? text.events.noQuorum : text.events.noLeader)({ ms: seconds * 1e3 });
       const event = { kind: 'noLeader', members: [], span, summary } as const;
       // Members that run and can reach each other elect a leader within seconds.
-      const isSplit = size > 1 && members.length === size && members.every((member) => stepsOf(span).every((i) => history.up(member, i) === 1)) &&
+      const isSplit =
+        size > 1 &&
+        members.length === size &&
+        members.every((member) => stepsOf(span).every((i) => history.up(member, i) === 1)) &&
         members.some((member) => known(heardFrom(history, member), span).includes(0));
       return isSplit ? [{ kind: 'split', members, span, summary: text.events.split }, event] : [event];
     });
@@ -87,8 +121,20 @@ function leaderChanges(history: History): readonly PeriodEvent[] {
     .flatMap((span) => {
       const count = Math.max(countIn(span), stepsOf(span).filter((i) => changed[i]).length);
       const [before, after] = [leaders.slice(0, span.from).findLast(Boolean), leaders.slice(span.to).find(Boolean)];
-      const summary = count === 1 && before && after && before !== after ? text.events.leaderMoved({ before, after }) : text.events.leaderChanges({ count });
-      return count === 0 ? [] : { kind: 'leaderChange' as const, members: [], span, summary, count, isMinor: count <= clusterRules.elections.limits.perHour };
+      const summary =
+        count === 1 && before && after && before !== after
+          ? text.events.leaderMoved({ before, after })
+          : text.events.leaderChanges({ count });
+      return count === 0
+        ? []
+        : {
+            kind: 'leaderChange' as const,
+            members: [],
+            span,
+            summary,
+            count,
+            isMinor: count <= clusterRules.elections.limits.perHour,
+          };
     });
 }
 
@@ -104,7 +150,10 @@ function leadersOf(history: History): readonly (MemberHistory | undefined)[] {
 
 /** The member had not applied what the cluster had committed `sustainedSecondsMin` earlier. */
 function lags(history: History, member: MemberHistory): readonly PeriodEvent[] {
-  const committed = combine(history.members.map(({ series }) => series.commitIndex), largest);
+  const committed = combine(
+    history.members.map(({ series }) => series.commitIndex),
+    largest,
+  );
   const applied = history.steady(member, 'appliedIndex');
   const delay = history.steps(Math.max(sustainedSecondsMin, 2 * history.scrapeSeconds));
   return history
@@ -117,28 +166,50 @@ function lags(history: History, member: MemberHistory): readonly PeriodEvent[] {
 
 function bursts(history: History, kind: 'lateHeartbeats' | 'slowApplies', countMin: number): readonly PeriodEvent[] {
   return history.members.flatMap((member) =>
-    burstsIn(history, history.events(member, kind), countMin).map(({ count, ...burst }) => ({ ...burst, kind, members: [member], summary: text.events[kind]({ member, count }) })),
+    burstsIn(history, history.events(member, kind), countMin).map(({ count, ...burst }) => ({
+      ...burst,
+      kind,
+      members: [member],
+      summary: text.events[kind]({ member, count }),
+    })),
   );
 }
 
 export function failureCounts(history: History, member: MemberHistory): Values {
   const ids: readonly SeriesId[] = ['failedProposals', 'failedRequests'];
-  return combine(ids.map((id) => history.events(member, id)), largest);
+  return combine(
+    ids.map((id) => history.events(member, id)),
+    largest,
+  );
 }
 
 function failures(history: History): readonly PeriodEvent[] {
-  const counts = combine(history.members.map((member) => failureCounts(history, member)), added);
+  const counts = combine(
+    history.members.map((member) => failureCounts(history, member)),
+    added,
+  );
   return burstsIn(history, counts, clusterRules['failing-requests'].limits.countMin).map(({ count, ...burst }) => ({
-    ...burst, kind: 'failedRequests', members: [], summary: text.events.failedRequests({ count }),
+    ...burst,
+    kind: 'failedRequests',
+    members: [],
+    summary: text.events.failedRequests({ count }),
   }));
 }
 
 /** A burst is minor unless it is sustained, with at least one event per second. */
-function burstsIn(history: History, counts: Values, countMin: number): readonly { span: Span; count: number; isMinor: boolean }[] {
+function burstsIn(
+  history: History,
+  counts: Values,
+  countMin: number,
+): readonly { span: Span; count: number; isMinor: boolean }[] {
   const background = quantile(counts, 0.25) * factorMin;
   return history
     .spans((i) => (counts[i] ?? 0) > background, burstGapSeconds)
     .map((span) => ({ span, count: total(counts, span) }))
     .filter(({ count }) => count >= countMin)
-    .map(({ span, count }) => ({ span, count, isMinor: history.seconds(span) < 2 * sustainedSecondsMin || count < history.seconds(span) }));
+    .map(({ span, count }) => ({
+      span,
+      count,
+      isMinor: history.seconds(span) < 2 * sustainedSecondsMin || count < history.seconds(span),
+    }));
 }

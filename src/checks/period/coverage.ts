@@ -29,12 +29,35 @@ export function coverageOf(
     all.toSorted((a, b) => history.seconds(spanOf(b)) - history.seconds(spanOf(a))).slice(0, listedMax);
   const blind = blindSpots.filter(({ span }) => span.to > span.from);
   const titlesOf = (isSkipped: boolean): readonly string[] =>
-    findings.filter(({ status }) => (status === 'skip') === isSkipped).map(({ id }) => text.areas[id as keyof typeof text.areas]);
+    findings
+      .filter(({ status }) => (status === 'skip') === isSkipped)
+      .map(({ id }) => text.areas[id as keyof typeof text.areas]);
   const notes = [
-    ...(gaps.length === 0 ? [] : [text.coverage.gaps({ times: longest(gaps, (span) => span).map((span) => formatSpan(history, span)), more: Math.max(0, gaps.length - listedMax) || null, share })]),
-    ...longest(blind, ({ span }) => span).map(({ member, span }) => text.coverage.blindSpot({ member, when: formatSpan(history, span) })),
-    ...failedQueries.slice(0, 1).map(({ metric, error }) => text.coverage.failedQueries({ count: failedQueries.length, metric, error })),
-    ...(share === 0 ? [] : [text.coverage.checked({ checked: titlesOf(false), unchecked: titlesOf(true), stepMs: stepSeconds * 1e3, scrapeMs: scrapeSeconds * 1e3 })]),
+    ...(gaps.length === 0
+      ? []
+      : [
+          text.coverage.gaps({
+            times: longest(gaps, (span) => span).map((span) => formatSpan(history, span)),
+            more: Math.max(0, gaps.length - listedMax) || null,
+            share,
+          }),
+        ]),
+    ...longest(blind, ({ span }) => span).map(({ member, span }) =>
+      text.coverage.blindSpot({ member, when: formatSpan(history, span) }),
+    ),
+    ...failedQueries
+      .slice(0, 1)
+      .map(({ metric, error }) => text.coverage.failedQueries({ count: failedQueries.length, metric, error })),
+    ...(share === 0
+      ? []
+      : [
+          text.coverage.checked({
+            checked: titlesOf(false),
+            unchecked: titlesOf(true),
+            stepMs: stepSeconds * 1e3,
+            scrapeMs: scrapeSeconds * 1e3,
+          }),
+        ]),
     ...(stepSeconds > Math.max(scrapeSeconds, preciseStepSecondsMax) ? [text.coverage.coarse] : []),
   ];
   // If no member has responded since some time, the cluster may be down.

@@ -27,19 +27,25 @@ export function formatSpan(history: History, { from, to }: Span): string {
 }
 
 export function describeOccurrence(history: History, { roots, span, isOngoing }: Occurrence): string {
-  const when = isOngoing ? text.since({ from: formatTime(history, history.startMs(span.from)) }) : formatSpan(history, span);
+  const when = isOngoing
+    ? text.since({ from: formatTime(history, history.startMs(span.from)) })
+    : formatSpan(history, span);
   return text.occurrence({ when, what: roots.map(({ summary }) => summary).join('; ') });
 }
 
 export function causeOf(history: History, { kind, members, occurrences }: PeriodIncident, profile: Profile): Cause {
   const { problem, confidence } = eventKinds[kind];
-  const worst = occurrences.reduce((a, b) => (b.isOngoing || (!a.isOngoing && history.seconds(b.span) > history.seconds(a.span)) ? b : a));
+  const worst = occurrences.reduce((a, b) =>
+    b.isOngoing || (!a.isOngoing && history.seconds(b.span) > history.seconds(a.span)) ? b : a,
+  );
   const headline = capital(describeOccurrence(history, worst));
   const times = occurrences.slice(-timesMax).map(({ span }) => formatSpan(history, span));
   const sentences = [
     confidence === 'unknown' ? text.causeNotFound({ symptom: headline }) : headline,
     ...(worst.effects.length > 0 ? [text.effects({ effects: describeEffects(worst.effects).join('; ') })] : []),
-    ...(occurrences.length > 1 ? [text.repeated({ count: occurrences.length, isComplete: occurrences.length <= timesMax, times })] : []),
+    ...(occurrences.length > 1
+      ? [text.repeated({ count: occurrences.length, isComplete: occurrences.length <= timesMax, times })]
+      : []),
   ];
   return {
     ...{ id: problem, trouble: problem, members, confidence, explains: [] },
@@ -60,7 +66,11 @@ function ruledOut(history: History, { roots, span }: Occurrence, profile: Profil
   const { kind } = roots[0]!;
   if (kind === 'down' || kind === 'crashLoop') {
     const members = history.members.filter((member) => roots.some((root) => root.members.includes(member)));
-    const isCounted = members.length > 0 && members.every(({ series }) => known(series.nodeOomKills, span).length > 0 && total(series.nodeOomKills, span) === 0);
+    const isCounted =
+      members.length > 0 &&
+      members.every(
+        ({ series }) => known(series.nodeOomKills, span).length > 0 && total(series.nodeOomKills, span) === 0,
+      );
     return isCounted ? [{ trouble: 'out-of-memory', evidence: text.normal.noOomKill }] : [];
   }
   const { problem, effect } = eventKinds[kind];

@@ -37,8 +37,13 @@ interface Kind {
   readonly silenceSeconds?: number;
 }
 
-
-const kind = (problem: TroubleId, effect: Effect, check: PeriodCheck, chart: ChartId, confidence: Confidence = 'confirmed'): Kind => ({ problem, effect, check, chart, confidence });
+const kind = (
+  problem: TroubleId,
+  effect: Effect,
+  check: PeriodCheck,
+  chart: ChartId,
+  confidence: Confidence = 'confirmed',
+): Kind => ({ problem, effect, check, chart, confidence });
 
 /** Causes come before their symptoms, which is the order that the engine expects. */
 const kinds = {
@@ -50,7 +55,7 @@ const kinds = {
   throttled: { ...kind('cpu-quota', 'slow', 'cpu', 'throttled'), silenceSeconds: 30 },
   paused: kind('standstill', 'thin-margin', 'members', 'up', 'unknown'),
   unreachable: kind('cut-off', 'thin-margin', 'network', 'up', 'likely'),
-  partitioned: kind('cut-off', 'thin-margin', 'network', 'hasLeader'),
+  partitioned: { ...kind('cut-off', 'thin-margin', 'network', 'hasLeader'), lagSeconds: 20 },
   split: kind('no-way-between', 'no-writes', 'network', 'hasLeader'),
   quota: { ...kind('quota', 'no-writes', 'quota', 'database'), silenceSeconds: 10 },
   descriptors: kind('few-descriptors', 'slow', 'load', 'openFiles'),
@@ -61,7 +66,11 @@ const kinds = {
   stalledDisk: { ...kind('slow-disk', 'slow', 'disk', 'fsync'), isMomentary: true },
   slowDisk: kind('slow-disk', 'slow', 'disk', 'fsync'),
   slowCommits: kind('slow-commits', 'slow', 'disk', 'commit'),
-  slowNetwork: { ...kind('slow-network', 'slow', 'network', 'roundTrip', 'likely'), lagSeconds: 45, silenceSeconds: 30 },
+  slowNetwork: {
+    ...kind('slow-network', 'slow', 'network', 'roundTrip', 'likely'),
+    lagSeconds: 45,
+    silenceSeconds: 30,
+  },
   noLeader: kind('no-leader', 'no-writes', 'leader', 'hasLeader', 'unknown'),
   behind: { ...kind('member-behind', 'slow', 'requests', 'writes', 'unknown'), lagSeconds: 30 },
   lateHeartbeats: kind('late-heartbeats', 'slow', 'leader', 'fsync', 'unknown'),

@@ -39,7 +39,10 @@ export class History {
     for (const member of members) {
       const restarts = new Set(this.restarts(member).map(({ step }) => step));
       const isClean = (i: number): boolean => this.up(member, i) === 1 && !restarts.has(i);
-      this.#steady.set(member, this.map((i) => isClean(i) && isClean(i - 1)));
+      this.#steady.set(
+        member,
+        this.map((i) => isClean(i) && isClean(i - 1)),
+      );
     }
   }
 
@@ -64,8 +67,13 @@ export class History {
   restarts(member: MemberHistory, id: 'startTime' | 'bootTime' = 'startTime'): readonly Restart[] {
     const known = (member.series[id] ?? []).flatMap((time, step) => (time === null ? [] : { time, step }));
     return known
-      .filter(({ time }, i) => i > 0 && time - known[i - 1]!.time > jitterSeconds && time > this.#start - this.stepSeconds)
-      .map(({ time, step }) => ({ time, step: Math.max(0, Math.min(step, Math.ceil((time - this.#start) / this.stepSeconds))) }));
+      .filter(
+        ({ time }, i) => i > 0 && time - known[i - 1]!.time > jitterSeconds && time > this.#start - this.stepSeconds,
+      )
+      .map(({ time, step }) => ({
+        time,
+        step: Math.max(0, Math.min(step, Math.ceil((time - this.#start) / this.stepSeconds))),
+      }));
   }
 
   /** Omits the steps around a failed scrape or a restart, whose increases belong to an unknown length of time. */
@@ -89,7 +97,8 @@ export class History {
     for (let i = 0; i < this.length; i++) {
       if (!matches(i)) continue;
       const last = found.at(-1);
-      if (last !== undefined && (i - last.to - 1) * this.stepSeconds <= bridgeSeconds) found[found.length - 1] = { from: last.from, to: i };
+      if (last !== undefined && (i - last.to - 1) * this.stepSeconds <= bridgeSeconds)
+        found[found.length - 1] = { from: last.from, to: i };
       else found.push({ from: i, to: i });
     }
     return found;
@@ -105,11 +114,14 @@ export class History {
 
   /** The time that a condition held, given its share of each step. */
   secondsOf(span: Span, shareAt: (step: number) => number): number {
-    return sum(stepsOf(span), shareAt) * this.stepSeconds;
+    return Math.round(sum(stepsOf(span), shareAt) * this.stepSeconds);
   }
 
   widen({ from, to }: Span, beforeSeconds: number, afterSeconds = beforeSeconds): Span {
-    return { from: Math.max(0, from - this.steps(beforeSeconds)), to: Math.min(this.length - 1, to + this.steps(afterSeconds)) };
+    return {
+      from: Math.max(0, from - this.steps(beforeSeconds)),
+      to: Math.min(this.length - 1, to + this.steps(afterSeconds)),
+    };
   }
 
   /** When a step begins, or the period if that is later. */
@@ -168,10 +180,18 @@ export function usual(values: Values | undefined): number {
 
 /** Combines the values that several series have in each step. */
 export function combine(all: readonly (Values | undefined)[], reduce: (values: number[]) => number): Values {
-  return Array.from({ length: maxOf(all.map((each) => each?.length ?? 0), 0) }, (_, i) => {
-    const values = all.flatMap((each) => each?.[i] ?? []);
-    return values.length === 0 ? null : reduce(values);
-  });
+  return Array.from(
+    {
+      length: maxOf(
+        all.map((each) => each?.length ?? 0),
+        0,
+      ),
+    },
+    (_, i) => {
+      const values = all.flatMap((each) => each?.[i] ?? []);
+      return values.length === 0 ? null : reduce(values);
+    },
+  );
 }
 
 export const added = (values: readonly number[]): number => sum(values, (value) => value);

@@ -42,16 +42,25 @@ const eventsPerKindMax = 200;
 const kindOrder = Object.keys(eventKinds) as readonly EventKind[];
 
 /** Symptoms that any cause on any member can have, each of which also explains those after it. */
-const symptoms: readonly TroubleId[] = ['no-leader', 'member-behind', 'late-heartbeats', 'elections', 'failing-requests', 'slow-applies'];
+const symptoms: readonly TroubleId[] = [
+  'no-leader',
+  'member-behind',
+  'late-heartbeats',
+  'elections',
+  'failing-requests',
+  'slow-applies',
+];
 
 /** Edges that the catalogue cannot have, because they only hold between events that coincide in time. */
-const coinciding: Partial<Record<TroubleId, readonly TroubleId[]>> = {
-  'out-of-memory': ['large-reads'],
-  'cpu-quota': ['cut-off'],
-  quota: ['heavy-writer'],
-  'heavy-writer': ['cpu', 'slow-disk', 'slow-commits', 'slow-network'],
-  'large-reads': ['cpu', 'slow-commits', 'slow-network'],
-  defragmentation: ['slow-commits'],
+const coinciding: Partial<Record<TroubleId, Partial<Record<'member' | 'cluster', readonly TroubleId[]>>>> = {
+  'out-of-memory': { member: ['large-reads'] },
+  'cpu-quota': { member: ['cut-off'] },
+  cpu: { member: ['standstill'] },
+  'cut-off': { member: ['cut-off'] },
+  quota: { cluster: ['heavy-writer'] },
+  'heavy-writer': { cluster: ['cpu', 'slow-disk', 'slow-commits', 'slow-network'] },
+  'large-reads': { member: ['cpu', 'slow-commits', 'slow-network'] },
+  defragmentation: { member: ['slow-commits'] },
 };
 
 const graph: Graph = {
@@ -60,7 +69,8 @@ const graph: Graph = {
     if (symptoms.includes(effect)) return symptoms.indexOf(cause) < symptoms.indexOf(effect) ? ['cluster'] : [];
     // The catalogue's member-down includes a member that is too slow to respond. Here it has exited.
     if (effect === 'member-down') return [];
-    if (coinciding[cause]?.includes(effect)) return ['cluster'];
+    const added = (['member', 'cluster'] as const).filter((scope) => coinciding[cause]?.[scope]?.includes(effect));
+    if (added.length > 0) return added;
     return cause === effect ? [] : catalogue.scopesOf(cause, effect).filter((scope) => scope !== 'voter');
   },
 };
@@ -74,11 +84,14 @@ export function diagnoseEvents(history: History, events: readonly PeriodEvent[])
     isOngoing: root.interval!.isOngoing,
   }));
   const occurrences = joinSimultaneous(found);
-  const reported = new Set(occurrences.filter((each) => isIncident(each) || isFrequentElection(history, each, occurrences)));
+  const reported = new Set(
+    occurrences.filter((each) => isIncident(each) || isFrequentElection(history, each, occurrences)),
+  );
   const incidents = [...groupBy(reported, (each) => JSON.stringify([each.roots[0]!.kind, namesOf(each)])).values()]
     .flatMap((same) => (same.length >= repeatsMin ? [same.toSorted(byTime)] : same.map((each) => [each])))
     .map((all) => ({ kind: all[0]!.roots[0]!.kind, members: namesOf(all[0]!), occurrences: all }));
-  const rank = ({ occurrences: all }: PeriodIncident): number => Math.min(...all.map((each) => occurrences.indexOf(each)));
+  const rank = ({ occurrences: all }: PeriodIncident): number =>
+    Math.min(...all.map((each) => occurrences.indexOf(each)));
   return {
     incidents: incidents.sort((a, b) => rank(a) - rank(b)),
     minor: occurrences.filter((each) => !reported.has(each)).sort(byTime),
@@ -87,7 +100,8 @@ export function diagnoseEvents(history: History, events: readonly PeriodEvent[])
 
 /** In the order that the engine expects. Of a kind with too many events, the major and the long ones are kept. */
 function strongest(history: History, events: readonly PeriodEvent[]): readonly PeriodEvent[] {
-  const weight = ({ isMinor = false, span }: PeriodEvent): number => (isMinor ? 0 : history.length) + span.to - span.from;
+  const weight = ({ isMinor = false, span }: PeriodEvent): number =>
+    (isMinor ? 0 : history.length) + span.to - span.from;
   return [...groupBy(events, ({ kind }) => kind).values()]
     .flatMap((all) => all.sort((a, b) => weight(b) - weight(a)).slice(0, eventsPerKindMax))
     .sort((a, b) => byKind(a, b) || byTime(a, b));
@@ -110,7 +124,8 @@ function lastsUntilEnd(history: History, { kind, members, span }: PeriodEvent): 
   if (isMomentary || span.to < history.lastStep - history.steps(silenceSeconds)) return false;
   const member = history.members.find(({ name }) => name === members[0]?.name);
   // The last step of an outage also contains the member's return.
-  const isBack = check === 'members' && kind !== 'crashLoop' && member !== undefined && (history.up(member, span.to) ?? 0) > 0;
+  const isBack =
+    check === 'members' && kind !== 'crashLoop' && member !== undefined && (history.up(member, span.to) ?? 0) > 0;
   return !isBack;
 }
 
@@ -138,14 +153,20 @@ function isIncident({ roots, effects }: Occurrence): boolean {
   const kinds = new Set(all.map(({ kind }) => kind));
   if (kinds.has('rollingRestart')) return false;
   const isConfirmed = kinds.has('starved') && kinds.size > 1;
-  return all.some(({ isMinor }) => isMinor !== true) || isConfirmed || (kinds.has('leaderChange') && [...kinds].filter((kind) => kind !== 'slowApplies').length > 1);
+  return (
+    all.some(({ isMinor }) => isMinor !== true) ||
+    isConfirmed ||
+    (kinds.has('leaderChange') && [...kinds].filter((kind) => kind !== 'slowApplies').length > 1)
+  );
 }
 
 function isFrequentElection(history: History, occurrence: Occurrence, all: readonly Occurrence[]): boolean {
   const isElection = ({ roots }: Occurrence): boolean => roots[0]!.kind === 'leaderChange';
   const hour = history.widen(occurrence.span, 1_800);
   const near = all.filter((other) => isElection(other) && overlap(other.span, hour));
-  return isElection(occurrence) && sum(near, ({ roots }) => roots[0]!.count ?? 1) > clusterRules.elections.limits.perHour;
+  return (
+    isElection(occurrence) && sum(near, ({ roots }) => roots[0]!.count ?? 1) > clusterRules.elections.limits.perHour
+  );
 }
 
 function namesOf({ roots }: Occurrence): readonly string[] {

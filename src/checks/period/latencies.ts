@@ -2,7 +2,12 @@
 import type { MemberHistory, SeriesSet, Values } from '../../collect/prometheus/period.ts';
 import type { History } from './history.ts';
 
-const fsyncBuckets = { 32: 'fsyncsWithin32Ms', 128: 'fsyncsWithin128Ms', 1024: 'fsyncsWithin1024Ms', 4096: 'fsyncsWithin4096Ms' } as const;
+const fsyncBuckets = {
+  32: 'fsyncsWithin32Ms',
+  128: 'fsyncsWithin128Ms',
+  1024: 'fsyncsWithin1024Ms',
+  4096: 'fsyncsWithin4096Ms',
+} as const;
 
 export function fsyncsOver(history: History, member: MemberHistory, ms: keyof typeof fsyncBuckets): Values {
   return excess(history.steady(member, 'fsyncs'), member.series[fsyncBuckets[ms]]);
@@ -12,7 +17,9 @@ export function fsyncMs(history: History, member: MemberHistory): Values {
   const counts = history.steady(member, 'fsyncs');
   if (member.series.fsyncSeconds !== undefined) return meanMs(member.series.fsyncSeconds, counts);
   const [over32, over128, over1024] = ([32, 128, 1024] as const).map((ms) => fsyncsOver(history, member, ms));
-  const seconds = history.map((i) => 0.032 * (over32![i] ?? 0) + 0.096 * (over128![i] ?? 0) + 0.896 * (over1024![i] ?? 0));
+  const seconds = history.map(
+    (i) => 0.032 * (over32![i] ?? 0) + 0.096 * (over128![i] ?? 0) + 0.896 * (over1024![i] ?? 0),
+  );
   return meanMs(seconds, counts);
 }
 
@@ -21,11 +28,16 @@ export function commitMs(history: History, member: MemberHistory): Values {
 }
 
 export function scrapeMs(history: History, member: MemberHistory): Values {
-  return history.map((i) => (history.up(member, i) === 1 ? (member.series.scrapeSeconds?.[i] ?? null) : null)).map((seconds) => seconds && seconds * 1e3);
+  return history
+    .map((i) => ((history.up(member, i) ?? 0) > 0.5 ? (member.series.scrapeSeconds?.[i] ?? null) : null))
+    .map((seconds) => seconds && seconds * 1e3);
 }
 
 export function roundTripMs({ roundTrips = [], roundTripSeconds, roundTripsWithin51Ms }: SeriesSet): Values {
-  return meanMs(roundTripSeconds ?? excess(roundTrips, roundTripsWithin51Ms).map((count) => count && count * 0.0512), roundTrips);
+  return meanMs(
+    roundTripSeconds ?? excess(roundTrips, roundTripsWithin51Ms).map((count) => count && count * 0.0512),
+    roundTrips,
+  );
 }
 
 function excess(counts: Values, within: Values | undefined): Values {

@@ -24,7 +24,10 @@ const aftermathSeconds = 60;
 
 /** `earlier` are the other events. A member that is away or starved also delays the probes of its links. */
 export function findSlowLinks(history: History, earlier: readonly PeriodEvent[]): readonly PeriodEvent[] {
-  const links = linksOf(history, earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check)));
+  const links = linksOf(
+    history,
+    earlier.filter(({ kind }) => ['members', 'network', 'cpu'].includes(eventKinds[kind].check)),
+  );
   return history
     .spans((i) => links.some(({ isSlow }) => isSlow[i]), publishSeconds + history.scrapeSeconds)
     .flatMap((published): PeriodEvent[] => {
@@ -35,7 +38,8 @@ export function findSlowLinks(history: History, earlier: readonly PeriodEvent[])
       const members = blame(history, worst, span).map((name) => ({ name }));
       const summary = text.events.slowNetwork({ members, peakMs, usualMs: usual(slow[0]!.means) || null });
       // One delayed probe can raise one link, or several links slightly.
-      const isOutlier = history.seconds(published) <= publishSeconds && (slow.length < 2 || peakMs < 2 * roundTripMsMax);
+      const isOutlier =
+        history.seconds(published) <= publishSeconds && (slow.length < 2 || peakMs < 2 * roundTripMsMax);
       return isOutlier ? [] : [{ kind: 'slowNetwork', members, span, summary }];
     });
 }
@@ -49,8 +53,15 @@ function linksOf(history: History, disturbances: readonly PeriodEvent[]): readon
         .map(({ span }) => history.widen(span, 1, aftermathSeconds));
       const means = roundTripMs(peer);
       const threshold = Math.max(roundTripMsMax, usual(means) * factorMin);
-      const previous = (i: number): number => peak(means, { from: Math.max(0, i - 1 - history.steps(publishSeconds)), to: i - 1 });
-      const isSlow = means.map((ms, i) => ms !== null && ms > threshold && ms > decayShare * previous(i) && !disturbed.some((span) => contains(span, i)));
+      const previous = (i: number): number =>
+        peak(means, { from: Math.max(0, i - 1 - history.steps(publishSeconds)), to: i - 1 });
+      const isSlow = means.map(
+        (ms, i) =>
+          ms !== null &&
+          ms > threshold &&
+          ms > decayShare * previous(i) &&
+          !disturbed.some((span) => contains(span, i)),
+      );
       return { ends, means, isSlow };
     }),
   );
@@ -58,12 +69,20 @@ function linksOf(history: History, disturbances: readonly PeriodEvent[]): readon
 
 /** The members that are part of every slow link. If that leaves several, Prometheus may have seen the delay at one of them. */
 function blame(history: History, links: readonly Link[], span: Span): readonly string[] {
-  const ends = [...groupBy(links.flatMap((link) => link.ends), (name) => name)];
+  const ends = [
+    ...groupBy(
+      links.flatMap((link) => link.ends),
+      (name) => name,
+    ),
+  ];
   const shared = ends.filter(([, uses]) => uses.length === links.length);
   const names = (shared.length > 0 ? shared : ends).map(([name]) => name).sort();
   const delayed = history.members.filter((member) => {
     const scrapes = scrapeMs(history, member);
-    return names.includes(member.name) && quantile(scrapes, 0.75, span) > Math.max(roundTripMsMax, 3 * quantile(scrapes, 0.5));
+    return (
+      names.includes(member.name) &&
+      quantile(scrapes, 0.75, span) > Math.max(roundTripMsMax, 3 * quantile(scrapes, 0.5))
+    );
   });
   return delayed.length === 1 ? [delayed[0]!.name] : names;
 }

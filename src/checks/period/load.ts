@@ -9,7 +9,10 @@ const { sustainedSecondsMin } = periodRules.requests.limits;
 const { factorMin, writesPerSecMin, writtenBytesMin, readsPerSecMin, readBytesMin } = periodRules.load.limits;
 
 export function findLoadEvents(history: History): readonly PeriodEvent[] {
-  const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [...heavyReads(history, member), ...descriptors(history, member)];
+  const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [
+    ...heavyReads(history, member),
+    ...descriptors(history, member),
+  ];
   return [...fullQuota(history), ...writeFloods(history), ...history.members.flatMap(ofMember)];
 }
 
@@ -34,8 +37,14 @@ function isSustained(history: History, span: Span): boolean {
 
 function writeFloods(history: History): readonly PeriodEvent[] {
   // A member that catches up commits faster than clients write.
-  const writes = combine(history.members.map((member) => writeRates(history, member)), lowerMedian);
-  const bytes = combine(history.members.map((member) => history.perSecond(member, 'receivedBytes')), added);
+  const writes = combine(
+    history.members.map((member) => writeRates(history, member)),
+    lowerMedian,
+  );
+  const bytes = combine(
+    history.members.map((member) => history.perSecond(member, 'receivedBytes')),
+    added,
+  );
   const [isMany, isLarge] = [surges(writes, writesPerSecMin), surges(bytes, writtenBytesMin)];
   return history
     .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
@@ -54,7 +63,12 @@ function heavyReads(history: History, member: MemberHistory): readonly PeriodEve
     .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
     .filter((span) => isSustained(history, span) && total(member.series.backups, history.widen(span, 0, 1)) === 0)
     .map((span) => {
-      const summary = text.events.heavyReads({ member, peakBytes: peak(sent, span), usualBytes: usual(sent), peakPerSec: peak(ranges, span) || null });
+      const summary = text.events.heavyReads({
+        member,
+        peakBytes: peak(sent, span),
+        usualBytes: usual(sent),
+        peakPerSec: peak(ranges, span) || null,
+      });
       return { kind: 'heavyReads', members: [member], span, summary };
     });
 }
@@ -73,14 +87,25 @@ export function quotaShares(history: History, { series }: MemberHistory): Values
  */
 function fullQuota(history: History): readonly PeriodEvent[] {
   const { members } = history;
-  const shares = combine(members.map((member) => quotaShares(history, member)), largest);
-  const rejected = combine(members.map((member) => history.events(member, 'rejectedWrites')), added);
+  const shares = combine(
+    members.map((member) => quotaShares(history, member)),
+    largest,
+  );
+  const rejected = combine(
+    members.map((member) => history.events(member, 'rejectedWrites')),
+    added,
+  );
   return history
     .spans((i) => (rejected[i] ?? 0) > 0 || (shares[i] ?? 0) >= 1, 2 * sustainedSecondsMin)
     .filter((span) => peak(shares, history.widen(span, 1)) >= periodRules.quota.limits.rejectingShareMin)
     .map((span) => {
-      const largestOf = (id: 'databaseBytes' | 'quotaBytes'): number => largest(members.map(({ series }) => peak(series[id], span)));
-      const facts = { bytes: largestOf('databaseBytes'), quotaBytes: largestOf('quotaBytes'), count: total(rejected, span) || null };
+      const largestOf = (id: 'databaseBytes' | 'quotaBytes'): number =>
+        largest(members.map(({ series }) => peak(series[id], span)));
+      const facts = {
+        bytes: largestOf('databaseBytes'),
+        quotaBytes: largestOf('quotaBytes'),
+        count: total(rejected, span) || null,
+      };
       return { kind: 'quota', members: [], span, summary: text.events.quota(facts) };
     });
 }
@@ -91,6 +116,15 @@ const reservedDescriptors = 150;
 function descriptors(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const { openFiles, openFilesMax } = member.series;
   return history
-    .spans((i) => (openFiles?.[i] ?? 0) >= Math.max(reservedDescriptors, (openFilesMax?.[i] ?? Infinity) - reservedDescriptors), sustainedSecondsMin)
-    .map((span) => ({ kind: 'descriptors', members: [member], span, summary: text.events.descriptors({ member, count: peak(openFiles, span), limit: peak(openFilesMax, span) }) }));
+    .spans(
+      (i) =>
+        (openFiles?.[i] ?? 0) >= Math.max(reservedDescriptors, (openFilesMax?.[i] ?? Infinity) - reservedDescriptors),
+      sustainedSecondsMin,
+    )
+    .map((span) => ({
+      kind: 'descriptors',
+      members: [member],
+      span,
+      summary: text.events.descriptors({ member, count: peak(openFiles, span), limit: peak(openFilesMax, span) }),
+    }));
 }

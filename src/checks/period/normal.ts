@@ -21,8 +21,18 @@ const sentRates: Measure = (history, member) => history.perSecond(member, 'sentB
 export function normalDuring(history: History, span: Span, profile: Profile): readonly Normal[] {
   const signals: readonly [signal: string, Measure, limit: number, (value: number) => string][] = [
     ['wal-fsync-latency', fsyncMs, profile.fsync.ms, (ms) => text.normal.fsync({ ms })],
-    ['cpu-quota', throttledShares, clusterRules['cpu-quota'].limits.throttledShareMin, (share) => text.normal.throttled({ share })],
-    ['slow-network', roundTrips, clusterRules['round-trip'].limits.roundTripMsMax, (ms) => text.normal.roundTrip({ ms })],
+    [
+      'cpu-quota',
+      throttledShares,
+      clusterRules['cpu-quota'].limits.throttledShareMin,
+      (share) => text.normal.throttled({ share }),
+    ],
+    [
+      'slow-network',
+      roundTrips,
+      clusterRules['round-trip'].limits.roundTripMsMax,
+      (ms) => text.normal.roundTrip({ ms }),
+    ],
     ['bulk-reads', sentRates, clusterRules['bulk-reads'].limits.bulkBytesMin, (bytes) => text.normal.sent({ bytes })],
   ];
   return signals.flatMap(([signal, measure, limit, describe]) => {
@@ -36,31 +46,63 @@ export function normalDuring(history: History, span: Span, profile: Profile): re
 
 /** The result of each check if it found no incident. A level that is bad throughout the period is a warning. */
 export function judgeLevels(history: History, profile: Profile): Readonly<Record<PeriodCheck, CheckJudgement>> {
-  const judge = (check: PeriodCheck, measure: Measure, judgeValues: (values: Values) => Omit<CheckJudgement, 'status'> & Partial<CheckJudgement>, reduce = largest): CheckJudgement => {
-    const values = combine(history.members.map((member) => measure(history, member)), reduce);
-    return known(values).length === 0 ? { status: 'skip', evidence: text.missing[check] } : { status: 'pass', ...judgeValues(values) };
+  const judge = (
+    check: PeriodCheck,
+    measure: Measure,
+    judgeValues: (values: Values) => Omit<CheckJudgement, 'status'> & Partial<CheckJudgement>,
+    reduce = largest,
+  ): CheckJudgement => {
+    const values = combine(
+      history.members.map((member) => measure(history, member)),
+      reduce,
+    );
+    return known(values).length === 0
+      ? { status: 'skip', evidence: text.missing[check] }
+      : { status: 'pass', ...judgeValues(values) };
   };
   const above = (measure: Measure, limit: number): readonly MemberHistory[] =>
     history.members.filter((member) => quantile(measure(history, member), 0.5) > limit);
   return {
-    members: judge('members', (_, { series }) => series.startTime, () => ({ evidence: text.levels.members })),
-    leader: judge('leader', (_, { series }) => series.hasLeader, () => ({ evidence: text.levels.leader })),
+    members: judge(
+      'members',
+      (_, { series }) => series.startTime,
+      () => ({ evidence: text.levels.members }),
+    ),
+    leader: judge(
+      'leader',
+      (_, { series }) => series.hasLeader,
+      () => ({ evidence: text.levels.leader }),
+    ),
     disk: judge('disk', fsyncMs, (values) => {
       const members = above(fsyncMs, profile.fsync.ms);
       const facts = { usualMs: quantile(values, 0.5), peakMs: peak(values), limitMs: profile.fsync.ms, members };
-      return members.length > 0 ? { status: 'warn', members, evidence: text.levels.slowDisk(facts) } : { evidence: text.levels.disk(facts) };
+      return members.length > 0
+        ? { status: 'warn', members, evidence: text.levels.slowDisk(facts) }
+        : { evidence: text.levels.disk(facts) };
     }),
     cpu: judge('cpu', throttledShares, (values) => ({ evidence: text.normal.throttled({ share: peak(values) }) })),
     network: judge('network', roundTrips, (values) => {
       const limitMs = clusterRules['round-trip'].limits.roundTripMsMax;
       const facts = { usualMs: quantile(values, 0.5), limitMs };
-      return facts.usualMs > limitMs ? { status: 'warn', evidence: text.levels.slowNetwork(facts) } : { evidence: text.levels.network(facts) };
+      return facts.usualMs > limitMs
+        ? { status: 'warn', evidence: text.levels.slowNetwork(facts) }
+        : { evidence: text.levels.network(facts) };
     }),
     quota: judge('quota', quotaShares, (values) => {
       const share = known(values).at(-1)!;
-      return { status: share >= clusterRules['quota-used'].limits.quotaShareWarn ? 'warn' : 'pass', evidence: text.levels.quota({ share }) };
+      return {
+        status: share >= clusterRules['quota-used'].limits.quotaShareWarn ? 'warn' : 'pass',
+        evidence: text.levels.quota({ share }),
+      };
     }),
-    load: judge('load', writeRates, (values) => ({ evidence: text.levels.load({ usualPerSec: quantile(values, 0.5), peakPerSec: peak(values) }) })),
-    requests: judge('requests', failureCounts, (values) => ({ evidence: text.levels.requests({ count: total(values) }) }), added),
+    load: judge('load', writeRates, (values) => ({
+      evidence: text.levels.load({ usualPerSec: quantile(values, 0.5), peakPerSec: peak(values) }),
+    })),
+    requests: judge(
+      'requests',
+      failureCounts,
+      (values) => ({ evidence: text.levels.requests({ count: total(values) }) }),
+      added,
+    ),
   };
 }

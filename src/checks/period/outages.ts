@@ -22,9 +22,15 @@ export interface Outages {
 export function findOutages(history: History): Outages {
   const gaps = history.members.flatMap((member) => gapsOf(history, member));
   const explained = gaps.map((gap) => ({ ...gap, why: explainRestart(gap) ?? explainSilence(gap) }));
-  const events = explained.flatMap(({ member, span, why }) => (why === null ? [] : { ...why, members: [member], span }));
+  const events = explained.flatMap(({ member, span, why }) =>
+    why === null ? [] : { ...why, members: [member], span },
+  );
   return {
-    events: [...withRollingRestarts(history, events), ...unscrapedOutages(history), ...history.members.flatMap((member) => shortPauses(history, member, gaps))],
+    events: [
+      ...withRollingRestarts(history, events),
+      ...unscrapedOutages(history),
+      ...history.members.flatMap((member) => shortPauses(history, member, gaps)),
+    ],
     blindSpots: explained.filter(({ why }) => why === null),
   };
 }
@@ -39,7 +45,8 @@ function gapsOf(history: History, member: MemberHistory): readonly Gap[] {
   const failed = (i: number): number => {
     const share = isDropped(i) && (isDropped(i - 1) || isDropped(i + 1)) ? 1 : 1 - (history.up(member, i) ?? 1);
     // A scrape that began during a pause succeeds when the pause ends.
-    const waited = history.up(member, i - 1) === 0 && isHung(member, i) ? member.series.scrapeSeconds![i]! / history.stepSeconds : 0;
+    const waited =
+      history.up(member, i - 1) === 0 && isHung(member, i) ? member.series.scrapeSeconds![i]! / history.stepSeconds : 0;
     return isRemoved(i) ? 0 : Math.min(1, Math.max(share, waited));
   };
   return history
@@ -55,7 +62,11 @@ function isHung({ series }: MemberHistory, i: number): boolean {
 function shortPauses(history: History, member: MemberHistory, gaps: readonly Gap[]): readonly PeriodEvent[] {
   return history
     .spans((i) => isHung(member, i), limits.uptimeSecondsMin)
-    .filter((span) => span.from === span.to && !gaps.some((gap) => gap.member === member && contains(history.widen(gap.span, 1), span.from)))
+    .filter(
+      (span) =>
+        span.from === span.to &&
+        !gaps.some((gap) => gap.member === member && contains(history.widen(gap.span, 1), span.from)),
+    )
     .map((span) => {
       const summary = text.events.hung({ member, ms: peak(member.series.scrapeSeconds, span) * 1e3 });
       return { kind: 'paused', members: [member], span, summary, isMinor: true };
@@ -70,13 +81,18 @@ function explainRestart({ history, member, span, ms }: Gap): Explanation | null 
   const seen = Math.max(starts, starts && total(series.startTimeChanges, span), total(series.containerRestarts, near));
   if (seen === 0) return null;
   // A process that lives for less than a scrape interval is visible only to its peers.
-  const disconnects = maxOf(peerViews(history, member, 'peerDisconnects').map((values) => total(values, history.widen(span, 1))));
+  const disconnects = maxOf(
+    peerViews(history, member, 'peerDisconnects').map((values) => total(values, history.widen(span, 1))),
+  );
   const count = seen > 1 ? Math.max(seen, disconnects) : 1;
   const facts = { member, count, times: count > 1 ? count : null, ms: ms || null };
   if (history.restarts(member, 'bootTime').some(({ step }) => contains(near, step)))
     return { kind: 'reboot', count, summary: text.events.reboot(facts) };
   const memory = { ...facts, bytes: peak(series.memoryBytes, history.widen(span, 60, 0)) || null };
-  if (total(series.containerOomKills, near) > 0 || peak(series.wasOomKilled, { from: Math.min(span.to + 1, near.to), to: near.to }) === 1)
+  if (
+    total(series.containerOomKills, near) > 0 ||
+    peak(series.wasOomKilled, { from: Math.min(span.to + 1, near.to), to: near.to }) === 1
+  )
     return { kind: 'oomKill', count, summary: text.events.oomKill(memory) };
   const exit = count > 1 ? span : { from: span.from, to: span.from };
   if (hasOomKill(history, series.nodeOomKills, exit))
@@ -84,7 +100,7 @@ function explainRestart({ history, member, span, ms }: Gap): Explanation | null 
   if (count >= limits.crashLoopRestartsMin) return { kind: 'crashLoop', count, summary: text.events.crashLoop(facts) };
   if (span.to >= history.lastStep && history.up(member, span.to) === 0)
     return { kind: 'down', count, summary: text.events.stillDown({ member }) };
-  return { kind: 'down', count, summary: ms === 0 ? text.events.restarted(facts) : text.events.down(facts) };
+  return { kind: 'down', count, summary: ms === 0 ? text.events.restarted(facts) : text.events.down({ ...facts, ms }) };
 }
 
 /** Replaces a series of short restarts, one for each member and one at a time, with one routine event. */
@@ -92,15 +108,23 @@ function withRollingRestarts(history: History, events: readonly PeriodEvent[]): 
   const size = history.members.length;
   const rest = events.toSorted((a, b) => a.span.to - b.span.to);
   const isShort = ({ kind, count, span }: PeriodEvent): boolean =>
-    (kind === 'down' || kind === 'reboot') && count === 1 && history.seconds(span) <= limits.rollingDownSecondsMax + 2 * history.stepSeconds;
+    (kind === 'down' || kind === 'reboot') &&
+    count === 1 &&
+    history.seconds(span) <= limits.rollingDownSecondsMax + 2 * history.stepSeconds;
   const follows = (a: PeriodEvent, b: PeriodEvent): boolean =>
     b.span.from >= a.span.to - 1 && b.span.from - a.span.to <= history.steps(limits.rollingPauseSecondsMax);
   for (let i = 0; size > 1 && i + size <= rest.length; i++) {
     const round = rest.slice(i, i + size);
     const members = [...new Set(round.flatMap((event) => event.members))];
-    if (members.length < size || !round.every((event, k) => isShort(event) && (k === 0 || follows(round[k - 1]!, event)))) continue;
+    if (
+      members.length < size ||
+      !round.every((event, k) => isShort(event) && (k === 0 || follows(round[k - 1]!, event)))
+    )
+      continue;
     const span = cover(round.map((event) => event.span));
-    const starts = history.members.flatMap((member) => history.restarts(member)).filter(({ step }) => contains(span, step));
+    const starts = history.members
+      .flatMap((member) => history.restarts(member))
+      .filter(({ step }) => contains(span, step));
     const times = starts.map(({ time }) => time).sort((a, b) => a - b);
     if (times.some((time, k) => k > 0 && time - times[k - 1]! < limits.rollingPauseSecondsMin)) continue;
     rest.splice(i, size, { kind: 'rollingRestart', members, span, isMinor: true, summary: text.events.rollingRestart });
@@ -111,13 +135,21 @@ function withRollingRestarts(history: History, events: readonly PeriodEvent[]): 
 /** A member that Prometheus does not scrape is known only by the ID that its peers report. */
 function unscrapedOutages(history: History): readonly PeriodEvent[] {
   const ids = history.members.map(({ id }) => id);
-  const unscraped = new Set(history.members.flatMap(({ peers }) => Object.keys(peers)).filter((id) => !ids.includes(id)));
+  const unscraped = new Set(
+    history.members.flatMap(({ peers }) => Object.keys(peers)).filter((id) => !ids.includes(id)),
+  );
   return [...(ids.includes(null) ? [] : unscraped)].flatMap((id) => {
     const member = { name: id, id, series: {}, peers: {} };
     const active = combine(peerViews(history, member, 'peerActive'), largest);
     const listed = combine(peerViews(history, member, 'peerKnown'), largest);
     return history
       .spans((i) => active[i] === 0 && listed[i] === 1, limits.uptimeSecondsMin)
-      .map((span) => ({ kind: 'down' as const, members: [member], span, summary: text.events.unscraped({ member }), isMinor: history.seconds(span) < limits.rollingDownSecondsMax }));
+      .map((span) => ({
+        kind: 'down' as const,
+        members: [member],
+        span,
+        summary: text.events.unscraped({ member }),
+        isMinor: history.seconds(span) < limits.rollingDownSecondsMax,
+      }));
   });
 }

@@ -9,6 +9,8 @@ import { commitMs, fsyncMs, fsyncsOver, scrapeMs } from './latencies.ts';
 
 const { sustainedSecondsMin } = periodRules.requests.limits;
 const { factorMin, stallSecondsMin, slowFsyncsMin } = periodRules.disk.limits;
+const { scrapeMsMin, scrapeFactorMin } = periodRules.cpu.limits;
+/** A shorter return to normal does not end an event. */
 const dipSeconds = 15;
 
 export function findResourceEvents(history: History, profile: Profile): readonly PeriodEvent[] {
@@ -42,12 +44,15 @@ function slowFsyncs(history: History, member: MemberHistory, profile: Profile): 
   const slow = profile.fsync.ms > 128 ? stalls : fsyncsOver(history, member, 128);
   const slowMin = Math.max(slowFsyncsMin, usual(slow) * factorMin);
   const usualMs = usual(means) || null;
-  const extraSeconds = (span: Span): number => total(member.series.fsyncSeconds, span) - (total(member.series.fsyncs, span) * (usualMs ?? 0)) / 1e3;
+  const extraSeconds = (span: Span): number =>
+    total(member.series.fsyncSeconds, span) - (total(member.series.fsyncs, span) * (usualMs ?? 0)) / 1e3;
   return history
     .spans((i) => (means[i] ?? 0) > threshold || (stalls[i] ?? 0) > 0 || (slow[i] ?? 0) >= slowMin, dipSeconds)
     .flatMap((seen): PeriodEvent[] => {
       // An fsync is counted when it returns.
-      const earlier = longStalls[seen.from] ? Math.floor(extraSeconds({ ...seen, to: seen.from }) / history.stepSeconds) : 0;
+      const earlier = longStalls[seen.from]
+        ? Math.floor(extraSeconds({ ...seen, to: seen.from }) / history.stepSeconds)
+        : 0;
       const where = { members: [member], span: { ...seen, from: Math.max(0, seen.from - Math.max(0, earlier)) } };
       const count = total(stalls, seen);
       const isLasting = isSustained(history, means, 2 * threshold, seen) || total(slow, seen) >= slowMin || count > 2;
@@ -58,7 +63,10 @@ function slowFsyncs(history: History, member: MemberHistory, profile: Profile): 
       if (count === 0) return [];
       const isLong = total(longStalls, seen) > 0;
       const ms = extraSeconds(seen) * 1e3;
-      const summary = isLong && ms > 4096 ? text.events.stalledDisk({ member, usualMs, ms, count }) : text.events.slowFsync({ member, usualMs, isLong, count });
+      const summary =
+        isLong && ms > 4096
+          ? text.events.stalledDisk({ member, usualMs, ms, count })
+          : text.events.slowFsync({ member, usualMs, isLong, count });
       return [{ kind: 'stalledDisk', ...where, summary, isMinor: !isLong }];
     });
 }
@@ -70,7 +78,12 @@ function slowCommits(history: History, member: MemberHistory, profile: Profile):
   return history
     .spans((i) => (means[i] ?? 0) > threshold, dipSeconds)
     .filter((span) => isSustained(history, means, Math.max(threshold, alertMs / 2), span))
-    .map((span) => ({ kind: 'slowCommits', members: [member], span, summary: text.events.slowCommits({ member, peakMs: peak(means, span), usualMs: usual(means) }) }));
+    .map((span) => ({
+      kind: 'slowCommits',
+      members: [member],
+      span,
+      summary: text.events.slowCommits({ member, peakMs: peak(means, span), usualMs: usual(means) }),
+    }));
 }
 
 function defragmentations(history: History, member: MemberHistory): readonly PeriodEvent[] {
@@ -80,7 +93,13 @@ function defragmentations(history: History, member: MemberHistory): readonly Per
     .map((span) => {
       const seconds = total(spent, span);
       const summary = text.events.defragmentation({ member, ms: seconds * 1e3 });
-      return { kind: 'defragmentation', members: [member], span: history.widen(span, seconds, 0), summary, isMinor: seconds < stallSecondsMin };
+      return {
+        kind: 'defragmentation',
+        members: [member],
+        span: history.widen(span, seconds, 0),
+        summary,
+        isMinor: seconds < stallSecondsMin,
+      };
     });
 }
 
@@ -101,7 +120,13 @@ function throttling(history: History, member: MemberHistory): readonly PeriodEve
     .map((span) => {
       const share = peak(shares, span);
       const isMinor = share < severeShareMin || history.seconds(span) < sustainedSecondsMin;
-      return { kind: 'throttled', members: [member], span: history.widen(span, dipSeconds, 0), summary: text.events.throttled({ member, share }), isMinor };
+      return {
+        kind: 'throttled',
+        members: [member],
+        span: history.widen(span, dipSeconds, 0),
+        summary: text.events.throttled({ member, share }),
+        isMinor,
+      };
     });
 }
 
@@ -111,7 +136,7 @@ function throttling(history: History, member: MemberHistory): readonly PeriodEve
  */
 function starvation(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const scrapes = scrapeMs(history, member);
-  const threshold = Math.max(periodRules.cpu.limits.scrapeMsMin, quantile(scrapes, 0.5) * factorMin);
+  const threshold = Math.max(scrapeMsMin, quantile(scrapes, 0.5) * scrapeFactorMin);
   const [fsyncs, commits] = [fsyncMs(history, member), commitMs(history, member)];
   const cpu = history.perSecond(member, 'cpuSeconds');
   return history
@@ -122,7 +147,16 @@ function starvation(history: History, member: MemberHistory): readonly PeriodEve
       const isDelayed = (values: Values): boolean => mean(values) > Math.max(2, quantile(values, 0.5) * factorMin);
       const isCapped = known(cpu, span).length > 0 && mean(cpu) < quantile(cpu, 0.5) * 0.6;
       const isDiskBound = mean(fsyncs) * 3 > mean(scrapes);
-      return !isDiskBound && (isDelayed(fsyncs) || isDelayed(commits) || isCapped || total(member.series.lateHeartbeats, span) > 0);
+      return (
+        !isDiskBound &&
+        (isDelayed(fsyncs) || isDelayed(commits) || isCapped || total(member.series.lateHeartbeats, span) > 0)
+      );
     })
-    .map((span) => ({ kind: 'starved', members: [member], span, isMinor: true, summary: text.events.starved({ member, peakMs: peak(scrapes, span), usualMs: quantile(scrapes, 0.5) }) }));
+    .map((span) => ({
+      kind: 'starved',
+      members: [member],
+      span,
+      isMinor: true,
+      summary: text.events.starved({ member, peakMs: peak(scrapes, span), usualMs: quantile(scrapes, 0.5) }),
+    }));
 }

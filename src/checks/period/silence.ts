@@ -14,11 +14,13 @@ export interface Gap {
   readonly ms: number;
 }
 
-export type Explanation = Pick<PeriodEvent, 'kind' | 'summary' | 'count'>;
+export type Explanation = Pick<PeriodEvent, 'kind' | 'summary' | 'count' | 'isMinor'>;
 
 const { limits } = periodRules.members;
 /** How far around a gap the member's usual behavior is measured. */
 const contextSeconds = 120;
+/** TCP backs off during a partition, so a member rejoins some time after it. */
+const rejoinSeconds = 15;
 
 /** Null if nothing confirms that the member was affected. */
 export function explainSilence(gap: Gap): Explanation | null {
@@ -27,9 +29,11 @@ export function explainSilence(gap: Gap): Explanation | null {
   const traffic = peerTraffic(gap);
   const hasRunLittle = cpuShareDuring(gap) < limits.pausedCpuShareMax;
   const hasElection = isFollowedByElection(gap);
-  const isConfirmed = traffic === 'unknown' ? hasElection || (hasRunLittle && span.to > span.from) : traffic !== 'usual';
+  const isConfirmed =
+    traffic === 'unknown' ? hasElection || (hasRunLittle && span.to > span.from) : traffic !== 'usual';
   // A step that is longer than the gap dilutes the drop in traffic.
-  const isDiluted = ms < (history.seconds(span) * 1e3) / 2 && span.to - span.from < 2;
+  const isDiluted =
+    history.stepSeconds > rejoinSeconds && ms < (history.seconds(span) * 1e3) / 2 && span.to - span.from < 2;
   const hasFailures = total(series.failedProposals, span) + total(series.lateHeartbeats, span) > 0;
   if (!isConfirmed && !isDisconnected(gap) && !(isDiluted && hasFailures)) return null;
 
@@ -47,11 +51,15 @@ export function explainSilence(gap: Gap): Explanation | null {
       return { kind: 'stalledDisk', summary: text.events.blockedByDisk(facts) };
     return hasRunLittle ? { kind: 'starved', summary: text.events.barelyRan(facts) } : unreachable;
   }
-  // A follower that keeps running loses its leader, and counts the leader's return as a change. A paused one does not.
-  if (!hasElection && total(series.leaderChanges, untilBack) > 0) return unreachable;
+  // A member that kept running has lost its leader meanwhile, and a follower counts the leader's return as a change.
+  const hasLostLeader =
+    known(series.hasLeader, untilBack).includes(0) ||
+    (!hasElection && total(series.leaderChanges, history.widen(span, 0, rejoinSeconds)) > 0);
   const node = known(series.nodeUp, span);
-  const isNodeReachable = node.length > 0 && node.every((share) => share === 1);
-  return hasRunLittle || isNodeReachable ? { kind: 'paused', summary: text.events.paused(facts) } : unreachable;
+  const isPaused = !hasLostLeader && (node.length > 0 ? quantile(node, 0.25) === 1 : hasRunLittle);
+  return isPaused
+    ? { kind: 'paused', summary: text.events.paused(facts), isMinor: ms < limits.hungScrapeSecondsMin * 2e3 }
+    : unreachable;
 }
 
 /** Whether the counter increased during `span`, or in its first sample after it. Exporters have their own scrape intervals. */
@@ -80,7 +88,12 @@ function isDisconnected({ history, member, span }: Gap): boolean {
 
 function isFollowedByElection({ history, member, span }: Gap): boolean {
   const onset = history.widen({ from: span.from, to: span.from }, 1, 2 * history.scrapeSeconds);
-  return history.others(member).some(({ series }) => total(series.leaderChanges, onset) > 0 || known(series.hasLeader, onset).some((share) => share < 1));
+  return history
+    .others(member)
+    .some(
+      ({ series }) =>
+        total(series.leaderChanges, onset) > 0 || known(series.hasLeader, onset).some((share) => share < 1),
+    );
 }
 
 /** The CPU time that the process used while its scrapes failed, as a share of its usual use. NaN if unknown. */

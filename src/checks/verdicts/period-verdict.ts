@@ -35,7 +35,9 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   ];
   const { incidents, minor } = diagnoseEvents(history, [...events, ...findSlowLinks(history, events)]);
   const causes = incidents.map((incident) => causeOf(history, incident, profile));
-  const levels = Object.entries(judgeLevels(history, profile)).map(([id, level]) => findingOf(periodRules[id as PeriodCheck], level));
+  const levels = Object.entries(judgeLevels(history, profile)).map(([id, level]) =>
+    findingOf(periodRules[id as PeriodCheck], level),
+  );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
   const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings: levels });
   const severity = severityOf(findings);
@@ -59,7 +61,8 @@ function withIncidents(level: Finding, incidents: readonly PeriodIncident[], cau
   const own = incidents.flatMap((incident, i) => (isOwn(incident) ? { incident, ...causes[i]! } : []));
   const effects = incidents.flatMap(({ occurrences }) => occurrences.flatMap((each) => each.effects)).filter(isOwn);
   if (level.status === 'warn' && own.length === 0) return { ...level, isHistory: true };
-  if (own.length === 0) return effects.length === 0 ? level : { ...level, status: 'warn', evidence: effects[0]!.summary };
+  if (own.length === 0)
+    return effects.length === 0 ? level : { ...level, status: 'warn', evidence: effects[0]!.summary };
   const { problem, effect } = eventKinds[own[0]!.incident.kind];
   return {
     ...{ ...level, trouble: problem, effect },
@@ -72,7 +75,10 @@ function withIncidents(level: Finding, incidents: readonly PeriodIncident[], cau
 
 /** More load than usual is not a failure while etcd copes with it. */
 function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
-  return (kind !== 'writeFlood' && kind !== 'heavyReads') || occurrences.some(({ effects }) => effects.some(({ isMinor }) => isMinor !== true));
+  return (
+    (kind !== 'writeFlood' && kind !== 'heavyReads') ||
+    occurrences.some(({ effects }) => effects.some(({ isMinor }) => isMinor !== true))
+  );
 }
 
 function headline(history: History, verdict: CheckWord, incidents: readonly PeriodIncident[]): string {
@@ -87,24 +93,45 @@ function periodBlock(history: History, incidents: readonly PeriodIncident[]): Pe
   const shown = incidents.map((incident): Incident => {
     const { kind, members, occurrences } = incident;
     const { from, to } = cover(occurrences.map(({ span }) => span));
-    const stopsWrites = occurrences.flatMap(({ roots, effects }) => [...roots, ...effects]).some((event) => eventKinds[event.kind].effect === 'no-writes');
+    const stopsWrites = occurrences
+      .flatMap(({ roots, effects }) => [...roots, ...effects])
+      .some((event) => eventKinds[event.kind].effect === 'no-writes');
     return {
       ...{ fromMs: history.startMs(from), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
-      title: text.title({ title: text.titles[kind], count: occurrences.length > 1 ? occurrences.length : null }),
+      title: text.titles[kind],
+      occurrences: occurrences.map(({ span }) => ({
+        fromMs: history.startMs(span.from),
+        toMs: history.endMs(span.to),
+      })),
       status: stopsWrites || (isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
     };
   });
   const effects = incidents.flatMap(({ occurrences }) => occurrences[0]!.effects);
-  const charts = chartsOf(history, [...incidents, ...effects].map(({ kind }) => eventKinds[kind].chart));
-  return { kind: 'period', fromMs: history.endMs(0), toMs: history.endMs(history.length - 1), incidents: shown, charts };
+  const charts = chartsOf(
+    history,
+    [...incidents, ...effects].map(({ kind }) => eventKinds[kind].chart),
+  );
+  return {
+    kind: 'period',
+    fromMs: history.endMs(0),
+    toMs: history.endMs(history.length - 1),
+    incidents: shown,
+    charts,
+  };
 }
 
 /** Restarts and leader changes are worth knowing even if they did no harm. The other minor events appear only with `--all`. */
 function minorEvents(history: History, minor: readonly Occurrence[]): Remarks {
-  const isNotable = ({ roots }: Occurrence): boolean => ['rollingRestart', 'leaderChange', 'down'].includes(roots[0]!.kind);
+  const isNotable = ({ roots }: Occurrence): boolean =>
+    ['rollingRestart', 'leaderChange', 'down'].includes(roots[0]!.kind);
   const notable = minor.filter(isNotable).slice(-minorLinesMax);
   const describe = (each: Occurrence): string => describeOccurrence(history, each);
-  return { kind: 'remarks', title: text.minorEvents, lines: notable.map(describe), more: minor.filter((each) => !notable.includes(each)).map(describe) };
+  return {
+    kind: 'remarks',
+    title: text.minorEvents,
+    lines: notable.map(describe),
+    more: minor.filter((each) => !notable.includes(each)).map(describe),
+  };
 }
 
 function memberTable(history: History): Table {

@@ -46,9 +46,14 @@ export async function gatherPeriod(
 ): Promise<PeriodEvidence> {
   const scrapeSeconds = await detectScrapeInterval(prometheus, members, period);
   const range = chooseRange(period, scrapeSeconds);
-  const histories = members.map(({ name, id }) => ({ name, id, series: {} as SeriesSet, peers: new Map<string, SeriesSet>() }));
-  const wanted = (Object.entries(periodSeries) as [SeriesId, SeriesSpec][]).filter(([, { from = 'etcd' }]) =>
-    members.some((member) => member[from].length > 0),
+  const histories = members.map(({ name, id }) => ({
+    name,
+    id,
+    series: {} as SeriesSet,
+    peers: new Map<string, SeriesSet>(),
+  }));
+  const wanted = (Object.entries(periodSeries) as [SeriesId, SeriesSpec][]).filter(([, { from }]) =>
+    members.some((member) => member[from ?? 'etcd'].length > 0),
   );
   const failures: { metric: string; thrown: unknown }[] = [];
   await inParallel(wanted, async ([id, spec]) => {
@@ -89,7 +94,9 @@ async function detectScrapeInterval(
   const queries = [`idelta(${samples}) / (irate(${samples}) > 0) > 0`, `300 / count_over_time(up${selector}[5m])`];
   for (const query of queries) {
     const found = await prometheus.query(query, { start, end, step }).catch(() => []);
-    const medians = found.flatMap(({ samples: all }) => all.map(([, value]) => value).sort((a, b) => a - b)[all.length >> 1] ?? []);
+    const medians = found.flatMap(
+      ({ samples: all }) => all.map(([, value]) => value).sort((a, b) => a - b)[all.length >> 1] ?? [],
+    );
     if (medians.length > 0) return Math.max(1, Math.round(Math.max(...medians)));
   }
   return defaultScrapeSeconds;
@@ -105,7 +112,11 @@ export function chooseRange({ start, end }: Omit<TimeRange, 'step'>, scrapeSecon
  * Each window is exactly one step, so every sample counts once. A counter is read by its maximum: `increase()` would extrapolate,
  * and lose what was counted while scrapes failed.
  */
-function queryOf({ metric, from, read, where, without }: SeriesSpec, members: readonly ScrapedMember[], step: number): string {
+function queryOf(
+  { metric, from, read, where, without }: SeriesSpec,
+  members: readonly ScrapedMember[],
+  step: number,
+): string {
   const targets = members.flatMap((member) => member[from ?? 'etcd']);
   const reduce = { increase: 'max_over_time', max: 'max_over_time', avg: 'avg_over_time', changes: 'changes' }[read];
   const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}[${step}s])`;

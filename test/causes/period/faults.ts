@@ -175,7 +175,11 @@ async function restartOneByOne(_: Member, scene: Scene): Promise<Undo> {
 }
 
 function flood(client: Client, workers: number, call: (client: Client) => Promise<unknown>): Undo {
-  const stop = repeatUntilUndone(workers, () => call(client).catch(() => {}).then(() => sleep(20)));
+  const stop = repeatUntilUndone(workers, () =>
+    call(client)
+      .catch(() => {})
+      .then(() => sleep(20)),
+  );
   return allOf(stop, () => client.close());
 }
 

@@ -18,7 +18,9 @@ import { score } from './score.ts';
 const [folder, version = '3.6', ...named] = process.argv.slice(3);
 const faults = named.length > 0 ? named : Object.keys(periodFaults);
 if (folder === undefined || faults.some((name) => !(name in periodFaults))) {
-  console.error(`usage: npm run incidents -- period FOLDER [VERSION [FAULT…]]\nfaults: ${Object.keys(periodFaults).join(' ')}`);
+  console.error(
+    `usage: npm run incidents -- period FOLDER [VERSION [FAULT…]]\nfaults: ${Object.keys(periodFaults).join(' ')}`,
+  );
   process.exit(2);
 }
 
@@ -33,7 +35,9 @@ const recording = await record(folder, version as Release['version'], faults);
 writeFileSync(join(folder, 'recording.json.br'), brotliCompressSync(JSON.stringify(recording)));
 const failures = recording.evidence.flatMap((evidence) => {
   const { right, wrong, spurious } = score(judgePeriod(evidence, profiles.etcd), recording.truth);
-  console.log(`${evidence.scrapeSeconds} s scrapes: ${right.length} of ${faults.length} right, ${spurious.length} spurious`);
+  console.log(
+    `${evidence.scrapeSeconds} s scrapes: ${right.length} of ${faults.length} right, ${spurious.length} spurious`,
+  );
   for (const line of [...wrong, ...spurious]) console.log(`  ${line}`);
   return [...wrong, ...spurious];
 });

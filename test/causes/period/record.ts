@@ -36,7 +36,11 @@ const nodeCollectors = ['stat', 'uname', 'vmstat'];
 const now = (): number => Math.round(Date.now() / 1e3);
 
 /** Keeps the TSDB in `folder`. */
-export async function record(folder: string, release: Release['version'], faults: readonly string[]): Promise<Recording> {
+export async function record(
+  folder: string,
+  release: Release['version'],
+  faults: readonly string[],
+): Promise<Recording> {
   const scene = await startCluster(release);
   const prometheus = startPrometheus(folder, scene.members);
   await sleep(5_000);

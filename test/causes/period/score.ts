@@ -15,7 +15,9 @@ export interface Score {
 const toleranceSeconds = 35;
 
 export function score(answer: Answer, truth: Truth): Score {
-  const reported = blockOf(answer, 'period')!.incidents.map((incident, i) => ({ ...incident, ...answer.causes[i]! }));
+  const reported = blockOf(answer, 'period')!.incidents.flatMap((incident, i) =>
+    (incident.occurrences ?? [incident]).map((span) => ({ ...span, ...answer.causes[i]! })),
+  );
   const isNear = (ms: number, seconds: number): boolean => Math.abs(ms / 1e3 - seconds) <= toleranceSeconds;
   const matched = truth.incidents.map(({ fault, members, start, end }) => {
     const during = reported.filter(({ fromMs, toMs }) => fromMs < end * 1e3 && toMs > start * 1e3);
@@ -25,7 +27,8 @@ export function score(answer: Answer, truth: Truth): Score {
       during.every(
         (each) =>
           causes.includes(each.trouble!) &&
-          (members.length === 0 || each.members.map((name) => name.split(':')[0]).join() === members.toSorted().join()) &&
+          (members.length === 0 ||
+            each.members.map((name) => name.split(':')[0]).join() === members.toSorted().join()) &&
           isNear(each.fromMs, start) &&
           isNear(each.toMs, end),
       );
@@ -33,7 +36,9 @@ export function score(answer: Answer, truth: Truth): Score {
   });
   return {
     right: matched.filter(({ isRight }) => isRight).map(({ fault }) => fault),
-    wrong: matched.filter(({ isRight }) => !isRight).map(({ fault, during }) => `${fault}: ${during.map(({ words }) => words).join(' | ')}`),
+    wrong: matched
+      .filter(({ isRight }) => !isRight)
+      .map(({ fault, during }) => `${fault}: ${during.map(({ words }) => words).join(' | ')}`),
     spurious: reported.filter((each) => !matched.some(({ during }) => during.includes(each))).map(({ words }) => words),
   };
 }
