@@ -14,7 +14,6 @@ export const text = {
   "causeNotFound": template<'symptom', never>("{symptom}; cause not found"),
   "effects": template<'effects', never>("At the same time, {effects}"),
   "repeated": template<'count' | 'isComplete' | 'times', never>("This happened {count} times{isComplete|:|, most recently} {times}"),
-  "title": template<'title', 'count'>("{title}[ ({count} times)]"),
   "checkNow": "To see the current state and the repair steps, run \"bench check --endpoints local\" on a member's host, or \"bench check --kube\".",
   "minorEvents": "Events that were not incidents",
   "events": {
