@@ -1,6 +1,6 @@
 /** Renders any answer as one HTML file, in the style of a run's report, without a script. */
 import { formatCount } from '../base/figures.ts';
-import type { Answer, Block, Cause, Members, Remarks, Table } from '../checks/answer.ts';
+import type { Answer, Block, Cause, Members, Period, Remarks, Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import type { ToldMember, ToldSpan } from '../checks/log/log-verdict.ts';
 import type { TimelineRow } from '../checks/log/timeline.ts';
@@ -23,7 +23,7 @@ import { contentsSection } from './contents.ts';
 import { statusIcon, tones, verdictIcon } from './icons.ts';
 import { commandLine, html, type Markup, prose } from './markup.ts';
 import { answerTable, table } from './page-parts.ts';
-import { periodSection } from './period-html.ts';
+import { periodSections } from './period-html.ts';
 import { pageHead } from './style.ts';
 import { trafficSection } from './traffic.ts';
 import { minute, targetName } from './words.ts';
@@ -62,7 +62,7 @@ export function renderAnswerPage(answer: Answer, writtenBy: string): string {
         >${checkedAt !== null && html`<span>${minute(checkedAt)}</span>`}
       </div>
       <main>
-        ${verdictSection(answer)} ${period !== undefined && periodSection(period, names)}
+        ${period === undefined ? verdictSection(answer) : periodOverview(answer, period)}
         ${troubleSection(troubles, names)} ${blocks.map((block) => blockSection(block, names))}
         ${quiet.length > 0 && quietSection(quiet)}
       </main>
@@ -70,6 +70,12 @@ export function renderAnswerPage(answer: Answer, writtenBy: string): string {
     </body>
   </html>`;
   return `<!doctype html>\n${page.text}\n`;
+}
+
+/** The causes follow the timeline, so that it stays on the first screen. Gaps in the data must not be folded away. */
+function periodOverview(answer: Answer, period: Period): Markup {
+  const summary = { ...answer, causes: [], facts: [...answer.facts, ...answer.notes], notes: [] };
+  return html`${verdictSection(summary)} ${periodSections(period, answer)}`;
 }
 
 /** More of them are folded. */
@@ -189,11 +195,13 @@ export function findingTable(findings: readonly Finding[], seen: string): Markup
   );
 }
 
-function remarkSection(remarks: Remarks, names: readonly string[]): Markup {
+function remarkSection(remarks: Remarks, names: readonly string[]): Markup | null {
   const { title, commands = [] } = remarks;
+  const lines = remarksIn(remarks, true, names);
+  if (lines.length === 0 && commands.length === 0) return null;
   return html`<section>
     <h2>${title}</h2>
-    ${remarksIn(remarks, true, names).map((line) => html`<p>${prose(line)}</p>`)}
+    ${lines.map((line) => html`<p>${prose(line)}</p>`)}
     ${commands.length > 0 && html`<div class="commands">${commands.map(commandLine)}</div>`}
   </section>`;
 }

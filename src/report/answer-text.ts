@@ -55,6 +55,7 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
       return [...wrapped(indent, [`${target.label}: ${first}`]), ...wrapped(`${indent}  `, more)];
     }),
     ...news.flatMap((cause) => wrappedCause(cause, (some) => wrapped(indent, some))),
+    ...(news.length > 0 && notes.length > 0 && blocks.some(({ kind }) => kind === 'period') ? [''] : []),
     ...wrapped(indent, notes),
     ...troubles.flatMap((finding, i) => findingLines(finding, { before: troubles.slice(0, i), told, width })),
     ...(troubles.length > 0 && quiet.length > 0 ? [''] : []),

@@ -1,13 +1,14 @@
-/** The timeline of a period: its incidents by member, and below them the metrics on the same time axis. */
+/** The sections of a period's page: its incidents by member, their causes, and the metrics on the same time axis. */
 import { maxOf } from '../base/extremes.ts';
 import { formatNumber, formatShare } from '../base/figures.ts';
-import type { Incident, Period, PeriodChart } from '../checks/answer.ts';
-import { capitalized } from './answer-words.ts';
+import type { Answer, Incident, Period, PeriodChart } from '../checks/answer.ts';
+import { capitalized, doubtLines, sentence } from './answer-words.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from './charts/axes.ts';
 import type { Line } from './charts/line.ts';
 import { type Band, bandChart, metricChart, type PeriodPlace } from './charts/period-chart.ts';
 import { layoutsFor } from './charts/svg.ts';
-import { html, type Markup } from './markup.ts';
+import { statusIcon } from './icons.ts';
+import { html, type Markup, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
 import { chronologyOf, chronologyTable, describePeriod } from './period-words.ts';
 
@@ -16,8 +17,13 @@ const nameCharsMax = 22;
 /** Above this ratio of peak to median, a linear axis would hide the normal latency. */
 const linearRatioMax = 20;
 
-/** `names` are those of all members. */
-export function periodSection(period: Period, names: readonly string[]): Markup {
+export function periodSections(period: Period, answer: Pick<Answer, 'causes' | 'names'>): Markup {
+  const { timeline, metrics } = drawPeriod(period, answer.names);
+  return html`${timeline} ${causeSection(period, answer)} ${metrics}`;
+}
+
+/** `names` are those of all members. Each has the same color in every chart. */
+function drawPeriod(period: Period, names: readonly string[]): Record<'timeline' | 'metrics', Markup> {
   const { fromMs, toMs, charts } = period;
   const incidents = chronologyOf(period);
   const named = [
@@ -47,13 +53,36 @@ export function periodSection(period: Period, names: readonly string[]): Markup 
     });
     return strip(each.title, metricChart(place(`metric${i}`, each.title), { ...scaled(lines, each.unit), bands }));
   });
-  return html`<section>
+  const timeline = html`<section>
     <h2>Timeline</h2>
     <p class="lead">
-      ${describePeriod(period)}. ${incidents.length > 0 && 'Red marks a failure, and amber a warning.'}
+      ${describePeriod(period)}.
+      ${incidents.length === 0 ? 'No incident was found.' : 'Red marks a failure, and amber a warning.'}
     </p>
-    ${incidents.length > 0 && strip('Incidents by member', bandChart(place('incidents', 'Incidents by member'), lanes))}
-    ${incidents.length > 0 && numberedTable(period)} ${strips}
+    ${incidents.length > 0 && [html`<div class="strip">${bandChart(place('incidents', 'Incidents by member'), lanes)}</div>`, numberedTable(period)]}
+  </section>`;
+  const metrics = html`<section>
+    <h2>Metrics</h2>
+    <p class="lead">Times are in UTC. ${incidents.length > 0 && 'The incidents are shaded.'}</p>
+    ${strips}
+  </section>`;
+  return { timeline, metrics };
+}
+
+/** Nothing for a period without incidents. */
+function causeSection({ incidents }: Period, { causes, names }: Pick<Answer, 'causes' | 'names'>): Markup | null {
+  if (incidents.length === 0) return null;
+  const items = incidents.map(({ status, title, members }, i) => {
+    const cause = causes[i]!;
+    return html`<div class="trouble">
+      <h3>${statusIcon(status)} ${title}${members.length > 0 && `: ${members.join(', ')}`}</h3>
+      ${[cause.words, ...doubtLines(cause)].map((line) => html`<p>${prose(sentence(line, names))}</p>`)}
+      ${cause.remedy !== null && html`<p><strong>What to do:</strong> ${prose(cause.remedy)}</p>`}
+    </div>`;
+  });
+  return html`<section>
+    <h2>What happened</h2>
+    ${items}
   </section>`;
 }
 

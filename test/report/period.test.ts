@@ -1,0 +1,65 @@
+/** The incidents of a period in the terminal and on the page. */
+import { expect, it } from 'vitest';
+import type { Answer, Incident } from '../../src/checks/answer.ts';
+import { renderAnswerPage } from '../../src/report/answer-html.ts';
+import { renderAnswer } from '../../src/report/answer-text.ts';
+
+const at = (minutes: number): number => Date.parse('2026-03-09T20:00Z') + minutes * 60_000;
+const span = (from: number, to: number): Pick<Incident, 'fromMs' | 'toMs'> => ({ fromMs: at(from), toMs: at(to) });
+const names = ['cp1', '<b>cp2'];
+
+const slowDisk: Incident = {
+  ...{ ...span(30, 720), isOngoing: true, members: ['<b>cp2'], title: 'Slow disk', status: 'fail' },
+  occurrences: [span(30, 45), span(630, 720)],
+};
+const noLeader: Incident = { ...span(239, 241), isOngoing: false, members: [], title: 'No leader', status: 'warn' };
+
+function answerWith(...incidents: Incident[]): Answer {
+  const causes = incidents.map(({ title, members }) => ({
+    ...{ id: title, members, words: `cause of ${title}`, remedy: null, explains: [] },
+    confidence: 'confirmed' as const,
+  }));
+  const lines = names.map((member) => ({ member, values: [1, null, 2, 400] }));
+  const charts = [{ title: 'WAL fsync', unit: 'ms', lines } as const];
+  return {
+    ...{
+      verdict: 'FAIL',
+      exitCode: 1,
+      meaning: 'incidents',
+      checkedAt: null,
+      facts: [],
+      notes: ['the data has a gap'],
+    },
+    ...{ causes, findings: [], next: null, names },
+    blocks: [{ kind: 'period', ...span(0, 720), incidents, charts }],
+  };
+}
+
+const terminal = (answer: Answer): string => renderAnswer(answer, { width: 100, all: false });
+
+it('lists every occurrence in the order of time', () => {
+  expect(
+    terminal(answerWith(slowDisk, noLeader))
+      .trimEnd()
+      .split('\n')
+      .slice(-4)
+      .map((row) => row.split(/ {2,}/)),
+  ).toEqual([
+    ['start (UTC)', 'end', 'duration', 'incident', 'members'],
+    ['2026-03-09 20:30', '20:45', '15 min', 'Slow disk', '<b>cp2'],
+    ['2026-03-09 23:59', '2026-03-10 00:01', '2 min', 'No leader', 'all'],
+    ['2026-03-10 06:30', 'ongoing', '1 h 30 min', 'Slow disk', '<b>cp2'],
+  ]);
+});
+
+it('does not repeat the time of a single incident', () => {
+  expect(terminal(answerWith(noLeader))).not.toContain('start (UTC)');
+});
+
+it('shows the timeline, the causes, the charts and the gaps unfolded, with names as text', () => {
+  const page = renderAnswerPage(answerWith(slowDisk, noLeader), 'bench');
+  expect(page).toMatch(
+    /The data has a gap.*Incidents by member.*2\. No leader.*10 Mar.*Cause of Slow disk.*WAL fsync/s,
+  );
+  expect(page).not.toMatch(/<details|<b>cp2|NaN/);
+});
