@@ -23,7 +23,8 @@ export async function examinePeriod({ flags }: Typed): Promise<Evidence> {
   progress.status(`querying ${prometheus.address}`);
   try {
     const cluster = await findCluster(prometheus, period, match);
-    return { kind: 'period', evidence: await gatherPeriod(prometheus, cluster, period) };
+    const evidence = await gatherPeriod(prometheus, cluster, period);
+    return { kind: 'period', evidence: { ...evidence, warnings: prometheus.warnings } };
   } catch (thrown) {
     if (!(thrown instanceof QueryError)) throw thrown;
     throw new Failure('UNREACHABLE', `cannot query Prometheus at ${prometheus.address}: ${thrown.message}`, {

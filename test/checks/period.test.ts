@@ -91,6 +91,11 @@ describe('the verdict', () => {
     expect(judge(excerpt(fault, -10)).verdict).toBe('PASS');
   });
 
+  it('does not pass if Prometheus warns about partial results', () => {
+    const answer = judge({ ...excerpt('leader-transfer', -10), warnings: ['store 1 is down'] });
+    expect([answer.verdict, answer.notes[0]]).toEqual(['INCONCLUSIVE', expect.stringContaining('store 1 is down')]);
+  });
+
   it('is inconclusive without data', () => {
     const answer = judge(mapSeries(excerpt('slow-disk'), () => null));
     expect([answer.verdict, answer.causes]).toEqual(['INCONCLUSIVE', []]);

@@ -150,6 +150,7 @@ areas:
 coverage:
   gaps: 'Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period'
   blindSpot: 'Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed'
+  partial: 'Prometheus warned that its results may be partial: {warning}'
   failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
   checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]'
   coarse: Steps this long can hide the cause of a short incident. For exact times, check a shorter period

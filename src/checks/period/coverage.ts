@@ -18,7 +18,7 @@ const preciseStepSecondsMax = 30;
 
 export function coverageOf(
   history: History,
-  { failedQueries }: PeriodEvidence,
+  { failedQueries, warnings = [] }: PeriodEvidence,
   { blindSpots, findings }: Pick<Outages, 'blindSpots'> & { readonly findings: readonly Finding[] },
 ): Coverage {
   const { members, stepSeconds, scrapeSeconds } = history;
@@ -33,6 +33,7 @@ export function coverageOf(
       .filter(({ status }) => (status === 'skip') === isSkipped)
       .map(({ id }) => text.areas[id as keyof typeof text.areas]);
   const notes = [
+    ...warnings.slice(0, 1).map((warning) => text.coverage.partial({ warning })),
     ...(gaps.length === 0
       ? []
       : [
@@ -62,5 +63,8 @@ export function coverageOf(
   ];
   // If no member has responded since some time, the cluster may be down.
   const endsBlind = history.lastStep > 0 && !hasData[history.lastStep] && !hasData[history.lastStep - 1];
-  return { isEnough: share >= periodRules.members.limits.coveredShareMin && !endsBlind, notes };
+  return {
+    isEnough: share >= periodRules.members.limits.coveredShareMin && !endsBlind && warnings.length === 0,
+    notes,
+  };
 }

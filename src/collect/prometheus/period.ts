@@ -15,6 +15,8 @@ export interface PeriodEvidence {
   readonly scrapeSeconds: number;
   readonly members: readonly MemberHistory[];
   readonly failedQueries: readonly { readonly metric: string; readonly error: string }[];
+  /** The server said that its results may be partial. */
+  readonly warnings?: readonly string[];
 }
 
 export interface MemberHistory extends Pick<ScrapedMember, 'name' | 'id'> {
