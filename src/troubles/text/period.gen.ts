@@ -151,6 +151,7 @@ export const text = {
   "coverage": {
     "gaps": template<'times' | 'share', 'more'>("Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period"),
     "blindSpot": template<'member' | 'when', never>("Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed"),
+    "partial": template<'warning', never>("Prometheus warned that its results may be partial: {warning}"),
     "failedQueries": template<'count' | 'metric' | 'error', never>("{count} {count|query|queries} failed, including the one for {metric}: {error}"),
     "checked": template<'checked' | 'stepMs' | 'scrapeMs', 'unchecked'>("Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]"),
     "coarse": "Steps this long can hide the cause of a short incident. For exact times, check a shorter period",
