@@ -1,19 +1,28 @@
 /** `bench check --kube --prometheus`, with a real Prometheus that scrapes cp1's etcd, behind a Service without a selector. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { addresses, eventually, kubectl, mustRun, on, type Result, start } from './lab.ts';
+import { addresses, eventually, kubectl, mustRun, on, podImage, type Result, start } from './lab.ts';
 
-const namespace = 'prometheus-test';
+const namespace = 'prometheus-proxy';
 const port = 19_090;
 const metadata = { namespace, name: 'prometheus-operated' };
 const objects = [
   { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
   { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ name: 'web', port: 9090, targetPort: port }] } },
+  // The API server proxies only to Endpoints that refer to a pod with that address.
+  { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
   {
-    ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', addressType: 'IPv4' },
-    metadata: { ...metadata, labels: { 'kubernetes.io/service-name': metadata.name } },
-    ports: [{ name: 'web', port }],
-    endpoints: [{ addresses: [addresses.cp1] }],
+    ...{ apiVersion: 'v1', kind: 'Pod', metadata },
+    spec: {
+      ...{ nodeName: 'cp1', hostNetwork: true, serviceAccountName: metadata.name, automountServiceAccountToken: false },
+      containers: [{ name: 'placeholder', image: podImage }],
+    },
+  },
+  {
+    ...{ apiVersion: 'v1', kind: 'Endpoints', metadata },
+    subsets: [
+      { addresses: [{ ip: addresses.cp1, targetRef: { kind: 'Pod', ...metadata } }], ports: [{ name: 'web', port }] },
+    ],
   },
 ];
 const config = {
@@ -39,7 +48,7 @@ it('queries a Prometheus through the service proxy', async () => {
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects });
   await kubectl('laptop', ['apply', '--filename=-'], { input });
   await prometheus.waitFor(/Server is ready/);
-  await sleep(15_000);
+  await sleep(8_000);
 
   await eventually(async () => {
     const { stdout, stderr } = await check(metadata.name, '--json');
