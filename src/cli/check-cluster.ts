@@ -23,6 +23,7 @@ import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { followUpOptions } from './follow-up-options.ts';
 import { Progress, stderrSink } from './progress.ts';
+import { prometheusAtUrl, withoutPrometheusSecrets } from './prometheus-options.ts';
 import { repeatingCommand } from './run-finish.ts';
 
 export type ClusterSubject = Extract<Evidence, { readonly kind: 'cluster' }>;
@@ -101,6 +102,7 @@ export async function askCluster(
     });
   }
   const progress = new Progress(stderrSink(), nowMs);
+  const prometheus = await prometheusAtUrl(flags);
   const evidence = await gatherCluster({
     endpoints,
     tls,
@@ -111,16 +113,18 @@ export async function askCluster(
       ...newestIn(tls?.certPem ?? '', origins?.cert ?? flags.shown('cert')),
       ...newestIn(tls?.caPem ?? '', origins?.cacert ?? flags.shown('cacert')),
     ],
-    command: repeatingCommand(words, undefined),
+    command: repeatingCommand(withoutPrometheusSecrets(words), undefined),
     probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
-    prometheus: flags.text('prometheus'),
+    prometheus,
     backup: flags.text('backup'),
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
     ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
   });
   progress.clear();
+  for (const warning of prometheus?.warnings ?? [])
+    progress.line(`warning: Prometheus may have returned partial data: ${warning}`);
   const [facts, withLimits] = await Promise.all([hostOf(endpoints, host), withLocalLimits(evidence, host)]);
   return { kind: 'cluster', evidence: withLimits, host: facts };
 }

@@ -21,6 +21,7 @@ import {
 } from './answer-words.ts';
 import { clientLines } from './clients.ts';
 import { contentsLines } from './contents.ts';
+import { chronologyTable } from './period-words.ts';
 import { printable, textTable, wrapText } from './text.ts';
 import { trafficLines } from './traffic.ts';
 
@@ -54,6 +55,7 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
       return [...wrapped(indent, [`${target.label}: ${first}`]), ...wrapped(`${indent}  `, more)];
     }),
     ...news.flatMap((cause) => wrappedCause(cause, (some) => wrapped(indent, some))),
+    ...(news.length > 0 && notes.length > 0 && blocks.some(({ kind }) => kind === 'period') ? [''] : []),
     ...wrapped(indent, notes),
     ...troubles.flatMap((finding, i) => findingLines(finding, { before: troubles.slice(0, i), told, width })),
     ...(troubles.length > 0 && quiet.length > 0 ? [''] : []),
@@ -149,8 +151,11 @@ function blockLines(block: Block, options: BlockOptions): readonly string[] {
       return tableLines(outageTable(block.outages), all);
     case 'timeline':
       return timelineLines(block, options);
+    case 'period': {
+      const table = chronologyTable(block); // the cause of a single incident already has its times
+      return table.rows.length > 1 ? tableLines(table, all) : [];
+    }
     case 'targets': // told above
-    case 'period':
     case 'members': // a picture
       return [];
   }

@@ -1,0 +1,155 @@
+/**
+ * Members that restarted or stopped responding. A failed scrape alone proves nothing, because the path from Prometheus may be at
+ * fault: a new start time or the member's peers must confirm it.
+ */
+import { maxOf } from '../../base/extremes.ts';
+import type { MemberHistory } from '../../collect/prometheus/period.ts';
+import { periodRules } from '../../troubles/rules.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
+import type { PeriodEvent } from './events.ts';
+import { explainSilence, type Explanation, type Gap, hasOomKill } from './silence.ts';
+import { peerViews } from './peers.ts';
+import { combine, contains, cover, type History, largest, peak, type Span, total } from './history.ts';
+
+const { limits } = periodRules.members;
+
+export interface Outages {
+  readonly events: readonly PeriodEvent[];
+  /** Scrapes failed, and nothing confirms that the member did. */
+  readonly blindSpots: readonly { readonly member: MemberHistory; readonly span: Span }[];
+}
+
+export function findOutages(history: History): Outages {
+  const gaps = history.members.flatMap((member) => gapsOf(history, member));
+  const explained = gaps.map((gap) => ({ ...gap, why: explainRestart(gap) ?? explainSilence(gap) }));
+  const events = explained.flatMap(({ member, span, why }) =>
+    why === null ? [] : { ...why, members: [member], span },
+  );
+  return {
+    events: [
+      ...withRollingRestarts(history, events),
+      ...unscrapedOutages(history),
+      ...history.members.flatMap((member) => shortPauses(history, member, gaps)),
+    ],
+    blindSpots: explained.filter(({ why }) => why === null),
+  };
+}
+
+function gapsOf(history: History, member: MemberHistory): readonly Gap[] {
+  const restarts = new Set(history.restarts(member).map(({ step }) => step));
+  const joined = history.map((i) => history.up(member, i) !== null).indexOf(true);
+  const listed = peerViews(history, member, 'peerKnown');
+  const isRemoved = (i: number): boolean => listed.some((values) => values[i] === 0);
+  // Kubernetes drops the target of a deleted pod. A single missing step is only jitter.
+  const isDropped = (i: number): boolean => i > joined && history.isScraped(i) && history.up(member, i) === null;
+  const failed = (i: number): number => {
+    const share = isDropped(i) && (isDropped(i - 1) || isDropped(i + 1)) ? 1 : 1 - (history.up(member, i) ?? 1);
+    // A scrape that began during a pause succeeds when the pause ends.
+    const waited =
+      history.up(member, i - 1) === 0 && isHung(member, i) ? member.series.scrapeSeconds![i]! / history.stepSeconds : 0;
+    return isRemoved(i) ? 0 : Math.min(1, Math.max(share, waited));
+  };
+  return history
+    .spans((i) => failed(i) > 0 || restarts.has(i), limits.uptimeSecondsMin)
+    .map((span) => ({ history, member, span, ms: history.secondsOf(span, failed) * 1e3 }));
+}
+
+function isHung({ series }: MemberHistory, i: number): boolean {
+  return (series.scrapeSeconds?.[i] ?? 0) >= limits.hungScrapeSecondsMin;
+}
+
+/** A pause that is shorter than the scrape timeout only delays one scrape. */
+function shortPauses(history: History, member: MemberHistory, gaps: readonly Gap[]): readonly PeriodEvent[] {
+  return history
+    .spans((i) => isHung(member, i), limits.uptimeSecondsMin)
+    .filter(
+      (span) =>
+        span.from === span.to &&
+        !gaps.some((gap) => gap.member === member && contains(history.widen(gap.span, 1), span.from)),
+    )
+    .map((span) => {
+      const summary = text.events.hung({ member, ms: peak(member.series.scrapeSeconds, span) * 1e3 });
+      return { kind: 'paused', members: [member], span, summary, isMinor: true };
+    });
+}
+
+function explainRestart({ history, member, span, ms }: Gap): Explanation | null {
+  const { series } = member;
+  // The node and the kubelet are scraped at other times than etcd.
+  const near = history.widen(span, history.scrapeSeconds, 30);
+  const starts = history.restarts(member).filter(({ step }) => contains(span, step)).length;
+  const seen = Math.max(starts, starts && total(series.startTimeChanges, span), total(series.containerRestarts, near));
+  if (seen === 0) return null;
+  // A process that lives for less than a scrape interval is visible only to its peers.
+  const disconnects = maxOf(
+    peerViews(history, member, 'peerDisconnects').map((values) => total(values, history.widen(span, 1))),
+  );
+  const count = seen > 1 ? Math.max(seen, disconnects) : 1;
+  const facts = { member, count, times: count > 1 ? count : null, ms: ms || null };
+  if (history.restarts(member, 'bootTime').some(({ step }) => contains(near, step)))
+    return { kind: 'reboot', count, summary: text.events.reboot(facts) };
+  const memory = { ...facts, bytes: peak(series.memoryBytes, history.widen(span, 60, 0)) || null };
+  if (
+    total(series.containerOomKills, near) > 0 ||
+    peak(series.wasOomKilled, { from: Math.min(span.to + 1, near.to), to: near.to }) === 1
+  )
+    return { kind: 'oomKill', count, summary: text.events.oomKill(memory) };
+  const exit = count > 1 ? span : { from: span.from, to: span.from };
+  if (hasOomKill(history, series.nodeOomKills, exit))
+    return { kind: 'oomKill', count, summary: text.events.nodeOomKill(memory) };
+  if (count >= limits.crashLoopRestartsMin) return { kind: 'crashLoop', count, summary: text.events.crashLoop(facts) };
+  if (span.to >= history.lastStep && history.up(member, span.to) === 0)
+    return { kind: 'down', count, summary: text.events.stillDown({ member }) };
+  return { kind: 'down', count, summary: ms === 0 ? text.events.restarted(facts) : text.events.down({ ...facts, ms }) };
+}
+
+/** Replaces a series of short restarts, one for each member and one at a time, with one routine event. */
+function withRollingRestarts(history: History, events: readonly PeriodEvent[]): readonly PeriodEvent[] {
+  const size = history.members.length;
+  const rest = events.toSorted((a, b) => a.span.to - b.span.to);
+  const isShort = ({ kind, count, span }: PeriodEvent): boolean =>
+    (kind === 'down' || kind === 'reboot') &&
+    count === 1 &&
+    history.seconds(span) <= limits.rollingDownSecondsMax + 2 * history.stepSeconds;
+  const follows = (a: PeriodEvent, b: PeriodEvent): boolean =>
+    b.span.from >= a.span.to - 1 && b.span.from - a.span.to <= history.steps(limits.rollingPauseSecondsMax);
+  for (let i = 0; size > 1 && i + size <= rest.length; i++) {
+    const round = rest.slice(i, i + size);
+    const members = [...new Set(round.flatMap((event) => event.members))];
+    if (
+      members.length < size ||
+      !round.every((event, k) => isShort(event) && (k === 0 || follows(round[k - 1]!, event)))
+    )
+      continue;
+    const span = cover(round.map((event) => event.span));
+    const starts = history.members
+      .flatMap((member) => history.restarts(member))
+      .filter(({ step }) => contains(span, step));
+    const times = starts.map(({ time }) => time).sort((a, b) => a - b);
+    if (times.some((time, k) => k > 0 && time - times[k - 1]! < limits.rollingPauseSecondsMin)) continue;
+    rest.splice(i, size, { kind: 'rollingRestart', members, span, isMinor: true, summary: text.events.rollingRestart });
+  }
+  return rest;
+}
+
+/** A member that Prometheus does not scrape is known only by the ID that its peers report. */
+function unscrapedOutages(history: History): readonly PeriodEvent[] {
+  const ids = history.members.map(({ id }) => id);
+  const unscraped = new Set(
+    history.members.flatMap(({ peers }) => Object.keys(peers)).filter((id) => !ids.includes(id)),
+  );
+  return [...(ids.includes(null) ? [] : unscraped)].flatMap((id) => {
+    const member = { name: id, id, series: {}, peers: {} };
+    const active = combine(peerViews(history, member, 'peerActive'), largest);
+    const listed = combine(peerViews(history, member, 'peerKnown'), largest);
+    return history
+      .spans((i) => active[i] === 0 && listed[i] === 1, limits.uptimeSecondsMin)
+      .map((span) => ({
+        kind: 'down' as const,
+        members: [member],
+        span,
+        summary: text.events.unscraped({ member }),
+        isMinor: history.seconds(span) < limits.rollingDownSecondsMax,
+      }));
+  });
+}
