@@ -56,7 +56,6 @@ describe('recorded incidents', () => {
   const misses: Readonly<Record<string, readonly string[]>> = {
     'etcd-3.6 15': ['slow-link'],
     'etcd-3.6-oom 5': ['mildly-throttled'],
-    'etcd-3.6-oom 15': ['mildly-throttled'],
   };
   const cases = recordings.flatMap(({ evidence, ...rest }) => evidence.map((each) => ({ ...rest, evidence: each })));
 

@@ -43,10 +43,11 @@ disk:
 
 cpu:
   title: The members had enough CPU
-  threshold: throttling by a CPU limit, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed
+  threshold: throttling by a CPU limit, {lateHeartbeatsMin} late heartbeats despite a fast disk, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed
   limits:
     scrapeMsMin: 80
     scrapeFactorMin: 3
+    lateHeartbeatsMin: 10
   trouble: cpu-quota
 
 network:

@@ -1,6 +1,6 @@
 # The report of a period in Prometheus. src/troubles/template.ts describes the syntax.
 headline:
-  quiet: 'no incident in {members} {members|member|members} from {period}'
+  quiet: 'no incident from {period}, in a cluster of {members} {members|member|members}'
   over: '{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over'
   ongoing: '{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end'
   tooLittleData: 'no incident found, but Prometheus lacks data for too much of {period}'
@@ -31,6 +31,7 @@ events:
   split: all members were running, but the network between them was partitioned
   throttled: '{member} was CPU-throttled in up to {share} of scheduler periods'
   starved: '{member} was probably starved of CPU: its internal work slowed down, and serving its metrics took up to {peakMs} (usually {usualMs})'
+  lateDespiteDisk: '{member} was probably starved of CPU: its heartbeats were late, although the mean WAL fsync took at most {ms}'
   barelyRan: '{member} was probably starved of CPU: for about {ms} it used little CPU time, its scrapes timed out, and its peers heard from it only intermittently'
   blockedByDisk: 'the disk of {member} stalled: the member waited for WAL fsyncs, and did not respond for about {ms}'
   stalledDisk: 'the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs together} took {ms}[ (usually {usualMs})]'

@@ -55,12 +55,10 @@ function linksOf(history: History, disturbances: readonly PeriodEvent[]): readon
       const threshold = Math.max(roundTripMsMax, usual(means) * factorMin);
       const previous = (i: number): number =>
         peak(means, { from: Math.max(0, i - 1 - history.steps(publishSeconds)), to: i - 1 });
+      // Without an earlier value, a high one may be the decay of a delay that ended before the data begins.
+      const isFresh = (ms: number, i: number): boolean => previous(i) > 0 && ms > decayShare * previous(i);
       const isSlow = means.map(
-        (ms, i) =>
-          ms !== null &&
-          ms > threshold &&
-          ms > decayShare * previous(i) &&
-          !disturbed.some((span) => contains(span, i)),
+        (ms, i) => ms !== null && ms > threshold && isFresh(ms, i) && !disturbed.some((span) => contains(span, i)),
       );
       return { ends, means, isSlow };
     }),

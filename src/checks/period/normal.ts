@@ -7,12 +7,15 @@ import type { Normal } from '../diagnosis/observation.ts';
 import type { Profile } from '../profiles.ts';
 import { failureCounts } from './consensus.ts';
 import type { PeriodCheck } from './events.ts';
-import { added, combine, type History, known, largest, peak, quantile, type Span, total } from './history.ts';
+import { added, combine, type History, known, largest, peak, quantile, type Span, total, usual } from './history.ts';
 import { fsyncMs, roundTripMs } from './latencies.ts';
 import { quotaShares, writeRates } from './load.ts';
 import { throttledShares } from './resources.ts';
 
 type Measure = (history: History, member: MemberHistory) => Values | undefined;
+
+/** Fewer values may all be the aftermath of an outage. */
+const roundTripsMin = 10;
 
 const roundTrips: Measure = (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest);
 const sentRates: Measure = (history, member) => history.perSecond(member, 'sentBytes');
@@ -83,8 +86,8 @@ export function judgeLevels(history: History, profile: Profile): Readonly<Record
     cpu: judge('cpu', throttledShares, (values) => ({ evidence: text.normal.throttled({ share: peak(values) }) })),
     network: judge('network', roundTrips, (values) => {
       const limitMs = clusterRules['round-trip'].limits.roundTripMsMax;
-      const facts = { usualMs: quantile(values, 0.5), limitMs };
-      return facts.usualMs > limitMs
+      const facts = { usualMs: usual(values), limitMs };
+      return facts.usualMs > limitMs && known(values).length >= roundTripsMin
         ? { status: 'warn', evidence: text.levels.slowNetwork(facts) }
         : { evidence: text.levels.network(facts) };
     }),

@@ -2,14 +2,14 @@
 import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
-import type { Profile } from '../profiles.ts';
+import { type Profile, profiles } from '../profiles.ts';
 import type { PeriodEvent } from './events.ts';
-import { type History, known, peak, quantile, type Span, total, usual } from './history.ts';
+import { type History, known, overlap, peak, quantile, type Span, total, usual } from './history.ts';
 import { commitMs, fsyncMs, fsyncsOver, scrapeMs } from './latencies.ts';
 
 const { sustainedSecondsMin } = periodRules.requests.limits;
 const { factorMin, stallSecondsMin, slowFsyncsMin } = periodRules.disk.limits;
-const { scrapeMsMin, scrapeFactorMin } = periodRules.cpu.limits;
+const { scrapeMsMin, scrapeFactorMin, lateHeartbeatsMin } = periodRules.cpu.limits;
 /** A shorter return to normal does not end an event. */
 const dipSeconds = 15;
 
@@ -19,7 +19,7 @@ export function findResourceEvents(history: History, profile: Profile): readonly
     ...slowCommits(history, member, profile),
     ...defragmentations(history, member),
     ...throttling(history, member),
-    ...starvation(history, member),
+    ...starvation(history, member, profile),
   ];
   return history.members.flatMap(ofMember);
 }
@@ -130,11 +130,35 @@ function throttling(history: History, member: MemberHistory): readonly PeriodEve
     });
 }
 
+/** Without cAdvisor, starvation is inferred from delays that the disk does not explain. */
+function starvation(history: History, member: MemberHistory, profile: Profile): readonly PeriodEvent[] {
+  const fromScrapes = slowScrapes(history, member);
+  const late = history.steady(member, 'lateHeartbeats');
+  const [fsyncs, commits] = [fsyncMs(history, member), commitMs(history, member)];
+  const isDiskFast = (span: Span): boolean =>
+    known(fsyncs, span).length > 0 &&
+    peak(fsyncs, span) < Math.min(profile.fsync.ms, profiles.cloud.fsync.ms) &&
+    peak(commits, span) < profiles.cloud.commit.ms &&
+    total(fsyncsOver(history, member, 128), span) === 0;
+  const fromHeartbeats = history
+    .spans((i) => (late[i] ?? 0) > 0, dipSeconds)
+    .filter((span) => total(late, span) >= lateHeartbeatsMin && isSustained(history, late, 0, span) && isDiskFast(span))
+    .filter(
+      (span) =>
+        total(late, span) >= history.seconds(span) / 3 && !fromScrapes.some((event) => overlap(event.span, span)),
+    )
+    .map((span): PeriodEvent => {
+      const summary = text.events.lateDespiteDisk({ member, ms: peak(fsyncs, span) });
+      return { kind: 'starved', members: [member], span, summary };
+    });
+  return [...fromScrapes, ...fromHeartbeats];
+}
+
 /**
- * Serving /metrics needs CPU but no disk, so slow scrapes show starvation without cAdvisor. A slow link also delays scrapes, but
+ * Serving /metrics needs CPU but no disk, so slow scrapes show starvation. A slow link also delays scrapes, but
  * not the work that etcd times internally.
  */
-function starvation(history: History, member: MemberHistory): readonly PeriodEvent[] {
+function slowScrapes(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const scrapes = scrapeMs(history, member);
   const threshold = Math.max(scrapeMsMin, quantile(scrapes, 0.5) * scrapeFactorMin);
   const [fsyncs, commits] = [fsyncMs(history, member), commitMs(history, member)];

@@ -6,11 +6,11 @@ import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { Answer, Cause, Incident, Period, Remarks, Table } from '../answer.ts';
-import { checkAnswer, type CheckWord, severityOf } from '../check-verdict.ts';
+import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { type Finding, findingOf } from '../check.ts';
 import { chartsOf } from '../period/charts.ts';
 import { findConsensusEvents } from '../period/consensus.ts';
-import { coverageOf } from '../period/coverage.ts';
+import { type Coverage, coverageOf } from '../period/coverage.ts';
 import { causeOf, describeOccurrence, formatSpan } from '../period/describe.ts';
 import { eventKinds, type PeriodCheck } from '../period/events.ts';
 import { cover, History, total } from '../period/history.ts';
@@ -44,7 +44,7 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   const verdict = severity === 'PASS' && !coverage.isEnough ? 'INCONCLUSIVE' : severity;
   const answer = checkAnswer({
     ...{ verdict, causes, findings, checkedAt: evidence.checkedAt, notes: coverage.notes },
-    meaning: headline(history, verdict, incidents),
+    meaning: headline(history, coverage, incidents),
     names: history.members.map(({ name }) => name),
     table: memberTable(history),
   });
@@ -81,10 +81,9 @@ function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
   );
 }
 
-function headline(history: History, verdict: CheckWord, incidents: readonly PeriodIncident[]): string {
+function headline(history: History, { isEnough }: Coverage, incidents: readonly PeriodIncident[]): string {
   const facts = { period: formatSpan(history, history.whole), members: history.members.length };
-  if (verdict === 'INCONCLUSIVE') return text.headline.tooLittleData(facts);
-  if (incidents.length === 0) return text.headline.quiet(facts);
+  if (incidents.length === 0) return (isEnough ? text.headline.quiet : text.headline.tooLittleData)(facts);
   const ongoing = incidents.filter(isOngoing).length;
   return (ongoing > 0 ? text.headline.ongoing : text.headline.over)({ ...facts, count: incidents.length, ongoing });
 }
