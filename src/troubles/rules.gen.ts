@@ -1504,10 +1504,11 @@ export const periodRules = {
     "why": "Once etcd has used its CPU quota for a 100 ms period, the kernel pauses it until the next period, which delays heartbeats.",
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "title": "The members had enough CPU",
-    "threshold": "throttling by a CPU limit, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed",
+    "threshold": "throttling by a CPU limit, {lateHeartbeatsMin} late heartbeats despite a fast disk, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed",
     "limits": {
       "scrapeMsMin": 80,
-      "scrapeFactorMin": 3
+      "scrapeFactorMin": 3,
+      "lateHeartbeatsMin": 10
     },
     "trouble": "cpu-quota"
   },

@@ -3,7 +3,7 @@ import { template } from '../template.ts';
 
 export const text = {
   "headline": {
-    "quiet": template<'members' | 'period', never>("no incident in {members} {members|member|members} from {period}"),
+    "quiet": template<'period' | 'members', never>("no incident from {period}, in a cluster of {members} {members|member|members}"),
     "over": template<'count' | 'period', never>("{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over"),
     "ongoing": template<'count' | 'period' | 'ongoing', never>("{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end"),
     "tooLittleData": template<'period', never>("no incident found, but Prometheus lacks data for too much of {period}"),
@@ -33,6 +33,7 @@ export const text = {
     "split": "all members were running, but the network between them was partitioned",
     "throttled": template<'member' | 'share', never>("{member} was CPU-throttled in up to {share} of scheduler periods"),
     "starved": template<'member' | 'peakMs' | 'usualMs', never>("{member} was probably starved of CPU: its internal work slowed down, and serving its metrics took up to {peakMs} (usually {usualMs})"),
+    "lateDespiteDisk": template<'member' | 'ms', never>("{member} was probably starved of CPU: its heartbeats were late, although the mean WAL fsync took at most {ms}"),
     "barelyRan": template<'member' | 'ms', never>("{member} was probably starved of CPU: for about {ms} it used little CPU time, its scrapes timed out, and its peers heard from it only intermittently"),
     "blockedByDisk": template<'member' | 'ms', never>("the disk of {member} stalled: the member waited for WAL fsyncs, and did not respond for about {ms}"),
     "stalledDisk": template<'member' | 'count' | 'ms', 'usualMs'>("the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs together} took {ms}[ (usually {usualMs})]"),
