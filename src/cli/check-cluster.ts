@@ -23,7 +23,7 @@ import type { Typed, TypedFlags } from './flags.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { followUpOptions } from './follow-up-options.ts';
 import { Progress, stderrSink } from './progress.ts';
-import { prometheusAtUrl, withoutPrometheusSecrets } from './prometheus-options.ts';
+import { prometheusAtUrl } from './prometheus-options.ts';
 import { repeatingCommand } from './run-finish.ts';
 
 export type ClusterSubject = Extract<Evidence, { readonly kind: 'cluster' }>;
@@ -113,7 +113,7 @@ export async function askCluster(
       ...newestIn(tls?.certPem ?? '', origins?.cert ?? flags.shown('cert')),
       ...newestIn(tls?.caPem ?? '', origins?.cacert ?? flags.shown('cacert')),
     ],
-    command: repeatingCommand(withoutPrometheusSecrets(words), undefined),
+    command: repeatingCommand(words, undefined),
     probesNetwork: repeated === undefined,
     hashAll: flags.has('hash'),
     prometheus,

@@ -19,6 +19,7 @@ import { type Outputs, saved, saveFile, textWidth } from './output.ts';
 import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
 import { toolName, toolVersion } from './flags.ts';
+import { withoutPrometheusSecrets } from './prometheus-options.ts';
 
 /** The limit for describing the machine. */
 const fingerprintMs = 3_000;
@@ -101,7 +102,8 @@ export async function judgeAndRender(result: RunResult, directory: string, { jso
  */
 export function repeatingCommand(words: readonly string[], npmCommand: string | undefined): string[] {
   const program = npmCommand === 'exec' ? ['npx', '--no-install', 'bench'] : ['bench'];
-  return [...program, ...words.map((word, at) => withoutPassword(word, words[at - 1] ?? ''))];
+  const kept = withoutPrometheusSecrets(words);
+  return [...program, ...kept.map((word, at) => withoutPassword(word, kept[at - 1] ?? ''))];
 }
 
 /** `--user name:secret` and `--user=name:secret`. */

@@ -149,6 +149,8 @@ it.each(['', '-1', '1.5', '0x1', ' 1', '101'])('"%s" is no number from 0 to 100'
 it('a saved command has no password', () => {
   const words = ['run', 'w.yaml', '--user', 'root:se:cret', '--out', 'a:b'];
   expect(repeatingCommand(words, 'test').join(' ')).toBe('bench run w.yaml --user root --out a:b');
+  const overSsh = ['check', '--ssh', 'cp1', '--prometheus', 'http://p', '--prometheus-header', 'Authorization: secret'];
+  expect(repeatingCommand(overSsh, undefined).join(' ')).toBe('bench check --ssh cp1');
   expect(repeatingCommand(['run', '--user=root:secret'], 'exec').join(' ')).toBe(
     'npx --no-install bench run --user=root',
   );
