@@ -30,7 +30,8 @@ it("writes format 7 without the user's name, context, files or unlisted texts", 
   const pods = withMessage('User "canary" cannot get resource');
   const kubectl = ['kubectl', '--context=canary', '--kubeconfig=/srv/canary'];
   const kube = { ...pods.kube, kubectl, note: 'canary' };
-  for (const evidence of [{ ...pods, kube }, { kind: 'cluster', evidence: healthy, host: null, kube } as const]) {
+  const live = { ...healthy, command: ['bench', 'check', '--kube', '--context', 'canary', '--kubeconfig=/srv/canary'] };
+  for (const evidence of [{ ...pods, kube }, { kind: 'cluster', evidence: live, host: null, kube } as const]) {
     const unpacked = gunzipSync(bundleOf(evidence)).toString();
     expect(unpacked).toContain('"benchCheck": 7');
     expect(unpacked).not.toContain('canary');

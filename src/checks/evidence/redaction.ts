@@ -2,6 +2,7 @@
  * Reduces evidence before it is reported or shared. `withoutSecrets` applies to every report, `withoutHotKeys` to HTML and JUnit
  * files, and `forOthers` is the allow-list of a bundle.
  */
+import { withoutFlag } from '../../base/shell-line.ts';
 import type { ClientsEvidence } from '../../collect/client-tallies.ts';
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { KubeEvidence } from '../../collect/kube/kube-evidence.ts';
@@ -85,7 +86,7 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
   } as Evidence;
   switch (of.kind) {
     case 'cluster':
-      return { ...of, evidence: withKnownLabels(withoutTrafficKeys(withoutPrefixes(of.evidence))) };
+      return { ...of, evidence: withKnownLabels(withoutTrafficKeys(withoutPrefixes(withoutContext(of.evidence)))) };
     case 'backup':
       return { ...of, evidence: withoutPrefixes(of.evidence) };
     case 'files':
@@ -104,6 +105,11 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
     case 'directories':
       return of;
   }
+}
+
+/** As in `sharedKube`: these flags name the user's context and files. */
+function withoutContext(evidence: ClusterEvidence): ClusterEvidence {
+  return { ...evidence, command: withoutFlag(withoutFlag(evidence.command, '--context'), '--kubeconfig') };
 }
 
 /** Numbers the key prefixes, except the kinds of Kubernetes, and the addresses of clients. */
