@@ -37,7 +37,7 @@ export function writeBundle(of: Evidence, answer: Answer): Buffer {
 
 /** The oldest format that can hold the evidence, so that older versions still read it. */
 function formatOf(of: Evidence): number {
-  if ('kube' in of || of.kind === 'api-server' || of.kind === 'period') return 7;
+  if ('kube' in of || 'ssh' in of || of.kind === 'api-server' || of.kind === 'period') return 7;
   return of.kind === 'saved' ? 6 : 5;
 }
 

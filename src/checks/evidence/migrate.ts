@@ -16,7 +16,7 @@ import type { Evidence } from './evidence.ts';
 
 /**
  * `version` is the bundle's format. Format 4 added what members see of each other; format 5, scrapes and reason codes; format 6, saved
- * files; format 7, evidence from Kubernetes and periods from Prometheus.
+ * files; format 7, evidence through Kubernetes or ssh, and periods from Prometheus.
  */
 export function upgradeEvidence(saved: Evidence, version: number): Evidence {
   const of = version === 3 ? fromFormat3(saved) : saved;
