@@ -56,6 +56,11 @@ export function rejectUnusableFlags(typed: Typed): void {
       source === 'kube' ? 'select a cluster with --context NAME or --namespace NAME' : 'separate hosts with commas',
     );
   if (!isPeriod(typed)) return;
+  if (positional.length > 0)
+    throw usage(
+      `--prometheus cannot be combined with a file argument (${shortened(positional[0]!)})`,
+      'omit one of them, or add --endpoints',
+    );
   const ignored = ['every', ...tlsFlags, ...loginFlags, ...hostFlags, ...fileFlags, ...scanFlags, 'no-follow-up'].find(
     (name) => flags.has(name),
   );
