@@ -36,7 +36,11 @@ export function recordRead({ reads }: KubeSession, { resource, name }: Pick<Kube
 }
 
 /** Throws a KubectlError if the response is not JSON, such as the login page of a proxy. */
-export async function getJson({ kubectl }: KubeSession, path: string, timeoutMs?: number): Promise<unknown> {
+export async function getJson(
+  { kubectl }: Pick<KubeSession, 'kubectl'>,
+  path: string,
+  timeoutMs?: number,
+): Promise<unknown> {
   const response = await kubectl.run(['get', `--raw=${path}`], timeoutMs);
   try {
     return JSON.parse(response);

@@ -1,6 +1,7 @@
 /** Reaches a Prometheus inside Kubernetes through the API server's service proxy, with the user's kubectl. */
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { type Kubectl, KubectlError } from '../kube/kubectl.ts';
+import { getJson } from '../kube/session.ts';
 import { QueryError, type Transport } from './transport.ts';
 
 export interface ServiceName {
@@ -102,5 +103,5 @@ async function noSuchService(kubectl: Kubectl, wanted: string): Promise<Failure>
 }
 
 async function getObject<T>(kubectl: Kubectl, path: string): Promise<T> {
-  return JSON.parse(await kubectl.run(['get', `--raw=${path}`])) as T;
+  return (await getJson({ kubectl }, path)) as T;
 }
