@@ -6,6 +6,7 @@ import { formatCount, formatList } from '../base/figures.ts';
 import type { Answer, Cause } from '../checks/answer.ts';
 import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
 import { capitalized } from '../report/answer-words.ts';
+import { printable } from '../report/text.ts';
 import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
 import type { TypedFlags } from './flags.ts';
 import { interrupted, type Interrupts } from './interrupts.ts';
@@ -97,7 +98,7 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
   );
   tell(state, first, isJson);
   while (!stop.aborted) {
-    progress.status(`${clock()}  ${state.meaning}`);
+    progress.status(`${clock()}  ${printable(state.meaning)}`);
     await sleep(Math.max(everyMs / 2, lookedMs + everyMs - nowMs()), stop);
     if (stop.aborted) break;
     lookedMs = nowMs();
@@ -178,7 +179,7 @@ function tell(state: State, change: Change, isJson: boolean): void {
     ...change.began.map((cause) => capitalized(beginWords(cause), names)),
     ...(state.causes.length === 0 ? [capitalized(meaning, names)] : []),
   ];
-  for (const line of lines) process.stdout.write(`${clock()}  ${line}\n`);
+  for (const line of lines) process.stdout.write(`${clock()}  ${printable(line)}\n`);
 }
 
 function beginWords({ words, sinceMs }: DatedCause): string {
@@ -237,7 +238,7 @@ function namesIn(members: readonly string[] = []): readonly string[] {
 }
 
 function summary(ms: number, changes: number, { meaning }: State): string {
-  return `${clock()}  watched for ${formatClock(ms)}: ${formatCount(changes, 'change')}; now ${meaning}`;
+  return `${clock()}  watched for ${formatClock(ms)}: ${formatCount(changes, 'change')}; now ${printable(meaning)}`;
 }
 
 function clock(at = new Date()): string {
