@@ -37,8 +37,6 @@ const stepsMax = 6_000;
 /** Shorter steps contain too few fsyncs for a mean. */
 const stepSecondsMin = 5;
 const defaultScrapeSeconds = 60;
-/** Prometheus runs 20 queries at a time, and has other users. */
-const parallelQueries = 4;
 
 /** A failed query costs only its series. Throws the first error if all of them fail. */
 export async function gatherPeriod(
@@ -58,7 +56,7 @@ export async function gatherPeriod(
     members.some((member) => member[from ?? 'etcd'].length > 0),
   );
   const failures: { metric: string; thrown: unknown }[] = [];
-  await inParallel(wanted, async ([id, spec]) => {
+  const queries = wanted.map(async ([id, spec]) => {
     const found = await prometheus.query(queryOf(spec, members, range.step), range).catch((thrown: unknown) => {
       failures.push({ metric: spec.metric, thrown });
       return [];
@@ -72,6 +70,7 @@ export async function gatherPeriod(
       }
     }
   });
+  await Promise.all(queries);
   if (failures.length === wanted.length) throw failures[0]!.thrown;
   return {
     checkedAt: new Date().toISOString(),
@@ -143,12 +142,4 @@ function increases(samples: Series['samples']): Series['samples'] {
     const before = samples[i - 1]?.[1] ?? value;
     return [time, value < before ? value : value - before];
   });
-}
-
-async function inParallel<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
-  const queue = items.values();
-  const worker = async (): Promise<void> => {
-    for (const item of queue) await work(item);
-  };
-  await Promise.all(Array.from({ length: parallelQueries }, worker));
 }
