@@ -24,7 +24,7 @@ import { newSettings } from '../../src/checks/upgrade/new-settings.ts';
 import { replayedLog, v2Keys } from '../../src/checks/upgrade/replay-checks.ts';
 import { freshBackup, route, users } from '../../src/checks/upgrade/step-checks.ts';
 import { storedMembers } from '../../src/checks/upgrade/stored-members.ts';
-import { clusterRules, hostsRules, podsRules } from '../../src/troubles/rules.gen.ts';
+import { apiserverRules, clusterRules, hostsRules, periodRules, podsRules } from '../../src/troubles/rules.gen.ts';
 
 it('docs/checks.md has a row for each check', async () => {
   const text = await readFile(join(import.meta.dirname, '../../docs/checks.md'), 'utf8');
@@ -48,7 +48,7 @@ it('docs/checks.md has a row for each check', async () => {
   const ids = new Set([
     ...checks.map(({ id }) => id),
     ...Object.keys(clusterRules),
-    ...Object.keys({ ...podsRules, ...hostsRules }),
+    ...Object.keys({ ...podsRules, ...hostsRules, ...apiserverRules, ...periodRules }),
   ]);
   // A member's host and a machine under test share some ids, each with a row in its own table.
   expect(new Set(told)).toEqual(ids);
