@@ -34,8 +34,8 @@ export const apiserverRules = {
     "why": "The API server measures the whole request, so the delay can come from etcd's disk or CPU, from the network, or from the API server itself.",
     "remedy": "Run \"bench check --endpoints ...\" to measure the disk, CPU and network latency of the members.",
     "title": "The API server's requests to etcd are fast",
-    "threshold": "less than {shareMin} of the requests take longer than {slowMs}",
-    "warns": "The check warns if at least {countMin} requests for single objects, and {shareMin} of all such requests, take longer than {slowMs} during the check. Lists and watches do not count.",
+    "threshold": "less than {shareMin} of the requests take longer than {slowMs} ms",
+    "warns": "The check warns if at least {countMin} requests for single objects, and {shareMin} of all such requests, take longer than {slowMs} ms during the check. Lists and watches do not count.",
     "limits": {
       "countMin": 3,
       "shareMin": 0.05,

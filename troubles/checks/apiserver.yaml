@@ -23,8 +23,8 @@ apiserver-errors:
 
 apiserver-latency:
   title: The API server's requests to etcd are fast
-  threshold: less than {shareMin} of the requests take longer than {slowMs}
-  warns: The check warns if at least {countMin} requests for single objects, and {shareMin} of all such requests, take longer than {slowMs} during the check. Lists and watches do not count.
+  threshold: less than {shareMin} of the requests take longer than {slowMs} ms
+  warns: The check warns if at least {countMin} requests for single objects, and {shareMin} of all such requests, take longer than {slowMs} ms during the check. Lists and watches do not count.
   limits: { countMin: 3, shareMin: 0.05, slowMs: 200 }
   trouble: client-slow-operations
   why: The API server measures the whole request, so the delay can come from etcd's disk or CPU, from the network, or from the API server itself.
