@@ -89,7 +89,7 @@ export async function silenceOf(
 
 /** The cluster alone. `repeated` has the login of a check that is repeated. */
 export async function askCluster(
-  { endpoints, tls, metrics, origins }: Omit<ClusterAccess, 'others'>,
+  { endpoints, tls, metrics, origins, hasContainerLimits }: Omit<ClusterAccess, 'others'>,
   { flags, words }: Typed,
   user: User | null,
   repeated?: ServerCalls,
@@ -120,7 +120,7 @@ export async function askCluster(
     backup: flags.text('backup'),
     ...trafficOptions(flags, progress),
     contents: contentsOptions(flags, progress),
-    ...(repeated === undefined ? { followUp: followUpOptions(flags, progress) } : { repeated }),
+    ...(repeated === undefined ? { followUp: followUpOptions(flags, progress, hasContainerLimits) } : { repeated }),
   });
   progress.clear();
   for (const warning of prometheus?.warnings ?? [])

@@ -127,6 +127,8 @@ export interface ClusterAccess {
   /** For all of them. */
   readonly tls: TlsSettings | null;
   readonly metrics: MetricsFinder;
+  /** With `--kube`: a pod has a CPU or memory limit. */
+  readonly hasContainerLimits?: boolean;
   /** Names the client certificate and the CA in messages, if they are not from `--cert` and `--cacert`. */
   readonly origins?: { readonly cert?: string; readonly cacert?: string };
 }

@@ -5,9 +5,9 @@ import type { FollowUpOptions } from '../collect/follow-ups.ts';
 import type { TypedFlags } from './flags.ts';
 import type { Progress } from './progress.ts';
 
-export function followUpOptions(flags: TypedFlags, progress: Progress): FollowUpOptions {
+export function followUpOptions(flags: TypedFlags, progress: Progress, hasContainerLimits = false): FollowUpOptions {
   return {
-    plan: (evidence) => planFollowUps(evidence, { isSwitchedOff: flags.has('no-follow-up') }),
+    plan: (evidence) => planFollowUps(evidence, { isSwitchedOff: flags.has('no-follow-up'), hasContainerLimits }),
     traffic: async (...args) => (await import('../bench/record/gather-traffic.ts')).sampleTraffic(...args),
     onStart: (kinds) => progress.status(`investigating the cause: sampling ${formatList(kinds)}`),
   };

@@ -20,7 +20,12 @@ export type FollowUpKind = 'traffic' | 'clients' | 'leases' | 'contents';
 
 /** Why a follow-up does not run. */
 export type FollowUpObstacle =
-  'switched-off' | 'no-spare-voter' | 'memory-pressure' | 'no-healthy-follower' | 'no-healthy-leader';
+  | 'switched-off'
+  | 'container-limits'
+  | 'no-spare-voter'
+  | 'memory-pressure'
+  | 'no-healthy-follower'
+  | 'no-healthy-leader';
 
 export type FollowUpPlan = { readonly kinds: readonly FollowUpKind[] } & (
   | { readonly followerId: string; readonly skipped: readonly FollowUpEvidence[] }

@@ -47,6 +47,11 @@ describe('the plan', () => {
     expect(planFollowUps(evidence, { isSwitchedOff: false })).toMatchObject(plan);
   });
 
+  it('sends no extra requests to containers with limits', () => {
+    const plan = planFollowUps(full, { isSwitchedOff: false, hasContainerLimits: true });
+    expect(plan).toEqual({ kinds: ['contents'], obstacle: 'container-limits' });
+  });
+
   it('still says what was called for if follow-ups are switched off', () => {
     expect(planFollowUps(full, { isSwitchedOff: true })).toEqual({ kinds: ['contents'], obstacle: 'switched-off' });
   });

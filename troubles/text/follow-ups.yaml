@@ -16,6 +16,7 @@ skipped:
 
 reasons:
   switched-off: --no-follow-up is set
+  container-limits: etcd's containers have CPU or memory limits, which extra requests could exhaust
   no-spare-voter: the cluster cannot tolerate another member failure
   memory-pressure: a member is short of memory
   no-healthy-follower: no follower is healthy enough for extra requests

@@ -14,13 +14,15 @@ import { rateOf, scrapesOf } from '../state/scrape-window.ts';
 import { metricFindings } from './metrics.ts';
 import { resources } from './resources.ts';
 
+/** `hasContainerLimits`: the members have limits whose use is not in the evidence. */
 export function planFollowUps(
   evidence: ClusterEvidence,
-  { isSwitchedOff }: { readonly isSwitchedOff: boolean },
+  { isSwitchedOff, hasContainerLimits }: { readonly isSwitchedOff: boolean; readonly hasContainerLimits?: boolean },
 ): FollowUpPlan {
   const findings = [...judgeAll([...clusterChecks(profiles.etcd), cpu], evidence), ...metricFindings(evidence)];
   const kinds = wantedKinds({ ...evidence, followUps: [] }, findings);
   if (isSwitchedOff) return { kinds, obstacle: 'switched-off' };
+  if (hasContainerLimits) return { kinds, obstacle: 'container-limits' };
   const { voting, leader, lossesLeft } = quorumStateOf(evidence);
   if (leader === null || lossesLeft < 1) return { kinds, obstacle: 'no-spare-voter' };
   const isShort = voting.some((member) => member.resources !== undefined && isShortOfMemory(member.resources));

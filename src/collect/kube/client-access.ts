@@ -8,6 +8,7 @@ import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { clientUrlOf, forwardablePortsOf, peerUrlsOf, usesTls } from './pod-addresses.ts';
 import { PodTunnels } from './pod-tunnels.ts';
+import { hasLimits } from './pod-usage.ts';
 import { attempt } from './session.ts';
 
 export interface ClientAccess extends Credentials {
@@ -17,6 +18,7 @@ export interface ClientAccess extends Credentials {
   readonly host: Host;
   /** Knows the metrics listeners of the pods, and nothing about the etcds on this host. */
   readonly metrics: MetricsFinder;
+  readonly hasContainerLimits: boolean;
   /** Names the client certificate and the CA in messages, if they are not the user's. */
   readonly origins: { readonly cert?: string; readonly cacert?: string };
   /** Whether a peer port responds, as it does without quorum. If not, a timeout may be that of the API server or a kubelet. */
@@ -55,6 +57,7 @@ export async function openClientAccess(
     endpoints: pods.flatMap((pod) => clientUrlOf(pod, pods, isSecure) ?? []),
     host: tunnels.host,
     metrics: metricsFinderOf(pods),
+    hasContainerLimits: pods.some(hasLimits),
     origins: {
       ...(sources.client && !given.tls?.certPem && { cert: describeKey(sources.client.cert) }),
       ...(sources.ca && !given.tls?.caPem && { cacert: describeKey(sources.ca) }),

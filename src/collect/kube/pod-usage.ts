@@ -23,8 +23,7 @@ export function gatherUsage(session: KubeSession, pods: readonly FoundPod[]): Pr
   return Promise.all(
     pods.map(async (pod) => {
       const { node, isRunning } = pod.state;
-      const isLimited = limitOf(pod, 'cpu') !== null || limitOf(pod, 'memory') !== null;
-      const page = isLimited && isRunning === true && node !== null ? await pageOf(node, pod.name) : null;
+      const page = hasLimits(pod) && isRunning === true && node !== null ? await pageOf(node, pod.name) : null;
       return usageIn(page ?? '', pod, Date.now());
     }),
   );
@@ -56,6 +55,10 @@ function seriesOf(page: string, { object, container }: FoundPod): Exposition {
     if (thrown instanceof Failure) return parseExposition('');
     throw thrown;
   }
+}
+
+export function hasLimits(pod: FoundPod): boolean {
+  return limitOf(pod, 'cpu') !== null || limitOf(pod, 'memory') !== null;
 }
 
 /** Of the container, or else of the whole pod. */
