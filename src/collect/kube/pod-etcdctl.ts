@@ -34,7 +34,7 @@ interface Etcdctl {
 
 /** Two etcdctl processes run at once. Each needs about 30 MiB, and 50 ms of CPU time. */
 const freeBytesMin = 128 * 2 ** 20;
-const cpuLimitCoresMin = 0.5;
+const freeCoresMin = 0.5;
 const throttledShareMax = 0.05;
 /** A second pod helps if the first one's kubelet or client certificate is broken. */
 const podsMax = 2;
@@ -47,7 +47,7 @@ const rke2Certificates = '/var/lib/rancher/rke2/server/tls/etcd';
 export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPod[]): Promise<EtcdctlOutput | null> {
   const pods = all.map(({ pod }) => pod);
   const able = all.filter(({ pod, probe }) => pod.state.isRunning && probe.port !== 'refused' && etcdctlOf(pod, pods));
-  const safe = able.filter(({ pod, usage }) => etcdctlOf(pod, pods)!.container !== pod.container || hasHeadroom(usage));
+  const safe = able.filter((each) => etcdctlOf(each.pod, pods)!.container !== each.pod.container || hasHeadroom(each));
   if (safe.length === 0) {
     const reason = able.length > 0 ? 'starved' : 'not-found';
     const message = able.length > 0 ? null : 'no running pod has a known client certificate for etcdctl';
@@ -70,12 +70,23 @@ export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPo
 }
 
 /** Whether a process can start in etcd's cgroup without harm. A limit without a measurement is not enough. */
-export function hasHeadroom(usage: ContainerUsage | null): boolean {
+function hasHeadroom({ usage, probe }: ProbedPod): boolean {
   if (usage === null) return false;
   const { cpuLimitCores, throttledShare, memoryLimitBytes, workingSetBytes } = usage;
   const hasCpu =
-    cpuLimitCores === null || (cpuLimitCores >= cpuLimitCoresMin && (throttledShare ?? 1) <= throttledShareMax);
+    cpuLimitCores === null ||
+    (cpuLimitCores - (usedCoresOf(probe) ?? Infinity) >= freeCoresMin && (throttledShare ?? 1) <= throttledShareMax);
   return hasCpu && (memoryLimitBytes === null || memoryLimitBytes - (workingSetBytes ?? Infinity) >= freeBytesMin);
+}
+
+/** cAdvisor's throttled share covers the container's whole life, so only the scrapes show a current overload. */
+function usedCoresOf({ scrapes }: PortProbe): number | null {
+  const [first, last] = scrapes.map(({ atMs, text }) => ({
+    seconds: (atMs ?? NaN) / 1e3,
+    cpuSeconds: Number(/^process_cpu_seconds_total (\S+)/m.exec(text)?.[1]),
+  }));
+  const cores = first && last ? (last.cpuSeconds - first.cpuSeconds) / (last.seconds - first.seconds) : NaN;
+  return cores >= 0 ? cores : null;
 }
 
 function fitnessOf({ probe }: ProbedPod): number {

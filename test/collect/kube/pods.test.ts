@@ -144,13 +144,22 @@ describe('collecting', () => {
     { what: 'no limits', limits: {}, page: forbidden('get nodes/proxy'), runs: true },
     { what: 'unmeasured limits', limits: { cpu: '2' }, page: forbidden('get nodes/proxy'), runs: false },
     { what: 'measured headroom', limits: { cpu: '2', memory: '1Gi' }, page: cadvisor(1, 5e7), runs: true },
+    { what: 'a current overload', limits: { cpu: '1' }, page: cadvisor(1, 5e7), runs: false },
     { what: 'throttling', limits: { cpu: '2' }, page: cadvisor(900, 5e7), runs: false },
     { what: 'little free memory', limits: { memory: '1Gi' }, page: cadvisor(0, 1e9), runs: false },
   ])('runs etcdctl only where it is harmless: $what', async ({ limits, page, runs }) => {
-    const { kube, execs } = await gather(kubeadmPod('cp1', { limits }), open, {
-      cadvisor: page,
-      'endpoint status': status,
-    });
+    const scrapes = [0, 1].map((seconds) => ({
+      atMs: seconds * 1e3,
+      text: `process_cpu_seconds_total ${seconds * 0.9}`,
+    }));
+    const { kube, execs } = await gather(
+      kubeadmPod('cp1', { limits }),
+      { ...open, scrapes },
+      {
+        cadvisor: page,
+        'endpoint status': status,
+      },
+    );
     expect(execs).toHaveLength(runs ? 2 : 0);
     expect(execs.join()).not.toContain('alarm');
     expect(kube.gaps.some(({ reason }) => reason === 'starved')).toBe(!runs);
