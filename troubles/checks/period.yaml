@@ -17,6 +17,8 @@ members:
     hungScrapeSecondsMin: 2
     # Of a gap, the time that was spent in WAL fsyncs.
     blockedShareMin: 0.8
+    # etcd allocates WAL files of 64 MB.
+    freeBytesMin: 67108864
     # With less data, a period without incidents is inconclusive.
     coveredShareMin: 0.8
   trouble: member-down
@@ -37,6 +39,8 @@ disk:
     stallSecondsMin: 4
     # Of fsyncs above 128 ms in one step.
     slowFsyncsMin: 30
+    # Per second, on one disk of the node.
+    nodeWrittenBytesMin: 20971520
   source: etcd FAQ, "failed to send out heartbeat on time"
   trouble: slow-disk
   remedy: Run "bench check" on the member's host to measure the disk. For network disks, pass --profile cloud.
@@ -48,6 +52,10 @@ cpu:
     scrapeMsMin: 80
     scrapeFactorMin: 3
     lateHeartbeatsMin: 10
+    # Of the member's node. These only explain an incident.
+    stealShareMin: 0.2
+    busyShareMin: 0.9
+    memoryStallShareMin: 0.1
   trouble: cpu-quota
 
 network:
@@ -55,6 +63,8 @@ network:
   threshold: no partition, and peer round trips below {roundTripMsMax} ms
   limits:
     roundTripMsMax: cluster.round-trip.roundTripMsMax
+    # Of the TCP segments that the member's node sent.
+    retransmitShareMin: 0.02
   trouble: slow-network
 
 quota:

@@ -3,6 +3,9 @@ headline:
   quiet: 'no incident from {period}, in a cluster of {members} {members|member|members}'
   over: '{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over'
   ongoing: '{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end'
+  unseenMembers: 'no incident found from {period}, but Prometheus lacks data for some members'
+  failedQueries: 'no incident found from {period}, but some queries failed or returned partial results'
+  tooFewMetrics: 'no incident found from {period}, but Prometheus has no metric that shows whether etcd was slow'
   tooLittleData: 'no incident found, but Prometheus lacks data for too much of {period}'
 
 span: '{from} to {to} UTC'
@@ -16,7 +19,7 @@ minorEvents: Events that were not incidents
 
 events:
   oomKill: '{member} was OOM-killed[ {times} times][ and was down for about {ms}][ (etcd used up to {bytes})]'
-  nodeOomKill: '{member} exited[ {times} times] when the kernel of its node OOM-killed a process[, and was down for about {ms}][ (etcd used up to {bytes})]'
+  nodeOomKill: '{member} was probably OOM-killed[ {times} times]: it exited when the kernel of its node killed a process for lack of memory[, and was down for about {ms}][ (etcd used up to {bytes})]'
   reboot: 'the node of {member} rebooted[, and the member was down for about {ms}]'
   crashLoop: '{member} was in a crash loop, and restarted at least {count} times'
   down: '{member} was down for about {ms}, and then restarted[ ({times} restarts)]'
@@ -110,6 +113,32 @@ remedies:
   failedRequests: *readLogs
   slowApplies: *readLogs
 
+nodes:
+  full:
+    cause: 'The probable cause is a full disk: a file system on the {members|node|nodes} of {members} had run out of space'
+    normal: 'no file system of the node was full'
+    remedy: 'Check with "df -h" whether the data directory is on that file system (node_filesystem_avail_bytes), and find what filled it. "bench check --log FILE" on the member''s server log shows why etcd exited.'
+  memory:
+    cause: 'The probable cause is memory pressure: the {members|node|nodes} of {members} stalled waiting for memory {share} of the time (usually {usualShare})'
+    normal: 'the node stalled waiting for memory at most {share} of the time'
+    remedy: Find the process that used the memory of the node at that time, and limit it or move it to another node.
+  writer:
+    cause: 'The probable cause is another writer: the {members|node|nodes} of {members} wrote {bytes}/s to one disk (usually {usualBytes}/s), while the load on etcd did not rise'
+    normal: 'the node wrote at most {bytes}/s to any disk'
+    remedy: 'Find the job that wrote at that time, such as a backup or an image pull. In Kubernetes, container_fs_writes_bytes_total shows the pod. If the job shares a disk with etcd, give etcd a dedicated disk.'
+  steal:
+    cause: 'The probable cause is CPU steal: the hypervisor withheld {share} of the CPU time of the {members|node|nodes} of {members} (usually {usualShare})'
+    normal: 'CPU steal was at most {share}'
+    remedy: Check whether the VM ran out of CPU credits or its hypervisor was overcommitted. Run etcd on VMs with dedicated CPUs.
+  busy:
+    cause: 'The probable cause is CPU saturation: the CPUs of the {members|node|nodes} of {members} were {share} busy (usually {usualShare})'
+    normal: 'the CPUs of the node were at most {share} busy'
+    remedy: Find the workload that used the CPUs at that time. Move it to another node, or reserve CPU for etcd (CPUWeight= in systemd, a CPU request in Kubernetes).
+  retransmits:
+    cause: 'The probable cause is packet loss: the {members|node|nodes} of {members} retransmitted {share} of all TCP segments (usually {usualShare})'
+    normal: 'the node retransmitted at most {share} of its TCP segments'
+    remedy: 'Check the node for interface errors and drops ("ip -s link", "tc -s qdisc"), and the network for congestion at that time.'
+
 normal:
   noOomKill: the node recorded no OOM kill
   fsync: 'the mean WAL fsync took at most {ms}'
@@ -151,6 +180,7 @@ areas:
 coverage:
   gaps: 'Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period'
   blindSpot: 'Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed'
+  unscraped: 'The cluster has {size} members, but Prometheus scrapes only {count}. Add the others to its scrape configuration'
   partial: 'Prometheus warned that its results may be partial: {warning}'
   failedQueries: '{count} {count|query|queries} failed, including the one for {metric}: {error}'
   checked: 'Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]'

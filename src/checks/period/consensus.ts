@@ -168,6 +168,8 @@ function bursts(history: History, kind: 'lateHeartbeats' | 'slowApplies', countM
   return history.members.flatMap((member) =>
     burstsIn(history, history.events(member, kind), countMin).map(({ count, ...burst }) => ({
       ...burst,
+      // One hiccup, such as a compaction, can fall into two steps and delay hundreds of requests.
+      isMinor: burst.isMinor || burst.span.to - burst.span.from < 2,
       kind,
       members: [member],
       summary: text.events[kind]({ member, count }),

@@ -1,20 +1,24 @@
 /** What the evidence of a period does not cover. No data is neither an outage nor a pass. */
-import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
+import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
+import type { MemberHistory, PeriodEvidence } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { Finding } from '../check.ts';
 import { formatSpan } from './describe.ts';
-import type { History, Span } from './history.ts';
+import { type History, type Span, total } from './history.ts';
 import type { Outages } from './outages.ts';
 
 export interface Coverage {
-  /** Enough for a period without incidents to pass. */
-  readonly isEnough: boolean;
+  /** Why a period without incidents cannot pass; null if it can. */
+  readonly shortfall: 'tooLittleData' | 'unseenMembers' | 'tooFewMetrics' | 'failedQueries' | null;
   readonly notes: readonly string[];
 }
 
 const listedMax = 3;
 const preciseStepSecondsMax = 30;
+/** Prometheus itself considers a series stale after this long. */
+const staleSeconds = 300;
 
 export function coverageOf(
   history: History,
@@ -32,7 +36,9 @@ export function coverageOf(
     findings
       .filter(({ status }) => (status === 'skip') === isSkipped)
       .map(({ id }) => text.areas[id as keyof typeof text.areas]);
+  const size = clusterSize(history);
   const notes = [
+    ...(size > members.length ? [text.coverage.unscraped({ size, count: members.length })] : []),
     ...warnings.slice(0, 1).map((warning) => text.coverage.partial({ warning })),
     ...(gaps.length === 0
       ? []
@@ -61,10 +67,26 @@ export function coverageOf(
         ]),
     ...(stepSeconds > Math.max(scrapeSeconds, preciseStepSecondsMax) ? [text.coverage.coarse] : []),
   ];
-  // If no member has responded since some time, the cluster may be down.
-  const endsBlind = history.lastStep > 0 && !hasData[history.lastStep] && !hasData[history.lastStep - 1];
-  return {
-    isEnough: share >= periodRules.members.limits.coveredShareMin && !endsBlind && warnings.length === 0,
-    notes,
-  };
+  const { coveredShareMin } = periodRules.members.limits;
+  // If no member has responded since some time, the cluster may be down, and Prometheus with it.
+  const lastData = hasData.lastIndexOf(true);
+  const endsBlind = lastData < Math.max(history.lastStep - 1, history.length - 2 - history.steps(staleSeconds));
+  const blindSecondsMax = Math.max(staleSeconds, (1 - coveredShareMin) * history.seconds(history.whole));
+  const isUnseen = (member: MemberHistory): boolean =>
+    sum(blind, (spot) => (spot.member === member ? history.seconds(spot.span) : 0)) > blindSecondsMax;
+  if (share < coveredShareMin || endsBlind) return { shortfall: 'tooLittleData', notes };
+  if (size > members.length || members.some(isUnseen)) return { shortfall: 'unseenMembers', notes };
+  if (!members.every(({ series }) => series.fsyncs ?? series.slowApplies)) return { shortfall: 'tooFewMetrics', notes };
+  return { shortfall: warnings.length + failedQueries.length > 0 ? 'failedQueries' : null, notes };
+}
+
+/** At the end of the period. The series of a removed peer remain, but stop counting. */
+function clusterSize(history: History): number {
+  const end = history.widen({ from: history.lastStep, to: history.lastStep }, 60, 0);
+  return maxOf(
+    history.members.map(
+      ({ peers }) => 1 + Object.values(peers).filter((peer) => total(peer.roundTrips, end) > 0).length,
+    ),
+    0,
+  );
 }

@@ -5,9 +5,10 @@ import { text } from '../../troubles/text/period.gen.ts';
 import type { Cause } from '../answer.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import type { Profile } from '../profiles.ts';
-import { eventKinds, type PeriodEvent } from './events.ts';
+import { eventKinds } from './events.ts';
 import { type History, known, type Span, total } from './history.ts';
 import type { Occurrence, PeriodIncident } from './incidents.ts';
+import { findNodeCause, membersOf, ruledOutByNodes } from './nodes.ts';
 import { normalDuring } from './normal.ts';
 
 const timesMax = 6;
@@ -34,15 +35,24 @@ export function describeOccurrence(history: History, { roots, span, isOngoing }:
 }
 
 export function causeOf(history: History, { kind, members, occurrences }: PeriodIncident, profile: Profile): Cause {
-  const { problem, confidence } = eventKinds[kind];
   const worst = occurrences.reduce((a, b) =>
     b.isOngoing || (!a.isOngoing && history.seconds(b.span) > history.seconds(a.span)) ? b : a,
   );
+  const onNode = findNodeCause(history, worst);
+  const problem = onNode?.problem ?? eventKinds[kind].problem;
+  const isInferred = onNode !== undefined || worst.roots.some((root) => root.isInferred);
+  const confidence = isInferred ? 'likely' : eventKinds[kind].confidence;
+  const excluded = [
+    ...(confidence === 'unknown' ? ruledOut(history, worst, profile) : []),
+    ...(onNode ? [] : ruledOutByNodes(history, worst)),
+  ];
+  const effects = describeEffects(worst);
   const headline = capital(describeOccurrence(history, worst));
   const times = occurrences.slice(-timesMax).map(({ span }) => formatSpan(history, span));
   const sentences = [
     confidence === 'unknown' ? text.causeNotFound({ symptom: headline }) : headline,
-    ...(worst.effects.length > 0 ? [text.effects({ effects: describeEffects(worst.effects).join('; ') })] : []),
+    ...(onNode ? [onNode.summary] : []),
+    ...(effects.length > 0 ? [text.effects({ effects: effects.join('; ') })] : []),
     ...(occurrences.length > 1
       ? [text.repeated({ count: occurrences.length, isComplete: occurrences.length <= timesMax, times })]
       : []),
@@ -50,26 +60,33 @@ export function causeOf(history: History, { kind, members, occurrences }: Period
   return {
     ...{ id: problem, trouble: problem, members, confidence, explains: [] },
     words: sentences.join('. '),
-    remedy: [text.remedies[kind], ...(worst.isOngoing ? [text.checkNow] : [])].join(' '),
-    ...(confidence === 'unknown' && { ruledOut: ruledOut(history, worst, profile) }),
+    remedy: [onNode?.remedy ?? text.remedies[kind], ...(worst.isOngoing ? [text.checkNow] : [])].join(' '),
+    ...(excluded.length > 0 && { ruledOut: excluded }),
   };
 }
 
-/** One clause for each kind of effect, preferably about a major event. */
-function describeEffects(effects: readonly PeriodEvent[]): readonly string[] {
-  return [...groupBy(effects, ({ kind }) => kind).values()]
+/** One clause for each kind of effect, preferably about a major event. A minor one on another member is probably unrelated. */
+function describeEffects({ roots, effects }: Occurrence): readonly string[] {
+  const names = roots.flatMap(({ members }) => members.map(({ name }) => name));
+  const related = effects.filter(
+    ({ isMinor, members }) =>
+      isMinor !== true || names.length === 0 || members.every(({ name }) => names.includes(name)),
+  );
+  return [...groupBy(related, ({ kind }) => kind).values()]
     .map((same) => (same.find(({ isMinor }) => isMinor !== true) ?? same[0]!).summary)
     .slice(0, effectsMax);
 }
 
-function ruledOut(history: History, { roots, span }: Occurrence, profile: Profile): NonNullable<Cause['ruledOut']> {
+function ruledOut(history: History, occurrence: Occurrence, profile: Profile): NonNullable<Cause['ruledOut']> {
+  const { roots, span } = occurrence;
   const { kind } = roots[0]!;
   if (kind === 'down' || kind === 'crashLoop') {
-    const members = history.members.filter((member) => roots.some((root) => root.members.includes(member)));
+    const members = membersOf(history, occurrence);
     const isCounted =
       members.length > 0 &&
       members.every(
-        ({ series }) => known(series.nodeOomKills, span).length > 0 && total(series.nodeOomKills, span) === 0,
+        ({ series }) =>
+          known(series.nodeOomKills, span).length > 0 && total(series.nodeOomKills, history.widen(span, 1)) === 0,
       );
     return isCounted ? [{ trouble: 'out-of-memory', evidence: text.normal.noOomKill }] : [];
   }

@@ -16,6 +16,8 @@ export interface PeriodEvent {
   readonly summary: string;
   /** Too small to be an incident, unless it has effects. */
   readonly isMinor?: boolean;
+  /** Less certain than other events of its kind. */
+  readonly isInferred?: true;
   /** How many times it happened, for restarts and leader changes. */
   readonly count?: number;
 }

@@ -180,18 +180,11 @@ export function usual(values: Values | undefined): number {
 
 /** Combines the values that several series have in each step. */
 export function combine(all: readonly (Values | undefined)[], reduce: (values: number[]) => number): Values {
-  return Array.from(
-    {
-      length: maxOf(
-        all.map((each) => each?.length ?? 0),
-        0,
-      ),
-    },
-    (_, i) => {
-      const values = all.flatMap((each) => each?.[i] ?? []);
-      return values.length === 0 ? null : reduce(values);
-    },
-  );
+  const lengths = all.map((each) => each?.length ?? 0);
+  return Array.from({ length: maxOf(lengths, 0) }, (_, i) => {
+    const values = all.map((each) => each?.[i] ?? null).filter((value) => value !== null);
+    return values.length === 0 ? null : reduce(values);
+  });
 }
 
 export const added = (values: readonly number[]): number => sum(values, (value) => value);

@@ -129,11 +129,16 @@ function lastsUntilEnd(history: History, { kind, members, span }: PeriodEvent): 
   return !isBack;
 }
 
-/** The same problem on several members at the same time is one incident. */
+/** The same problem on several members at the same time is one incident. A trace of it does not implicate a member. */
 function joinSimultaneous(all: readonly Occurrence[]): readonly Occurrence[] {
   const joined: Occurrence[] = [];
   for (const next of all) {
-    const i = joined.findIndex(({ roots, span }) => roots[0]!.kind === next.roots[0]!.kind && overlap(span, next.span));
+    const i = joined.findIndex(
+      (each) =>
+        each.roots[0]!.kind === next.roots[0]!.kind &&
+        overlap(each.span, next.span) &&
+        isIncident(each) === isIncident(next),
+    );
     const first = joined[i];
     if (first === undefined) joined.push(next);
     else

@@ -3,10 +3,22 @@ import type { MemberHistory, Values } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { added, combine, type History, largest, lowerMedian, peak, type Span, total, usual } from './history.ts';
+import {
+  added,
+  combine,
+  type History,
+  largest,
+  lowerMedian,
+  peak,
+  quantile,
+  type Span,
+  total,
+  usual,
+} from './history.ts';
 
 const { sustainedSecondsMin } = periodRules.requests.limits;
 const { factorMin, writesPerSecMin, writtenBytesMin, readsPerSecMin, readBytesMin } = periodRules.load.limits;
+const rampSeconds = 600;
 
 export function findLoadEvents(history: History): readonly PeriodEvent[] {
   const ofMember = (member: MemberHistory): readonly PeriodEvent[] => [
@@ -25,14 +37,25 @@ export function writeRates(history: History, member: MemberHistory): Values {
   });
 }
 
-function surges(rates: Values, rateMin: number): (step: number) => boolean {
-  const threshold = Math.max(rateMin, usual(rates) * factorMin);
-  return (i) => (rates[i] ?? 0) > threshold;
+/** The times in which any of the rates was far above both its minimum and its usual value. */
+function surges(history: History, loads: readonly (readonly [rates: Values, rateMin: number])[]): readonly Span[] {
+  const thresholds = loads.map(([rates, rateMin]) => Math.max(rateMin, usual(rates) * factorMin));
+  return history
+    .spans((i) => loads.some(([rates], k) => (rates[i] ?? 0) > thresholds[k]!), sustainedSecondsMin)
+    .filter((span) => isSustained(history, span) && loads.some(([rates]) => isAbrupt(history, rates, span)));
 }
 
 /** A single short step may be the backlog that clients send after an outage. */
 function isSustained(history: History, span: Span): boolean {
   return history.seconds(span) >= sustainedSecondsMin * (span.from === span.to ? 2 : 1);
+}
+
+/** The rate doubled when the span began, or halved when it ended. The daily rise and fall of the load is slower. */
+function isAbrupt(history: History, rates: Values, { from, to }: Span): boolean {
+  return [from, to].some((edge) => {
+    const near = history.widen({ from: edge, to: edge }, rampSeconds);
+    return peak(rates, near) > 2 * quantile(rates, 0.1, near);
+  });
 }
 
 function writeFloods(history: History): readonly PeriodEvent[] {
@@ -45,23 +68,23 @@ function writeFloods(history: History): readonly PeriodEvent[] {
     history.members.map((member) => history.perSecond(member, 'receivedBytes')),
     added,
   );
-  const [isMany, isLarge] = [surges(writes, writesPerSecMin), surges(bytes, writtenBytesMin)];
-  return history
-    .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
-    .filter((span) => isSustained(history, span))
-    .map((span) => {
-      const rates = { peakPerSec: peak(writes, span), usualPerSec: usual(writes), bytes: peak(bytes, span) || null };
-      return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates) };
-    });
+  return surges(history, [
+    [writes, writesPerSecMin],
+    [bytes, writtenBytesMin],
+  ]).map((span) => {
+    const rates = { peakPerSec: peak(writes, span), usualPerSec: usual(writes), bytes: peak(bytes, span) || null };
+    return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates) };
+  });
 }
 
 function heavyReads(history: History, member: MemberHistory): readonly PeriodEvent[] {
   const sent = history.perSecond(member, 'sentBytes');
   const ranges = history.perSecond(member, 'ranges');
-  const [isMany, isLarge] = [surges(ranges, readsPerSecMin), surges(sent, readBytesMin)];
-  return history
-    .spans((i) => isMany(i) || isLarge(i), sustainedSecondsMin)
-    .filter((span) => isSustained(history, span) && total(member.series.backups, history.widen(span, 0, 1)) === 0)
+  return surges(history, [
+    [ranges, readsPerSecMin],
+    [sent, readBytesMin],
+  ])
+    .filter((span) => total(member.series.backups, history.widen(span, 0, 1)) === 0)
     .map((span) => {
       const summary = text.events.heavyReads({
         member,

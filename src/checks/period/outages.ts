@@ -7,9 +7,9 @@ import type { MemberHistory } from '../../collect/prometheus/period.ts';
 import { periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import type { PeriodEvent } from './events.ts';
-import { explainSilence, type Explanation, type Gap, hasOomKill } from './silence.ts';
+import { explainSilence, type Explanation, type Gap, hasNodeOomKill } from './silence.ts';
 import { peerViews } from './peers.ts';
-import { combine, contains, cover, type History, largest, peak, type Span, total } from './history.ts';
+import { combine, contains, cover, type History, largest, peak, type Span, stepsOf, total } from './history.ts';
 
 const { limits } = periodRules.members;
 
@@ -89,14 +89,13 @@ function explainRestart({ history, member, span, ms }: Gap): Explanation | null 
   if (history.restarts(member, 'bootTime').some(({ step }) => contains(near, step)))
     return { kind: 'reboot', count, summary: text.events.reboot(facts) };
   const memory = { ...facts, bytes: peak(series.memoryBytes, history.widen(span, 60, 0)) || null };
-  if (
-    total(series.containerOomKills, near) > 0 ||
-    peak(series.wasOomKilled, { from: Math.min(span.to + 1, near.to), to: near.to }) === 1
-  )
+  // Until kube-state-metrics has seen this exit, it reports the reason of the previous one.
+  const reported = stepsOf(near).findLast((i) => typeof series.containerRestarts?.[i] === 'number') ?? near.to;
+  if (total(series.containerOomKills, near) > 0 || series.wasOomKilled?.[reported] === 1)
     return { kind: 'oomKill', count, summary: text.events.oomKill(memory) };
   const exit = count > 1 ? span : { from: span.from, to: span.from };
-  if (hasOomKill(history, series.nodeOomKills, exit))
-    return { kind: 'oomKill', count, summary: text.events.nodeOomKill(memory) };
+  if (hasNodeOomKill(history, member, exit))
+    return { kind: 'oomKill', count, isInferred: true, summary: text.events.nodeOomKill(memory) };
   if (count >= limits.crashLoopRestartsMin) return { kind: 'crashLoop', count, summary: text.events.crashLoop(facts) };
   if (span.to >= history.lastStep && history.up(member, span.to) === 0)
     return { kind: 'down', count, summary: text.events.stillDown({ member }) };

@@ -14,13 +14,15 @@ export interface Gap {
   readonly ms: number;
 }
 
-export type Explanation = Pick<PeriodEvent, 'kind' | 'summary' | 'count' | 'isMinor'>;
+export type Explanation = Pick<PeriodEvent, 'kind' | 'summary' | 'count' | 'isMinor' | 'isInferred'>;
 
 const { limits } = periodRules.members;
 /** How far around a gap the member's usual behavior is measured. */
 const contextSeconds = 120;
 /** TCP backs off during a partition, so a member rejoins some time after it. */
 const rejoinSeconds = 15;
+/** In an hour. A pod in a crash loop is restarted every 5 minutes. */
+const unrelatedKillsMin = 8;
 
 /** Null if nothing confirms that the member was affected. */
 export function explainSilence(gap: Gap): Explanation | null {
@@ -40,8 +42,8 @@ export function explainSilence(gap: Gap): Explanation | null {
   const facts = { member, ms };
   if (span.to >= history.lastStep && history.up(member, span.to) !== 1) {
     const exit = { from: span.from, to: span.from };
-    return hasOomKill(history, series.nodeOomKills, exit) || hasOomKill(history, series.containerOomKills, exit)
-      ? { kind: 'oomKill', summary: text.events.nodeOomKill(facts) }
+    return hasNodeOomKill(history, member, exit) || hasOomKill(history, series.containerOomKills, exit)
+      ? { kind: 'oomKill', isInferred: true, summary: text.events.nodeOomKill(facts) }
       : { kind: 'down', summary: text.events.stillDown(facts) };
   }
   const untilBack = history.widen(span, 0, 1);
@@ -62,8 +64,16 @@ export function explainSilence(gap: Gap): Explanation | null {
     : unreachable;
 }
 
+/** The counter includes every process of the node. If others are killed all the time, a coincidence proves nothing. */
+export function hasNodeOomKill(history: History, { series }: MemberHistory, exit: Span): boolean {
+  const kills = series.nodeOomKills;
+  const near = history.widen(exit, contextSeconds);
+  const hour = history.widen(exit, 1_800);
+  return hasOomKill(history, kills, exit) && total(kills, hour) - total(kills, near) < unrelatedKillsMin;
+}
+
 /** Whether the counter increased during `span`, or in its first sample after it. Exporters have their own scrape intervals. */
-export function hasOomKill(history: History, kills: Values | undefined, span: Span): boolean {
+function hasOomKill(history: History, kills: Values | undefined, span: Span): boolean {
   const next = known(kills, { from: span.to + 1, to: span.to + history.steps(contextSeconds) })[0] ?? 0;
   return total(kills, history.widen(span, history.scrapeSeconds, 0)) + next > 0;
 }

@@ -41,7 +41,7 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
   const coverage = coverageOf(history, evidence, { blindSpots: outages.blindSpots, findings: levels });
   const severity = severityOf(findings);
-  const verdict = severity === 'PASS' && !coverage.isEnough ? 'INCONCLUSIVE' : severity;
+  const verdict = severity === 'PASS' && coverage.shortfall !== null ? 'INCONCLUSIVE' : severity;
   const answer = checkAnswer({
     ...{ verdict, causes, findings, checkedAt: evidence.checkedAt, notes: coverage.notes },
     meaning: headline(history, coverage, incidents),
@@ -63,9 +63,9 @@ function withIncidents(level: Finding, incidents: readonly PeriodIncident[], cau
   if (level.status === 'warn' && own.length === 0) return { ...level, isHistory: true };
   if (own.length === 0)
     return effects.length === 0 ? level : { ...level, status: 'warn', evidence: effects[0]!.summary };
-  const { problem, effect } = eventKinds[own[0]!.incident.kind];
+  const { effect } = eventKinds[own[0]!.incident.kind];
   return {
-    ...{ ...level, trouble: problem, effect },
+    ...{ ...level, trouble: own[0]!.trouble ?? level.trouble, effect },
     status: own.some(({ incident }) => isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
     members: [...new Set(own.flatMap(({ members }) => members))],
     evidence: own.map(({ words }) => words).join('. '),
@@ -81,9 +81,9 @@ function isHarmful({ kind, occurrences }: PeriodIncident): boolean {
   );
 }
 
-function headline(history: History, { isEnough }: Coverage, incidents: readonly PeriodIncident[]): string {
+function headline(history: History, { shortfall }: Coverage, incidents: readonly PeriodIncident[]): string {
   const facts = { period: formatSpan(history, history.whole), members: history.members.length };
-  if (incidents.length === 0) return (isEnough ? text.headline.quiet : text.headline.tooLittleData)(facts);
+  if (incidents.length === 0) return text.headline[shortfall ?? 'quiet'](facts);
   const ongoing = incidents.filter(isOngoing).length;
   return (ongoing > 0 ? text.headline.ongoing : text.headline.over)({ ...facts, count: incidents.length, ongoing });
 }

@@ -5,7 +5,7 @@ export interface SeriesSpec {
   /** Which of the member's targets exports it. Default: etcd. */
   readonly from?: 'node' | 'container';
   /** How the samples of one step become one value. `increase` is for counters. */
-  readonly read: 'increase' | 'max' | 'avg' | 'changes';
+  readonly read: 'increase' | 'max' | 'min' | 'avg' | 'changes';
   /** More label matchers, in PromQL. */
   readonly where?: string;
   /** The labels to sum over. */
@@ -28,6 +28,9 @@ const unaryCalls = (where: string): SeriesSpec =>
     where: `grpc_type="unary",${where}`,
     without: 'grpc_code,grpc_method,grpc_service',
   });
+
+const nodeCpu = (modes: string): SeriesSpec =>
+  counter('node_cpu_seconds_total', { from: 'node', where: `mode=~"${modes}"`, without: 'cpu,mode' });
 
 const fsync = 'etcd_disk_wal_fsync_duration_seconds';
 const commit = 'etcd_disk_backend_commit_duration_seconds';
@@ -82,6 +85,23 @@ export const periodSeries = {
   nodeUp: share('up', { from: 'node' }),
   bootTime: peak('node_boot_time_seconds', { from: 'node' }),
   nodeOomKills: counter('node_vmstat_oom_kill', { from: 'node' }),
+  nodeCpuSeconds: nodeCpu('.+'),
+  nodeBusySeconds: nodeCpu('user|nice|system|irq|softirq|steal'),
+  nodeStealSeconds: nodeCpu('steal'),
+  nodeMemoryStallSeconds: counter('node_pressure_memory_stalled_seconds_total', { from: 'node' }),
+  nodeSegments: counter('node_netstat_Tcp_OutSegs', { from: 'node' }),
+  nodeRetransmits: counter('node_netstat_Tcp_RetransSegs', { from: 'node' }),
+  // No series names the disk of the data directory, so these are of the busiest disk and the fullest file system.
+  nodeWrittenBytes: counter('node_disk_written_bytes_total', {
+    from: 'node',
+    where: 'device!~"(z?ram|loop|rbd|nbd).*"',
+  }),
+  nodeFreeBytes: {
+    metric: 'node_filesystem_avail_bytes',
+    from: 'node',
+    read: 'min',
+    where: 'fstype=~"ext[34]|xfs|btrfs|zfs",mountpoint!~"/boot.*"',
+  },
 
   cpuPeriods: counter('container_cpu_cfs_periods_total', { from: 'container' }),
   throttledPeriods: counter('container_cpu_cfs_throttled_periods_total', { from: 'container' }),

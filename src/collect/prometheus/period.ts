@@ -120,7 +120,7 @@ function queryOf(
   step: number,
 ): string {
   const targets = members.flatMap((member) => member[from ?? 'etcd']);
-  const reduce = { increase: 'max_over_time', max: 'max_over_time', avg: 'avg_over_time', changes: 'changes' }[read];
+  const reduce = read === 'changes' ? read : `${read === 'increase' ? 'max' : read}_over_time`;
   const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}[${step}s])`;
   return without === undefined ? query : `sum without (${without}) (${query})`;
 }
@@ -128,10 +128,12 @@ function queryOf(
 /** Duplicate targets report the same events, so the values of a step are never added. */
 function mergedValues(all: readonly Series[], { read }: SeriesSpec, { start, end, step }: TimeRange): Values {
   const values = new Array<number | null>((end - start) / step + 1).fill(null);
+  const extreme = read === 'min' ? Math.min : Math.max;
   for (const { samples } of all) {
     for (const [time, value] of read === 'increase' ? increases(samples) : samples) {
       const i = Math.round((time - start) / step);
-      if (i in values) values[i] = Math.max(values[i] ?? -Infinity, Math.round(value * 1e5) / 1e5);
+      const rounded = Math.round(value * 1e5) / 1e5;
+      if (i in values) values[i] = extreme(values[i] ?? rounded, rounded);
     }
   }
   return values;

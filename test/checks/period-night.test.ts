@@ -1,0 +1,153 @@
+/** Periods as they are in production, with long scrape intervals and node_exporter. The series are constructed. */
+import { describe, expect, it } from 'vitest';
+import { type Answer, blockOf } from '../../src/checks/answer.ts';
+import { profiles } from '../../src/checks/profiles.ts';
+import { judgePeriod } from '../../src/checks/verdicts/period-verdict.ts';
+import type { PeriodEvidence } from '../../src/collect/prometheus/period.ts';
+import { mib, type Night, night, type Sample, start } from './period-night.ts';
+
+type Change = NonNullable<Night['change']>;
+
+const judge = (evidence: PeriodEvidence): Answer => judgePeriod(evidence, profiles.etcd);
+const short = (change: Change, more: Night = {}): PeriodEvidence => night({ hours: 2, change, ...more });
+const summaryOf = ({ verdict, causes }: Answer): string =>
+  [verdict, ...causes.map(({ id, members, confidence }) => `${id} ${members.join()} ${confidence}`)].join(': ');
+
+const isDuring = (minute: number): boolean => minute > 0 && minute <= 4;
+/** For four minutes, on cp2 unless `members` says otherwise. */
+const incident =
+  (sample: Sample, members = [1]): Change =>
+  (member, minute) =>
+    members.includes(member) && isDuring(minute) && sample;
+/** `after` is the process and the node that return. */
+const outage =
+  (hours: number, sample: Sample = {}, after: Sample = {}, of = 1): Change =>
+  (member, minute) =>
+    member === of &&
+    minute > 0 &&
+    (isDuring(minute) ? { up: 0, ...sample } : { startTime: start + (hours - 1) * 3_600 + 245, ...after });
+
+const slowDisk = { fsyncs: 20, fsyncSeconds: 0.9 };
+const starved = { scrapeSeconds: 0.9, lateHeartbeats: 2 };
+const slowLink = { roundTripSeconds: 0.3 / 15, scrapeSeconds: 0.3 };
+const writer = { nodeWrittenBytes: 150 * mib };
+
+describe.each([30, 60])('12 hours of %i s scrapes', (scrapeSeconds) => {
+  it('pass despite the daily rise in load, compactions and a backup', () => {
+    expect(summaryOf(judge(night({ scrapeSeconds })))).toBe('PASS');
+  });
+
+  it('show one incident of four minutes', () => {
+    const answer = judge(night({ scrapeSeconds, change: incident({ ...slowDisk, ...writer }) }));
+    expect(summaryOf(answer)).toBe('WARNING: other-writers cp2 likely');
+    const fromMs = (start + 11 * 3_600) * 1e3;
+    expect(blockOf(answer, 'period')!.incidents).toMatchObject([{ fromMs, toMs: fromMs + 240_000 }]);
+  });
+});
+
+it.each<[string, Change, string]>([
+  ['CPU steal', incident({ ...starved, nodeStealSeconds: 2 }), 'cpu-contention cp2 likely'],
+  ['CPU saturation', incident({ ...starved, nodeBusySeconds: 4 }), 'cpu-contention cp2 likely'],
+  ['memory pressure', incident({ ...starved, nodeMemoryStallSeconds: 0.5 }), 'memory-pressure cp2 likely'],
+  ['retransmits', incident({ ...slowLink, nodeRetransmits: 200 }), 'packet-loss cp2 likely'],
+  ['a full file system', outage(2, { nodeFreeBytes: 0 }), 'disk-full cp2 likely'],
+  ['an OOM kill on the node', outage(2, { nodeOomKills: 1 / 60 }), 'out-of-memory cp2 likely'],
+  ['a reboot', outage(2, { nodeUp: 0, bootTime: null }, { bootTime: start + 3_780 }), 'member-down cp2 confirmed'],
+  ['a flood of writes', incident({ receivedBytes: 5 * mib }), 'heavy-writer  confirmed'],
+  ['a writer on a shared node', incident({ ...slowDisk, ...writer }, [0, 1, 2]), 'other-writers cp1,cp2,cp3 likely'],
+  [
+    'a defragmentation',
+    (member, minute) => member === 1 && minute === 1 && { defragSeconds: 0.4, commitSeconds: 0.5, ...writer },
+    'defragmentation cp2 confirmed',
+  ],
+  [
+    'a defragmentation that outlasts a scrape',
+    (member, minute) =>
+      member === 1 && (minute === 1 ? { up: 0, peerActive: 1 } : minute === 2 && { defragSeconds: 1.2 }),
+    'defragmentation cp2 confirmed',
+  ],
+])('finds %s', (_, change, cause) => {
+  expect(summaryOf(judge(short(change)))).toBe(`WARNING: ${cause}`);
+});
+
+describe('the node explains nothing', () => {
+  const also =
+    (change: Change, more: Change): Change =>
+    (member, minute) => ({ ...more(member, minute), ...change(member, minute) });
+
+  it.each<[string, Change, string]>([
+    ['if it is always busy', also(incident(slowDisk), () => writer), 'slow-disk cp2 confirmed'],
+    ["if it is another member's", also(incident(slowDisk), incident(writer, [2])), 'slow-disk cp2 confirmed'],
+    [
+      'if it was busy later',
+      also(incident(slowDisk), (m, minute) => incident(writer)(m, minute - 5)),
+      'slow-disk cp2 confirmed',
+    ],
+    ["if etcd's load rose too", incident({ ...slowDisk, ...writer, receivedBytes: 5e5 }), 'slow-disk cp2 confirmed'],
+    [
+      'if it kills pods all night',
+      also(outage(2), (_, minute) => ({ nodeOomKills: minute % 5 === 0 ? 1 / 60 : 0 })),
+      'member-down cp2 unknown',
+    ],
+  ])('%s', (_, change, cause) => {
+    expect(summaryOf(judge(short(change)))).toBe(`WARNING: ${cause}`);
+  });
+
+  it('if etcd had no incident', () => {
+    const overloaded = { ...writer, nodeBusySeconds: 4, nodeMemoryStallSeconds: 0.5, nodeFreeBytes: 0 };
+    expect(summaryOf(judge(short(incident(overloaded))))).toBe('PASS');
+  });
+
+  it('but its normal values rule causes out', () => {
+    const ruledOut = (sample: Sample): unknown =>
+      judge(short(incident(sample))).causes[0]!.ruledOut?.map(({ trouble }) => trouble);
+    expect(ruledOut(slowDisk)).toEqual(['memory-pressure', 'other-writers']);
+    expect(ruledOut({ ...slowDisk, nodeWrittenBytes: null })).toEqual(['memory-pressure']);
+  });
+});
+
+describe('a period does not pass', () => {
+  const quiet = short(() => false);
+
+  it.each<[string, PeriodEvidence]>([
+    ['with a member that is not a target', { ...quiet, members: quiet.members.slice(1) }],
+    ['with a member whose scrapes always fail', short((member) => member === 1 && { up: 0, peerActive: 1 })],
+    ['with a failed query', { ...quiet, failedQueries: [{ metric: 'up', error: 'timeout' }] }],
+    [
+      'without latencies',
+      { ...quiet, members: quiet.members.map((each) => ({ ...each, series: { hasLeader: each.series.hasLeader! } })) },
+    ],
+    ['if the data ends early', short((_, minute) => minute > 50 && { up: null, hasLeader: null })],
+    ['if its only member stops responding', short((_, minute) => minute > 55 && { up: 0 }, { size: 1 })],
+  ])('%s', (_, evidence) => {
+    expect(summaryOf(judge(evidence))).toBe('INCONCLUSIVE');
+  });
+});
+
+it.each<[string, Change, string]>([
+  ['nothing', () => false, 'PASS'],
+  ['a slow disk', incident(slowDisk, [0]), 'WARNING: slow-disk cp1 confirmed'],
+  ['an outage', outage(2, {}, {}, 0), 'WARNING: member-down cp1 unknown'],
+])('finds %s in a single-member cluster', (_, change, summary) => {
+  expect(summaryOf(judge(short(change, { size: 1 })))).toBe(summary);
+});
+
+it.each<[string, Change, string]>([
+  ['nothing', () => false, 'PASS'],
+  ['late heartbeats', incident({ lateHeartbeats: 3, slowApplies: 5 }), 'WARNING: late-heartbeats cp2 unknown'],
+  ['a lost leader', incident({ hasLeader: 0 }, [0, 1, 2]), 'WARNING: no-leader  unknown'],
+])("finds %s in AKS's reduced series", (_, change, summary) => {
+  const evidence = short(change);
+  const members = evidence.members.map(
+    ({ name, series: { hasLeader, databaseBytes, slowApplies, lateHeartbeats } }) => ({
+      ...{ name, id: null, peers: {} },
+      series: {
+        hasLeader: hasLeader!,
+        databaseBytes: databaseBytes!,
+        slowApplies: slowApplies!,
+        lateHeartbeats: lateHeartbeats!,
+      },
+    }),
+  );
+  expect(summaryOf(judge({ ...evidence, members }))).toBe(summary);
+});
