@@ -106,6 +106,12 @@ describe('the node explains nothing', () => {
   });
 });
 
+it('passes if slow scrapes delayed only two heartbeats', () => {
+  const change: Change = (member, minute) =>
+    member === 1 && isDuring(minute) && { scrapeSeconds: 0.6, lateHeartbeats: minute === 2 ? 2 / 60 : 0 };
+  expect(summaryOf(judge(short(change)))).toBe('PASS');
+});
+
 describe('a period does not pass', () => {
   const quiet = short(() => false);
 

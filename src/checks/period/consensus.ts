@@ -166,13 +166,13 @@ function lags(history: History, member: MemberHistory): readonly PeriodEvent[] {
 
 function bursts(history: History, kind: 'lateHeartbeats' | 'slowApplies', countMin: number): readonly PeriodEvent[] {
   return history.members.flatMap((member) =>
-    burstsIn(history, history.events(member, kind), countMin).map(({ count, ...burst }) => ({
+    burstsIn(history, history.events(member, kind), countMin).map((burst) => ({
       ...burst,
       // One hiccup, such as a compaction, can fall into two steps and delay hundreds of requests.
       isMinor: burst.isMinor || burst.span.to - burst.span.from < 2,
       kind,
       members: [member],
-      summary: text.events[kind]({ member, count }),
+      summary: text.events[kind]({ member, count: burst.count }),
     })),
   );
 }

@@ -18,7 +18,7 @@ export interface PeriodEvent {
   readonly isMinor?: boolean;
   /** Less certain than other events of its kind. */
   readonly isInferred?: true;
-  /** How many times it happened, for restarts and leader changes. */
+  /** How many times it happened, for restarts, leader changes and late heartbeats. */
   readonly count?: number;
 }
 

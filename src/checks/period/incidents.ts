@@ -1,7 +1,7 @@
 /** Passes the events of a period to the diagnosis engine. An incident is a root cause with its effects. */
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
-import { clusterRules } from '../../troubles/rules.gen.ts';
+import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { catalogue, type Graph } from '../diagnosis/graph.ts';
@@ -157,7 +157,10 @@ function isIncident({ roots, effects }: Occurrence): boolean {
   const all = [...roots, ...effects];
   const kinds = new Set(all.map(({ kind }) => kind));
   if (kinds.has('rollingRestart')) return false;
-  const isConfirmed = kinds.has('starved') && kinds.size > 1;
+  // Starvation is inferred partly from late heartbeats, so a few of them do not confirm it.
+  const confirms = ({ kind, count = 0 }: PeriodEvent): boolean =>
+    kind === 'lateHeartbeats' ? count >= periodRules.cpu.limits.lateHeartbeatsMin : kind !== 'starved';
+  const isConfirmed = kinds.has('starved') && all.some(confirms);
   return (
     all.some(({ isMinor }) => isMinor !== true) ||
     isConfirmed ||
