@@ -1,9 +1,10 @@
 /** Periods as they are in production, with long scrape intervals and node_exporter. The series are constructed. */
 import { describe, expect, it } from 'vitest';
 import { type Answer, blockOf } from '../../src/checks/answer.ts';
+import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import { profiles } from '../../src/checks/profiles.ts';
 import { judgePeriod } from '../../src/checks/verdicts/period-verdict.ts';
-import type { PeriodEvidence } from '../../src/collect/prometheus/period.ts';
+import type { PeriodEvidence, Values } from '../../src/collect/prometheus/period.ts';
 import { mib, type Night, night, type Sample, start } from './period-night.ts';
 
 type Change = NonNullable<Night['change']>;
@@ -32,17 +33,21 @@ const starved = { scrapeSeconds: 0.9, lateHeartbeats: 2 };
 const slowLink = { roundTripSeconds: 0.3 / 15, scrapeSeconds: 0.3 };
 const writer = { nodeWrittenBytes: 150 * mib };
 
-describe.each([30, 60])('12 hours of %i s scrapes', (scrapeSeconds) => {
-  it('pass despite the daily rise in load, compactions and a backup', () => {
-    expect(summaryOf(judge(night({ scrapeSeconds })))).toBe('PASS');
-  });
+it.each([30, 60])('finds only the incident in 12 hours of %i s scrapes', (scrapeSeconds) => {
+  const answer = judge(night({ scrapeSeconds, change: incident({ ...slowDisk, ...writer }) }));
+  expect(summaryOf(answer)).toBe('WARNING: other-writers cp2 likely');
+  const fromMs = (start + 11 * 3_600) * 1e3;
+  expect(blockOf(answer, 'period')!.incidents).toMatchObject([{ fromMs, toMs: fromMs + 240_000 }]);
+});
 
-  it('show one incident of four minutes', () => {
-    const answer = judge(night({ scrapeSeconds, change: incident({ ...slowDisk, ...writer }) }));
-    expect(summaryOf(answer)).toBe('WARNING: other-writers cp2 likely');
-    const fromMs = (start + 11 * 3_600) * 1e3;
-    expect(blockOf(answer, 'period')!.incidents).toMatchObject([{ fromMs, toMs: fromMs + 240_000 }]);
+it('names the pod that wrote most of the bytes, but not in a bundle', () => {
+  const evidence = short(incident({ ...slowDisk, ...writer }));
+  const members = evidence.members.map((member) => {
+    const share = (of: number): Values => member.series.nodeWrittenBytes!.map((bytes) => (bytes! / 60) * of);
+    return { ...member, writers: { 'logs/shipper': share(0.1), 'ops/backup': share(0.8) } };
   });
+  expect(judge({ ...evidence, members }).causes[0]!.words).toContain('The pod ops/backup wrote most of it');
+  expect(JSON.stringify(forOthers({ kind: 'period', evidence: { ...evidence, members } }))).not.toContain('ops/');
 });
 
 it.each<[string, Change, string]>([

@@ -51,3 +51,29 @@ it('loses only the series of a failed query, and fails if all do', async () => {
   expect(evidence.members[0]!.series.up).toEqual([1, null, null, null]);
   await expect(gather(fail)).rejects.toThrow('too many samples');
 });
+
+it("finds the pods that wrote on the node of etcd's container", async () => {
+  const member = {
+    name: 'a',
+    id: null,
+    etcd: [{ job: 'one' }],
+    node: [{ job: 'node' }],
+    container: [{ pod: 'etcd-a' }],
+  };
+  const responses: Readonly<Record<string, Series>> = {
+    irate: series('one', [15]),
+    'group by (instance)': { labels: { instance: 'a:10250' }, samples: [[0, 1]] },
+    'container_fs_writes_bytes_total{instance="a:10250"': {
+      labels: { namespace: 'ops', pod: 'backup' },
+      samples: [[15, 9e7]],
+    },
+  };
+  const query = (text: string): Promise<Series[]> =>
+    Promise.resolve(Object.entries(responses).flatMap(([part, found]) => (text.includes(part) ? found : [])));
+  const { members } = await gatherPeriod(
+    { address: '', query },
+    { labels: {}, members: [member] },
+    { start: 0, end: 30 },
+  );
+  expect(members[0]!.writers).toEqual({ 'ops/backup': [null, 9e7, null] });
+});

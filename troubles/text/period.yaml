@@ -123,9 +123,9 @@ nodes:
     normal: 'the node stalled waiting for memory at most {share} of the time'
     remedy: Find the process that used the memory of the node at that time, and limit it or move it to another node.
   writer:
-    cause: 'The probable cause is another writer: the {members|node|nodes} of {members} wrote {bytes}/s to one disk (usually {usualBytes}/s), while the load on etcd did not rise'
+    cause: 'The probable cause is another writer: the {members|node|nodes} of {members} wrote {bytes}/s to one disk (usually {usualBytes}/s), while the load on etcd did not rise[. The pod {pod} wrote most of it]'
     normal: 'the node wrote at most {bytes}/s to any disk'
-    remedy: 'Find the job that wrote at that time, such as a backup or an image pull. In Kubernetes, container_fs_writes_bytes_total shows the pod. If the job shares a disk with etcd, give etcd a dedicated disk.'
+    remedy: 'Find the job that wrote at that time, such as a backup or an image pull. If it shares a disk with etcd, give etcd a dedicated disk.'
   steal:
     cause: 'The probable cause is CPU steal: the hypervisor withheld {share} of the CPU time of the {members|node|nodes} of {members} (usually {usualShare})'
     normal: 'CPU steal was at most {share}'

@@ -96,8 +96,12 @@ export function forOthers(given: Evidence, showsKeys = false): Evidence {
       return { kind: 'saved', ...sharedFiles(of) };
     case 'api-server':
       return { ...of, evidence: sharedApiServer(of.evidence) };
-    case 'pods':
     case 'period':
+      return {
+        ...of,
+        evidence: { ...of.evidence, members: of.evidence.members.map((member) => ({ ...member, writers: {} })) },
+      };
+    case 'pods':
     case 'log':
     case 'silence':
     case 'machine':

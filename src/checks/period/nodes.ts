@@ -111,7 +111,8 @@ export function findNodeCause(history: History, occurrence: Occurrence): NodeCau
     if (levels.length === 0 || levels.length < members.length) continue;
     if (needsLevelLoad && !isLoadLevel(history, span)) continue;
     const { value, usual } = levels.reduce((a, b) => (b.value > a.value ? b : a));
-    const facts = { members, share: value, bytes: value, usualShare: usual, usualBytes: usual };
+    const pod = id === 'writer' ? findWriter(history, members, span, value) : null;
+    const facts = { members, pod, share: value, bytes: value, usualShare: usual, usualBytes: usual };
     return { problem, summary: wordsOf(text.nodes[id].cause, facts), remedy: text.nodes[id].remedy };
   }
   return undefined;
@@ -168,6 +169,12 @@ function unusualLevel(
   const baseline = known(values.filter((_, i) => !contains(near, i)));
   const isUnusual = baseline.length >= baselineStepsMin && value >= unusualFactor * quantile(baseline, 0.9);
   return isUnusual && value >= condition.abnormalMin ? { value, usual: quantile(baseline, 0.5) } : null;
+}
+
+/** The pod that accounts for at least half of `bytes` per second. */
+function findWriter(history: History, members: readonly MemberHistory[], span: Span, bytes: number): string | null {
+  const pods = members.flatMap(({ writers = {} }) => Object.entries(writers));
+  return pods.find(([, values]) => quantile(values, 0.5, history.widen(span, 0, 1)) >= bytes / 2)?.[0] ?? null;
 }
 
 /** Considers all members, because several may share the node. Without a measured write rate, the load is not known to be level. */

@@ -4,6 +4,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { Prometheus, Series, TimeRange } from './client.ts';
 import { periodSeries, type SeriesId, type SeriesSpec } from './period-series.ts';
 import { selectorOf, selects } from './selectors.ts';
+import { pickLabels, siteLabels } from './sightings.ts';
 import type { ScrapedCluster, ScrapedMember } from './targets.ts';
 
 export interface PeriodEvidence {
@@ -23,6 +24,8 @@ export interface MemberHistory extends Pick<ScrapedMember, 'name' | 'id'> {
   readonly series: SeriesSet;
   /** The member's own view of each peer, by the peer's ID. */
   readonly peers: Readonly<Record<string, SeriesSet>>;
+  /** Bytes per second of the other pod that wrote the most on the member's node, by NAMESPACE/POD. Not in bundles. */
+  readonly writers?: Readonly<Record<string, Values>>;
 }
 
 export type SeriesSet = Partial<Record<SeriesId, Values>>;
@@ -39,6 +42,10 @@ const stepSecondsMin = 5;
 const defaultScrapeSeconds = 60;
 /** Prometheus runs 20 queries at a time, and has other users. */
 const parallelQueries = 4;
+/** A rate needs two samples, and cAdvisor is scraped up to a minute apart. */
+const writerWindowSeconds = 120;
+const writerBytesMin = 5 * 2 ** 20;
+const writersMax = 100;
 
 /** A failed query costs only its series. Throws the first error if all of them fail. */
 export async function gatherPeriod(
@@ -73,14 +80,49 @@ export async function gatherPeriod(
     }
   });
   if (failures.length === wanted.length) throw failures[0]!.thrown;
+  const writers: Record<string, Values>[] = [];
+  await inParallel([...members.entries()], async ([i, member]) => {
+    // The pod's name is only a detail of a cause, so its absence is not reported.
+    writers[i] = await findWriters(prometheus, member, range).catch(() => ({}));
+  });
   return {
     checkedAt: new Date().toISOString(),
     source: prometheus.address,
     range,
     scrapeSeconds,
-    members: histories.map((history) => ({ ...history, peers: Object.fromEntries(history.peers) })),
+    members: histories.map((history, i) => ({
+      ...history,
+      peers: Object.fromEntries(history.peers),
+      writers: writers[i]!,
+    })),
     failedQueries: failures.map(({ metric, thrown }) => ({ metric, error: messageOf(thrown) })),
   };
+}
+
+/** The kubelet that reports etcd's container also reports the other pods of its node. */
+async function findWriters(
+  prometheus: Querier,
+  { container, node }: ScrapedMember,
+  range: TimeRange,
+): Promise<Record<string, Values>> {
+  if (container.length === 0 || node.length === 0) return {};
+  const own = await prometheus.query(
+    `group by (instance) (container_cpu_usage_seconds_total${selectorOf(container)})`,
+    range,
+  );
+  if (own.length !== 1) return {};
+  const kubelet = { ...pickLabels(container[0]!, siteLabels), instance: own[0]!.labels['instance'] ?? '' };
+  const metric = 'container_fs_writes_bytes_total';
+  const rates = `rate(${metric}${selectorOf([kubelet], 'container!~"|etcd"')}[${Math.max(range.step, writerWindowSeconds)}s])`;
+  const found = await prometheus.query(`topk(1, max by (namespace, pod) (${rates}) > ${writerBytesMin})`, range);
+  return Object.fromEntries(
+    found
+      .slice(0, writersMax)
+      .map((each) => [
+        `${each.labels['namespace']}/${each.labels['pod']}`,
+        mergedValues([each], { metric, read: 'max' }, range),
+      ]),
+  );
 }
 
 /** The median interval of the slowest target, so that gaps do not matter. */
