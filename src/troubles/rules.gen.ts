@@ -1527,6 +1527,7 @@ export const periodRules = {
       "pausedCpuShareMax": 0.4,
       "hungScrapeSecondsMin": 2,
       "blockedShareMin": 0.8,
+      "freeBytesMin": 67108864,
       "coveredShareMin": 0.8
     },
     "trouble": "member-down"
@@ -1552,7 +1553,8 @@ export const periodRules = {
     "limits": {
       "factorMin": 5,
       "stallSecondsMin": 4,
-      "slowFsyncsMin": 30
+      "slowFsyncsMin": 30,
+      "nodeWrittenBytesMin": 20971520
     },
     "source": "etcd FAQ, \"failed to send out heartbeat on time\"",
     "trouble": "slow-disk"
@@ -1566,7 +1568,10 @@ export const periodRules = {
     "limits": {
       "scrapeMsMin": 80,
       "scrapeFactorMin": 3,
-      "lateHeartbeatsMin": 10
+      "lateHeartbeatsMin": 10,
+      "stealShareMin": 0.2,
+      "busyShareMin": 0.9,
+      "memoryStallShareMin": 0.1
     },
     "trouble": "cpu-quota"
   },
@@ -1577,7 +1582,8 @@ export const periodRules = {
     "title": "The members could reach each other quickly",
     "threshold": "no partition, and peer round trips below {roundTripMsMax} ms",
     "limits": {
-      "roundTripMsMax": 50
+      "roundTripMsMax": 50,
+      "retransmitShareMin": 0.02
     },
     "trouble": "slow-network"
   },

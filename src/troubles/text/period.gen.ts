@@ -6,6 +6,9 @@ export const text = {
     "quiet": template<'period' | 'members', never>("no incident from {period}, in a cluster of {members} {members|member|members}"),
     "over": template<'count' | 'period', never>("{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over"),
     "ongoing": template<'count' | 'period' | 'ongoing', never>("{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end"),
+    "unseenMembers": template<'period', never>("no incident found from {period}, but Prometheus lacks data for some members"),
+    "failedQueries": template<'period', never>("no incident found from {period}, but some queries failed or returned partial results"),
+    "tooFewMetrics": template<'period', never>("no incident found from {period}, but Prometheus has no metric that shows whether etcd was slow"),
     "tooLittleData": template<'period', never>("no incident found, but Prometheus lacks data for too much of {period}"),
   },
   "span": template<'from' | 'to', never>("{from} to {to} UTC"),
@@ -18,7 +21,7 @@ export const text = {
   "minorEvents": "Events that were not incidents",
   "events": {
     "oomKill": template<'member', 'times' | 'ms' | 'bytes'>("{member} was OOM-killed[ {times} times][ and was down for about {ms}][ (etcd used up to {bytes})]"),
-    "nodeOomKill": template<'member', 'times' | 'ms' | 'bytes'>("{member} exited[ {times} times] when the kernel of its node OOM-killed a process[, and was down for about {ms}][ (etcd used up to {bytes})]"),
+    "nodeOomKill": template<'member', 'times' | 'ms' | 'bytes'>("{member} was probably OOM-killed[ {times} times]: it exited when the kernel of its node killed a process for lack of memory[, and was down for about {ms}][ (etcd used up to {bytes})]"),
     "reboot": template<'member', 'ms'>("the node of {member} rebooted[, and the member was down for about {ms}]"),
     "crashLoop": template<'member' | 'count', never>("{member} was in a crash loop, and restarted at least {count} times"),
     "down": template<'member' | 'ms', 'times'>("{member} was down for about {ms}, and then restarted[ ({times} restarts)]"),
@@ -111,6 +114,38 @@ export const text = {
     "failedRequests": "Save the server logs of all members for that time, and run \"bench check --log FILE\" on them.",
     "slowApplies": "Save the server logs of all members for that time, and run \"bench check --log FILE\" on them.",
   },
+  "nodes": {
+    "full": {
+      "cause": template<'members', never>("The probable cause is a full disk: a file system on the {members|node|nodes} of {members} had run out of space"),
+      "normal": "no file system of the node was full",
+      "remedy": "Check with \"df -h\" whether the data directory is on that file system (node_filesystem_avail_bytes), and find what filled it. \"bench check --log FILE\" on the member's server log shows why etcd exited.",
+    },
+    "memory": {
+      "cause": template<'members' | 'share' | 'usualShare', never>("The probable cause is memory pressure: the {members|node|nodes} of {members} stalled waiting for memory {share} of the time (usually {usualShare})"),
+      "normal": template<'share', never>("the node stalled waiting for memory at most {share} of the time"),
+      "remedy": "Find the process that used the memory of the node at that time, and limit it or move it to another node.",
+    },
+    "writer": {
+      "cause": template<'members' | 'bytes' | 'usualBytes', 'pod'>("The probable cause is another writer: the {members|node|nodes} of {members} wrote {bytes}/s to one disk (usually {usualBytes}/s), while the load on etcd did not rise[. The pod {pod} wrote most of it]"),
+      "normal": template<'bytes', never>("the node wrote at most {bytes}/s to any disk"),
+      "remedy": "Find the job that wrote at that time, such as a backup or an image pull. If it shares a disk with etcd, give etcd a dedicated disk.",
+    },
+    "steal": {
+      "cause": template<'share' | 'members' | 'usualShare', never>("The probable cause is CPU steal: the hypervisor withheld {share} of the CPU time of the {members|node|nodes} of {members} (usually {usualShare})"),
+      "normal": template<'share', never>("CPU steal was at most {share}"),
+      "remedy": "Check whether the VM ran out of CPU credits or its hypervisor was overcommitted. Run etcd on VMs with dedicated CPUs.",
+    },
+    "busy": {
+      "cause": template<'members' | 'share' | 'usualShare', never>("The probable cause is CPU saturation: the CPUs of the {members|node|nodes} of {members} were {share} busy (usually {usualShare})"),
+      "normal": template<'share', never>("the CPUs of the node were at most {share} busy"),
+      "remedy": "Find the workload that used the CPUs at that time. Move it to another node, or reserve CPU for etcd (CPUWeight= in systemd, a CPU request in Kubernetes).",
+    },
+    "retransmits": {
+      "cause": template<'members' | 'share' | 'usualShare', never>("The probable cause is packet loss: the {members|node|nodes} of {members} retransmitted {share} of all TCP segments (usually {usualShare})"),
+      "normal": template<'share', never>("the node retransmitted at most {share} of its TCP segments"),
+      "remedy": "Check the node for interface errors and drops (\"ip -s link\", \"tc -s qdisc\"), and the network for congestion at that time.",
+    },
+  },
   "normal": {
     "noOomKill": "the node recorded no OOM kill",
     "fsync": template<'ms', never>("the mean WAL fsync took at most {ms}"),
@@ -152,6 +187,7 @@ export const text = {
   "coverage": {
     "gaps": template<'times' | 'share', 'more'>("Prometheus has no samples for {times}[, and for {more} shorter gaps]. The data covers {share} of the period"),
     "blindSpot": template<'member' | 'when', never>("Prometheus could not scrape {member} from {when}. No other metric confirms an outage, so the scrapes themselves may have failed"),
+    "unscraped": template<'size' | 'count', never>("The cluster has {size} members, but Prometheus scrapes only {count}. Add the others to its scrape configuration"),
     "partial": template<'warning', never>("Prometheus warned that its results may be partial: {warning}"),
     "failedQueries": template<'count' | 'metric' | 'error', never>("{count} {count|query|queries} failed, including the one for {metric}: {error}"),
     "checked": template<'checked' | 'stepMs' | 'scrapeMs', 'unchecked'>("Checked {checked}, in steps of {stepMs} (scrape interval: {scrapeMs})[. Prometheus has no metrics for {unchecked}]"),
