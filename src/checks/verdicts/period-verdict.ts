@@ -63,9 +63,9 @@ function withIncidents(level: Finding, incidents: readonly PeriodIncident[], cau
   if (level.status === 'warn' && own.length === 0) return { ...level, isHistory: true };
   if (own.length === 0)
     return effects.length === 0 ? level : { ...level, status: 'warn', evidence: effects[0]!.summary };
-  const { effect } = eventKinds[own[0]!.incident.kind];
+  const { problem, effect } = eventKinds[own[0]!.incident.kind];
   return {
-    ...{ ...level, trouble: own[0]!.trouble ?? level.trouble, effect },
+    ...{ ...level, trouble: own[0]!.trouble ?? problem, effect },
     status: own.some(({ incident }) => isOngoing(incident) && isHarmful(incident)) ? 'fail' : 'warn',
     members: [...new Set(own.flatMap(({ members }) => members))],
     evidence: own.map(({ words }) => words).join('. '),
