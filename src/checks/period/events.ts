@@ -16,7 +16,9 @@ export interface PeriodEvent {
   readonly summary: string;
   /** Too small to be an incident, unless it has effects. */
   readonly isMinor?: boolean;
-  /** How many times it happened, for restarts and leader changes. */
+  /** Less certain than other events of its kind. */
+  readonly isInferred?: true;
+  /** How many times it happened, for restarts, leader changes and late heartbeats. */
   readonly count?: number;
 }
 

@@ -4,6 +4,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { Prometheus, Series, TimeRange } from './client.ts';
 import { periodSeries, type SeriesId, type SeriesSpec } from './period-series.ts';
 import { selectorOf, selects } from './selectors.ts';
+import { pickLabels, siteLabels } from './sightings.ts';
 import type { ScrapedCluster, ScrapedMember } from './targets.ts';
 
 export interface PeriodEvidence {
@@ -23,6 +24,8 @@ export interface MemberHistory extends Pick<ScrapedMember, 'name' | 'id'> {
   readonly series: SeriesSet;
   /** The member's own view of each peer, by the peer's ID. */
   readonly peers: Readonly<Record<string, SeriesSet>>;
+  /** Bytes per second of the other pod that wrote the most on the member's node, by NAMESPACE/POD. Not in bundles. */
+  readonly writers?: Readonly<Record<string, Values>>;
 }
 
 export type SeriesSet = Partial<Record<SeriesId, Values>>;
@@ -37,6 +40,10 @@ const stepsMax = 6_000;
 /** Shorter steps contain too few fsyncs for a mean. */
 const stepSecondsMin = 5;
 const defaultScrapeSeconds = 60;
+/** A rate needs two samples, and cAdvisor is scraped up to a minute apart. */
+const writerWindowSeconds = 120;
+const writerBytesMin = 5 * 2 ** 20;
+const writersMax = 100;
 
 /** A failed query costs only its series. Throws the first error if all of them fail. */
 export async function gatherPeriod(
@@ -72,14 +79,46 @@ export async function gatherPeriod(
   });
   await Promise.all(queries);
   if (failures.length === wanted.length) throw failures[0]!.thrown;
+  // The pod's name is only a detail of a cause, so its absence is not reported.
+  const writers = await Promise.all(members.map((member) => findWriters(prometheus, member, range).catch(() => ({}))));
   return {
     checkedAt: new Date().toISOString(),
     source: prometheus.address,
     range,
     scrapeSeconds,
-    members: histories.map((history) => ({ ...history, peers: Object.fromEntries(history.peers) })),
+    members: histories.map((history, i) => ({
+      ...history,
+      peers: Object.fromEntries(history.peers),
+      writers: writers[i]!,
+    })),
     failedQueries: failures.map(({ metric, thrown }) => ({ metric, error: messageOf(thrown) })),
   };
+}
+
+/** The kubelet that reports etcd's container also reports the other pods of its node. */
+async function findWriters(
+  prometheus: Querier,
+  { container, node }: ScrapedMember,
+  range: TimeRange,
+): Promise<Record<string, Values>> {
+  if (container.length === 0 || node.length === 0) return {};
+  const own = await prometheus.query(
+    `group by (instance) (container_cpu_usage_seconds_total${selectorOf(container)})`,
+    range,
+  );
+  if (own.length !== 1) return {};
+  const kubelet = { ...pickLabels(container[0]!, siteLabels), instance: own[0]!.labels['instance'] ?? '' };
+  const metric = 'container_fs_writes_bytes_total';
+  const rates = `rate(${metric}${selectorOf([kubelet], 'container!~"|etcd"')}[${Math.max(range.step, writerWindowSeconds)}s])`;
+  const found = await prometheus.query(`topk(1, max by (namespace, pod) (${rates}) > ${writerBytesMin})`, range);
+  return Object.fromEntries(
+    found
+      .slice(0, writersMax)
+      .map((each) => [
+        `${each.labels['namespace']}/${each.labels['pod']}`,
+        mergedValues([each], { metric, read: 'max' }, range),
+      ]),
+  );
 }
 
 /** The median interval of the slowest target, so that gaps do not matter. */
@@ -119,7 +158,7 @@ function queryOf(
   step: number,
 ): string {
   const targets = members.flatMap((member) => member[from ?? 'etcd']);
-  const reduce = { increase: 'max_over_time', max: 'max_over_time', avg: 'avg_over_time', changes: 'changes' }[read];
+  const reduce = read === 'changes' ? read : `${read === 'increase' ? 'max' : read}_over_time`;
   const query = `${reduce}(${metric}${selectorOf(targets, ...(where === undefined ? [] : [where]))}[${step}s])`;
   return without === undefined ? query : `sum without (${without}) (${query})`;
 }
@@ -127,10 +166,12 @@ function queryOf(
 /** Duplicate targets report the same events, so the values of a step are never added. */
 function mergedValues(all: readonly Series[], { read }: SeriesSpec, { start, end, step }: TimeRange): Values {
   const values = new Array<number | null>((end - start) / step + 1).fill(null);
+  const extreme = read === 'min' ? Math.min : Math.max;
   for (const { samples } of all) {
     for (const [time, value] of read === 'increase' ? increases(samples) : samples) {
       const i = Math.round((time - start) / step);
-      if (i in values) values[i] = Math.max(values[i] ?? -Infinity, Math.round(value * 1e5) / 1e5);
+      const rounded = Math.round(value * 1e5) / 1e5;
+      if (i in values) values[i] = extreme(values[i] ?? rounded, rounded);
     }
   }
   return values;
