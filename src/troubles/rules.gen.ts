@@ -1538,6 +1538,7 @@ export const periodRules = {
     "remedy": "Run \"bench check --log\" on the logs of all members to see what delays heartbeats: the disk, the CPU or the network. Also check that all members use the same --heartbeat-interval and --election-timeout.",
     "title": "The cluster had a stable leader",
     "threshold": "{leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour",
+    "warns": "The check reports {leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour.",
     "limits": {
       "leaderlessSecondsMin": 5,
       "perHour": 3
@@ -1550,6 +1551,7 @@ export const periodRules = {
     "remedy": "Run \"bench check\" on the member's host to measure the disk. For network disks, pass --profile cloud.",
     "title": "The disks were fast",
     "threshold": "a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s",
+    "warns": "The check reports a mean WAL fsync that exceeds both the profile's limit and {factorMin} times its usual value, or a disk stall of {stallSecondsMin} s.",
     "limits": {
       "factorMin": 5,
       "stallSecondsMin": 4,
@@ -1565,6 +1567,7 @@ export const periodRules = {
     "remedy": "Raise CPUQuota= in the systemd unit, or limits.cpu of the container. requests.cpu alone does not throttle.",
     "title": "The members had enough CPU",
     "threshold": "throttling by a CPU limit, {lateHeartbeatsMin} late heartbeats despite a fast disk, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed",
+    "warns": "The check reports throttling by a CPU limit, or {lateHeartbeatsMin} late heartbeats despite a fast disk. It also reports scrapes that take more than {scrapeMsMin} ms and {scrapeFactorMin} times their usual duration, if etcd's own work is delayed too.",
     "limits": {
       "scrapeMsMin": 80,
       "scrapeFactorMin": 3,
@@ -1581,6 +1584,7 @@ export const periodRules = {
     "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
     "title": "The members could reach each other quickly",
     "threshold": "no partition, and peer round trips below {roundTripMsMax} ms",
+    "warns": "The check reports a partition, or peer round trips of {roundTripMsMax} ms or more.",
     "limits": {
       "roundTripMsMax": 50,
       "retransmitShareMin": 0.02
@@ -1593,6 +1597,7 @@ export const periodRules = {
     "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts and defragments. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "title": "The database stayed below its quota",
     "threshold": "no rejected writes, and less than {quotaShareWarn} of the quota at the end of the period",
+    "warns": "The check reports writes that were rejected at the quota, or a database that uses {quotaShareWarn} of the quota at the end of the period.",
     "limits": {
       "quotaShareWarn": 0.8,
       "rejectingShareMin": 0.5
@@ -1605,6 +1610,7 @@ export const periodRules = {
     "remedy": "Find the client that writes these keys, and make it write less often or only on changes.",
     "title": "The load stayed near its usual level",
     "threshold": "{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readsPerSecMin} reads or {readBytesMin} of responses per second",
+    "warns": "The check reports {factorMin} times the usual load. The load must also reach {writesPerSecMin} writes, {writtenBytesMin} of requests, {readsPerSecMin} reads or {readBytesMin} of responses per second.",
     "limits": {
       "factorMin": 5,
       "writesPerSecMin": 150,
@@ -1620,6 +1626,7 @@ export const periodRules = {
     "remedy": "Check the member's server log, CPU and disk: run \"bench check --endpoints local\" on its host. If etcd is fast, check whether the client's timeout is too short.",
     "title": "Requests completed",
     "threshold": "no failures or slow applies at {factorMin} times the usual rate for {sustainedSecondsMin} s",
+    "warns": "The check reports failed requests or slow applies at {factorMin} times their usual rate for {sustainedSecondsMin} s.",
     "limits": {
       "factorMin": 5,
       "sustainedSecondsMin": 15

@@ -26,6 +26,7 @@ members:
 leader:
   title: The cluster had a stable leader
   threshold: '{leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour'
+  warns: The check reports {leaderlessSecondsMin} s without a leader, or more than {perHour} leader changes in an hour.
   limits:
     leaderlessSecondsMin: 5
     perHour: cluster.elections.perHour
@@ -34,6 +35,7 @@ leader:
 disk:
   title: The disks were fast
   threshold: a mean WAL fsync above the limit of the profile and {factorMin} times the usual one, or a stall of {stallSecondsMin} s
+  warns: The check reports a mean WAL fsync that exceeds both the profile's limit and {factorMin} times its usual value, or a disk stall of {stallSecondsMin} s.
   limits:
     factorMin: 5
     stallSecondsMin: 4
@@ -48,6 +50,7 @@ disk:
 cpu:
   title: The members had enough CPU
   threshold: throttling by a CPU limit, {lateHeartbeatsMin} late heartbeats despite a fast disk, or scrapes above {scrapeMsMin} ms and {scrapeFactorMin} times the usual duration while etcd's own work was also delayed
+  warns: The check reports throttling by a CPU limit, or {lateHeartbeatsMin} late heartbeats despite a fast disk. It also reports scrapes that take more than {scrapeMsMin} ms and {scrapeFactorMin} times their usual duration, if etcd's own work is delayed too.
   limits:
     scrapeMsMin: 80
     scrapeFactorMin: 3
@@ -61,6 +64,7 @@ cpu:
 network:
   title: The members could reach each other quickly
   threshold: no partition, and peer round trips below {roundTripMsMax} ms
+  warns: The check reports a partition, or peer round trips of {roundTripMsMax} ms or more.
   limits:
     roundTripMsMax: cluster.round-trip.roundTripMsMax
     # Of the TCP segments that the member's node sent.
@@ -70,6 +74,7 @@ network:
 quota:
   title: The database stayed below its quota
   threshold: no rejected writes, and less than {quotaShareWarn} of the quota at the end of the period
+  warns: The check reports writes that were rejected at the quota, or a database that uses {quotaShareWarn} of the quota at the end of the period.
   limits:
     quotaShareWarn: cluster.quota-used.quotaShareWarn
     # Below it, rejected writes are not attributed to the quota.
@@ -79,6 +84,7 @@ quota:
 load:
   title: The load stayed near its usual level
   threshold: '{factorMin} times the usual load, and at least {writesPerSecMin} writes or {writtenBytesMin} of requests per second, or {readsPerSecMin} reads or {readBytesMin} of responses per second'
+  warns: The check reports {factorMin} times the usual load. The load must also reach {writesPerSecMin} writes, {writtenBytesMin} of requests, {readsPerSecMin} reads or {readBytesMin} of responses per second.
   limits:
     factorMin: 5
     writesPerSecMin: 150
@@ -90,6 +96,7 @@ load:
 requests:
   title: Requests completed
   threshold: no failures or slow applies at {factorMin} times the usual rate for {sustainedSecondsMin} s
+  warns: The check reports failed requests or slow applies at {factorMin} times their usual rate for {sustainedSecondsMin} s.
   limits:
     factorMin: 5
     sustainedSecondsMin: 15
