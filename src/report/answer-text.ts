@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { formatCount } from '../base/figures.ts';
-import type { Answer, Block, Cause, Table, Timeline } from '../checks/answer.ts';
+import { type Answer, type Block, blockOf, type Cause, type Table, type Timeline } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import {
   clocksFor,
@@ -21,7 +21,7 @@ import {
 } from './answer-words.ts';
 import { clientLines } from './clients.ts';
 import { contentsLines } from './contents.ts';
-import { chronologyTable } from './period-words.ts';
+import { chronologyTable, inTimeOrder } from './period-words.ts';
 import { printable, textTable, wrapText } from './text.ts';
 import { trafficLines } from './traffic.ts';
 
@@ -42,20 +42,26 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
   const indent = ' '.repeat(word.length);
   const troubles = troublesOf(answer);
   const quiet = all ? findings.filter((finding) => !troubles.includes(finding)) : [];
-  const news = newsOf(answer);
+  const period = blockOf(answer, 'period');
+  const news = period ? inTimeOrder(newsOf(answer), period) : newsOf(answer);
+  const chronology = period && chronologyTable(period);
+  // In a period with many incidents, "0 checks passed" would read as a cluster that is failing now.
+  const isCounted = period === undefined || findings.some(({ status }) => status === 'pass');
   const told = news.flatMap(({ tells = [] }) => tells);
   const isShown = all || troubles.length > 0 || answer.causes.length > 0;
   const wrapped = (start: string, lines: readonly string[]): readonly string[] =>
     lines.flatMap((line) => wrapText(start, sentence(line, names), width));
   const lines = [
-    ...wrapText(word, `${meaning}${countWords(findings, { all, troubles })}`, width),
+    ...wrapText(word, `${meaning}${isCounted ? countWords(findings, { all, troubles }) : ''}`, width),
     ...wrapped(indent, facts),
     ...targetsOf(answer).flatMap((target) => {
       const [first = '', ...more] = ownFacts(target, notes);
       return [...wrapped(indent, [`${target.label}: ${first}`]), ...wrapped(`${indent}  `, more)];
     }),
+    // The cause of a single incident already has its times.
+    ...(chronology && chronology.rows.length > 1 ? tableLines(chronology, all) : []),
     ...news.flatMap((cause) => wrappedCause(cause, (some) => wrapped(indent, some))),
-    ...(news.length > 0 && notes.length > 0 && blocks.some(({ kind }) => kind === 'period') ? [''] : []),
+    ...(news.length > 0 && notes.length > 0 && period ? [''] : []),
     ...wrapped(indent, notes),
     ...troubles.flatMap((finding, i) => findingLines(finding, { before: troubles.slice(0, i), told, width })),
     ...(troubles.length > 0 && quiet.length > 0 ? [''] : []),
@@ -151,10 +157,7 @@ function blockLines(block: Block, options: BlockOptions): readonly string[] {
       return tableLines(outageTable(block.outages), all);
     case 'timeline':
       return timelineLines(block, options);
-    case 'period': {
-      const table = chronologyTable(block); // the cause of a single incident already has its times
-      return table.rows.length > 1 ? tableLines(table, all) : [];
-    }
+    case 'period': // shown above
     case 'targets': // told above
     case 'members': // a picture
       return [];

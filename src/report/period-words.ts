@@ -1,5 +1,5 @@
 /** How the terminal and the page write the times of a period. All are in UTC, so that a report reads the same everywhere. */
-import type { Incident, Period, Table } from '../checks/answer.ts';
+import type { Cause, Incident, Period, Table } from '../checks/answer.ts';
 
 /** Beyond this, the samples are too far apart to show seconds. */
 const secondsShownMs = 3 * 3_600_000;
@@ -20,6 +20,14 @@ export function chronologyOf({ incidents }: Period): readonly Incident[] {
     })),
   );
   return all.sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** Cause `i` belongs to incident `i`. Ongoing incidents come first. */
+export function inTimeOrder(causes: readonly Cause[], { incidents }: Period): readonly Cause[] {
+  return incidents
+    .map((incident, i) => ({ ...incident, cause: causes[i] }))
+    .sort((a, b) => Number(b.isOngoing) - Number(a.isOngoing) || a.fromMs - b.fromMs)
+    .flatMap(({ cause }) => cause ?? []);
 }
 
 export function chronologyTable(period: Period): Table {

@@ -111,6 +111,28 @@ describe('the node explains nothing', () => {
   });
 });
 
+it.each([
+  [0.5, 'packet-loss cp2 likely'],
+  [0, 'cut-off cp2 confirmed'],
+])('with retransmits and a leader in %d of the scrapes, finds %s', (hasLeader, cause) => {
+  expect(summaryOf(judge(short(incident({ hasLeader, nodeRetransmits: 200 }))))).toBe(`WARNING: ${cause}`);
+});
+
+it('advises moving the members only if round trips were slow for long', () => {
+  const remedy = (hours: number): unknown =>
+    judge(night({ hours, scrapeSeconds: 15, change: () => ({ roundTripSeconds: 0.09 / 15 }) })).findings.find(
+      ({ id }) => id === 'network',
+    )!.remedy;
+  expect(remedy(1)).toContain('Move the members');
+  expect(remedy(1 / 12)).toContain('Check a period of at least an hour');
+});
+
+it('does not blame the disk of a starved member', () => {
+  const { words } = judge(short(incident({ ...starved, ...slowDisk }))).causes[0]!;
+  expect(words).toMatch(/starved of CPU.*appeared slow/);
+  expect(words).not.toContain('the disk of');
+});
+
 it('passes if slow scrapes delayed only two heartbeats', () => {
   const change: Change = (member, minute) =>
     member === 1 && isDuring(minute) && { scrapeSeconds: 0.6, lateHeartbeats: minute === 2 ? 2 / 60 : 0 };

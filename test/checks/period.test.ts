@@ -130,6 +130,12 @@ it.each<[string, string, (series: SeriesSet) => SeriesSet]>([
   expect(judge(withSeries(excerpt(fault), extra)).causes).toMatchObject([{ id: problem, confidence: 'confirmed' }]);
 });
 
+it('puts a loss of quorum first', () => {
+  const answer = judge(excerpt('lost-quorum'));
+  expect(blockOf(answer, 'period')!.incidents[0]!.title).toBe('Quorum lost');
+  expect(answer.causes[0]!.words).toMatch(/^[^a-z]+to[^a-z]+: the cluster had no quorum/);
+});
+
 it('reports a recurring incident once, with each occurrence', () => {
   const once = excerpt('slow-disk');
   const { start, end, step } = once.range;

@@ -42,7 +42,7 @@ it('lists every occurrence in the order of time', () => {
     terminal(answerWith(slowDisk, noLeader))
       .trimEnd()
       .split('\n')
-      .slice(-4)
+      .slice(2, 6)
       .map((row) => row.split(/ {2,}/)),
   ).toEqual([
     ['start (UTC)', 'end', 'duration', 'incident', 'members'],
@@ -50,6 +50,12 @@ it('lists every occurrence in the order of time', () => {
     ['2026-03-09 23:59', '2026-03-10 00:01', '2 min', 'No leader', 'all'],
     ['2026-03-10 06:30', 'ongoing', '1 h 30 min', 'Slow disk', '<b>cp2'],
   ]);
+});
+
+it('describes ongoing incidents first, and then the others in the order of time', () => {
+  const later: Incident = { ...noLeader, ...span(300, 301), title: 'Crash loop' };
+  const ongoing: Incident = { ...noLeader, ...span(700, 720), title: 'OOM kill', isOngoing: true };
+  expect(terminal(answerWith(later, noLeader, ongoing))).toMatch(/of OOM kill.*of No leader.*of Crash loop/s);
 });
 
 it('does not repeat the time of a single incident', () => {

@@ -1,8 +1,8 @@
 # The report of a period in Prometheus. src/troubles/template.ts describes the syntax.
 headline:
   quiet: 'no incident from {period}, in a cluster of {members} {members|member|members}'
-  over: '{count} {count|incident|incidents} from {period}, {count|which is|all of which are} over'
-  ongoing: '{count} {count|incident|incidents} from {period}, of which {ongoing} {ongoing|was|were} still ongoing at the end'
+  over: '{count} {count|incident|incidents}, {count|which is|all of which are} over (period checked: {period})'
+  ongoing: '{count} {count|incident|incidents}, of which {ongoing} {ongoing|was|were} still ongoing at the end (period checked: {period})'
   unseenMembers: 'no incident found from {period}, but Prometheus lacks data for some members'
   failedQueries: 'no incident found from {period}, but some queries failed or returned partial results'
   tooFewMetrics: 'no incident found from {period}, but Prometheus has no metric that shows whether etcd was slow'
@@ -11,6 +11,9 @@ headline:
 span: '{from} to {to} UTC'
 since: 'since {from} UTC'
 occurrence: '{when}: {what}'
+quorumLost: '{loss}: {what}'
+quorumLostTitle: 'Quorum lost[ ({title})]'
+checkLonger: These values may be left over from an earlier incident. Check a period of at least an hour before you change anything.
 causeNotFound: '{symptom}; cause not found'
 effects: 'At the same time, {effects}'
 repeated: 'This happened {count} times{isComplete|:|, most recently} {times}'
@@ -31,21 +34,24 @@ events:
   hung: '{member} was probably paused: a scrape waited {ms} for its response'
   unreachable: '{member} was probably cut off from the network: Prometheus and its peers lost contact for about {ms}, but the process did not restart'
   partitioned: '{member} was partitioned from its peers: it kept running, but had no leader for about {ms} while the others had one'
+  flapping: '{member} probably had an unreliable connection to its peers: it repeatedly lost and regained its leader, and had none for about {ms} in total'
   split: all members were running, but the network between them was partitioned
   throttled: '{member} was CPU-throttled in up to {share} of scheduler periods'
-  starved: '{member} was probably starved of CPU: its internal work slowed down, and serving its metrics took up to {peakMs} (usually {usualMs})'
+  starved: '{member} was probably starved of CPU: it took up to {peakMs} to serve /metrics (usually {usualMs}), which needs CPU time but no disk I/O'
   lateDespiteDisk: '{member} was probably starved of CPU: its heartbeats were late, although the mean WAL fsync took at most {ms}'
   barelyRan: '{member} was probably starved of CPU: for about {ms} it used little CPU time, its scrapes timed out, and its peers heard from it only intermittently'
+  delayedFsyncs: 'WAL fsyncs on {members} appeared slow, which a lack of CPU time causes even on a healthy disk'
   blockedByDisk: 'the disk of {member} stalled: the member waited for WAL fsyncs, and did not respond for about {ms}'
   stalledDisk: 'the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs together} took {ms}[ (usually {usualMs})]'
   slowFsync: 'the disk of {member} stalled: {count|one WAL fsync|two WAL fsyncs} took more than {isLong|4|1} s[ (usually {usualMs})]'
-  slowDisk: 'the disk of {member} was slow: the mean WAL fsync took up to {peakMs}[ (usually {usualMs})][, with {count} above 1 s]'
+  slowDisk: 'the disk of {member} was slow: the mean WAL fsync took up to {peakMs}[ (usually {usualMs})][, and {count} {count|fsync|fsyncs} took more than 1 s]'
   slowCommits: 'the mean backend commit on {member} took up to {peakMs} (usually {usualMs})'
   defragmentation: 'a defragmentation blocked {member} for {ms}'
   slowNetwork: 'the network {members|to|between} {members} was probably slow or lossy: peer round trips took up to {peakMs}[ (usually {usualMs})]'
   quota: 'the database reached its quota ({bytes} of {quotaBytes})[, and etcd rejected {count} writes]'
   descriptors: '{member} ran out of file descriptors for new connections ({count} open, limit {limit})'
   writeFlood: 'clients flooded the cluster with writes: up to {peakPerSec} (usually {usualPerSec})[, and up to {bytes}/s of requests]'
+  largeWrites: 'clients sent unusually large requests: up to {peakBytes}/s (usually {usualBytes}/s)'
   heavyReads: 'clients read heavily from {member}: it sent up to {peakBytes}/s (usually {usualBytes}/s)[, and served range requests at up to {peakPerSec}]'
   noQuorum: 'the cluster had no quorum for about {ms}, and could not accept writes'
   noLeader: 'the cluster had no leader for about {ms}, and could not accept writes'
@@ -66,6 +72,7 @@ titles:
   paused: Process paused
   unreachable: Member unreachable
   partitioned: Network partition
+  flapping: Unreliable network
   split: Network partition
   quota: Quota exceeded
   descriptors: Out of file descriptors
@@ -95,6 +102,7 @@ remedies:
   paused: 'Look for a VM snapshot or live migration, a frozen container, swapping or SIGSTOP at that time. If "journalctl" on the node has the same gap for other services, the whole node was paused.'
   unreachable: 'Check the network and firewall of the node at that time. If "journalctl" on the node has a gap, the whole node was paused instead.'
   partitioned: Look for firewall, network policy or routing changes at that time that affected the peer port (usually 2380) of the member.
+  flapping: 'Check the node for packet loss ("ip -s link", "nstat -az TcpRetransSegs"), and the network for congestion at that time.'
   split: Look for firewall, network policy or routing changes at that time that affected the peer port (usually 2380).
   quota: 'Run "bench check --contents" against the cluster. It shows what fills the database, and whether the NOSPACE alarm is still active.'
   descriptors: Find the client that opened so many connections, or raise the limit (LimitNOFILE).
@@ -116,7 +124,7 @@ remedies:
 nodes:
   full:
     cause: 'The probable cause is a full disk: a file system on the {members|node|nodes} of {members} had run out of space'
-    normal: 'no file system of the node was full'
+    normal: 'no disk-backed file system of the node was full'
     remedy: 'Check with "df -h" whether the data directory is on that file system (node_filesystem_avail_bytes), and find what filled it. "bench check --log FILE" on the member''s server log shows why etcd exited.'
   memory:
     cause: 'The probable cause is memory pressure: the {members|node|nodes} of {members} stalled waiting for memory {share} of the time (usually {usualShare})'
@@ -153,6 +161,8 @@ levels:
   slowDisk: 'the mean WAL fsync on {members} usually took {usualMs}, which is above the limit of {limitMs}'
   network: 'peer round trips usually took {usualMs}'
   slowNetwork: 'peer round trips usually took {usualMs}, which is above the limit of {limitMs}'
+  brieflySlowNetwork: 'peer round trips took {usualMs} in this short period, which is above the limit of {limitMs}'
+  fewRoundTrips: too few peer round trips were measured outside incidents to know their usual value
   quota: 'the database used {share} of its quota at the end of the period'
   load: 'writes usually arrived at {usualPerSec}, and at most at {peakPerSec}'
   requests: '{count} {count|request|requests} failed'

@@ -61,12 +61,12 @@ function partitions(history: History, member: MemberHistory): readonly PeriodEve
         .others(member)
         .every((other) => stepsOf(history.widen(span, 1)).every((i) => history.up(other, i) === 1));
       if (!outlastsElection(history, seconds) && !(isUnheard && isAlone && seconds >= leaderlessSecondsMin)) return [];
-      return {
-        kind: 'partitioned' as const,
-        members: [member],
-        span,
-        summary: text.events.partitioned({ member, ms: seconds * 1e3 }),
-      };
+      // A partitioned member does not regain its leader in between. The first and last steps are partial in any case.
+      const contacts = stepsOf(span)
+        .slice(1, -1)
+        .filter((i) => (own[i] ?? 0) > 0).length;
+      const kind = contacts >= Math.max(2, (span.to - span.from) / 3) ? 'flapping' : 'partitioned';
+      return { kind, members: [member], span, summary: text.events[kind]({ member, ms: seconds * 1e3 }) } as const;
     });
 }
 
@@ -94,7 +94,7 @@ function leaderlessTimes(history: History, outages: readonly PeriodEvent[]): rea
       const isQuorumLost = stepsOf(span).some(lacksQuorum);
       if (!isQuorumLost && !outlastsElection(history, seconds)) return [];
       const summary = (isQuorumLost ? text.events.noQuorum : text.events.noLeader)({ ms: seconds * 1e3 });
-      const event = { kind: 'noLeader', members: [], span, summary } as const;
+      const event = { kind: 'noLeader', members: [], span, summary, isQuorumLost } as const;
       // Members that run and can reach each other elect a leader within seconds.
       const isSplit =
         size > 1 &&

@@ -5,7 +5,7 @@ import { text } from '../../troubles/text/period.gen.ts';
 import type { Cause } from '../answer.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import type { Profile } from '../profiles.ts';
-import { eventKinds } from './events.ts';
+import { eventKinds, type PeriodEvent } from './events.ts';
 import { type History, known, type Span, total } from './history.ts';
 import type { Occurrence, PeriodIncident } from './incidents.ts';
 import { findNodeCause, membersOf, ruledOutByNodes } from './nodes.ts';
@@ -27,11 +27,25 @@ export function formatSpan(history: History, { from, to }: Span): string {
   return text.span({ from: start, to: start.slice(0, -8) === end.slice(0, -8) ? end.slice(-8) : end });
 }
 
-export function describeOccurrence(history: History, { roots, span, isOngoing }: Occurrence): string {
+export function describeOccurrence(history: History, occurrence: Occurrence): string {
+  const { roots, span, isOngoing } = occurrence;
   const when = isOngoing
     ? text.since({ from: formatTime(history, history.startMs(span.from)) })
     : formatSpan(history, span);
-  return text.occurrence({ when, what: roots.map(({ summary }) => summary).join('; ') });
+  const what = roots.map(({ summary }) => summary).join('; ');
+  const loss = quorumLossOf(occurrence);
+  return text.occurrence({ when, what: loss ? text.quorumLost({ loss: loss.summary, what }) : what });
+}
+
+/** It matters more to the reader than its cause. */
+function quorumLossOf({ effects }: Occurrence): PeriodEvent | undefined {
+  return effects.find(({ isQuorumLost }) => isQuorumLost === true);
+}
+
+export function titleOf({ kind, occurrences }: PeriodIncident): string {
+  const title = text.titles[kind];
+  if (!occurrences.every(quorumLossOf)) return title;
+  return text.quorumLostTitle({ title: kind === 'down' ? null : title });
 }
 
 export function causeOf(history: History, { kind, members, occurrences }: PeriodIncident, profile: Profile): Cause {
@@ -66,15 +80,18 @@ export function causeOf(history: History, { kind, members, occurrences }: Period
 }
 
 /** One clause for each kind of effect, preferably about a major event. A minor one on another member is probably unrelated. */
-function describeEffects({ roots, effects }: Occurrence): readonly string[] {
+function describeEffects(occurrence: Occurrence): readonly string[] {
+  const { roots } = occurrence;
+  const effects = occurrence.effects.filter((effect) => effect !== quorumLossOf(occurrence));
   const names = roots.flatMap(({ members }) => members.map(({ name }) => name));
   const related = effects.filter(
     ({ isMinor, members }) =>
       isMinor !== true || names.length === 0 || members.every(({ name }) => names.includes(name)),
   );
-  return [...groupBy(related, ({ kind }) => kind).values()]
-    .map((same) => (same.find(({ isMinor }) => isMinor !== true) ?? same[0]!).summary)
-    .slice(0, effectsMax);
+  const clauses = [...groupBy(related, ({ kind }) => kind).values()].map(
+    (same) => (same.find(({ isMinor }) => isMinor !== true) ?? same[0]!).summary,
+  );
+  return [...new Set(clauses)].slice(0, effectsMax);
 }
 
 function ruledOut(history: History, occurrence: Occurrence, profile: Profile): NonNullable<Cause['ruledOut']> {

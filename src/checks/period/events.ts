@@ -18,6 +18,7 @@ export interface PeriodEvent {
   readonly isMinor?: boolean;
   /** Less certain than other events of its kind. */
   readonly isInferred?: true;
+  readonly isQuorumLost?: boolean;
   /** How many times it happened, for restarts, leader changes and late heartbeats. */
   readonly count?: number;
 }
@@ -58,6 +59,7 @@ const kinds = {
   paused: kind('standstill', 'thin-margin', 'members', 'up', 'unknown'),
   unreachable: kind('cut-off', 'thin-margin', 'network', 'up', 'likely'),
   partitioned: { ...kind('cut-off', 'thin-margin', 'network', 'hasLeader'), lagSeconds: 20 },
+  flapping: { ...kind('cut-off', 'thin-margin', 'network', 'hasLeader', 'likely'), lagSeconds: 20, silenceSeconds: 10 },
   split: kind('no-way-between', 'no-writes', 'network', 'hasLeader'),
   quota: { ...kind('quota', 'no-writes', 'quota', 'database'), silenceSeconds: 10 },
   descriptors: kind('few-descriptors', 'slow', 'load', 'openFiles'),

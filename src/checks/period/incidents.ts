@@ -3,6 +3,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import type { TroubleId } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/period.gen.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { catalogue, type Graph } from '../diagnosis/graph.ts';
 import type { Abnormal } from '../diagnosis/observation.ts';
@@ -79,7 +80,7 @@ export function diagnoseEvents(history: History, events: readonly PeriodEvent[])
   const observations = strongest(history, events).map((event) => observationOf(history, event));
   const found = diagnose<Observed>(observations, graph).map(({ root, effects }) => ({
     roots: [root.event],
-    effects: effects.map(({ event }) => event).sort(byKind),
+    effects: effects.map(({ event }) => asEffectOf(root.event, event)).sort((a, b) => byKind(a, b) || byTime(a, b)),
     span: root.event.span,
     isOngoing: root.interval!.isOngoing,
   }));
@@ -96,6 +97,14 @@ export function diagnoseEvents(history: History, events: readonly PeriodEvent[])
     incidents: incidents.sort((a, b) => rank(a) - rank(b)),
     minor: occurrences.filter((each) => !reported.has(each)).sort(byTime),
   };
+}
+
+/** etcd's fsync time includes the time in which the process did not run, so a healthy disk can appear slow. */
+function asEffectOf(root: PeriodEvent, effect: PeriodEvent): PeriodEvent {
+  const isDisk = effect.kind === 'slowDisk' || effect.kind === 'stalledDisk';
+  return isDisk && eventKinds[root.kind].check === 'cpu'
+    ? { ...effect, summary: text.events.delayedFsyncs({ members: effect.members }) }
+    : effect;
 }
 
 /** In the order that the engine expects. Of a kind with too many events, the major and the long ones are kept. */

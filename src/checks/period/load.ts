@@ -73,7 +73,11 @@ function writeFloods(history: History): readonly PeriodEvent[] {
     [bytes, writtenBytesMin],
   ]).map((span) => {
     const rates = { peakPerSec: peak(writes, span), usualPerSec: usual(writes), bytes: peak(bytes, span) || null };
-    return { kind: 'writeFlood', members: [], span, summary: text.events.writeFlood(rates) };
+    const summary =
+      rates.peakPerSec > Math.max(writesPerSecMin, rates.usualPerSec * factorMin)
+        ? text.events.writeFlood(rates)
+        : text.events.largeWrites({ peakBytes: peak(bytes, span), usualBytes: usual(bytes) });
+    return { kind: 'writeFlood', members: [], span, summary };
   });
 }
 

@@ -88,7 +88,7 @@ const conditions: readonly Condition[] = [
   {
     id: 'retransmits',
     problem: 'packet-loss',
-    explains: ['slowNetwork'],
+    explains: ['slowNetwork', 'flapping'],
     measure: shareOf('nodeRetransmits', 'nodeSegments'),
     abnormalMin: network.limits.retransmitShareMin,
     normalMax: network.limits.retransmitShareMin / 20,

@@ -7,7 +7,19 @@ import type { Normal } from '../diagnosis/observation.ts';
 import type { Profile } from '../profiles.ts';
 import { failureCounts } from './consensus.ts';
 import type { PeriodCheck } from './events.ts';
-import { added, combine, type History, known, largest, peak, quantile, type Span, total, usual } from './history.ts';
+import {
+  added,
+  combine,
+  contains,
+  type History,
+  known,
+  largest,
+  peak,
+  quantile,
+  type Span,
+  total,
+  usual,
+} from './history.ts';
 import { fsyncMs, roundTripMs } from './latencies.ts';
 import { quotaShares, writeRates } from './load.ts';
 import { throttledShares } from './resources.ts';
@@ -16,6 +28,11 @@ type Measure = (history: History, member: MemberHistory) => Values | undefined;
 
 /** Fewer values may all be the aftermath of an outage. */
 const roundTripsMin = 10;
+
+/** After an incident, etcd's smoothed round trip decays slowly. */
+const aftermathSeconds = 60;
+/** In less time, the decay of an incident before the period could pass for the usual value. */
+const levelSecondsMin = 600;
 
 const roundTrips: Measure = (_, { peers }) => combine(Object.values(peers).map(roundTripMs), largest);
 const sentRates: Measure = (history, member) => history.perSecond(member, 'sentBytes');
@@ -47,8 +64,16 @@ export function normalDuring(history: History, span: Span, profile: Profile): re
   });
 }
 
-/** The result of each check if it found no incident. A level that is bad throughout the period is a warning. */
-export function judgeLevels(history: History, profile: Profile): Readonly<Record<PeriodCheck, CheckJudgement>> {
+/** The result of each check if it found no incident. A level that is bad outside the `incidents` is a warning. */
+export function judgeLevels(
+  history: History,
+  profile: Profile,
+  incidents: readonly Span[],
+): Readonly<Record<PeriodCheck, CheckJudgement>> {
+  const outside = (values: Values | undefined, afterSeconds: number): Values => {
+    const spans = incidents.map((span) => history.widen(span, 1, afterSeconds));
+    return history.map((i) => (spans.some((span) => contains(span, i)) ? null : (values?.[i] ?? null)));
+  };
   const judge = (
     check: PeriodCheck,
     measure: Measure,
@@ -64,7 +89,7 @@ export function judgeLevels(history: History, profile: Profile): Readonly<Record
       : { status: 'pass', ...judgeValues(values) };
   };
   const above = (measure: Measure, limit: number): readonly MemberHistory[] =>
-    history.members.filter((member) => quantile(measure(history, member), 0.5) > limit);
+    history.members.filter((member) => quantile(outside(measure(history, member), 1), 0.5) > limit);
   return {
     members: judge(
       'members',
@@ -86,10 +111,21 @@ export function judgeLevels(history: History, profile: Profile): Readonly<Record
     cpu: judge('cpu', throttledShares, (values) => ({ evidence: text.normal.throttled({ share: peak(values) }) })),
     network: judge('network', roundTrips, (values) => {
       const limitMs = clusterRules['round-trip'].limits.roundTripMsMax;
-      const facts = { usualMs: usual(values), limitMs };
-      return facts.usualMs > limitMs && known(values).length >= roundTripsMin
+      const calm = outside(values, aftermathSeconds);
+      const count = known(calm).length;
+      const facts = { usualMs: usual(calm), limitMs };
+      if (count > 0 && facts.usualMs <= limitMs) return { evidence: text.levels.network(facts) };
+      if (count < roundTripsMin) return { evidence: text.levels.fewRoundTrips };
+      const calmSeconds =
+        known(
+          outside(
+            history.map(() => 1),
+            aftermathSeconds,
+          ),
+        ).length * history.stepSeconds;
+      return calmSeconds >= levelSecondsMin
         ? { status: 'warn', evidence: text.levels.slowNetwork(facts) }
-        : { evidence: text.levels.network(facts) };
+        : { status: 'warn', evidence: text.levels.brieflySlowNetwork(facts), remedy: text.checkLonger };
     }),
     quota: judge('quota', quotaShares, (values) => {
       const share = known(values).at(-1)!;

@@ -4,7 +4,7 @@ import { clusterRules, periodRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/period.gen.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import type { PeriodEvent } from './events.ts';
-import { type History, known, overlap, peak, quantile, type Span, total, usual } from './history.ts';
+import { type History, known, overlap, peak, quantile, type Span, stepsOf, total, usual } from './history.ts';
 import { commitMs, fsyncMs, fsyncsOver, scrapeMs } from './latencies.ts';
 
 const { sustainedSecondsMin } = periodRules.requests.limits;
@@ -175,6 +175,12 @@ function slowScrapes(history: History, member: MemberHistory): readonly PeriodEv
         !isDiskBound &&
         (isDelayed(fsyncs) || isDelayed(commits) || isCapped || total(member.series.lateHeartbeats, span) > 0)
       );
+    })
+    .map((span) => {
+      // Ordinary jitter just above the threshold must not extend a severe episode.
+      const edge = Math.max(threshold, quantile(scrapes, 0.75, span) / scrapeFactorMin);
+      const steps = stepsOf(span).filter((i) => (scrapes[i] ?? 0) > edge);
+      return { from: steps[0]!, to: steps.at(-1)! };
     })
     .map((span) => ({
       kind: 'starved',

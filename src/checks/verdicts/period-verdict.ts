@@ -11,7 +11,7 @@ import { type Finding, findingOf } from '../check.ts';
 import { chartsOf } from '../period/charts.ts';
 import { findConsensusEvents } from '../period/consensus.ts';
 import { type Coverage, coverageOf } from '../period/coverage.ts';
-import { causeOf, describeOccurrence, formatSpan } from '../period/describe.ts';
+import { causeOf, describeOccurrence, formatSpan, titleOf } from '../period/describe.ts';
 import { eventKinds, type PeriodCheck } from '../period/events.ts';
 import { cover, History, total } from '../period/history.ts';
 import { diagnoseEvents, type Occurrence, type PeriodIncident } from '../period/incidents.ts';
@@ -35,7 +35,8 @@ export function judgePeriod(evidence: PeriodEvidence, profile: Profile): Answer 
   ];
   const { incidents, minor } = diagnoseEvents(history, [...events, ...findSlowLinks(history, events)]);
   const causes = incidents.map((incident) => causeOf(history, incident, profile));
-  const levels = Object.entries(judgeLevels(history, profile)).map(([id, level]) =>
+  const spans = incidents.flatMap(({ occurrences }) => occurrences.map(({ span }) => span));
+  const levels = Object.entries(judgeLevels(history, profile, spans)).map(([id, level]) =>
     findingOf(periodRules[id as PeriodCheck], level),
   );
   const findings = levels.map((level) => withIncidents(level, incidents, causes));
@@ -90,14 +91,14 @@ function headline(history: History, { shortfall }: Coverage, incidents: readonly
 
 function periodBlock(history: History, incidents: readonly PeriodIncident[]): Period {
   const shown = incidents.map((incident): Incident => {
-    const { kind, members, occurrences } = incident;
+    const { members, occurrences } = incident;
     const { from, to } = cover(occurrences.map(({ span }) => span));
     const stopsWrites = occurrences
       .flatMap(({ roots, effects }) => [...roots, ...effects])
       .some((event) => eventKinds[event.kind].effect === 'no-writes');
     return {
       ...{ fromMs: history.startMs(from), toMs: history.endMs(to), isOngoing: isOngoing(incident), members },
-      title: text.titles[kind],
+      title: titleOf(incident),
       occurrences: occurrences.map(({ span }) => ({
         fromMs: history.startMs(span.from),
         toMs: history.endMs(span.to),

@@ -27,6 +27,7 @@ type Find = (
 ) => Promise<readonly Series[]>;
 
 const anyPort = '(:[0-9]+)?';
+const buildLabels = ['branch', 'goarch', 'goos', 'goversion', 'revision', 'tags', 'version'];
 const unameLabels = ['domainname', 'machine', 'nodename', 'release', 'sysname', 'version'];
 
 /** `members` has the label sets of each member's targets. A query that fails costs only its join. */
@@ -48,12 +49,20 @@ export async function joinMembers(
   ]);
   const places = members.map((member) => placeOf(member, [...podsByName, ...podsByAddress], nodes));
   const [hosts, pods] = [places.flatMap(({ hosts }) => hosts), places.map(({ pod }) => pod?.name)];
-  const [exporters, unames, ...containers] = await Promise.all([
+  const [boots, builds, unames, ...containers] = await Promise.all([
     find('node_boot_time_seconds', 'instance', hosts, anyPort),
+    find('node_exporter_build_info', 'instance', hosts, anyPort),
     find('node_uname_info', 'nodename', hosts),
     find('container_cpu_usage_seconds_total', 'pod', pods),
     find('kube_pod_container_status_restarts_total', 'pod', pods),
   ]);
+  // Any collector of node_exporter may be disabled, and a keep list may drop its build info.
+  const exporters = [
+    ...boots,
+    ...builds
+      .filter((build) => !boots.some(({ labels }) => hostOf(labels) === hostOf(build.labels)))
+      .map(({ labels, samples }) => ({ labels: withoutLabels(labels, buildLabels), samples })),
+  ];
   return places.map((place) => ({
     node: exporterAt(place, exporters, unames),
     container: containerAt(place, containers.flat()),
