@@ -7,7 +7,7 @@ import { addGap, type Credentials, describeKey, readCredentials } from './client
 import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { clientUrlOf, forwardablePortsOf, peerUrlsOf, usesTls } from './pod-addresses.ts';
-import { PodTunnels } from './pod-tunnels.ts';
+import { PodHost } from './pod-host.ts';
 import { attempt } from './session.ts';
 
 export interface ClientAccess extends Credentials {
@@ -45,7 +45,7 @@ export async function openClientAccess(
   }
   const credentials = await readCredentials(session, model.namespace, { ...sources, isSecure }, given);
   if (credentials === null) return null;
-  const tunnels = new PodTunnels(session.kubectl, pods);
+  const tunnels = new PodHost(session.kubectl, pods);
   if (!(await openAhead(session, tunnels, pods))) {
     tunnels.close();
     return null;
@@ -71,13 +71,18 @@ export async function openClientAccess(
 }
 
 /** Starts the tunnels that every check needs, so that no request's timeout includes kubectl's startup. False if none opens. */
-async function openAhead(session: KubeSession, tunnels: PodTunnels, pods: readonly FoundPod[]): Promise<boolean> {
+async function openAhead(session: KubeSession, tunnels: PodHost, pods: readonly FoundPod[]): Promise<boolean> {
   const open = async (pod: FoundPod): Promise<boolean> => {
     const { client, peer } = forwardablePortsOf(pod);
     const request = { evidence: 'status', pod: pod.name, resource: 'pods/portforward', name: pod.name } as const;
     const [tunnel] = await Promise.all([
-      client[0] === undefined ? null : attempt(session, request, () => tunnels.open(pod, client[0]!)),
-      peer[0] === undefined ? null : tunnels.open(pod, peer[0]).catch(() => null),
+      client[0] === undefined ? null : attempt(session, request, () => tunnels.tunnelTo(pod, client[0]!).open()),
+      peer[0] === undefined
+        ? null
+        : tunnels
+            .tunnelTo(pod, peer[0])
+            .open()
+            .catch(() => null),
     ]);
     return tunnel !== null;
   };

@@ -2,29 +2,39 @@
 import { isIP } from 'node:net';
 import type { Address } from '../../client/dial.ts';
 import { type Endpoint, parseEndpoint } from '../../client/endpoint.ts';
-import { textAt } from '../../outputs/kubernetes/objects.ts';
+import { at, textAt } from '../../outputs/kubernetes/objects.ts';
 import { isLocal } from '../ask-servers.ts';
 import { endpointsOf } from '../metrics-routes.ts';
 import type { FoundPod } from './etcd-pods.ts';
 import { flagOf } from './pod-launch.ts';
 
-/** The listeners on loopback or on all addresses. A port-forward dials localhost, so it reaches no other. */
+/** RKE2 keeps its flags in a file on the node. These are its defaults. */
+const rke2Listeners: Readonly<Record<string, readonly string[]>> = {
+  'listen-client-urls': ['https://127.0.0.1:2379'],
+  'listen-peer-urls': ['https://127.0.0.1:2380'],
+  'listen-metrics-urls': ['http://127.0.0.1:2381'],
+};
+
 export interface ForwardablePorts {
   readonly client: readonly number[];
   readonly peer: readonly number[];
   readonly metrics: readonly Endpoint[];
 }
 
+/** Assumes etcd's default ports if the spec does not show the listeners. */
 export function forwardablePortsOf(pod: FoundPod): ForwardablePorts {
-  const portsOf = (flag: string, usual: number): readonly number[] => {
-    const listeners = urlsIn(pod, flag);
-    return listeners.length === 0 ? [usual] : listeners.filter(isLocal).map(({ port }) => port);
-  };
+  const portsOf = (flag: string, usual: number): readonly number[] =>
+    urlsOf(pod, flag).length === 0 ? [usual] : listenersOf(pod, flag).map(({ port }) => port);
   return {
     client: portsOf('listen-client-urls', 2379),
     peer: portsOf('listen-peer-urls', 2380),
-    metrics: [...urlsIn(pod, 'listen-metrics-urls'), ...urlsIn(pod, 'listen-client-http-urls')].filter(isLocal),
+    metrics: ['listen-metrics-urls', 'listen-client-http-urls'].flatMap((flag) => listenersOf(pod, flag)),
   };
+}
+
+/** The listeners of a flag on loopback or on all addresses. A port-forward dials localhost, so it reaches no other. */
+export function listenersOf(pod: FoundPod, flag: string): readonly Endpoint[] {
+  return isOfRke2(pod) ? endpointsOf(rke2Listeners[flag] ?? []) : urlsOf(pod, flag).filter(isLocal);
 }
 
 export function allPortsOf(pod: FoundPod): readonly number[] {
@@ -34,14 +44,14 @@ export function allPortsOf(pod: FoundPod): readonly number[] {
 
 /** Whether the client port uses TLS. Null if the spec does not show it. */
 export function usesTls(pod: FoundPod): boolean | null {
-  const [url] = [...urlsIn(pod, 'advertise-client-urls'), ...urlsIn(pod, 'listen-client-urls')];
+  const [url] = [...urlsOf(pod, 'advertise-client-urls'), ...urlsOf(pod, 'listen-client-urls')];
   return url?.secure ?? null;
 }
 
 /** An advertised client URL that only this pod has, or else one with its DNS name or IP address. Null if it has neither. */
 export function clientUrlOf(pod: FoundPod, pods: readonly FoundPod[], isSecure: boolean): Endpoint | null {
   const { client } = forwardablePortsOf(pod);
-  const advertised = urlsIn(pod, 'advertise-client-urls');
+  const advertised = urlsOf(pod, 'advertise-client-urls');
   const own = advertised.find((url) => client.includes(url.port) && podAt(url, pods) === pod);
   if (own !== undefined) return own;
   const subdomain = textAt(pod.object, 'spec.subdomain');
@@ -51,7 +61,7 @@ export function clientUrlOf(pod: FoundPod, pods: readonly FoundPod[], isSecure: 
 }
 
 export function peerUrlsOf(pod: FoundPod): readonly Endpoint[] {
-  return urlsIn(pod, 'initial-advertise-peer-urls');
+  return urlsOf(pod, 'initial-advertise-peer-urls');
 }
 
 /** Null unless exactly one pod has the address. That of a Service belongs to several. */
@@ -64,7 +74,7 @@ export function podAt({ host, port }: Address, pods: readonly FoundPod[]): Found
 }
 
 function hostsOf(pod: FoundPod): readonly (string | null)[] {
-  const urls = [...urlsIn(pod, 'advertise-client-urls'), ...peerUrlsOf(pod)];
+  const urls = [...urlsOf(pod, 'advertise-client-urls'), ...peerUrlsOf(pod)];
   return [...pod.state.addresses, ...urls.map(({ host }) => host)];
 }
 
@@ -72,6 +82,11 @@ function hostnameOf({ object, name }: FoundPod): string {
   return textAt(object, 'spec.hostname') ?? name;
 }
 
-function urlsIn({ launch }: FoundPod, flag: string): readonly Endpoint[] {
+/** Without Unix sockets. */
+export function urlsOf({ launch }: FoundPod, flag: string): readonly Endpoint[] {
   return endpointsOf(flagOf(launch, flag)?.split(',') ?? []).filter(({ host }) => host !== null);
+}
+
+export function isOfRke2({ launch, object }: FoundPod): boolean {
+  return at(object, 'metadata.labels.component') === 'etcd' && /\/rke2\//.test(flagOf(launch, 'config-file') ?? '');
 }

@@ -9,8 +9,8 @@ import { listAt, textAt } from '../../outputs/kubernetes/objects.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import type { ContainerUsage, Gap } from './kube-evidence.ts';
 import { KubectlError } from './kubectl.ts';
+import { isOfRke2, urlsOf } from './pod-addresses.ts';
 import { flagOf } from './pod-launch.ts';
-import { isOfRke2, urlsOf } from './pod-ports.ts';
 import type { PortProbe } from './pod-probe.ts';
 import { attempt, type KubeRequest } from './session.ts';
 

@@ -1,6 +1,8 @@
 /** What a member shows through a port-forward without a client certificate: its metrics, its health and its certificates. */
 import { sleep } from '../../base/clock.ts';
-import { dialDirectly, httpRequest, type HttpResponse } from '../../client/dial.ts';
+import { messageOf, systemCodeOf } from '../../base/failure.ts';
+import { type Dial, httpRequest, type HttpResponse } from '../../client/dial.ts';
+import { type Endpoint, parseEndpoint } from '../../client/endpoint.ts';
 import { scrapeBytesMax } from '../../metrics/scrape.ts';
 import { oneLine } from '../../outputs/kubernetes/messages.ts';
 import { parseScrapes, type SavedScrape } from '../../outputs/scrapes.ts';
@@ -9,12 +11,23 @@ import { certificateEvidence } from '../member-probe.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import type { PodProbe } from './kube-evidence.ts';
 import { type Kubectl, KubectlError } from './kubectl.ts';
-import { type PodPorts, portsOf, urlsOf } from './pod-ports.ts';
-import { PodTunnel, PortRefusedError } from './pod-tunnel.ts';
+import { isOfRke2, listenersOf, urlsOf } from './pod-addresses.ts';
+import { PodTunnel } from './pod-tunnel.ts';
 import { presentedCertificate } from './presented-certificate.ts';
 import { attempt } from './session.ts';
 
 export type PortProbe = Omit<PodProbe, 'etcdctl'>;
+
+interface PodPorts {
+  /** Serves /metrics and /health without TLS. */
+  readonly metrics: number | null;
+  /** Null without TLS. */
+  readonly clientTls: number | null;
+  readonly peerTls: number | null;
+}
+
+/** The container runtime reported that nothing listens on the port. */
+class PortRefusedError extends KubectlError {}
 
 const scrapePauseMs = 2_000;
 /** A throttled member needs seconds for a scrape. */
@@ -50,15 +63,15 @@ export class PodProber {
 
   /** One scrape and the health. */
   async sample(session: KubeSession): Promise<PortProbe> {
-    const { metrics, isGuess } = this.#ports;
-    if (metrics === null) {
+    if (this.#ports.metrics === null) {
       const message = 'etcd does not serve metrics on localhost without TLS';
       session.gaps.push({ evidence: 'metrics', pod: this.#pod.name, reason: 'not-found', right: null, message });
       return unknown;
     }
     const scrape = await this.#attempt(session, () =>
       this.#scrape().catch((thrown: unknown) => {
-        if (thrown instanceof PortRefusedError && !isGuess) return 'refused' as const;
+        // RKE2's port is only a guess.
+        if (thrown instanceof PortRefusedError && !isOfRke2(this.#pod)) return 'refused' as const;
         throw thrown;
       }),
     );
@@ -83,8 +96,10 @@ export class PodProber {
   /** /health writes to the Raft log in etcd 3.4, and on the client port of etcd 3.5 if the v2 API is enabled. */
   #healthProposes({ text }: SavedScrape): boolean {
     const minor = Number(/^etcd_server_version\{server_version="3\.(\d+)/m.exec(text)?.[1] ?? 0);
-    const isMetricsPort = urlsOf(this.#pod, 'listen-metrics-urls').some(({ port }) => port === this.#ports.metrics);
-    return minor < 5 || (minor === 5 && !isMetricsPort && !this.#ports.isGuess);
+    const isMetricsPort = listenersOf(this.#pod, 'listen-metrics-urls').some(
+      ({ port }) => port === this.#ports.metrics,
+    );
+    return minor < 5 || (minor === 5 && !isMetricsPort);
   }
 
   async #health(): Promise<PodProbe['health']> {
@@ -108,7 +123,7 @@ export class PodProber {
     ] as const) {
       if (port === null) continue;
       const certificate = await this.#attempt(session, () =>
-        this.#tunnel.use(port, (local) => presentedCertificate(local, requestTimeoutMs)),
+        this.#use(port, (local, dial) => presentedCertificate(local, dial, requestTimeoutMs)),
       );
       if (certificate === null) break;
       const hosts = urlsOf(this.#pod, flag).flatMap(({ host }) => host ?? []);
@@ -120,12 +135,41 @@ export class PodProber {
   }
 
   #get(path: string): Promise<HttpResponse> {
-    const options = { dial: dialDirectly, tls: null, timeoutMs: requestTimeoutMs, bytesMax: scrapeBytesMax, path };
-    return this.#tunnel.use(this.#ports.metrics!, (local) => httpRequest(local, options));
+    const options = { tls: null, timeoutMs: requestTimeoutMs, bytesMax: scrapeBytesMax, path };
+    return this.#use(this.#ports.metrics!, (local, dial) => httpRequest(local, { ...options, dial }));
+  }
+
+  /** Throws a KubectlError. Retries once, because a load balancer drops the connections to an API server that has lost its etcd. */
+  async #use<T>(port: number, talk: (local: Endpoint, dial: Dial) => Promise<T>, isRetry = false): Promise<T> {
+    try {
+      await this.#tunnel.open();
+      return await talk(parseEndpoint(`127.0.0.1:${port}`), (_, signal) => this.#tunnel.dial(port, signal));
+    } catch (thrown) {
+      this.#tunnel.close();
+      const code = systemCodeOf(thrown);
+      if (code === 'ECONNREFUSED') throw new PortRefusedError(`nothing listens on port ${port}`);
+      const isOfKubectl = thrown instanceof KubectlError;
+      const isDropped = isOfKubectl ? /\bEOF\b|connection reset/.test(thrown.message) : code === 'TUNNEL_FAILED';
+      if (isDropped && !isRetry) return this.#use(port, talk, true);
+      if (isOfKubectl) throw thrown;
+      throw new KubectlError(isDropped ? 'the port-forward was interrupted' : `port ${port}: ${messageOf(thrown)}`);
+    }
   }
 
   #attempt<T>(session: KubeSession, send: () => Promise<T>): Promise<T | null> {
     const { name } = this.#pod;
     return attempt(session, { evidence: 'metrics', pod: name, resource: 'pods/portforward', name }, send);
   }
+}
+
+function portsOf(pod: FoundPod): PodPorts {
+  const portIn = (flag: string, secure: boolean): number | null =>
+    listenersOf(pod, flag).find((url) => url.secure === secure)?.port ?? null;
+  // With --listen-client-http-urls, the client port serves only gRPC.
+  const httpFlag = urlsOf(pod, 'listen-client-http-urls').length > 0 ? 'listen-client-http-urls' : 'listen-client-urls';
+  return {
+    metrics: portIn('listen-metrics-urls', false) ?? portIn(httpFlag, false),
+    clientTls: portIn('listen-client-urls', true),
+    peerTls: portIn('listen-peer-urls', true),
+  };
 }

@@ -1,65 +1,87 @@
-/** A port-forward to one pod that is reopened when needed. It distinguishes a closed port in the pod from a failure of the tunnel. */
-import { sleep } from '../../base/clock.ts';
+/** A port-forward to one pod, reopened when it is next needed. It distinguishes a closed port in the pod from a failure of the tunnel. */
+import type { Socket } from 'node:net';
+import { nowMs, orAborted } from '../../base/clock.ts';
 import { messageOf } from '../../base/failure.ts';
-import { type Endpoint, parseEndpoint } from '../../client/endpoint.ts';
+import { dialDirectly } from '../../client/dial.ts';
+import { tunnelError } from '../tunnel.ts';
+import { forwardedSocket } from './forwarded-socket.ts';
 import { type Kubectl, KubectlError, type PodName, type Tunnel } from './kubectl.ts';
 
-/** The container runtime reported that nothing listens on the port. */
-export class PortRefusedError extends KubectlError {}
+/** kubectl exits within milliseconds after it has closed the connections of a broken tunnel. */
+const exitMs = 1_000;
+/** Collectors retry at once. For this long they get the same error, instead of a new kubectl each. */
+const holdOffMs = 3_000;
 
-class TunnelDroppedError extends KubectlError {}
-
-const droppedConnection = /\bEOF\b|connection reset/;
-const refusal = /error forwarding port \d+.*connection refused/i;
-/** kubectl closes the local connection first, and then prints why and exits. */
-const exitDelayMs = 1_000;
+interface Forward {
+  readonly tunnel: Promise<Tunnel>;
+  /** When another kubectl may be started. */
+  reopensAtMs: number;
+}
 
 export class PodTunnel {
-  readonly #open: () => Promise<Tunnel>;
-  #tunnel: Tunnel | null = null;
+  readonly #name: string;
+  readonly #start: () => Promise<Tunnel>;
+  #forward: Forward | null = null;
 
-  constructor(kubectl: Kubectl, pod: PodName, ports: readonly number[]) {
-    this.#open = () => kubectl.forward(pod, ports);
+  /** One refused connection closes all `ports`. */
+  constructor(kubectl: Pick<Kubectl, 'forward'>, pod: PodName, ports: readonly number[]) {
+    this.#name = pod.name;
+    this.#start = () => kubectl.forward(pod, ports);
   }
 
-  /** Calls `talk` with the local end of the pod's port. Throws a KubectlError. One call at a time. */
-  use<T>(port: number, talk: (local: Endpoint) => Promise<T>): Promise<T> {
-    // A load balancer drops the connections to an API server that has lost its etcd, and sends the next one elsewhere.
-    return this.#useOnce(port, talk).catch((thrown: unknown) => {
-      if (thrown instanceof TunnelDroppedError) return this.#useOnce(port, talk);
-      throw thrown;
+  /** Call it before a request whose timeout must not include kubectl's startup. Rejects with a KubectlError. */
+  open(): Promise<Tunnel> {
+    if (this.#forward !== null && nowMs() < this.#forward.reopensAtMs) return this.#forward.tunnel;
+    const forward: Forward = { tunnel: this.#start(), reopensAtMs: Infinity };
+    this.#forward = forward;
+    void forward.tunnel
+      .then(async ({ closed }) => isRefusal(await closed))
+      .catch(() => true)
+      .then((holdsOff) => (forward.reopensAtMs = nowMs() + (holdsOff ? holdOffMs : 0)));
+    return forward.tunnel;
+  }
+
+  /** The dial or the socket fails with ECONNREFUSED only if Kubernetes says that nothing listens, and otherwise with TUNNEL_FAILED. */
+  async dial(port: number, signal: AbortSignal): Promise<Socket> {
+    const tunnel = await orAborted(this.open(), signal).catch((thrown: unknown) => {
+      const isGone = thrown instanceof KubectlError && thrown.reason === 'not-found';
+      throw isGone ? refused() : this.#errorFrom(messageOf(thrown));
     });
+    if (tunnel === null) throw this.#errorFrom('kubectl did not open it in time');
+    const whyClosed = async (): Promise<Error | null> => {
+      const message = await orAborted(tunnel.closed, AbortSignal.timeout(exitMs));
+      return message === null ? null : this.#errorFrom(message);
+    };
+    // After kubectl has exited, another program may get its local port.
+    const exited = await Promise.race([tunnel.closed, Promise.resolve(null)]);
+    if (exited !== null) throw this.#errorFrom(exited);
+    const local = { host: '127.0.0.1', port: tunnel.localPorts.get(port)!, socketPath: null };
+    const socket = await dialDirectly(local, signal).catch(async (thrown: unknown) => {
+      throw (await whyClosed()) ?? this.#errorFrom(messageOf(thrown));
+    });
+    return forwardedSocket(socket, whyClosed);
   }
 
+  /** Stops kubectl. The next `open` or `dial` starts a new one. */
   close(): void {
-    this.#tunnel?.close();
-    this.#tunnel = null;
+    void this.#forward?.tunnel.then((open) => open.close()).catch(() => {});
+    this.#forward = null;
   }
 
-  async #useOnce<T>(port: number, talk: (local: Endpoint) => Promise<T>): Promise<T> {
-    const tunnel = this.#tunnel ?? (await this.#connect());
-    try {
-      return await talk(parseEndpoint(`127.0.0.1:${tunnel.localPorts.get(port)}`));
-    } catch (thrown) {
-      const delay = new AbortController();
-      const stderr = await Promise.race([tunnel.closed, sleep(exitDelayMs, delay.signal)]);
-      delay.abort();
-      this.close();
-      if (typeof stderr !== 'string') throw new KubectlError(`port ${port}: ${messageOf(thrown)}`);
-      if (refusal.test(stderr)) throw new PortRefusedError(`nothing listens on port ${port}`);
-      throw new TunnelDroppedError('the port-forward was interrupted');
-    }
+  #errorFrom(message: string): Error {
+    if (isRefusal(message)) return refused();
+    const lastLine = message.split('\n').at(-1)!;
+    return tunnelError(
+      `the port-forward to ${this.#name} failed: ${lastLine.replace(/^error: /, '') || 'kubectl exited'}`,
+    );
   }
+}
 
-  async #connect(): Promise<Tunnel> {
-    const tunnel = await this.#open().catch((thrown: unknown) => {
-      const isDropped = thrown instanceof KubectlError && droppedConnection.test(thrown.message);
-      throw isDropped ? new TunnelDroppedError(thrown.message) : thrown;
-    });
-    this.#tunnel = tunnel;
-    void tunnel.closed.then(() => {
-      if (this.#tunnel === tunnel) this.#tunnel = null;
-    });
-    return tunnel;
-  }
+/** A connection that the API server or a kubelet refuses has the same words, but not the runtime's `forwarding` before them. */
+function isRefusal(message: string): boolean {
+  return /error forwarding port \d+ to pod .*connection refused|pod is not running/i.test(message);
+}
+
+function refused(): Error {
+  return Object.assign(new Error('connection refused'), { code: 'ECONNREFUSED' });
 }

@@ -3,13 +3,13 @@
  * certificate", which a later check could mistake for a misconfigured client. An abandoned one is logged as EOF, like a TCP probe.
  */
 import type { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { Duplex } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { connect, type TLSSocket } from 'node:tls';
-import { type Address, dialDirectly, withSocket } from '../../client/dial.ts';
+import { type Address, type Dial, withSocket } from '../../client/dial.ts';
 
-export function presentedCertificate(address: Address, timeoutMs: number): Promise<X509Certificate> {
-  return withSocket(address, { dial: dialDirectly, tls: null, timeoutMs }, async (socket, signal) => {
+export function presentedCertificate(address: Address, dial: Dial, timeoutMs: number): Promise<X509Certificate> {
+  return withSocket(address, { dial, tls: null, timeoutMs }, async (socket, signal) => {
     let client: TLSSocket | undefined = undefined;
     let certificate: X509Certificate | undefined;
     const relay = new Duplex({
@@ -24,9 +24,7 @@ export function presentedCertificate(address: Address, timeoutMs: number): Promi
     socket.on('data', (chunk) => relay.push(chunk));
     client = connect({ socket: relay, rejectUnauthorized: false, ALPNProtocols: ['h2', 'http/1.1'] });
     client.on('error', () => socket.end());
-    // Waits for the server to close, because kubectl exits if a connection is reset.
-    await once(socket, 'close', { signal }).catch(() => {});
-    client.destroy();
+    await finished(socket, { readable: false, signal }).finally(() => client.destroy());
     if (certificate === undefined) throw new Error('the TLS handshake failed');
     return certificate;
   });

@@ -8,8 +8,8 @@ import { openClientAccess } from '../../../src/collect/kube/client-access.ts';
 import type { Credentials } from '../../../src/collect/kube/client-credentials.ts';
 import type { FoundPod, KubeSession } from '../../../src/collect/kube/etcd-pods.ts';
 import { type Kubectl, KubectlError, type Tunnel } from '../../../src/collect/kube/kubectl.ts';
+import { PodHost } from '../../../src/collect/kube/pod-host.ts';
 import { launchOfPod } from '../../../src/collect/kube/pod-launch.ts';
-import { PodTunnels } from '../../../src/collect/kube/pod-tunnels.ts';
 import { fromPod } from '../../../src/outputs/kubernetes/objects.ts';
 import { TestCa } from '../../tools/certificates.ts';
 
@@ -164,7 +164,7 @@ describe('tunnels', () => {
       const [outcome = null] = outcomes.splice(0, 1);
       return outcome instanceof KubectlError ? Promise.reject(outcome) : fakeTunnel(outcome);
     };
-    const tunnels = new PodTunnels({ forward }, [await podOf({}), await podOf({}, 'etcd-1')]);
+    const tunnels = new PodHost({ forward }, [await podOf({}), await podOf({}, 'etcd-1')]);
     onTestFinished(() => tunnels.close());
     const options = { dial: tunnels.host.dial, tls: null, timeoutMs: 5_000, path: '/', bytesMax: 9 };
     const results = [];

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { dialDirectly } from '../../../src/client/dial.ts';
 import { findEtcdPods, type FoundPod, type KubeSession } from '../../../src/collect/kube/etcd-pods.ts';
 import { gatherPods } from '../../../src/collect/kube/gather-pods.ts';
 import { type Kubectl, KubectlError, type Tunnel } from '../../../src/collect/kube/kubectl.ts';
@@ -237,7 +238,7 @@ describe('probing', () => {
       const server = createTlsServer({ cert, key, maxVersion, requestCert: true });
       const aborted = once(server, 'tlsClientError');
       const address = { host: '127.0.0.1', port: await listen(server), socketPath: null };
-      expect((await presentedCertificate(address, 5_000)).subject).toContain('cp1');
+      expect((await presentedCertificate(address, dialDirectly, 5_000)).subject).toContain('cp1');
       expect((await aborted)[0]).toMatchObject({ code: 'ECONNRESET' });
     },
   );
