@@ -3,6 +3,7 @@ import { type EtcdLine, noFields } from './etcd-line.ts';
 import { type EventKind, type Facts, type LogEvent, readMessage } from './messages.ts';
 import type { OutsideKind } from './outside-messages.ts';
 import type { Runner } from './runners.ts';
+import type { Stamp } from './timestamps.ts';
 
 /** One event, or equal ones in a row. */
 export interface LogEntry {
@@ -141,10 +142,13 @@ export class ProcessLog implements ProcessPart {
     this.add(entryOf(event, stamp?.atMs ?? this.toMs));
   }
 
-  /** Go also ends so after a line of etcd that says the same better. */
-  addCrash(message: string): void {
+  /**
+   * Go also ends so after a line of etcd that says the same better. A process that rejects a flag logs no time at all, so it gets
+   * `wrapping`, the time that the kubelet or the journal has added.
+   */
+  addCrash(message: string, wrapping: Stamp | null): void {
     if (this.hasFailed) return;
-    const line: EtcdLine = { stamp: null, level: 'fatal', message, fields: noFields };
+    const line: EtcdLine = { stamp: this.toMs === 0 ? wrapping : null, level: 'fatal', message, fields: noFields };
     const at = this.entries.length;
     this.addLine(line, readMessage(line));
     this.crash = this.entries[at] ?? null;

@@ -101,7 +101,7 @@ export class LogStoryReader {
       if (unwrapped.program === '' && crash.test(unwrapped.text)) {
         const isOwn = isLastWord(unwrapped.text) || unwrapped.text.includes('etcd');
         const process = this.#origins.get(origin)?.at(-1) ?? (isOwn ? this.#processAt(origin, null) : undefined);
-        if (process !== undefined) return process.addCrash(unwrapped.text);
+        if (process !== undefined) return process.addCrash(unwrapped.text, this.#isPart ? null : unwrapped.stamp);
         this.#isLoose = true;
       }
       this.#otherLines++;
