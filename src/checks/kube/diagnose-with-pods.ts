@@ -60,8 +60,27 @@ export function diagnoseWithPods(
     ),
   );
   const causes = diagnosed.causes.map(withConfidence);
-  return { causes, findings: withoutRepeatedAdvice({ causes, findings: withoutAnsweredAdvice(diagnosed) }) };
+  return { causes, findings: withoutRepeatedAdvice({ causes, findings: withoutEffectAdvice(diagnosed) }) };
 }
+
+/** Once the reason why members are down is known, only its remedy applies, and not the advice to inspect or start them. */
+function withoutEffectAdvice(diagnosed: Diagnosed): readonly Finding[] {
+  const findings = withoutAnsweredAdvice(diagnosed);
+  const isAnswered = ({ id, members = [] }: Finding): boolean =>
+    diagnosed.causes.some(({ confidence, explains, reasons = [] }) => {
+      const cures = reasons.flatMap(({ remedy }) => remedy ?? []);
+      const curing = findings.filter(({ remedy }) => cures.some((cure) => remedy?.includes(cure))).map(({ id }) => id);
+      const coversAll = members.every((name) => reasons.some(({ member }) => member === name));
+      return (
+        confidence === 'confirmed' && explains.includes(id) && coversAll && curing.length > 0 && !curing.includes(id)
+      );
+    });
+  return findings.map((finding) =>
+    effectsOfDownMembers.includes(finding.id) && isAnswered(finding) ? { ...finding, remedy: null } : finding,
+  );
+}
+
+const effectsOfDownMembers = ['members', 'quorum-margin', 'unreachable'];
 
 /** Several findings often lead to the same next command. The report then shows it once for each cause. */
 function withoutRepeatedAdvice({ causes, findings }: Diagnosed): readonly Finding[] {
