@@ -1,4 +1,4 @@
-/** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Nothing writes to the Raft log. */
+/** `bench check --kube --every`. Between full checks it lists the pods and scrapes each member. Only a login writes to the Raft log. */
 import { ExitCode, Failure } from '../base/failure.ts';
 import type { Answer } from '../checks/answer.ts';
 import type { Beside } from '../checks/beside.ts';
@@ -15,7 +15,7 @@ import type { Kubectl } from '../collect/kube/kubectl.ts';
 import type { PortProbe } from '../collect/kube/pod-probe.ts';
 import { instanceOf, PodSampler, stateIn } from '../collect/kube/pod-sampler.ts';
 import { watchAsClient } from './check-every.ts';
-import { besideOf, findPods, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
+import { besideOf, findPods, needsPodCheck, openKubectl, type PodsEvidence, podsEvidenceOf } from './check-kube.ts';
 import { type Look, rejectSingleCheckFlags, type Watched, watchCluster, watchOptionsOf } from './check-watch.ts';
 import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
@@ -70,16 +70,18 @@ class WatchedPods implements Watched {
     this.#pods = pods;
     const instances = pods.map(instanceOf).join();
     if (this.#client?.instances !== instances) await this.#connect(session, instances);
-    if (this.#client !== null) {
-      return this.#client.watched.check().catch((thrown: unknown) => {
-        this.#disconnect(); // the next check reads the Secrets again, which may have been renewed
-        throw thrown;
-      });
-    }
+    return (this.#client && (await this.#checkAsClient(session, this.#client))) ?? this.#checkPods(session, pods);
+  }
+
+  async #checkPods(session: KubeSession, pods: readonly FoundPod[]): Promise<Answer> {
     const probes = await this.#sampler.probe(session, pods);
     const gathered = await gatherPods(session, pods, { probes, isRepeated: true });
-    this.#last = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
-    return judgeEvidence(this.#last, this.#profile);
+    const evidence = withoutSecrets(podsEvidenceOf(gathered)) as PodsEvidence;
+    const answer = judgeEvidence(evidence, this.#profile);
+    // Otherwise all earlier problems would seem resolved.
+    if (answer.verdict === 'INCONCLUSIVE' && probes.every(({ port }) => port === 'unknown')) throw noTunnel();
+    this.#last = evidence;
+    return answer;
   }
 
   async look(): Promise<Look> {
@@ -96,6 +98,18 @@ class WatchedPods implements Watched {
   close(): void {
     this.#sampler.close();
     this.#disconnect();
+  }
+
+  /** Null if the pods have to be checked without a client. */
+  async #checkAsClient(session: KubeSession, { watched, access }: Client): Promise<Answer | null> {
+    try {
+      return await watched.check();
+    } catch (thrown) {
+      // The next check reads the Secrets again, which may have been renewed.
+      if (await needsPodCheck(thrown, session, access, this.#typed.flags).finally(() => this.#disconnect()))
+        return null;
+      throw thrown;
+    }
   }
 
   async #sample(session: KubeSession, pods: readonly FoundPod[]): Promise<Look> {
@@ -119,6 +133,7 @@ class WatchedPods implements Watched {
     const access = await openClientAccess(session, this.#pods, this.#given);
     if (access === null) return;
     this.#sampler.close();
+    this.#last = null;
     const { user, host, metrics: finder } = access;
     const beside = async ({ members }: ClusterEvidence): Promise<Beside> =>
       besideOf(
@@ -136,6 +151,11 @@ class WatchedPods implements Watched {
   #newSession(): KubeSession {
     return { kubectl: this.#kubectl, reads: [], gaps: [] };
   }
+}
+
+function noTunnel(): Failure {
+  const message = 'the health of etcd is unknown: no member could be checked through a port-forward';
+  return new Failure('KUBE_PODS', message, { exitCode: ExitCode.inconclusive });
 }
 
 /** The last full check, with what the members' metrics have shown since the previous sample. */

@@ -4,7 +4,7 @@ import { ExitCode, Failure } from '../base/failure.ts';
 import type { Beside } from '../checks/beside.ts';
 import { settingsOf } from '../checks/config/settings.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
-import { ConnectFailure } from '../client/connect-failure.ts';
+import { isLoginRequired } from '../client/control.ts';
 import { gatherApiServer } from '../collect/kube/api-server.ts';
 import { type ClientAccess, openClientAccess } from '../collect/kube/client-access.ts';
 import { addGap } from '../collect/kube/client-credentials.ts';
@@ -95,7 +95,11 @@ async function examineAsClient(
 ): Promise<Evidence> {
   const { user, host } = client;
   const asking = askCluster(client, typed, user, undefined, host)
-    .catch((thrown: unknown) => evidenceOfFailure(thrown, session, client, typed.flags))
+    .catch(async (thrown: unknown) =>
+      (await needsPodCheck(thrown, session, client, typed.flags))
+        ? null
+        : ({ kind: 'silence', evidence: await silenceOf(thrown as Failure, client, host) } as const),
+    )
     .finally(() => client.close());
   const members = asking.then(
     (asked) => (asked?.kind === 'cluster' ? asked.evidence.members : []),
@@ -107,27 +111,29 @@ async function examineAsClient(
   return examinePods(session, pods);
 }
 
-/** Null, with a gap, if the failure says nothing about the cluster, and the pods can still be checked without a client. */
-async function evidenceOfFailure(
+/**
+ * Whether the pods should be checked without a client, because the client's failure says nothing about the cluster. If so, this adds
+ * a gap. If not, no member responds. Throws all other errors.
+ */
+export async function needsPodCheck(
   thrown: unknown,
   session: KubeSession,
   client: ClientAccess,
   flags: TypedFlags,
-): Promise<Extract<Evidence, { readonly kind: 'silence' }> | null> {
+): Promise<boolean> {
   if (!(thrown instanceof Failure)) throw thrown;
-  // The Secret may be out of date, or authentication may have been enabled by hand.
-  if (thrown.code === 'AUTH' && !flags.has('user')) {
+  const addStatusGap = (message: string): void =>
+    void session.gaps.push({ evidence: 'status', pod: null, reason: 'failed', right: null, message });
+  if (thrown.exitCode === ExitCode.unreachable) {
+    if (!(await client.isTunnelFailure(thrown))) return false;
+    addStatusGap('no member responded through its port-forward');
+  } else if (client.user !== null && isLoginRequired(thrown)) {
+    addStatusGap('etcd did not complete the login, which needs a quorum');
+  } else if (thrown.code === 'AUTH' && !flags.has('user')) {
+    // The Secret may be out of date, or authentication may have been enabled by hand.
     addGap(session, 'failed', `${thrown.message}; pass --user`);
-    return null;
-  }
-  const kind = thrown.cause instanceof ConnectFailure ? thrown.cause.kind : 'timeout';
-  if (kind === 'tunnel' || thrown.exitCode !== ExitCode.unreachable) throw thrown;
-  if (kind === 'timeout' && !(await client.reachesPeerPort())) {
-    const message = 'no member responded through its port-forward';
-    session.gaps.push({ evidence: 'status', pod: null, reason: 'failed', right: null, message });
-    return null;
-  }
-  return { kind: 'silence', evidence: await silenceOf(thrown, client, client.host) };
+  } else throw thrown;
+  return true;
 }
 
 export function besideOf({ pods, kube, story }: GatheredPods): Beside & { readonly kube: KubeEvidence } {

@@ -15,7 +15,7 @@ import { listenAddress } from './run-options.ts';
 
 /** The cluster as this command reaches it. */
 export interface Watched {
-  /** A whole check. Throws a Failure if nobody answers. */
+  /** A whole check. Throws a Failure if no member responds, with the exit code `inconclusive` if a tunnel may be at fault. */
   check(): Promise<Answer>;
   look(): Promise<Look>;
 }
@@ -154,10 +154,11 @@ async function stateOf(cluster: Watched, before: Before | null): Promise<State> 
   } catch (thrown) {
     if (!(thrown instanceof Failure)) throw thrown;
     const { message: words, exitCode } = thrown;
-    if (before === null && exitCode !== ExitCode.unreachable) throw thrown;
+    const verdict = exitCode === ExitCode.inconclusive ? 'INCONCLUSIVE' : 'FAIL';
+    if (before === null && verdict === 'FAIL' && exitCode !== ExitCode.unreachable) throw thrown;
     const cause: Cause = { id: unreachable, members: [], words, remedy: null, explains: [], confidence: 'unknown' };
     const causes = [cause, ...(before?.causes ?? []).filter(({ id }) => id !== unreachable)];
-    return { verdict: 'FAIL', exitCode, meaning: words, causes, findings: before?.findings ?? [], names: [] };
+    return { verdict, exitCode, meaning: words, causes, findings: before?.findings ?? [], names: [] };
   }
 }
 

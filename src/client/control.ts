@@ -117,11 +117,18 @@ export function unanswered(thrown: unknown): null {
   return null;
 }
 
+const loginRequired = 'the target requires authentication';
+
+/** Whether the server rejected a call because it had no valid token. */
+export function isLoginRequired({ message }: Failure): boolean {
+  return message.startsWith(loginRequired);
+}
+
 /** The server has refused the call, mostly because of wrong credentials. */
 function refusalOf(error: StatusError): Failure {
   // Without a token, etcd takes the common name of the client certificate as the user, who need not exist.
   if (/^etcdserver: user name (is empty|not found)$/.test(error.message) || error.code === Code.Unauthenticated) {
-    return new Failure('AUTH', `the target requires authentication: ${error.message}`, { remedy: 'add --user NAME' });
+    return new Failure('AUTH', `${loginRequired}: ${error.message}`, { remedy: 'add --user NAME' });
   }
   if (error.message.startsWith('etcdserver: authentication failed')) {
     return new Failure('AUTH', `the target rejected the credentials: ${error.message}`, { remedy: 'check --user' });

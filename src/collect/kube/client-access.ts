@@ -1,4 +1,6 @@
 /** Connects to etcd as a client through port-forwards, where it needs no credentials or a Secret holds them. */
+import type { Failure } from '../../base/failure.ts';
+import { ConnectFailure } from '../../client/connect-failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { Host } from '../host.ts';
 import { MetricsFinder } from '../metrics-finder.ts';
@@ -19,8 +21,8 @@ export interface ClientAccess extends Credentials {
   readonly metrics: MetricsFinder;
   /** Names the client certificate and the CA in messages, if they are not the user's. */
   readonly origins: { readonly cert?: string; readonly cacert?: string };
-  /** Whether a peer port responds, as it does without quorum. If not, a timeout may be that of the API server or a kubelet. */
-  reachesPeerPort(): Promise<boolean>;
+  /** Whether the port-forwards, and not the members, may be the reason why no member has responded. */
+  isTunnelFailure(failure: Failure): Promise<boolean>;
   close(): void;
 }
 
@@ -59,12 +61,15 @@ export async function openClientAccess(
       ...(sources.client && !given.tls?.certPem && { cert: describeKey(sources.client.cert) }),
       ...(sources.ca && !given.tls?.caPem && { cacert: describeKey(sources.ca) }),
     },
-    reachesPeerPort: async () => {
+    isTunnelFailure: async ({ cause }) => {
+      const kind = cause instanceof ConnectFailure ? cause.kind : 'timeout';
+      if (kind !== 'timeout') return kind === 'tunnel';
+      // A peer port responds even without quorum. If none does, the API server or the kubelets may have stalled.
       const routes = pods
         .flatMap(peerUrlsOf)
         .map((endpoint) => ({ endpoint, tls: credentials.tls, host: tunnels.host }));
       const probes = await Promise.all(routes.map(probeUrl));
-      return probes.some(({ fault }) => fault === null || fault === 'tls-alert');
+      return !probes.some(({ fault }) => fault === null || fault === 'tls-alert');
     },
     close: () => tunnels.close(),
   };

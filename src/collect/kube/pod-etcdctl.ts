@@ -49,6 +49,9 @@ export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPo
   const able = all.filter(({ pod, probe }) => pod.state.isRunning && probe.port !== 'refused' && etcdctlOf(pod, pods));
   const safe = able.filter(({ pod, usage }) => etcdctlOf(pod, pods)!.container !== pod.container || hasHeadroom(usage));
   if (safe.length === 0) {
+    // A client has failed before, and its gap says why the status is missing.
+    if (able.length === 0 && session.gaps.some(({ evidence }) => evidence === 'status' || evidence === 'credentials'))
+      return null;
     const reason = able.length > 0 ? 'starved' : 'not-found';
     const message = able.length > 0 ? null : 'no running pod has a known client certificate for etcdctl';
     session.gaps.push({ evidence: 'status', pod: null, reason, right: null, message });
