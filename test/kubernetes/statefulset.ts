@@ -4,7 +4,7 @@
  */
 import { shellLine } from '../../src/base/shell-line.ts';
 import { TestCa } from '../tools/certificates.ts';
-import { addresses, eventually, kubectl, mustRun, nodes, type RunOptions } from './lab.ts';
+import { addresses, eventually, kubectl, mustRun, type NodeName, nodes, type RunOptions } from './lab.ts';
 
 export const namespace = 'shop';
 export const rootPassword = 'correct-horse-battery';
@@ -39,7 +39,9 @@ export async function createStatefulSet(): Promise<void> {
     await statefulSet({}),
   ]);
   for (const [name, input] of Object.entries(valid))
-    await mustRun('cp1', `mkdir -p ${directory} && cat >${directory}/${name}`, { input });
+    await Promise.all(
+      nodes.map((node) => mustRun(node, `mkdir -p ${directory} && cat >${directory}/${name}`, { input })),
+    );
   await eventually(() => etcdctl(['user', 'add', `root:${rootPassword}`]));
   await etcdctl(['auth', 'enable']);
 }
@@ -56,11 +58,22 @@ export async function redeploy(names: readonly string[], variant: Variant): Prom
   await kubectl('cp1', ['delete', '-n', namespace, 'pod', ...names]);
 }
 
-/** Talks to etcd-0 as root. */
-export function etcdctl(args: readonly string[], options?: RunOptions): Promise<string> {
+/** Talks to the member on a node as root. */
+export function etcdctl(args: readonly string[], options?: RunOptions, node: NodeName = 'cp1'): Promise<string> {
   const tls = [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
   const connection = ['--endpoints=https://127.0.0.1:12379', ...tls, `--user=root:${rootPassword}`];
-  return mustRun('cp1', shellLine(['etcdctl', ...connection, ...args]), options);
+  return mustRun(node, shellLine(['etcdctl', ...connection, ...args]), options);
+}
+
+/** `endpoint status --cluster` would fail, because the nodes cannot resolve the members' names. */
+export async function waitForMembers(): Promise<void> {
+  for (const node of nodes) await eventually(() => etcdctl(['get', 'key'], {}, node));
+}
+
+/** The metrics of etcd-0. */
+export function scrape(): Promise<string> {
+  const tls = `--cacert ${directory}/ca.crt --cert ${directory}/tls.crt --key ${directory}/tls.key`;
+  return mustRun('cp1', `curl -fsS ${tls} https://127.0.0.1:12379/metrics`);
 }
 
 function apply(items: readonly object[]): Promise<string> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Cluster, Maintenance } from '../../../src/api/methods.ts';
+import { Auth, Cluster, Maintenance } from '../../../src/api/methods.ts';
 import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
 import { memberStatus } from '../../../src/client/control.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
@@ -30,5 +30,25 @@ it('says so for a check too, though the members are listed', async () => {
   const none = { tls: null, user: null, ownCertificates: [], command: [], prometheus: null, backup: null };
   const endpoints = [parseEndpoint(`http://127.0.0.1:${server.port}`)];
   await expect(gatherCluster({ ...none, endpoints, hashAll: false, contents: null })).rejects.toMatchObject(refusal);
+  await server.stop();
+});
+
+it("logs in if the common name of the client's certificate is not a user", async () => {
+  const script: Script = new Map();
+  answer(script, Maintenance.Status, () => ({
+    code: Code.FailedPrecondition,
+    message: 'etcdserver: user name not found',
+  }));
+  answer(script, Cluster.MemberList, () => ({ header: { cluster_id: 7n, member_id: 1n }, members: [{ ID: 1n }] }));
+  answer(script, Auth.Authenticate, () => ({
+    code: Code.InvalidArgument,
+    message: 'etcdserver: authentication failed',
+  }));
+  const server = await startScriptedServer(script);
+  const none = { tls: null, ownCertificates: [], command: [], prometheus: null, backup: null, contents: null };
+  const endpoints = [parseEndpoint(`http://127.0.0.1:${server.port}`)];
+  const user = { name: 'root', password: 'secret' };
+  // Only the login returns this error.
+  await expect(gatherCluster({ ...none, endpoints, user, hashAll: false })).rejects.toThrow('rejected the credentials');
   await server.stop();
 });

@@ -2,6 +2,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Maintenance } from '../../../src/api/methods.ts';
+import { Client } from '../../../src/client/client.ts';
+import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { httpRequest } from '../../../src/client/dial.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { openClientAccess } from '../../../src/collect/kube/client-access.ts';
@@ -190,6 +193,17 @@ describe('tunnels', () => {
     ['the tunnel is dropped', 'error: lost connection to pod', ['TUNNEL_FAILED', 'ok']],
   ])('reports that %s', async (_, outcome, expected) => {
     expect(await request([outcome], 'etcd-0.peers', 'etcd-0.peers')).toEqual(expected);
+  });
+
+  it('blames the tunnel, and not the member, if it opens too late', async () => {
+    const { host } = new PodHost({ forward: () => new Promise(() => {}) }, [await podOf({})]);
+    const endpoint = parseEndpoint('etcd-0.peers');
+    const scrape = httpRequest(endpoint, { dial: host.dial, tls: null, timeoutMs: 10, path: '/', bytesMax: 9 });
+    await expect(scrape).rejects.toMatchObject({ code: 'TUNNEL_FAILED' });
+    const channel = { ...defaultChannelSettings, transport: 'wire', dial: host.dial, connectTimeoutMs: 10 } as const;
+    const client = new Client({ endpoints: [endpoint], channel, user: null, attemptsMax: 1, timeoutMs: 5_000 });
+    onTestFinished(() => client.close());
+    await expect(client.unary(Maintenance.Status, {})).rejects.toMatchObject({ kind: 'tunnel' });
   });
 
   it('dials only the ports of single etcd pods', async () => {
