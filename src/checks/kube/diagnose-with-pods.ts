@@ -53,8 +53,11 @@ export function diagnoseWithPods(
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
   const remedies = new PodRemedies(kube, pods, evidence);
+  // After an OOM kill, the warning that the memory limit is too small would only repeat the cause.
+  const isKilled = ofPods.clues.some(({ problem }) => problem === 'out-of-memory');
+  const distinct = findings.filter(({ id }) => !(isKilled && id === 'settings-resource-limits'));
   const diagnosed = diagnoseFindings(
-    [...findings, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
+    [...distinct, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
     [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>
       'reason' in each ? remedies.clue(each) : each,
     ),

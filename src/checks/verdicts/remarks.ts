@@ -48,6 +48,11 @@ function inLogs(
     .filter(
       ({ trouble, members }) => !used.some(({ id, member }) => id === trouble && (members[0] ?? member) === member),
     )
+    // The log of a member that was killed just ends, which is no mystery if the check has found the reason.
+    .filter(
+      ({ trouble, holds, members }) =>
+        !(trouble === 'silent' && holds && used.some(({ member }) => member === members[0])),
+    )
     // A log knows the other members only by their ids.
     .map(({ words }) => words.replace(/\bmember ([0-9a-f]{8,16})\b/g, (all, id: string) => names.get(id) ?? all));
   return {
