@@ -1,5 +1,6 @@
 # The minimal permissions for `bench check --kube --namespace milvus`, as an example of an application's etcd.
-# Replace the namespace and the resourceNames with your own.
+# Replace the namespace and the resourceNames with your own. If the pods have CPU or memory limits, only the nodes/proxy
+# permission of optional.yaml shows their throttling and memory use.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -21,7 +21,7 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: etcd-check-opt
 subjects:
   - { kind: ServiceAccount, name: etcd-check, namespace: kube-system }
 ---
-# nodes/proxy reads CPU throttling and memory use from the kubelet.
+# nodes/proxy reads CPU throttling, memory use and the current state of a static pod from the kubelet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -52,10 +52,11 @@ it('needs no right beyond the two files', async () => {
   expect((await checkHealthy()).rights).toEqual([]);
 });
 
-it('checks the members with the minimal role, and names the optional rights', async () => {
+it('checks the members with the minimal role, and names the optional right', async () => {
   await grant(['control-plane.yaml']);
   const { rights, passed } = await checkHealthy();
-  expect(rights).toEqual(['create pods/exec', 'get nodes/proxy']);
+  // nodes/proxy is requested only for a pod that has limits or may be down.
+  expect(rights).toEqual(['create pods/exec']);
   expect(passed).toEqual(expect.arrayContaining(['leader', 'quota-used']));
 });
 

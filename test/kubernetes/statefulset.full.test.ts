@@ -1,7 +1,10 @@
 /** `bench check --kube -n NAMESPACE` from the laptop, for an application's etcd with TLS and authentication. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
+import type { KubeAccess } from '../../src/collect/kube/kube-evidence.ts';
 import { eventually, kubectl, mustRun, on, start } from './lab.ts';
 import {
   createStatefulSet,
@@ -88,6 +91,26 @@ it('keeps the password and the private key out of a bundle', async () => {
   const bundle = await mustRun('laptop', `tar -xzOf /tmp/${namespace}.tar.gz`);
   expect(bundle).toContain('etcd-tls');
   for (const secret of [rootPassword, btoa(rootPassword), 'PRIVATE KEY']) expect(bundle).not.toContain(secret);
+});
+
+it('runs as a kubectl plugin with only the role in deploy/rbac/application.yaml', async () => {
+  const input = readFileSync(join(import.meta.dirname, '../../deploy/rbac/application.yaml'), 'utf8')
+    .replace('[milvus-etcd, milvus-etcd-client-tls]', '[etcd, etcd-tls]')
+    .replaceAll('milvus', namespace);
+  await kubectl('laptop', ['apply', '--validate=false', '-f', '-'], { input });
+  const stdout = await mustRun(
+    'laptop',
+    `cd "$(mktemp -d)"
+     ln -s ${join(import.meta.dirname, '../../dist/cli/kubectl-plugin.js')} kubectl-etcd_check
+     kubectl config view --raw --minify >config
+     export KUBECONFIG=$PWD/config PATH=$PWD:$PATH
+     kubectl config set-credentials etcd-check --token="$(kubectl -n ${namespace} create token etcd-check)" >&2
+     kubectl config set-context --current --user=etcd-check >&2
+     kubectl etcd-check -n ${namespace} --json`,
+  );
+  const { findings, kube } = JSON.parse(stdout) as CheckVerdict & { readonly kube: KubeAccess };
+  expect(kube.gaps).toEqual([]);
+  expect(findings.find(({ id }) => id === 'corruption')?.status).toBe('pass');
 });
 
 const stalled = `exec node -e '

@@ -26,7 +26,7 @@ export async function createStatefulSet(): Promise<void> {
   const ca = await TestCa.create('etcd-ca', { validFromDays: -30, validToDays: 365 });
   const tlsFiles = async (validToDays: number): Promise<Record<string, string>> => {
     const names = { commonName: 'etcd', dnsNames: [`*.${domain}`, 'localhost'], ipAddresses: ['127.0.0.1'] };
-    const { certPem, keyPem } = await ca.issue({ ...names, usage: 'any', validFromDays: -20, validToDays });
+    const { certPem, keyPem } = await ca.issue({ ...names, validFromDays: -20, validToDays });
     return { 'ca.crt': ca.certPem, 'tls.crt': certPem, 'tls.key': keyPem };
   };
   const valid = await tlsFiles(365);
