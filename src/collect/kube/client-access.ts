@@ -1,4 +1,6 @@
 /** Connects to etcd as a client through port-forwards, where it needs no credentials or a Secret holds them. */
+import type { Failure } from '../../base/failure.ts';
+import { ConnectFailure } from '../../client/connect-failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { Host } from '../host.ts';
 import { MetricsFinder } from '../metrics-finder.ts';
@@ -7,7 +9,7 @@ import { addGap, type Credentials, describeKey, readCredentials } from './client
 import { credentialSourcesOf } from './credential-sources.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import { clientUrlOf, forwardablePortsOf, peerUrlsOf, usesTls } from './pod-addresses.ts';
-import { PodTunnels } from './pod-tunnels.ts';
+import { PodHost } from './pod-host.ts';
 import { hasLimits } from './pod-usage.ts';
 import { attempt } from './session.ts';
 
@@ -21,8 +23,8 @@ export interface ClientAccess extends Credentials {
   readonly hasContainerLimits: boolean;
   /** Names the client certificate and the CA in messages, if they are not the user's. */
   readonly origins: { readonly cert?: string; readonly cacert?: string };
-  /** Whether a peer port responds, as it does without quorum. If not, a timeout may be that of the API server or a kubelet. */
-  reachesPeerPort(): Promise<boolean>;
+  /** Whether the port-forwards, and not the members, may be the reason why no member has responded. */
+  isTunnelFailure(failure: Failure): Promise<boolean>;
   close(): void;
 }
 
@@ -47,7 +49,7 @@ export async function openClientAccess(
   }
   const credentials = await readCredentials(session, model.namespace, { ...sources, isSecure }, given);
   if (credentials === null) return null;
-  const tunnels = new PodTunnels(session.kubectl, pods);
+  const tunnels = new PodHost(session.kubectl, pods);
   if (!(await openAhead(session, tunnels, pods))) {
     tunnels.close();
     return null;
@@ -62,25 +64,33 @@ export async function openClientAccess(
       ...(sources.client && !given.tls?.certPem && { cert: describeKey(sources.client.cert) }),
       ...(sources.ca && !given.tls?.caPem && { cacert: describeKey(sources.ca) }),
     },
-    reachesPeerPort: async () => {
+    isTunnelFailure: async ({ cause }) => {
+      const kind = cause instanceof ConnectFailure ? cause.kind : 'timeout';
+      if (kind !== 'timeout') return kind === 'tunnel';
+      // A peer port responds even without quorum. If none does, the API server or the kubelets may have stalled.
       const routes = pods
         .flatMap(peerUrlsOf)
         .map((endpoint) => ({ endpoint, tls: credentials.tls, host: tunnels.host }));
       const probes = await Promise.all(routes.map(probeUrl));
-      return probes.some(({ fault }) => fault === null || fault === 'tls-alert');
+      return !probes.some(({ fault }) => fault === null || fault === 'tls-alert');
     },
     close: () => tunnels.close(),
   };
 }
 
 /** Starts the tunnels that every check needs, so that no request's timeout includes kubectl's startup. False if none opens. */
-async function openAhead(session: KubeSession, tunnels: PodTunnels, pods: readonly FoundPod[]): Promise<boolean> {
+async function openAhead(session: KubeSession, tunnels: PodHost, pods: readonly FoundPod[]): Promise<boolean> {
   const open = async (pod: FoundPod): Promise<boolean> => {
     const { client, peer } = forwardablePortsOf(pod);
     const request = { evidence: 'status', pod: pod.name, resource: 'pods/portforward', name: pod.name } as const;
     const [tunnel] = await Promise.all([
-      client[0] === undefined ? null : attempt(session, request, () => tunnels.open(pod, client[0]!)),
-      peer[0] === undefined ? null : tunnels.open(pod, peer[0]).catch(() => null),
+      client[0] === undefined ? null : attempt(session, request, () => tunnels.tunnelTo(pod, client[0]!).open()),
+      peer[0] === undefined
+        ? null
+        : tunnels
+            .tunnelTo(pod, peer[0])
+            .open()
+            .catch(() => null),
     ]);
     return tunnel !== null;
   };

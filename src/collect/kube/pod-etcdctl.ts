@@ -9,8 +9,8 @@ import { listAt, textAt } from '../../outputs/kubernetes/objects.ts';
 import type { FoundPod, KubeSession } from './etcd-pods.ts';
 import type { ContainerUsage, Gap } from './kube-evidence.ts';
 import { KubectlError } from './kubectl.ts';
+import { isOfRke2, urlsOf } from './pod-addresses.ts';
 import { flagOf } from './pod-launch.ts';
-import { isOfRke2, urlsOf } from './pod-ports.ts';
 import type { PortProbe } from './pod-probe.ts';
 import { attempt, type KubeRequest } from './session.ts';
 
@@ -49,6 +49,9 @@ export async function gatherEtcdctl(session: KubeSession, all: readonly ProbedPo
   const able = all.filter(({ pod, probe }) => pod.state.isRunning && probe.port !== 'refused' && etcdctlOf(pod, pods));
   const safe = able.filter((each) => etcdctlOf(each.pod, pods)!.container !== each.pod.container || hasHeadroom(each));
   if (safe.length === 0) {
+    // A client has failed before, and its gap says why the status is missing.
+    if (able.length === 0 && session.gaps.some(({ evidence }) => evidence === 'status' || evidence === 'credentials'))
+      return null;
     const reason = able.length > 0 ? 'starved' : 'not-found';
     const message = able.length > 0 ? null : 'no running pod has a known client certificate for etcdctl';
     session.gaps.push({ evidence: 'status', pod: null, reason, right: null, message });

@@ -2,14 +2,17 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Maintenance } from '../../../src/api/methods.ts';
+import { Client } from '../../../src/client/client.ts';
+import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { httpRequest } from '../../../src/client/dial.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { openClientAccess } from '../../../src/collect/kube/client-access.ts';
 import type { Credentials } from '../../../src/collect/kube/client-credentials.ts';
 import type { FoundPod, KubeSession } from '../../../src/collect/kube/etcd-pods.ts';
 import { type Kubectl, KubectlError, type Tunnel } from '../../../src/collect/kube/kubectl.ts';
+import { PodHost } from '../../../src/collect/kube/pod-host.ts';
 import { launchOfPod } from '../../../src/collect/kube/pod-launch.ts';
-import { PodTunnels } from '../../../src/collect/kube/pod-tunnels.ts';
 import { fromPod } from '../../../src/outputs/kubernetes/objects.ts';
 import { TestCa } from '../../tools/certificates.ts';
 
@@ -164,7 +167,7 @@ describe('tunnels', () => {
       const [outcome = null] = outcomes.splice(0, 1);
       return outcome instanceof KubectlError ? Promise.reject(outcome) : fakeTunnel(outcome);
     };
-    const tunnels = new PodTunnels({ forward }, [await podOf({}), await podOf({}, 'etcd-1')]);
+    const tunnels = new PodHost({ forward }, [await podOf({}), await podOf({}, 'etcd-1')]);
     onTestFinished(() => tunnels.close());
     const options = { dial: tunnels.host.dial, tls: null, timeoutMs: 5_000, path: '/', bytesMax: 9 };
     const results = [];
@@ -190,6 +193,17 @@ describe('tunnels', () => {
     ['the tunnel is dropped', 'error: lost connection to pod', ['TUNNEL_FAILED', 'ok']],
   ])('reports that %s', async (_, outcome, expected) => {
     expect(await request([outcome], 'etcd-0.peers', 'etcd-0.peers')).toEqual(expected);
+  });
+
+  it('blames the tunnel, and not the member, if it opens too late', async () => {
+    const { host } = new PodHost({ forward: () => new Promise(() => {}) }, [await podOf({})]);
+    const endpoint = parseEndpoint('etcd-0.peers');
+    const scrape = httpRequest(endpoint, { dial: host.dial, tls: null, timeoutMs: 10, path: '/', bytesMax: 9 });
+    await expect(scrape).rejects.toMatchObject({ code: 'TUNNEL_FAILED' });
+    const channel = { ...defaultChannelSettings, transport: 'wire', dial: host.dial, connectTimeoutMs: 10 } as const;
+    const client = new Client({ endpoints: [endpoint], channel, user: null, attemptsMax: 1, timeoutMs: 5_000 });
+    onTestFinished(() => client.close());
+    await expect(client.unary(Maintenance.Status, {})).rejects.toMatchObject({ kind: 'tunnel' });
   });
 
   it('dials only the ports of single etcd pods', async () => {
