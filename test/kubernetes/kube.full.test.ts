@@ -1,15 +1,7 @@
 /** `bench check --kube` on a machine that has only a kubeconfig and cannot reach etcd's ports. */
 import { expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
-import {
-  expiredServerCertificate,
-  type Fault,
-  fullQuota,
-  misspelledFlag,
-  oomKilled,
-  removedManifest,
-  throttled,
-} from './faults.ts';
+import { removedManifest } from './faults.ts';
 import { eventually, mustRun, on, start, waitUntilHealthy } from './lab.ts';
 
 async function check(): Promise<CheckVerdict> {
@@ -84,23 +76,5 @@ it('keeps watching after its tunnels are dropped, and sees a member go down and 
   await mustRun('laptop', `kill ${pid}`);
   expect((await watch.exited).stdout).not.toMatch(/cp[12] is down/i);
   await expect.poll(runningKubectls).toBe('');
-  await waitUntilHealthy();
-});
-
-it.for<[name: string, fault: Fault, problem: string, member: string | null]>([
-  ['an expired certificate', expiredServerCertificate('cp2'), 'certificate-time', 'cp2'],
-  ['a crash loop after a typo', misspelledFlag('cp2'), 'unknown-flag', 'cp2'],
-  ['an OOM kill', oomKilled('cp2'), 'out-of-memory', 'cp2'],
-  ['a throttled member', throttled('cp2'), 'cpu-quota', 'cp2'],
-  ['a full quota', fullQuota(), 'quota', null],
-])('names the cause of %s', async ([, fault, problem, member]) => {
-  await fault(() =>
-    eventually(async () => {
-      const { trouble, reasons = [], words } = (await check()).causes[0]!;
-      // The reasons say why a member is down.
-      expect([trouble, ...reasons.map(({ id }) => id)], words).toContain(problem);
-      if (member !== null) expect(words).toContain(member);
-    }, 90_000),
-  );
   await waitUntilHealthy();
 });

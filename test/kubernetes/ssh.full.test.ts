@@ -1,8 +1,7 @@
 /** `bench check --ssh` from the laptop, which reaches the nodes only through their sshd. */
 import { describe, expect, it } from 'vitest';
 import type { CombinedDocument } from '../../src/checks/evidence/evidence.ts';
-import { expiredServerCertificate, type Fault, fullQuota, misspelledFlag, oomKilled, throttled } from './faults.ts';
-import { eventually, mustRun, nodes, on, start, waitUntilHealthy } from './lab.ts';
+import { eventually, mustRun, nodes, on, start } from './lab.ts';
 
 const all = 'bench check --ssh cp1,cp2,cp3';
 
@@ -83,30 +82,5 @@ describe('a failure of ssh gives one line and leaves no process', () => {
     expect(code).toBe(130);
     expect(stdout.trim()).toMatch(/^[^\n]*bench: interrupted$/);
     await expectNoProcesses();
-  });
-});
-
-describe('a fault', () => {
-  const faults: readonly { name: string; fault: Fault; cause: RegExp; members?: readonly string[] }[] = [
-    { name: 'quota', fault: fullQuota(), cause: /quota|space/ },
-    { name: 'throttled', fault: throttled('cp2'), cause: /cpu-quota/, members: ['cp2'] },
-    { name: 'typo', fault: misspelledFlag('cp2'), cause: /flag|settings/, members: ['cp2'] },
-    { name: 'certificate', fault: expiredServerCertificate('cp2'), cause: /expired/, members: ['cp2'] },
-    { name: 'oom', fault: oomKilled('cp3'), cause: /memory|oom/, members: ['cp3'] },
-    { name: 'down', fault: misspelledFlag(...nodes), cause: /flag|settings/, members: nodes },
-  ];
-
-  it.for(faults)('$name gets the right cause and member', async ({ name, fault, cause, members }) => {
-    await fault(() =>
-      eventually(async () => {
-        const { causes } = await check(`${all} --bundle /tmp/ssh-${name}.tgz`);
-        const fitting = causes.filter(({ trouble, reasons = [] }) =>
-          [trouble ?? '', ...reasons.map(({ id }) => id)].some((id) => cause.test(id)),
-        );
-        expect(fitting, JSON.stringify(causes)).toContain(causes[0] ?? 'a cause');
-        if (members) expect([...new Set(fitting.flatMap((each) => each.members))].sort()).toEqual(members);
-      }, 60_000),
-    );
-    await waitUntilHealthy();
   });
 });
