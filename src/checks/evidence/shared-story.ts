@@ -63,9 +63,12 @@ signature specifies structure tcp terminated timeout tls trailer truncated udp u
 const word = /[\p{L}\p{N}]+/gu;
 /** Member ids, numbers, durations and sizes. Longer hex strings may be tokens. */
 const figure = /^(?:v?\d{1,20}|(?:0x)?[0-9a-f]{5,16}|(?:\d+(?:[nµum]?s|[mh]|[kmg]i?b))+)$/i;
-/** Data of users, which may consist of known words: a request's fields, and credentials. */
+/**
+ * Data of users, which may consist of known words: a request's fields, and credentials. A file error is none, although it may follow
+ * the same word, as in `open server.key: no such file or directory`.
+ */
 export const userData =
-  /(?<=\b(?:key|range_end|value|password|secret|token|user(?:name| name)?)\\?"?[:=] ?)(?:\\?"(?:[^"\\]|\\[^"]|\\"(?![\s,}>]|$))*\\?"?|[^\s"]+)|(?<=\/\/)[^/\s]*(?=@)/gi;
+  /(?<=\b(?:key|range_end|value|password|secret|token|user(?:name| name)?)\\?"?[:=] ?)(?!(?<=: )(?:no such file|permission denied|(?:is|not) a directory)\b)(?:\\?"(?:[^"\\]|\\[^"]|\\"(?![\s,}>]|$))*\\?"?|[^\s"]+)|(?<=\/\/)[^/\s]*(?=@)/gi;
 const hostOrUnknownFlag = new RegExp(`(${address.source}|(?<=not defined: )-[\\w-]+)`, 'i');
 
 let vocabulary: ReadonlySet<string> | undefined;
