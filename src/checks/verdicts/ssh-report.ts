@@ -42,7 +42,10 @@ function hostsOf(members: readonly string[], { local, ssh }: OverSsh): readonly 
   return members.length === 0 ? ssh.hosts : [...new Set(members.map(hostOf))];
 }
 
-/** Templates say "this host" for the host on which evidence was collected. Replaces that phrase in a part of the report. */
+/**
+ * Templates say "this host" for the host on which evidence was collected. Replaces that phrase in a part of the report, except in
+ * commands: they run on that host, and a name could break their quoting.
+ */
 function naming<Part>(part: Part, hosts: readonly string[]): Part {
   const name = hosts.length === 1 ? hosts[0]! : text.ownHosts;
   const phrase = new RegExp(String.raw`\b${diagnosis.remarks.thisHost}\b`, 'gi');
@@ -50,7 +53,8 @@ function naming<Part>(part: Part, hosts: readonly string[]): Part {
     if (typeof value === 'string') return value.replace(phrase, () => name);
     if (Array.isArray(value)) return value.map(visit);
     if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, visit(inner)]));
+    const entries = Object.entries(value as Record<string, unknown>);
+    return Object.fromEntries(entries.map(([key, inner]) => [key, key === 'commands' ? inner : visit(inner)]));
   };
   return visit(part) as Part;
 }
