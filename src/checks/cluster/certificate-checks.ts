@@ -121,6 +121,14 @@ export function refusedMembers({
     .filter(({ fault }) => fault !== '');
 }
 
+/** Whether the member presents an expired certificate to its clients. */
+export function hasExpiredServerCertificate(
+  { certificates: all }: MemberEvidence,
+  { checkedAt }: Pick<ClusterEvidence, 'checkedAt'>,
+): boolean {
+  return all.some(({ port, validTo }) => port === 'client' && new Date(validTo) < new Date(checkedAt));
+}
+
 function issuersOf(all: readonly CertificateEvidence[]): readonly string[] {
   return all.flatMap(({ port, issuer }) => (port === 'peer' ? (issuer ?? []) : []));
 }

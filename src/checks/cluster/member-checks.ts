@@ -8,7 +8,7 @@ import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import { text as network } from '../../troubles/text/network.gen.ts';
 import { check, type Problem } from '../check.ts';
-import { refusedMembers } from './certificate-checks.ts';
+import { hasExpiredServerCertificate, refusedMembers } from './certificate-checks.ts';
 import { compareData } from '../state/data-comparison.ts';
 import {
   isAwake,
@@ -43,8 +43,10 @@ export const membersRun: ClusterCheck = {
     if (groups.length === 0 && strangers.length === 0) return { status: 'pass', evidence: describeHealthy(evidence) };
     // The certificates check has the remedy for a member with a bad certificate.
     const refused = new Set(refusedMembers(evidence).map(({ name }) => name));
+    const needsAdvice = (member: MemberEvidence, state: Group['state']): boolean =>
+      !refused.has(member.name) && !(state === 'unreached' && hasExpiredServerCertificate(member, evidence));
     const helped = groups
-      .map(({ state, members }) => ({ state, members: members.filter(({ name }) => !refused.has(name)) }))
+      .map(({ state, members }) => ({ state, members: members.filter((member) => needsAdvice(member, state)) }))
       .filter(({ members }) => members.length > 0);
     const unlisted = strangerProblems(evidence);
     const seen = groups.flatMap(({ state, members }) => [

@@ -12,6 +12,7 @@ import {
   quorumStateOf,
   viewsOf,
 } from '../state/member-state.ts';
+import { hasExpiredServerCertificate } from './certificate-checks.ts';
 import { text as quorum } from '../../troubles/text/quorum.gen.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 
@@ -36,6 +37,7 @@ export function stateWords(
   if (state === 'down') return text.state.down({ ...seen, mayRun: mayWorkApart(evidence) });
   if (state === 'hangs') return text.state[members.every(isAwake) ? 'isolated' : 'hangs'](seen);
   if (members.every((member) => isWaiting(member, evidence))) return text.state.waiting(seen);
+  if (members.every((member) => hasExpiredServerCertificate(member, evidence))) return text.state.failsTls(seen);
   return text.state[members.every(({ takesConnections }) => takesConnections) ? 'servesNoClient' : 'unreached'](seen);
 }
 

@@ -3,7 +3,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Role } from '../../troubles/trouble.ts';
 import { type Finding, isFound } from '../check.ts';
-import { refusedMembers } from '../cluster/certificate-checks.ts';
+import { hasExpiredServerCertificate, refusedMembers } from '../cluster/certificate-checks.ts';
 import { latencies } from '../cluster/latency.ts';
 import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
 import { roundTrips } from '../cluster/speed-checks.ts';
@@ -76,12 +76,10 @@ const refinements: Readonly<Record<string, Refinement>> = {
   certificates: (evidence) => {
     const refused = refusedMembers(evidence);
     const clauses = refused.map(({ name, fault }) => text.causes.certificateRejected({ member: name, fault }));
-    if (refused.length === 0) return {};
-    return {
-      members: refused.map(({ name }) => name),
-      summary: clauses.join('; '),
-      shares: fullShares(['log-certificate']),
-    };
+    const shares = fullShares(['log-certificate']);
+    if (refused.length > 0) return { members: refused.map(({ name }) => name), summary: clauses.join('; '), shares };
+    const expired = evidence.members.filter((member) => hasExpiredServerCertificate(member, evidence));
+    return expired.length === 0 ? {} : { members: expired.map(({ name }) => name), shares };
   },
   membership: (evidence) => {
     const unstarted = unstartedVoters(evidence);
