@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterEvidence } from '../../src/collect/cluster-evidence.ts';
 import { ownersIn } from '../../src/collect/member-log.ts';
-import { found } from '../../src/collect/seen.ts';
+import { found, unseen } from '../../src/collect/seen.ts';
 import { blockOf } from '../../src/checks/answer.ts';
 import type { ConfigEvidence } from '../../src/checks/config/config-verdict.ts';
 import { settingsOf } from '../../src/checks/config/settings.ts';
@@ -241,6 +241,18 @@ describe('beside a cluster that serves', () => {
     expect(idsOf(withFile('2026-04-30T00:00:00.000Z'))).toEqual([1, 'certificate-files']);
     expect(idsOf(withFile('2027-04-30T00:00:00.000Z'))).toEqual([0]);
   });
+});
+
+it('an expired server certificate explains why its member is unreachable', () => {
+  const evidence = withMember(1, ({ certificates: [own] }) => ({
+    ...away,
+    status: unseen('x509: certificate has expired'),
+    certificates: [{ ...own!, port: 'client', validTo: '2026-04-30T00:00:00.000Z' }],
+  }));
+  const { causes, findings } = judgeEvidence(cluster(evidence, {}));
+  expect(causes).toMatchObject([{ trouble: 'certificate-time', members: ['infra2'] }]);
+  expect(causes[0]!.words).toContain('new client connections fail');
+  expect(findings.find(({ id }) => id === 'members')).toMatchObject({ status: 'warn', remedy: null });
 });
 
 describe('logs and a configuration without a cluster', () => {

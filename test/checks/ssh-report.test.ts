@@ -81,6 +81,11 @@ it("runs a member's repair on its host, and cluster commands on the first host",
   ]);
 });
 
+it('does not rewrite the text in a command', () => {
+  const command = "echo 'STOP: this host is not a control plane node'";
+  expect(report({ findings: [finding({ commands: [command] })] }).findings[0]!.commands.at(-1)).toBe(command);
+});
+
 describe('a member whose host supplied no evidence', () => {
   it('gets the command that includes it', () => {
     expect(blockOf(report({}), 'remarks')?.commands).toEqual(['bench check --ssh ops@one,ops@two,ops@10.0.0.3']);

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readTar, writeTar } from '../../src/base/tar.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
+import { masker } from '../../src/checks/evidence/shared-story.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
 import { configurationsIn } from '../../src/cli/config-files.ts';
 import { readFileSync } from 'node:fs';
@@ -94,6 +95,15 @@ it('gives reason codes to the missing evidence of format 4', () => {
     status: { code: 'password-withheld' },
     hash: { code: 'permission-denied' },
   });
+});
+
+it.each([
+  ['open missing.key: no such file or directory', 'open missing.key: no such file or directory'],
+  ['open server.key: permission denied', 'open server.key: permission denied'],
+  ['request.key: no', 'request.key: xxxxx'],
+  ['key:"no such file"', 'key:xxxxx'],
+])('masks %s as %s', (line, masked) => {
+  expect(masker([])(line)).toBe(masked);
 });
 
 describe('a bundle', () => {

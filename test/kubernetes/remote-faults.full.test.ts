@@ -32,7 +32,7 @@ function expectFirstCause(source: string, problem: string, members: readonly str
     expect(causes.slice(0, 1).flatMap(problemsOf), context).toContain(problem);
     if (members !== null) expect([...causes[0]!.members].sort(), context).toEqual(members);
     expect((await check(bundle)).causes.map(problemsOf), context).toEqual(causes.map(problemsOf));
-  }, 30_000);
+  }, 120_000); // a throttled member takes long to start
 }
 
 /** Lets every check finish before the fault is undone, and waits for the recovery even after a failure. */

@@ -61,8 +61,13 @@ function normalOf(finding: Finding, evidence: ClusterEvidence): readonly Normal[
 /** By check id. */
 const refinements: Readonly<Record<string, Refinement>> = {
   ...Object.fromEntries(producers.flatMap((producer) => Object.entries(producer.refinements ?? {}))),
-  // The member list itself shows that named endpoints are not in it.
-  members: ({ strangers }, { members = [] }) => ({ isState: strangers.length > 0 && members.length === 0 }),
+  members: (cluster, { members = [], evidence }) => {
+    const failsTls = cluster.members.some(
+      (member) => members.includes(member.name) && hasExpiredServerCertificate(member, cluster),
+    );
+    // The member list itself shows that named endpoints are not in it.
+    return { isState: cluster.strangers.length > 0 && members.length === 0, ...(failsTls && { impact: evidence }) };
+  },
   'quorum-margin': (_, { evidence }) => ({ impact: evidence }),
   leader: (_, { evidence, members }) => (members === undefined ? { impact: evidence } : {}),
   elections: () => ({ impact: text.causes.elections, isCumulative: true }),

@@ -58,7 +58,7 @@ describe('judgePods', () => {
     ],
     ['lost quorum', { cp1: leaderless, cp2: stopped, cp3: stopped }, 'FAIL', 'member-down cp2 cp3'],
     ['a full quota', onAll(full), 'FAIL', 'quota'],
-    ['an expired certificate', { cp2: expiring('2026-02-01T00:00:00Z') }, 'FAIL', 'certificate-time'],
+    ['an expired certificate', { cp2: expiring('2026-02-01T00:00:00Z') }, 'FAIL', 'certificate-time cp2'],
     ['an expiring certificate', { cp2: expiring('2026-03-20T00:00:00Z') }, 'WARNING', 'certificate-ends'],
     [
       'memory near its limit',
