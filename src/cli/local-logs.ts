@@ -16,7 +16,8 @@ export async function readLog(
 ): Promise<Seen<string>> {
   const hints = await hintsOf(etcd);
   const place = await logPlaceOf(hints, etcd.host);
-  if (place.value === null) return { value: null, missing: `${place.missing}; pass the server log with --log` };
+  const advice = etcd.host.remote === undefined ? '; pass the server log with --log' : ''; // --ssh rejects --log
+  if (place.value === null) return { value: null, missing: place.missing + advice };
   const { shown } = place.value;
   const story = stories.get(shown) ?? completed(await readLogAt(place.value, name, etcd.host), name, etcd.settings);
   stories.set(shown, story);
