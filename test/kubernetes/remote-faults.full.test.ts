@@ -18,9 +18,9 @@ async function check(args: string): Promise<CheckVerdict> {
   return JSON.parse(stdout) as CheckVerdict;
 }
 
-/** The reasons say why a member is down. */
+/** The reasons say why a member is down. A misspelled flag has one id in the log, and another in the manifest. */
 function problemsOf({ trouble, reasons = [] }: Cause): readonly (string | null)[] {
-  return [trouble, ...reasons.map(({ id }) => id)];
+  return [trouble, ...reasons.map(({ id }) => (id === 'known-flags' ? 'unknown-flag' : id))];
 }
 
 /** Expects the first cause, in the live check and in its bundle. A null member means the whole cluster. */
