@@ -128,6 +128,7 @@ silence:
   title: An endpoint responds
   threshold: at least one of the named endpoints
   why: The state of the cluster is unknown. Members at other addresses may be working.
+  whyOverSsh: None of the members on the checked hosts responds to clients.
   headline: 'no response from {endpoints}'
   notRunning: '{member} is not running on this host'
   start: Find out why etcd was stopped or exited, and start it.

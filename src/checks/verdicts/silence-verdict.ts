@@ -81,7 +81,9 @@ function diagnoseOne(seen: Silence, clues: readonly Clue[], risks: readonly Find
   const isStopped = local?.startedAt === null && kind === 'refused';
   const hasExited = kind === 'refused' && (isStopped || clues.length > 0);
   const advice = hasExited ? text.silence.start : remedy && `${capital(remedy)}.`;
-  const finding = findingOf(unreachable, {
+  const isOfSeveralHosts = seen.ssh !== undefined && seen.ssh.hosts.length > 1;
+  const rule = isOfSeveralHosts ? { ...unreachable, why: text.silence.whyOverSsh } : unreachable;
+  const finding = findingOf(rule, {
     status: 'fail',
     evidence,
     remedy: advice,
