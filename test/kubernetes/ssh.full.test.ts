@@ -67,7 +67,9 @@ describe('a failure of ssh gives one line and leaves no process', () => {
     const dropping = String.raw`#!/bin/sh
       case " $* " in *' cp2 '*) exec timeout --foreground -s KILL 15 /usr/bin/ssh "$@" ;; esac
       exec /usr/bin/ssh "$@"`;
-    await mustRun('laptop', 'mkdir -p /tmp/dropping && cd /tmp/dropping && cat >ssh && chmod +x ssh', { input: dropping });
+    await mustRun('laptop', 'mkdir -p /tmp/dropping && cd /tmp/dropping && cat >ssh && chmod +x ssh', {
+      input: dropping,
+    });
     const { code, stdout, stderr } = await on('laptop', `PATH=/tmp/dropping:$PATH ${all} --traffic=20s`);
     expect([code === 0, stdout]).toEqual([false, '']);
     expect(stderr).toMatch(/^bench: .*cp2.*\n$/m);
