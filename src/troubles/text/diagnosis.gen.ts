@@ -136,6 +136,7 @@ export const text = {
     "title": "An endpoint responds",
     "threshold": "at least one of the named endpoints",
     "why": "The state of the cluster is unknown. Members at other addresses may be working.",
+    "whyOverSsh": "None of the members on the checked hosts responds to clients.",
     "headline": template<'endpoints', never>("no response from {endpoints}"),
     "notRunning": template<'member', never>("{member} is not running on this host"),
     "start": "Find out why etcd was stopped or exited, and start it.",
