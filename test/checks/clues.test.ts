@@ -251,7 +251,7 @@ it('an expired server certificate explains why its member is unreachable', () =>
   }));
   const { causes, findings } = judgeEvidence(cluster(evidence, {}));
   expect(causes).toMatchObject([{ trouble: 'certificate-time', members: ['infra2'] }]);
-  expect(causes[0]!.words).toContain('new client connections fail');
+  expect(causes[0]!.words).toContain('New client connections to infra2 fail');
   expect(findings.find(({ id }) => id === 'members')).toMatchObject({ status: 'warn', remedy: null });
 });
 

@@ -12,7 +12,7 @@ state:
   waiting: '{who} {members|is|are} running, but will not serve clients until a leader is elected'
   servesNoClient: '{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}'
   unreached: '{who} {members|is|are} unreachable from this host[ ({why})] but running: {peers}'
-  failsTls: '{who} {members|is|are} running, but new client connections fail[ ({why})]; {peers}'
+  failsTls: 'new client connections to {who} fail[ ({why})], but {peers}'
   unknown: '{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running'
 
 # What other members observe. These fill {peers} above.

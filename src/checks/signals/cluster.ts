@@ -62,9 +62,8 @@ function normalOf(finding: Finding, evidence: ClusterEvidence): readonly Normal[
 const refinements: Readonly<Record<string, Refinement>> = {
   ...Object.fromEntries(producers.flatMap((producer) => Object.entries(producer.refinements ?? {}))),
   members: (cluster, { members = [], evidence }) => {
-    const failsTls = cluster.members.some(
-      (member) => members.includes(member.name) && hasExpiredServerCertificate(member, cluster),
-    );
+    const absent = cluster.members.filter(({ name }) => members.includes(name));
+    const failsTls = absent.every((member) => runs(member, cluster) && hasExpiredServerCertificate(member, cluster));
     // The member list itself shows that named endpoints are not in it.
     return { isState: cluster.strangers.length > 0 && members.length === 0, ...(failsTls && { impact: evidence }) };
   },
