@@ -15,7 +15,7 @@ export const text = {
     "waiting": template<'who' | 'members', never>("{who} {members|is|are} running, but will not serve clients until a leader is elected"),
     "servesNoClient": template<'who' | 'members' | 'peers', never>("{who} {members|accepts connections but serves|accept connections but serve} no clients, although {peers}"),
     "unreached": template<'who' | 'members' | 'peers', 'why'>("{who} {members|is|are} unreachable from this host[ ({why})] but running: {peers}"),
-    "failsTls": template<'who' | 'members' | 'peers', 'why'>("{who} {members|is|are} running, but new client connections fail[ ({why})]; {peers}"),
+    "failsTls": template<'who' | 'peers', 'why'>("new client connections to {who} fail[ ({why})], but {peers}"),
     "unknown": template<'who' | 'members', 'why'>("{who} {members|does|do} not respond[ ({why})], and no other member reports whether {members|it is|they are} running"),
   },
   "peers": {
