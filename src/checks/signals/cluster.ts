@@ -3,7 +3,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import type { Role } from '../../troubles/trouble.ts';
 import { type Finding, isFound } from '../check.ts';
-import { refusedMembers } from '../cluster/certificate-checks.ts';
+import { hasExpiredServerCertificate, refusedMembers } from '../cluster/certificate-checks.ts';
 import { latencies } from '../cluster/latency.ts';
 import { stateWords, unstartedVoters } from '../cluster/member-words.ts';
 import { roundTrips } from '../cluster/speed-checks.ts';
@@ -61,8 +61,12 @@ function normalOf(finding: Finding, evidence: ClusterEvidence): readonly Normal[
 /** By check id. */
 const refinements: Readonly<Record<string, Refinement>> = {
   ...Object.fromEntries(producers.flatMap((producer) => Object.entries(producer.refinements ?? {}))),
-  // The member list itself shows that named endpoints are not in it.
-  members: ({ strangers }, { members = [] }) => ({ isState: strangers.length > 0 && members.length === 0 }),
+  members: (cluster, { members = [], evidence }) => {
+    const absent = cluster.members.filter(({ name }) => members.includes(name));
+    const failsTls = absent.every((member) => runs(member, cluster) && hasExpiredServerCertificate(member, cluster));
+    // The member list itself shows that named endpoints are not in it.
+    return { isState: cluster.strangers.length > 0 && members.length === 0, ...(failsTls && { impact: evidence }) };
+  },
   'quorum-margin': (_, { evidence }) => ({ impact: evidence }),
   leader: (_, { evidence, members }) => (members === undefined ? { impact: evidence } : {}),
   elections: () => ({ impact: text.causes.elections, isCumulative: true }),
@@ -76,12 +80,10 @@ const refinements: Readonly<Record<string, Refinement>> = {
   certificates: (evidence) => {
     const refused = refusedMembers(evidence);
     const clauses = refused.map(({ name, fault }) => text.causes.certificateRejected({ member: name, fault }));
-    if (refused.length === 0) return {};
-    return {
-      members: refused.map(({ name }) => name),
-      summary: clauses.join('; '),
-      shares: fullShares(['log-certificate']),
-    };
+    const shares = fullShares(['log-certificate']);
+    if (refused.length > 0) return { members: refused.map(({ name }) => name), summary: clauses.join('; '), shares };
+    const expired = evidence.members.filter((member) => hasExpiredServerCertificate(member, evidence));
+    return expired.length === 0 ? {} : { members: expired.map(({ name }) => name), shares };
   },
   membership: (evidence) => {
     const unstarted = unstartedVoters(evidence);
