@@ -63,7 +63,15 @@ class WatchedPods implements Watched {
     this.#profile = profile;
   }
 
-  async check(): Promise<Answer> {
+  check(): Promise<Answer> {
+    return this.#check().catch((thrown: unknown) => {
+      // A login that expires during the watch says nothing about etcd.
+      if (!(thrown instanceof Failure) || thrown.code !== 'KUBE_LOGIN') throw thrown;
+      throw new Failure(thrown.code, thrown.line, { exitCode: ExitCode.inconclusive });
+    });
+  }
+
+  async #check(): Promise<Answer> {
     const session = this.#newSession();
     const pods = await findPods(session, this.#typed.flags);
     if (pods.length === 0) return this.#checkApiServer(session);

@@ -19,7 +19,7 @@ async function check(args: string): Promise<CheckVerdict> {
 }
 
 /** The reasons say why a member is down. A misspelled flag has one id in the log, and another in the manifest. */
-function problemsOf({ trouble, reasons = [] }: Cause): readonly (string | null)[] {
+function problemsOf({ trouble = null, reasons = [] }: Cause): readonly (string | null)[] {
   return [trouble, ...reasons.map(({ id }) => (id === 'known-flags' ? 'unknown-flag' : id))];
 }
 

@@ -221,7 +221,7 @@ async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Con
 
 /** The API server passes these requests on to a kubelet, a pod or a service. */
 function goesToNode(args: readonly string[]): boolean {
-  return args.some((arg) => arg === 'logs' || arg === 'exec' || /\/api\/v1\/.*\/(?:proxy|log)(?:[/?]|$)/.test(arg));
+  return args.some((arg) => arg === 'exec' || /\/api\/v1\/.*\/(?:proxy|log)(?:[/?]|$)/.test(arg));
 }
 
 function isOfUser({ kind }: ClassifiedError): boolean {
