@@ -3,6 +3,7 @@ import { createRandom } from '../../src/base/random.ts';
 import type { Release } from '../tools/releases.ts';
 import type { Fault } from './fault.ts';
 import { faults } from './faults/index.ts';
+import { namings } from './namings.ts';
 
 export interface Shape {
   readonly release: Release['version'];
@@ -21,15 +22,6 @@ export interface Incident extends Shape {
   /** `after` and `later` are when the faults are undone: some seconds, and ten minutes. */
   readonly moment: 'during' | 'after' | 'later';
 }
-
-/** The name of member 1, 2 and so on. */
-export const namings = {
-  plain: (n: number) => `infra${n}`,
-  chart: (n: number) => `etcd-${n - 1}`,
-  kubeadm: (n: number) => `ip-192-0-2-${10 + n}.ec2.internal`,
-  kubespray: (n: number) => `etcd${n}`,
-  k3s: (n: number) => `server${n}-${(0x9c41d2e7 + n * 0x0123abcd).toString(16)}`,
-};
 
 export function faultNamed(id: string): Fault {
   const fault = faults.find((each) => each.id === id);
