@@ -99,6 +99,6 @@ it('tells a check by its id, and then the trouble that it finds', () => {
 
 it('tells a check that finds no trouble of etcd, and each check of one id', () => {
   expect(renderExplanation(explain('swap'), 120)).toMatch(/^Check swap \(machine\): [^]*swapoff -a/);
-  expect(explain('members').checks.map(({ of }) => of)).toEqual(['cluster', 'run']);
+  expect(explain('members').checks.map(({ of }) => of)).toEqual(['cluster', 'period', 'run']);
   expect(explain('constructor')).toMatchObject({ trouble: null, checks: [] });
 });

@@ -36,7 +36,11 @@ export function misspelledFlag(...members: readonly NodeName[]): Fault {
 }
 
 export function throttled(node: NodeName): Fault {
-  return limited(node, 'cpu', '20m');
+  return async (during) => {
+    await limited(node, 'cpu', '20m')(during);
+    // The other members would keep the slow round trips in their histograms, and a later test would find them.
+    await Promise.all(nodes.filter((other) => other !== node).map((other) => withEtcdStopped(other, '')));
+  };
 }
 
 export function oomKilled(node: NodeName): Fault {
