@@ -46,18 +46,21 @@ export function diagnoseWithPods(
   const ofContainers = cluster ? containerFindings(running, cluster, findings) : { findings: [], observations: [] };
   // If no endpoint responds, there is no finding about a member, and a pod that is down explains the missing quorum directly.
   const placed = (clue: Clue): Clue => (cluster === null ? { ...clue, roles: ['voter'] } : clue);
+  // After an OOM kill, the warning that the memory limit is too small would only repeat the cause.
+  const isKilled = ofPods.clues.some(({ problem }) => problem === 'out-of-memory');
+  const isDistinct = (id: string): boolean => !(isKilled && id === 'settings-resource-limits');
+  const distinct = observations.filter(({ signal }) => isDistinct(signal));
   // Of several causes the first wins: an OOM kill says more than the end of a log, and a log more than a guess.
-  const known = [...ofPods.clues.map(placed), ...ofContainers.observations, ...observations];
+  const known = [...ofPods.clues.map(placed), ...ofContainers.observations, ...distinct];
   const guesses = down.flatMap((pod) => (hasReason(pod, known) ? [] : smallMemoryLimit(pod, cluster))).map(placed);
   const explained = down.filter((pod) => hasReason(pod, [...known, ...guesses]));
   const states = ofPods.findings.filter((finding) => !isRedundant(finding, down, explained));
   const shares = fullShares(down.length === pods.length ? ['unreachable'] : []);
   const remedies = new PodRemedies(kube, pods, evidence);
-  // After an OOM kill, the warning that the memory limit is too small would only repeat the cause.
-  const isKilled = ofPods.clues.some(({ problem }) => problem === 'out-of-memory');
-  const distinct = findings.filter(({ id }) => !(isKilled && id === 'settings-resource-limits'));
   const diagnosed = diagnoseFindings(
-    [...distinct, ...ofContainers.findings, ...states].map((finding) => remedies.finding(finding)),
+    [...findings.filter(({ id }) => isDistinct(id)), ...ofContainers.findings, ...states].map((finding) =>
+      remedies.finding(finding),
+    ),
     [...known, ...guesses, ...states.flatMap((finding) => measurementsOf(finding, { shares }))].map((each) =>
       'reason' in each ? remedies.clue(each) : each,
     ),
