@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/extremes.ts';
 import { formatCount } from '../base/figures.ts';
-import { type Answer, type Block, blockOf, type Cause, type Table, type Timeline } from '../checks/answer.ts';
+import type { Answer, Block, Cause, Table, Timeline } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import {
   clocksFor,
@@ -42,7 +42,7 @@ export function renderAnswer(answer: Answer, { width, all }: AnswerTextOptions):
   const indent = ' '.repeat(word.length);
   const troubles = troublesOf(answer);
   const quiet = all ? findings.filter((finding) => !troubles.includes(finding)) : [];
-  const period = blockOf(answer, 'period');
+  const period = answer.blocks.find((block) => block.kind === 'period');
   const news = period ? inTimeOrder(newsOf(answer), period) : newsOf(answer);
   const chronology = period && chronologyTable(period);
   // In a period with many incidents, "0 checks passed" would read as a cluster that is failing now.

@@ -70,10 +70,6 @@ export function judgeLevels(
   profile: Profile,
   incidents: readonly Span[],
 ): Readonly<Record<PeriodCheck, CheckJudgement>> {
-  const outside = (values: Values | undefined, afterSeconds: number): Values => {
-    const spans = incidents.map((span) => history.widen(span, 1, afterSeconds));
-    return history.map((i) => (spans.some((span) => contains(span, i)) ? null : (values?.[i] ?? null)));
-  };
   const judge = (
     check: PeriodCheck,
     measure: Measure,
@@ -89,7 +85,7 @@ export function judgeLevels(
       : { status: 'pass', ...judgeValues(values) };
   };
   const above = (measure: Measure, limit: number): readonly MemberHistory[] =>
-    history.members.filter((member) => quantile(outside(measure(history, member), 1), 0.5) > limit);
+    history.members.filter((member) => quantile(outside(history, measure(history, member), incidents, 1), 0.5) > limit);
   return {
     members: judge(
       'members',
@@ -109,24 +105,7 @@ export function judgeLevels(
         : { evidence: text.levels.disk(facts) };
     }),
     cpu: judge('cpu', throttledShares, (values) => ({ evidence: text.normal.throttled({ share: peak(values) }) })),
-    network: judge('network', roundTrips, (values) => {
-      const limitMs = clusterRules['round-trip'].limits.roundTripMsMax;
-      const calm = outside(values, aftermathSeconds);
-      const count = known(calm).length;
-      const facts = { usualMs: usual(calm), limitMs };
-      if (count > 0 && facts.usualMs <= limitMs) return { evidence: text.levels.network(facts) };
-      if (count < roundTripsMin) return { evidence: text.levels.fewRoundTrips };
-      const calmSeconds =
-        known(
-          outside(
-            history.map(() => 1),
-            aftermathSeconds,
-          ),
-        ).length * history.stepSeconds;
-      return calmSeconds >= levelSecondsMin
-        ? { status: 'warn', evidence: text.levels.slowNetwork(facts) }
-        : { status: 'warn', evidence: text.levels.brieflySlowNetwork(facts), remedy: text.checkLonger };
-    }),
+    network: judge('network', roundTrips, (values) => judgeRoundTrips(history, values, incidents)),
     quota: judge('quota', quotaShares, (values) => {
       const share = known(values).at(-1)!;
       return {
@@ -144,4 +123,29 @@ export function judgeLevels(
       added,
     ),
   };
+}
+
+function judgeRoundTrips(history: History, values: Values, incidents: readonly Span[]): CheckJudgement {
+  const limitMs = clusterRules['round-trip'].limits.roundTripMsMax;
+  const calm = outside(history, values, incidents, aftermathSeconds);
+  const count = known(calm).length;
+  const facts = { usualMs: usual(calm), limitMs };
+  if (count > 0 && facts.usualMs <= limitMs) return { status: 'pass', evidence: text.levels.network(facts) };
+  if (count < roundTripsMin) return { status: 'pass', evidence: text.levels.fewRoundTrips };
+  const everyStep = history.map(() => 1);
+  const calmSeconds = known(outside(history, everyStep, incidents, aftermathSeconds)).length * history.stepSeconds;
+  return calmSeconds >= levelSecondsMin
+    ? { status: 'warn', evidence: text.levels.slowNetwork(facts) }
+    : { status: 'warn', evidence: text.levels.brieflySlowNetwork(facts), remedy: text.checkLonger };
+}
+
+/** Omits the values during the incidents, and for `afterSeconds` after each. */
+function outside(
+  history: History,
+  values: Values | undefined,
+  incidents: readonly Span[],
+  afterSeconds: number,
+): Values {
+  const spans = incidents.map((span) => history.widen(span, 1, afterSeconds));
+  return history.map((i) => (spans.some((span) => contains(span, i)) ? null : (values?.[i] ?? null)));
 }

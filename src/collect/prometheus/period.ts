@@ -53,12 +53,10 @@ export async function gatherPeriod(
 ): Promise<PeriodEvidence> {
   const scrapeSeconds = await detectScrapeInterval(prometheus, members, period);
   const range = chooseRange(period, scrapeSeconds);
-  const histories = members.map(({ name, id }) => ({
-    name,
-    id,
-    series: {} as SeriesSet,
-    peers: new Map<string, SeriesSet>(),
-  }));
+  const histories = members.map(({ name, id }) => {
+    const series: SeriesSet = {};
+    return { name, id, series, peers: new Map<string, SeriesSet>() };
+  });
   const wanted = (Object.entries(periodSeries) as [SeriesId, SeriesSpec][]).filter(([, { from }]) =>
     members.some((member) => member[from ?? 'etcd'].length > 0),
   );

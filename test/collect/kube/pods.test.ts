@@ -29,7 +29,8 @@ function replica(set: string, index: number, container: object = {}): object {
   return pod(`${set}-${index}`, { labels, ownerReferences: [{ kind: 'StatefulSet', name: set }] }, container);
 }
 
-function kubeadmPod(node: string, { limits = {}, flag = '--snapshot-count=10000', status = running as object } = {}) {
+function kubeadmPod(node: string, options: { limits?: object; flag?: string; status?: object } = {}) {
+  const { limits = {}, flag = '--snapshot-count=10000', status = running } = options;
   const metadata = {
     namespace: 'kube-system',
     labels: { component: 'etcd', tier: 'control-plane' },
