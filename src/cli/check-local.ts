@@ -86,7 +86,13 @@ async function afterExit(etcd: LocalMember): Promise<LocalMember> {
   if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
   const isSame = (other: LocalMember): boolean =>
     valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');
-  return (await localMembers(etcd.host)).find(isSame) ?? { ...etcd, pid: null, pathOf: (named) => ownPath(etcd.pathOf(named)) };
+  return (
+    (await localMembers(etcd.host)).find(isSame) ?? {
+      ...etcd,
+      pid: null,
+      pathOf: (named) => ownPath(etcd.pathOf(named)),
+    }
+  );
 }
 
 async function resourcesOf(

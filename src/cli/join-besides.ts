@@ -8,7 +8,9 @@ export function joinBesides(byHost: ReadonlyMap<string, Beside>): Beside {
   const all = [...byHost];
   const members = all.flatMap(([host, { local }]) => local?.members.map((member) => ({ ...member, host })) ?? []);
   const others = all.flatMap(([host, { local }]) => local?.others.map((other) => ({ ...other, host })) ?? []);
-  const configurations = all.flatMap(([host, { config }]) => config?.configurations.map((each) => onHost(host, each)) ?? []);
+  const configurations = all.flatMap(
+    ([host, { config }]) => config?.configurations.map((each) => onHost(host, each)) ?? [],
+  );
   const [config] = all.flatMap(([, beside]) => beside.config ?? []);
   const stories = all.flatMap(([, { story }]) => story ?? []);
   return {

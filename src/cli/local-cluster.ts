@@ -29,7 +29,11 @@ interface Pair {
 const pemBytesMax = 1024 * 1024;
 
 /** Throws a Failure LOCAL that says what is missing. */
-export async function findLocalCluster(host: Host, members: readonly LocalMember[], isForCheck = false): Promise<LocalCluster> {
+export async function findLocalCluster(
+  host: Host,
+  members: readonly LocalMember[],
+  isForCheck = false,
+): Promise<LocalCluster> {
   const server = await apiServer(host);
   for (const member of members) {
     const found = await accessTo(member, server);
@@ -115,7 +119,8 @@ async function firstFitting(host: Host, pairs: readonly Pair[], cacert: string |
     const certificate = await certificateIn(host, pair.cert);
     if (certificate === null || Date.parse(certificate.validTo) < Date.now()) continue;
     const isOfCluster = authorities.length === 0 || authorities.some(({ x509 }) => certificate.checkIssued(x509));
-    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(host, certificate, pair.key))) return pair;
+    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(host, certificate, pair.key)))
+      return pair;
   }
   return null;
 }
@@ -123,7 +128,9 @@ async function firstFitting(host: Host, pairs: readonly Pair[], cacert: string |
 /** True for a key that this user cannot read, so that the advice is to use sudo. */
 async function mayBeKeyOf(host: Host, certificate: X509Certificate, path: string): Promise<boolean> {
   try {
-    return certificate.checkPrivateKey(createPrivateKey({ key: await readBytes(host, path, pemBytesMax), passphrase: '' }));
+    return certificate.checkPrivateKey(
+      createPrivateKey({ key: await readBytes(host, path, pemBytesMax), passphrase: '' }),
+    );
   } catch (thrown) {
     return isDenial(systemCodeOf(thrown));
   }

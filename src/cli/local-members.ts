@@ -207,6 +207,8 @@ function isSame({ settings: one }: LocalMember, { settings: other }: LocalMember
 /** A path below /proc is valid only while its process runs. Returns the host's own path instead, if that is the same file. */
 export async function lasting(host: Host, path: string): Promise<string> {
   const plain = ownPath(path);
-  const [here = null, there = null] = await Promise.all([plain, path].map((each) => host.files.stat(each).catch(() => null)));
+  const [here = null, there = null] = await Promise.all(
+    [plain, path].map((each) => host.files.stat(each).catch(() => null)),
+  );
   return here !== null && here.ino === there?.ino && here.dev === there.dev ? plain : path;
 }

@@ -11,7 +11,11 @@ import type { TypedFlags } from './flags.ts';
 import type { LocalMember } from './local-members.ts';
 
 /** `configurations` are those of `--config`. `members` default to the etcds on the local host. Throws a Failure USAGE. */
-export function metricsFinderOf(flags: TypedFlags, configurations: readonly Settings[] = [], members?: readonly LocalMember[]): MetricsFinder {
+export function metricsFinderOf(
+  flags: TypedFlags,
+  configurations: readonly Settings[] = [],
+  members?: readonly LocalMember[],
+): MetricsFinder {
   const given = flags.all('metrics-url').flatMap((text) => text.split(/,(?![^/]*@)/).map(parseMetricsUrl));
   return new MetricsFinder(given, () => listenersOf(configurations, members));
 }
@@ -25,7 +29,10 @@ function parseMetricsUrl(text: string): Endpoint {
 }
 
 /** Most commands never need the parsers of configuration files, so they are loaded on demand. */
-async function listenersOf(given: readonly Settings[], members?: readonly LocalMember[]): Promise<readonly Listeners[]> {
+async function listenersOf(
+  given: readonly Settings[],
+  members?: readonly LocalMember[],
+): Promise<readonly Listeners[]> {
   const { listOf } = await import('../checks/config/settings.ts');
   const local = members ?? (await (await import('./local-members.ts')).localMembers(localHost));
   return [...given, ...local.map(({ settings }) => settings)].map((settings) => {

@@ -21,7 +21,8 @@ export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts)
   if (options.cluster === null && options.targets.length === 0 && process.env['ETCDCTL_ENDPOINTS'] !== undefined)
     log.info('ETCDCTL_ENDPOINTS is ignored: to benchmark that cluster, add --endpoints env');
   for (const line of experiment?.leftOut ?? []) log.info(`skipped: ${line}`);
-  const neighbours = options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds(localHost)) : null;
+  const neighbours =
+    options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds(localHost)) : null;
   if (neighbours !== null) log.info(`${neighbours} and may slow down during this run`);
   if (metrics !== null) log.info(`serving metrics at ${metrics.url}`);
 }

@@ -62,7 +62,9 @@ async function readingOf({ host, etcd, ports }: LocalMember): Promise<Reading> {
 async function membersHere(host: Host, members: readonly MemberEvidence[]): Promise<Seen<readonly LocalMember[]>> {
   const hosts = hostsOf(host);
   const etcds = await Promise.all(hosts.map(localEtcds));
-  const all = await Promise.all(hosts.flatMap((each, i) => members.map((member) => localMember(each, member, etcds[i]!))));
+  const all = await Promise.all(
+    hosts.flatMap((each, i) => members.map((member) => localMember(each, member, etcds[i]!))),
+  );
   const seen = all.filter((each) => each !== null);
   if (seen.length > 0) return found(seen);
   if (etcds.flat().some(({ files }) => files === null))

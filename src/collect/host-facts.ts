@@ -74,7 +74,9 @@ async function factsOf(host: Host, directory: string | null): Promise<Omit<HostE
   const [meminfo, limits, storage, freeBytes] = await Promise.all([
     host.read('/proc/meminfo'),
     host.read('/proc/self/limits'),
-    directory === null ? null : storageUnder(directory, { realpath: (path) => host.files.realpath(path), read: host.read }),
+    directory === null
+      ? null
+      : storageUnder(directory, { realpath: (path) => host.files.realpath(path), read: host.read }),
     directory === null ? null : host.files.freeBytes(directory).catch(() => null), // that etcd may have ended
   ]);
   return {
@@ -89,7 +91,10 @@ async function factsOf(host: Host, directory: string | null): Promise<Omit<HostE
 
 async function capacityOf(host: Host, meminfo: string): Promise<Pick<HostEvidence, 'cores' | 'memoryBytes'>> {
   if (host.remote === undefined)
-    return { cores: availableParallelism(), memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity) };
+    return {
+      cores: availableParallelism(),
+      memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    };
   const cores = (await host.read('/proc/stat')).match(/^cpu\d/gm)?.length ?? 1;
   return { cores, memoryBytes: kilobytes(meminfo, 'MemTotal') ?? 0 };
 }

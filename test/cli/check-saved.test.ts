@@ -198,7 +198,9 @@ describe('a rotated log that is compressed', () => {
 
   it('is reported if it is truncated', async () => {
     const files = [file('cut-pod/0.log.gz', packed.subarray(0, 60)), file('cut-pod/0.log', compaction(20))];
-    expect(JSON.stringify(await readLogAt({ shown: 'pod', files }, 'cp1', localHost))).toContain('0.log.gz cannot be read');
+    expect(JSON.stringify(await readLogAt({ shown: 'pod', files }, 'cp1', localHost))).toContain(
+      '0.log.gz cannot be read',
+    );
     await expect(readLogs([join(folder, 'cut-pod')], () => {})).rejects.toThrow('the gzip data is truncated');
   });
 });

@@ -54,7 +54,9 @@ it("uses the host's clock if it differs from ours", async () => {
 
 it('does not take an address of this computer for one of a remote host', async () => {
   const host = await remoteHost(0);
-  expect(hasAddress({ ...host, remote: { ...host.remote!, addresses: [] } }, parseEndpoint('127.0.0.1:2379'))).toBe(false);
+  expect(hasAddress({ ...host, remote: { ...host.remote!, addresses: [] } }, parseEndpoint('127.0.0.1:2379'))).toBe(
+    false,
+  );
 });
 
 it.for([

@@ -37,13 +37,18 @@ export async function gatherNetwork(known: readonly Known[], given: Around): Pro
       peerUrl && probePeer(routeTo(peerUrl)),
       Promise.all(failed.slice(0, clientUrlsMax).map((url) => probeUrl(routeTo(endpointOf(url)!)))),
       isDirect ? finding.then((own) => probeOwnClientPort(member, own !== null, around)) : null,
-      finding.then(async (own) => own && localSockets(own.host, own.etcd, { ownId: member.id, peers: await addresses })),
+      finding.then(
+        async (own) => own && localSockets(own.host, own.etcd, { ownId: member.id, peers: await addresses }),
+      ),
     ]);
     return { id: member.id, peer, failedClientUrls, client, local };
   };
   const members = await Promise.all(known.map(probeMember));
   const tables = members.some(({ local }) => local !== null) ? await Promise.all(nearHosts.map(conntrackOf)) : [];
-  const conntrack = highest(tables.flatMap((table) => table ?? []), ({ count, max }) => count / max);
+  const conntrack = highest(
+    tables.flatMap((table) => table ?? []),
+    ({ count, max }) => count / max,
+  );
   return { members, ...(conntrack && { conntrack }) };
 }
 

@@ -62,7 +62,9 @@ async function serves(host: Host, { pid, files }: LocalEtcd, url: string): Promi
   const bound = (await tcpSockets(host, pid)).flatMap(({ state, local, inode }) =>
     state === 'listening' && local.port === peer.port && files.sockets.has(inode) ? local.address : [],
   );
-  return bound.some((each) => each === address || (['0.0.0.0', '::'].includes(each) && isNear && hasAddress(host, peer)));
+  return bound.some(
+    (each) => each === address || (['0.0.0.0', '::'].includes(each) && isNear && hasAddress(host, peer)),
+  );
 }
 
 function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {

@@ -63,10 +63,7 @@ export async function sampleProcess(host: Host, pid: number): Promise<ResourceEv
   return (await finish())[0] ?? null;
 }
 
-async function watch(
-  processes: readonly (Process | null)[],
-  options: Options,
-): Promise<SecondSample> {
+async function watch(processes: readonly (Process | null)[], options: Options): Promise<SecondSample> {
   if (processes.every((each) => each === null)) return async () => [];
   const startMs = nowMs();
   const before = await sampleProcesses(options.host);

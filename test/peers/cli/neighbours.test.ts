@@ -41,7 +41,9 @@ it('is the one that listens at the endpoint', async () => {
   }
   expect(all.find(({ pid }) => pid === embedded.pid)?.name).toBe('k3s-server');
   expect(all.find(({ pid }) => pid === node.pid)?.name).toBe('bench node');
-  expect((await etcdAt(parseEndpoint(etcd.peerUrl.replace('127.0.0.1', 'localhost')), all, localHost)).value?.pid).toBe(etcd.pid);
+  expect((await etcdAt(parseEndpoint(etcd.peerUrl.replace('127.0.0.1', 'localhost')), all, localHost)).value?.pid).toBe(
+    etcd.pid,
+  );
   expect((await etcdAt(parseEndpoint('http://127.0.0.1:1'), all, localHost)).missing).toContain('no etcd on this host');
 });
 
