@@ -64,7 +64,12 @@ export function txnGetBytes(keyBytes: number): number {
 
 /** The size of one put in a transaction's success branch. */
 export function txnPutBytes(keyBytes: number, valueBytes: number): number {
-  return wholeFieldBytes(wholeFieldBytes(putRequestBytes(keyBytes, valueBytes)));
+  return txnRequestBytes(putRequestBytes(keyBytes, valueBytes));
+}
+
+/** The size of an encoded put or delete request in a transaction's success branch. */
+export function txnRequestBytes(requestBytes: number): number {
+  return wholeFieldBytes(wholeFieldBytes(requestBytes));
 }
 
 /** The caller writes the key next. It is not empty: etcd refuses such requests. */
@@ -110,13 +115,22 @@ export function writeTxnGetHead(target: Uint8Array, at: number, keyBytes: number
 }
 
 /**
- * Begins a put in the success branch (field 2 of a transaction, field 2 of its RequestOp). The caller writes its key
- * next.
+ * Begins a request in the success branch (field 2 of a transaction; field 2 of its RequestOp for a put, field 3 for a
+ * delete). The caller writes the encoded request next.
  */
+export function writeTxnRequestHead(
+  target: Uint8Array,
+  at: number,
+  kind: 'put' | 'delete',
+  requestBytes: number,
+): number {
+  at = writeHead(target, at, field2, wholeFieldBytes(requestBytes));
+  return writeHead(target, at, kind === 'put' ? field2 : field3, requestBytes);
+}
+
+/** Begins a put in the success branch. The caller writes its key next. */
 export function writeTxnPutHead(target: Uint8Array, at: number, keyBytes: number, valueBytes: number): number {
-  const putBytes = putRequestBytes(keyBytes, valueBytes);
-  at = writeHead(target, at, field2, wholeFieldBytes(putBytes));
-  at = writeHead(target, at, field2, putBytes);
+  at = writeTxnRequestHead(target, at, 'put', putRequestBytes(keyBytes, valueBytes));
   return writeHead(target, at, field1, keyBytes);
 }
 

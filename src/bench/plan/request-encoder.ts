@@ -2,6 +2,7 @@
  * Encodes planned requests into one buffer, which every request uses again. Key and value are written directly to their
  * final place. Allocates nothing while requests have the same length.
  */
+import { InTxn } from './operations/in-txn.ts';
 import { operationOf } from './operations/operations.ts';
 import type { Outcome, Requests } from './operations/operation.ts';
 import type { OperationRow, Plan } from './plan.ts';
@@ -28,11 +29,12 @@ export class RequestEncoder {
     this.#entries = plan.mix.entries.map((entry, i) => {
       const operation = operationOf(entry);
       const data = plan.data[i]!;
+      const requests = operation.requests(entry, data, plan.lane);
       return {
         row: plan.rowOf[i]!,
         plannedBytes: operation.puts(entry) * data.plannedBytesPerPut,
         cleanupBytes: operation.puts(entry) * data.tombstoneBytes,
-        requests: operation.requests(entry, data, plan.lane),
+        requests: 'inTxn' in entry && entry.inTxn === true ? new InTxn(requests, data.keys.bytesMax) : requests,
       };
     });
     this.#readsReplies = this.#entries.some(({ requests }) => requests.read !== undefined);

@@ -24,6 +24,11 @@ const common = {
     .describe('The entry of "prefixes" whose keys the operation uses. Defaults to the top-level "keys".'),
 };
 
+const inTxn = z
+  .boolean(mustBe('true or false'))
+  .optional()
+  .describe('Send the write inside a transaction, as the Kubernetes API server does. Its comparison always succeeds.');
+
 const ttlSecondsMax = 600;
 const wrongTtl = mustBe('a duration in whole seconds from 5s to 10m, such as 60s');
 /** Short, so that nothing is left for long when bench is killed. In seconds, as etcd takes it. */
@@ -49,6 +54,7 @@ const operations = [
     op: z.literal('put').describe('Writes one key.'),
     ...common,
     lease: lease.optional().describe('Attach the keys to leases, so that they expire. Leases are granted on demand.'),
+    inTxn,
   }),
   fields({
     op: z
@@ -57,6 +63,7 @@ const operations = [
         'Writes a new key. If a prefix has this operation, its other operations pick only from the keys that currently exist.',
       ),
     ...common,
+    inTxn,
   }),
   fields({
     op: z.literal('range').describe('Reads one key, or all keys of a prefix.'),
@@ -81,10 +88,11 @@ const operations = [
         'Send this read at regular intervals instead of picking it at random. Use this for rare, large reads, whose number would otherwise vary by chance.',
       ),
   }),
-  fields({ op: z.literal('delete').describe('Deletes one key.'), ...common }),
+  fields({ op: z.literal('delete').describe('Deletes one key.'), ...common, inTxn }),
   fields({
     op: z.literal('delete-oldest').describe('Deletes the oldest existing key.'),
     ...common,
+    inTxn,
   }),
   fields({
     op: z.literal('txn').describe('Sends a transaction that compares the version of a key and then writes keys.'),

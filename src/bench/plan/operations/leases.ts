@@ -98,6 +98,8 @@ export class LeasedPuts implements Requests {
   readonly #keys: number;
   readonly #ttlSeconds: number;
   readonly #leases: SharedLease[] = [];
+  /** The indexes of the requests whose last step was a grant. */
+  readonly #granting = new Set<number>();
 
   /** `puts` writes the same requests without a lease. */
   constructor(puts: Requests, leaseIds: LeaseIds, lease: { readonly ttl: number; readonly keys: number }) {
@@ -112,13 +114,15 @@ export class LeasedPuts implements Requests {
     const lease = this.#leaseWithRoom();
     const requests = lease === null ? this.#grants : this.#puts;
     this.method = requests.method;
+    if (lease === null) this.#granting.add(index);
+    else this.#granting.delete(index);
     const end = requests.write(target, index);
     return lease === null ? end : writeFixed(target, end, lease.field);
   }
 
   read(index: number, reply: Uint8Array): Outcome {
+    if (!this.#granting.delete(index)) return this.#puts.read?.(index, reply) ?? 'done';
     const { ID: id } = Lease.LeaseGrant.response.decode(reply);
-    if (id === 0n) return this.#puts.read?.(index, reply) ?? 'done'; // a PutResponse has no such field
     const usedUntilMs = nowMs() + (this.#ttlSeconds * 1e3) / 2;
     this.#leases.push({ field: KV.Put.request.encode({ lease: id }), keysLeft: this.#keys, usedUntilMs });
     return 'next';

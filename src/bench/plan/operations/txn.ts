@@ -29,27 +29,27 @@ const anyVersion = {
   target: 0, // VERSION
   target_union: { $case: 'version', value: -1 },
 } as const;
+/** That comparison without its key. There is no codec for a Compare alone, so this is a transaction without its tag and length. */
+export const alwaysTrue = KV.Txn.request.encode({ compare: [anyVersion] }).subarray(2);
 
 class Txns implements Requests {
   readonly method = KV.Txn.path;
   readonly bytesMax: number;
   readonly #data: PlannedData;
   readonly #puts: number;
-  /** There is no codec for a Compare alone, so this is a transaction without its tag and length. */
-  readonly #condition = KV.Txn.request.encode({ compare: [anyVersion] }).subarray(2);
 
   constructor(puts: number, data: PlannedData) {
     const { keys, valueBytesMax } = data;
     this.#puts = puts;
     this.#data = data;
     const putBytes = txnPutBytes(keys.bytesMax, valueBytesMax);
-    this.bytesMax = compareBytes(keys.bytesMax, this.#condition) + puts * putBytes;
+    this.bytesMax = compareBytes(keys.bytesMax, alwaysTrue) + puts * putBytes;
   }
 
   write(target: Uint8Array, index: number): number {
     const { keys } = this.#data;
     const first = keys.numberOf(index, 0);
-    let at = writeCompareHead(target, 0, keys.bytesOf(first), this.#condition);
+    let at = writeCompareHead(target, 0, keys.bytesOf(first), alwaysTrue);
     at += keys.write(target, at, first);
     for (let sub = 0; sub < this.#puts; sub++) at = writeTxnPut(this.#data, target, at, index, sub);
     return at;
