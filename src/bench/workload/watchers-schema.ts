@@ -18,6 +18,9 @@ export const watchers = fields({
   streams: whole(1, streamsMax)
     .optional()
     .describe('Number of watch streams, each with its own connection. Defaults to one stream per ten watches.'),
+  idleStreams: whole(0, streamsMax)
+    .optional()
+    .describe('Number of additional streams, each with its own connection and one watch that never receives an event.'),
   prefixes: orNull(
     z
       .array(z.string(mustBe('the name of a prefix')), mustBe('a list of names, such as [pods, nodes]'))

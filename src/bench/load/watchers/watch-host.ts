@@ -49,6 +49,8 @@ export class WatchHost implements StreamHost {
   readonly #spec: LoadSpec;
   readonly #plan: Watchers;
   readonly #streams: readonly WatchStream[];
+  /** Without those of the idle streams. */
+  readonly #watchers: readonly Watcher[];
   readonly #records: readonly EventRecord[];
   readonly #times: EventTimes;
   readonly #stamp = new Float64Array(1);
@@ -58,7 +60,9 @@ export class WatchHost implements StreamHost {
   #watching = 0;
   #refusal: string | null = null;
   #afterProgress = 0;
+  /** When the next progress request is due, and the stream that sends it. */
   #progressUs = 0;
+  #progressTurn = 0;
 
   // Whether this thread gets the CPU time that it needs.
   readonly #idle = new IdleWatch();
@@ -86,12 +90,12 @@ export class WatchHost implements StreamHost {
     this.wantsProgress = plan.progressMs !== null;
     this.options = optionsOf(spec.token);
     const { index: part = 0, parts = 1 } = spec.part ?? {};
-    const streams = Array.from({ length: plan.streams }, (_, stream) => stream).filter(
+    const streams = Array.from({ length: plan.streams + (plan.idleStreams ?? 0) }, (_, stream) => stream).filter(
       (stream) => stream % parts === part,
     );
     const ranges = (plan.prefixes ?? ['']).map((prefix) => ({ prefix, record: new EventRecord() }));
     this.#records = ranges.map(({ record }) => record);
-    const watchers = ranges.flatMap(({ prefix, record }, range) => {
+    this.#watchers = ranges.flatMap(({ prefix, record }, range) => {
       const key = this.#keyOf(prefix);
       const numbers = Array.from({ length: plan.count }, (_, i) => range * plan.count + i);
       const own = numbers.filter((number) => (number % plan.streams) % parts === part);
@@ -101,8 +105,8 @@ export class WatchHost implements StreamHost {
       });
     });
     this.#streams = streams.map((stream) => {
-      const own = watchers.filter(({ number }) => (number - 1) % plan.streams === stream);
-      return new WatchStream(this, this.#channel(stream), own);
+      const own = this.#watchers.filter(({ number }) => (number - 1) % plan.streams === stream);
+      return new WatchStream(this, this.#channel(stream), stream < plan.streams ? own : [this.#idleWatcher()]);
     });
   }
 
@@ -136,26 +140,32 @@ export class WatchHost implements StreamHost {
     if (this.startRevision === 0) return; // it is not known yet where to begin
     for (const stream of this.#streams) stream.tick(nowUs);
     const { progressMs } = this.#plan;
-    if (progressMs === null || nowUs < this.#progressUs) return;
-    this.#progressUs = nowUs + progressMs * 1e3;
-    for (const stream of this.#streams) stream.askProgress();
+    if (progressMs !== null) this.#askProgress(nowUs, progressMs * 1e3);
+  }
+
+  /** The streams take turns, because independent clients do not all ask at the same instant. */
+  #askProgress(nowUs: number, intervalUs: number): void {
+    const { length } = this.#streams;
+    if (length === 0) return;
+    if (nowUs - this.#progressUs > intervalUs + tickUs) this.#progressUs = nowUs; // at the start, and after a stall
+    for (; this.#progressUs <= nowUs; this.#progressUs += intervalUs / length)
+      this.#streams[this.#progressTurn++ % length]!.askProgress();
   }
 
   /** Waits for the last events. `acknowledged` are the puts that the load knows to be done, for each prefix. */
   async finish(acknowledged: Settled['acknowledged']): Promise<WatchReport> {
     const startMs = nowMs();
-    const delayedFraction = this.#delayedUs / Math.max(1, this.nowUs() - this.#starts.us[0]!);
+    const delayedFraction = Math.min(1, this.#delayedUs / Math.max(1, this.nowUs() - this.#starts.us[0]!));
     const signal = AbortSignal.timeout(settleMsMax);
     const fences = await Promise.all((this.#plan.prefixes ?? ['']).map((prefix) => this.#fence(prefix, signal)));
     const hasAll = (): boolean =>
       this.#records.every(({ accounts }, i) => accounts.every(({ revision }) => revision >= fences[i]!));
     while (!hasAll() && !signal.aborted) await sleep(pollMs);
     const settledMs = hasAll() ? nowMs() - startMs : null;
-    const watchers = this.#streams.flatMap(({ watchers }) => watchers);
     return {
       phases: this.#times.report(),
       result: {
-        ...watchResult(this.#records, watchers, { fences, acknowledged }, this.#spec),
+        ...watchResult(this.#records, this.#watchers, { fences, acknowledged }, this.#spec),
         streams: this.#streams.length,
         settledMs,
         afterProgress: this.#afterProgress,
@@ -236,6 +246,12 @@ export class WatchHost implements StreamHost {
     const ready = this.#streams.find(({ channel }) => channel.ready) ?? this.#streams[0]!;
     const options = { timeoutMs: callTimeoutMs, metadata: this.options.metadata };
     return unaryBytes(ready.channel, path, request, options, AbortSignal.timeout(callTimeoutMs), decode);
+  }
+
+  /** Watches a prefix that no workload can name. */
+  #idleWatcher(): Watcher {
+    const [key, record] = [this.#keyOf('(idle)'), new EventRecord()];
+    return { number: 0, prefix: '', key, rangeEnd: prefixEnd(key), record, account: record.open(), place: -1 };
   }
 
   /** The first key below a prefix. */
