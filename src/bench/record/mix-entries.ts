@@ -22,6 +22,8 @@ export interface ReplayedKeys {
   readonly count: number;
   /** A read of one key finds it by its number. */
   readonly areNumbered: boolean;
+  /** The keys are written in transactions, as API servers write them. */
+  readonly usesTransactions: boolean;
 }
 
 export type Write = 'create' | 'put' | 'update' | 'delete-oldest';
@@ -38,20 +40,25 @@ export function totalOf(parts: readonly Traffic[]): Traffic {
 }
 
 export function writeEntry(op: Write, keys: ReplayedKeys, rate: number): Entry {
-  const key = keys.keyBytes + fieldBytes;
-  const put = key + keys.valueBytes + fieldBytes;
-  // An update has its key three times: to compare, to put, and to read after a conflict.
-  const bytesIn = { create: put, put, update: put + 2 * key + 16, 'delete-oldest': key }[op];
-  const bytesOut = headerBytes + (op === 'update' ? 10 : 0);
-  return entry(`op: ${op}, prefix: ${keys.name}`, rate, '', { requests: 1, bytesIn, bytesOut });
+  const isWrapped = keys.usesTransactions && op !== 'update';
+  return entry(`op: ${op}, prefix: ${keys.name}`, rate, isWrapped ? ', inTxn: true' : '', writeTraffic(op, keys));
+}
+
+function writeTraffic(op: Write, { keyBytes, valueBytes, usesTransactions }: ReplayedKeys): Traffic {
+  const key = keyBytes + fieldBytes;
+  const bare = op === 'delete-oldest' ? key : key + valueBytes + fieldBytes;
+  if (!usesTransactions) return { requests: 1, bytesIn: bare, bytesOut: headerBytes };
+  // A transaction has the key once more to compare it, and an update again to read it after a conflict.
+  return { requests: 1, bytesIn: bare + (op === 'update' ? 2 : 1) * key + 16, bytesOut: headerBytes + 10 };
 }
 
 /** Several share a lease, which is granted first. It takes new keys for half of its life. */
 export function leasedEntry(keys: ReplayedKeys, rate: number, lease: { ttl: number; keys: number }): Entry {
-  const put = writeEntry('put', keys, 1);
+  const put = writeTraffic('put', keys);
   const grants = Math.min(1, Math.max(1 / lease.keys, 2 / (lease.ttl * rate)));
   const each = totalOf([{ ...put, bytesIn: put.bytesIn + leaseBytes }, leaseRequests(grants)]);
-  return entry(`op: put, prefix: ${keys.name}`, rate, `, lease: { ttl: ${lease.ttl}s, keys: ${lease.keys} }`, each);
+  const fields = `${keys.usesTransactions ? ', inTxn: true' : ''}, lease: { ttl: ${lease.ttl}s, keys: ${lease.keys} }`;
+  return entry(`op: put, prefix: ${keys.name}`, rate, fields, each);
 }
 
 export function grantEntry(rate: number, ttl: number): Entry {

@@ -108,7 +108,7 @@ function prefixesOf(from: RecordedPrefix, recording: Recording, seconds: number,
     return [lasting(from, recording, { name, comment, preload, writes })];
   }
   // Keys end with their lease, all in one revision. Those that are changed, or live longer, are apart.
-  const { prefix, ttl } = ending(from, leased, { comment, creates, loadSeconds: recording.durationMs / 1e3 });
+  const { prefix, ttl } = ending(from, recording, { leased, comment, creates });
   const longer = Math.round(keys - creates * ttl);
   const preload = updates > 0 ? Math.max(1, longer) : longer > keys / 4 ? longer : 0;
   if (preload === 0) return [prefix];
@@ -124,10 +124,16 @@ function lasting(
 ): LoadedPrefix {
   const { size, values, ...bytes } = sizesOf(source, name);
   const count = Math.max(0, preload + ((writes.creates - writes.deletes) * recording.durationMs) / 2e3);
-  const replayed = { name, ...bytes, count, areNumbered: preload > 0 };
+  const replayed = {
+    name,
+    ...bytes,
+    count,
+    areNumbered: preload > 0,
+    usesTransactions: usesTransactions(source, recording),
+  };
   const rates: readonly (readonly [Write, number])[] = [
     ['create', writes.creates],
-    [usesTransactions(source, recording) ? 'update' : 'put', writes.updates],
+    [replayed.usesTransactions ? 'update' : 'put', writes.updates],
     ['delete-oldest', writes.deletes],
   ];
   return {
@@ -140,9 +146,10 @@ function lasting(
 /** Keys that are put once, and end with their lease. */
 function ending(
   source: RecordedPrefix,
-  leased: LeasedKeys,
-  { comment, creates, loadSeconds }: Readonly<{ comment: string; creates: number; loadSeconds: number }>,
+  recording: Recording,
+  { leased, comment, creates }: Readonly<{ leased: LeasedKeys; comment: string; creates: number }>,
 ): { readonly prefix: LoadedPrefix; readonly ttl: number } {
+  const loadSeconds = recording.durationMs / 1e3;
   const { name } = source;
   const { size, values, ...bytes } = sizesOf(source, name);
   const keys = Math.min(leaseKeysMax, Math.max(1, Math.round(leased.puts / leased.ids.size)));
@@ -151,7 +158,7 @@ function ending(
     leased.ttlSeconds === null || leased.ttlSeconds === ttl ? '' : `; the recorded lease TTL is ${leased.ttlSeconds} s`;
   const lifeSeconds = Math.min(loadSeconds, ttl);
   const count = creates * lifeSeconds * (1 - lifeSeconds / loadSeconds / 2);
-  const replayed = { name, ...bytes, count, areNumbered: false };
+  const replayed = { name, ...bytes, count, areNumbered: false, usesTransactions: usesTransactions(source, recording) };
   const writes = { creates, updates: 0, deletes: creates * (1 - lifeSeconds / loadSeconds) };
   const prefix = {
     ...{ name, comment: `${comment}${real}`, keys: `{ size: ${size} }`, values, preload: 0, replayed, source },
@@ -179,7 +186,9 @@ function eventsOf({ creates, updates, deletes }: Writes, keys: ReplayedKeys): Lo
 
 /** API servers write with transactions, which look at the revision first. */
 function usesTransactions({ isKind }: RecordedPrefix, { requests }: Recording): boolean {
-  return requests === null ? isKind : requests.transactions > requests.puts;
+  return requests === null || requests.transactions + requests.puts === 0
+    ? isKind
+    : requests.transactions > requests.puts;
 }
 
 /**
