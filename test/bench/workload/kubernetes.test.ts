@@ -26,16 +26,21 @@ function rareOf(workload: Workload): readonly string[] {
     const entry = phase.mix[plan.entry(i)]!;
     if (entry.op === 'compact') found.push(`compact at ${Math.round(i / perSec)}`);
     if (entry.op === 'range' && entry.limit > 0)
-      found.push(`${entry.pages === true ? 'list' : 'page'} at ${Math.round(i / perSec)}`);
+      found.push(`${entry.pages === true ? 'list' : 'page'} of ${entry.prefix} at ${Math.round(i / perSec)}`);
   }
   return found;
 }
 
-it.each([10, 1_000, 5_000])('%d nodes have one list and one compaction, and fit below the quota', (nodes) => {
-  const { workload } = at(nodes);
-  expect(rareOf(workload)).toEqual(['list at 150', 'compact at 300']);
-  expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes / 3)).toBeNull();
-});
+const lists = [125, 250].flatMap((second) => [`list of nodes at ${second}`, `list of pods at ${second}`]);
+
+it.each([10, 1_000, 5_000])(
+  '%d nodes have two rounds of lists and one compaction, and fit below the quota',
+  (nodes) => {
+    const { workload } = at(nodes);
+    expect(rareOf(workload)).toEqual([...lists, 'compact at 300']);
+    expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes / 3)).toBeNull();
+  },
+);
 
 it("never compacts somebody's own cluster", () => {
   const whole = at(1_000);
@@ -44,10 +49,10 @@ it("never compacts somebody's own cluster", () => {
   );
   const { workload, leftOut } = withoutCompaction(whole);
   checkGuards({ ...guards, workload, disposable: false });
-  expect([rareOf(workload), leftOut]).toEqual([['list at 300'], [expect.stringContaining('compact')]]);
+  expect([rareOf(workload), leftOut]).toEqual([lists, [expect.stringContaining('compact')]]);
 });
 
 it('gives a try its share of the pages', () => {
   const { workload } = at(12_000);
-  expect(rareOf(shortened(workload, 20_000))).toEqual(['page at 8', 'page at 16']);
+  expect(rareOf(shortened(workload, 20_000))).toEqual([3, 7, 10, 14, 17].map((second) => `page of pods at ${second}`));
 });
