@@ -11,7 +11,7 @@ fi
 
 # build FOLDER VERSION [TOOL...]: the server comes last, and so shows that all are there.
 build() {
-  local folder=$PWD/$1 version=$2 tool
+  local folder=$PWD/$1 version=$2 module tool
   shift 2
   [ -x "$folder/etcd" ] && return
   rm -rf "$folder" && mkdir "$folder"
@@ -30,7 +30,8 @@ GO
     cd "$folder"
     export GOFLAGS=-mod=mod
     go mod init etcd
-    for tool in server "$@"; do go get "go.etcd.io/etcd/$tool/v3@v$version" || exit; done
+    # The version is a constant of the api module, and the server of 3.8.0-alpha.0 requires the modules of 3.7.0-beta.0.
+    for module in api client/pkg client pkg server "$@"; do go get "go.etcd.io/etcd/$module/v3@v$version" || exit; done
     for tool in "$@"; do go build -ldflags='-s -w' -o "$tool" "go.etcd.io/etcd/$tool/v3" || exit; done
     go build -ldflags='-s -w' -o etcd .
   ) >"$folder/build.log" 2>&1 || { cat "$folder/build.log"; exit 1; }
@@ -38,6 +39,7 @@ GO
 
 build .etcd-3.6 3.6.4 etcdctl etcdutl
 build .etcd-3.7 3.7.1 etcdctl etcdutl
+build .etcd-3.8 3.8.0-alpha.0 etcdutl
 build .etcd-3.5-late 3.5.33
 build .etcd-3.6-late 3.6.14
 
