@@ -8,6 +8,7 @@ import { formatBytes } from '../base/figures.ts';
 import { packedWords, packingOf } from '../base/packing.ts';
 import { BoltFile, type BoltSource, readAt } from './bolt-file.ts';
 import { walkPages } from './page-walk.ts';
+import { storageVersionIn } from './stored-versions.ts';
 
 export interface SnapshotContent {
   /** Why it cannot be restored; null if it can. */
@@ -24,6 +25,8 @@ export interface SnapshotContent {
   readonly memberIds: readonly string[] | null;
   /** The peer URLs of these members. */
   readonly peerUrls: readonly string[] | null;
+  /** Such as `3.6`. Absent if it cannot be read, and in older bundles. */
+  readonly storageVersion?: string | null;
 }
 
 export const unknownContent: SnapshotContent = {
@@ -88,6 +91,7 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
       revision: newest === null ? null : Number(newest.readBigUInt64BE()),
       memberIds: members.map(({ key }) => key.toString()),
       peerUrls: members.flatMap(({ value }) => (JSON.parse(value.toString()) as SavedMember).peerURLs),
+      storageVersion: storageVersionIn(database),
     };
   } catch {
     return damaged('its member list is corrupt'); // a changed value, which is only possible without a hash

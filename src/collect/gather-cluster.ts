@@ -8,6 +8,7 @@
 import type { Member } from '../api/gen/etcdserverpb/cluster.ts';
 import { etcdErrors } from '../api/errors.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
+import { isAtLeast, minorVersionOf } from '../base/version.ts';
 import { targetFailure } from '../client/control.ts';
 import type { TlsSettings } from '../client/channel.ts';
 import type { Endpoint } from '../client/endpoint.ts';
@@ -240,12 +241,11 @@ async function keyMarksOf({ known, members, calls, cluster }: Surveyed): Promise
  * is that of the member.
  */
 async function downgradeAt(member: ServerCaller, version: string): Promise<Seen<{ readonly to: string | null }>> {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major !== 3 || minor < 5) return found({ to: null });
-  if (minor === 5) return downgradeIn35(member);
+  if (!isAtLeast(version, '3.5')) return found({ to: null });
+  if (!isAtLeast(version, '3.6')) return downgradeIn35(member);
   const { downgradeInfo } = await member.unary(Maintenance.Status, {});
   const target = downgradeInfo?.enabled === true ? downgradeInfo.targetVersion : null;
-  return found({ to: target === null ? null : target.split('.').slice(0, 2).join('.') });
+  return found({ to: minorVersionOf(target) });
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Reads from a backup alone what decides an upgrade: the cluster version, the stored member list, and whether there are users. */
 import { BoltFile } from '../bolt/bolt-file.ts';
 import { storedMembersIn } from '../bolt/stored-members.ts';
+import { clusterVersionIn } from '../bolt/stored-versions.ts';
 import { type BackupEvidence, databaseOf } from './backup.ts';
 import { found } from './seen.ts';
 import type { UpgradeEvidence } from './upgrade-evidence.ts';
@@ -16,14 +17,14 @@ export async function upgradeInBackup(to: string, backup: BackupEvidence | null)
   const from = { kind: 'backup', file: backup.file, savedAt: backup.savedAt } as const;
   return databaseOf(backup, (source) => {
     const database = BoltFile.open(source)!;
-    const version = [...database.records('cluster')].find(({ key }) => key.toString() === 'clusterVersion');
+    const version = clusterVersionIn(database);
     return {
       to,
       stored: found([{ from, members: storedMembersIn(source) }]),
       replays: null,
       hasUsers: found(database.lastKey('authUsers') !== null),
       // A new cluster records 3.0 until all its members have started.
-      clusterVersion: /^3\.[1-9]\d*/.exec(version?.value.toString() ?? '')?.[0],
+      clusterVersion: version === null || version === '3.0' ? undefined : version,
     };
   });
 }

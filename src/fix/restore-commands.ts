@@ -1,5 +1,6 @@
 /** The shell commands of a restore. Each list is one `&&` chain that checks its preconditions, and none deletes old data. */
 import { orStop, shellLine } from '../base/shell-line.ts';
+import { isAtLeast, isBetween } from '../base/version.ts';
 import { etcdHasStopped, fitsInto, withoutClientSettings } from '../checks/repairs/host-commands.ts';
 import { clusterList } from '../checks/repairs/initial-cluster.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
@@ -21,20 +22,15 @@ export interface NewCluster {
 /** A watcher that resumes at a revision the cluster has not reached silently misses events. These flags make it list again. */
 export const bumpFlags = ['--bump-revision=1000000000', '--mark-compacted'] as const;
 
-/** NaN if it is unknown. */
-function minorOf(version: string | null): number {
-  return Number(version?.split('.')[1]);
-}
-
 /** etcd's own tools have the flags from 3.4.27 and 3.5.10 on, so for a snapshot only 3.6 is certain. */
 export function bumps({ version, needsBump }: NewCluster): boolean {
-  return needsBump || minorOf(version) >= 6;
+  return needsBump || isAtLeast(version, '3.6');
 }
 
 export function restoreTool({ version, needsBump }: NewCluster): 'etcdctl' | 'etcdutl' | 'bench ctl' {
-  if (minorOf(version) >= 6) return 'etcdutl';
+  if (isAtLeast(version, '3.6')) return 'etcdutl';
   if (needsBump) return 'bench ctl';
-  return minorOf(version) < 5 ? 'etcdctl' : 'etcdutl';
+  return isBetween(version, '3.0', '3.5') ? 'etcdctl' : 'etcdutl';
 }
 
 /** Writes the data of `member` to a new directory called DIR: 3.4 restores into no existing one, such as a mount point. */

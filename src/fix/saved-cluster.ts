@@ -11,6 +11,7 @@ import { type BackupEvidence, gatherBackup } from '../collect/backup.ts';
 import { type KeyMark, keyMarksIn } from '../collect/distribution-marks.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { text } from '../troubles/text/restore.gen.ts';
+import { clusterVersionIn } from '../bolt/stored-versions.ts';
 import { refused } from './procedure.ts';
 
 export interface SavedCluster {
@@ -53,7 +54,7 @@ function clusterIn(database: BoltFile): SavedCluster {
     const { name = '', peerURLs, clientURLs = [], isLearner = false } = JSON.parse(value.toString()) as SavedMember;
     return { id: key.toString(), name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner };
   });
-  const release = /^3\.\d+/.exec(valueIn(database, 'cluster', 'clusterVersion') ?? '')?.[0] ?? null;
+  const release = clusterVersionIn(database);
   const voterIds = idsIn(valueIn(database, 'meta', 'confState') ?? '');
   const isCurrent = saved.some(({ id }) => voterIds.includes(id));
   const votes = ({ id, isLearner }: (typeof saved)[number]): boolean =>

@@ -1,8 +1,17 @@
 /** The releases of etcd that are in use, and what they know of the flag table. */
+import { compareVersions, minorVersionOf, parseVersion } from '../base/version.ts';
 import { type EtcdFlag, etcdFlags } from './flag-table.ts';
 
 export const releases = ['3.4', '3.5', '3.6', '3.7'] as const;
 export type Release = (typeof releases)[number];
+
+/** The newest version that bench knows. */
+export const newestRelease: Release = releases.at(-1)!;
+
+/** Whether a version, such as `v3.8.0-alpha.0` or `4.0`, comes after all versions of `newestRelease`. */
+export function isNewerVersion(version: string | null | undefined): boolean {
+  return compareVersions(minorVersionOf(version), newestRelease) > 0;
+}
 
 /** Whether the release has the flag: its newest version, or the one with the given last number. */
 export function hasFlag(release: Release, { since, lastIn }: EtcdFlag, patch = Infinity): boolean {
@@ -24,15 +33,15 @@ export function hasChoice(release: Release, { name }: EtcdFlag, text: string, pa
   return first !== undefined && patch >= first;
 }
 
-/** The last number of a version such as `v3.5.21`; Infinity for `3.5`, which is the newest of its release. */
+/** The 21 of `v3.5.21`. Infinity for `3.5`, and for a newer version: both have every patch of their release. */
 export function patchOf(version: string): number {
-  return Number(/^v?3\.\d+\.(\d+)/.exec(version)?.[1] ?? Infinity);
+  return isNewerVersion(version) ? Infinity : (parseVersion(version)?.patch ?? Infinity);
 }
 
-/** The release of a version such as `v3.5.21` or `3.5.21-0`; null for others, such as `latest` and 3.3. */
+/** The release whose rules apply to a version: its own, or the newest for a newer version. Null for `latest` and 3.3. */
 export function releaseOf(version: string): Release | null {
-  const text = /^v?(3\.\d+)(?:[.-]|$)/.exec(version)?.[1];
-  return releases.find((release) => release === text) ?? null;
+  if (isNewerVersion(version)) return newestRelease;
+  return releases.find((release) => release === minorVersionOf(version)) ?? null;
 }
 
 /** Before the first of `releases`, such as `v3.3.12` and `v2.3.8`. */

@@ -2,7 +2,7 @@
 import { formatList } from '../../base/figures.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
 import { goDurationText, parseGoBool } from '../../flags/go-values.ts';
-import { defaultIn, hasFlag, patchOf, type Release, releaseOf } from '../../flags/releases.ts';
+import { defaultIn, hasFlag, newestRelease, patchOf, type Release, releaseOf } from '../../flags/releases.ts';
 import {
   anyVariable,
   type Dropped,
@@ -272,10 +272,8 @@ export function settingOf({ settings }: Settings, name: string): Setting | null 
 
 /** As text: what is set, or else the default of the release. */
 export function valueOf(settings: Settings, name: string): string {
-  return settingOf(settings, name)?.text ?? defaultIn(settings.release ?? newest, name);
+  return settingOf(settings, name)?.text ?? defaultIn(settings.release ?? newestRelease, name);
 }
-
-const newest = '3.7';
 
 /** False for a value that nobody can read. */
 export function isOn(settings: Settings, name: string): boolean {

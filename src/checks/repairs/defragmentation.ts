@@ -3,6 +3,7 @@
  * otherwise leases that clients keep alive would expire during its pause, and their keys would be deleted.
  */
 import { comment } from '../../base/shell-line.ts';
+import { isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { text as distributions } from '../../troubles/text/distributions.gen.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
@@ -100,7 +101,7 @@ export function defragPauses(steps: readonly RepairStep[]): string {
 /** What must not happen meanwhile, and what clients may lose. */
 export function defragDangers(evidence: ClusterEvidence, steps: readonly RepairStep[]): readonly string[] {
   // https://groups.google.com/a/kubernetes.io/g/dev/c/sEVopPxKPDo: 3.5.6 is the first release of 3.5 without it.
-  const isInDanger = defragmented(steps).some((member) => /^3\.5\.[0-5]$/.test(statusOf(member)?.version ?? ''));
+  const isInDanger = defragmented(steps).some((member) => isBetween(statusOf(member)?.version, '3.5', '3.5.6'));
   // With other members, the leadership moves first, and leases are still renewed.
   const isAlone = quorumStateOf(evidence).alive.length === 1;
   const { leasesExpire, inconsistency } = text.defragmentation;

@@ -2,6 +2,7 @@
  * What must be true before each step of a repair. `bench check` evaluates the preconditions before it prints a step, and `bench fix`
  * evaluates them again, on fresh evidence, just before it runs the step.
  */
+import { isAtLeast, isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { missedMembers, quorumStateOf } from '../state/member-state.ts';
@@ -145,7 +146,7 @@ function noSnapshot({ members }: Subject): Unmet | null {
   // With two client URLs etcd 3.6.4 counts the calls of only one; 3.6.14 counts both. Then an extra read transaction is the only trace.
   const doubtful = members.filter((member) => {
     const { snapshotStreams = null, readTransactions = null } = member.metrics.value?.backend ?? {};
-    const mayMiscount = /^3\.6\.(\d|1[0-3])$/.test(statusOf(member)?.version ?? '');
+    const mayMiscount = isBetween(statusOf(member)?.version, '3.6', '3.6.14');
     return snapshotStreams === null || (mayMiscount && (readTransactions ?? 0) > 1);
   });
   if (doubtful.length === 0) return null;
@@ -196,8 +197,8 @@ function diskSpace(subject: Subject): Unmet | null {
 
 /** Before 3.4.35 and 3.5.17, a member whose defragmentation has failed crashes at its next read or write, and looks healthy until then. */
 export function survivesFullDisk(member: MemberEvidence): boolean {
-  const [minor = 0, patch = 0] = (statusOf(member)?.version ?? '').split('.').slice(1).map(Number);
-  return minor >= 6 || (minor === 5 && patch >= 17) || (minor === 4 && patch >= 35);
+  const version = statusOf(member)?.version;
+  return isAtLeast(version, isAtLeast(version, '3.5') ? '3.5.17' : '3.4.35');
 }
 
 function belowQuota({ evidence, steps }: Subject): Unmet | null {

@@ -1,16 +1,19 @@
 /** Compares etcd versions along an upgrade path. A version is `3.6.14`, or `3.6` for any patch of that minor version. */
+import { compareVersions, isAtLeast, minorVersionOf, parseVersion } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import type { UpgradeOptions } from '../../collect/upgrade-gather.ts';
-import { patchOf, releaseOf } from '../../flags/releases.ts';
+import { isNewerVersion, patchOf, releaseOf } from '../../flags/releases.ts';
 
 /** Without its `v`; null for an unsupported version. */
 export function targetOf(text: string): string | null {
-  return /^v?3\.\d+(\.\d{1,3})?$/.test(text) && releaseOf(text) !== null ? text.replace(/^v/, '') : null;
+  const isKnown = releaseOf(text) !== null && !isNewerVersion(text);
+  return isKnown && /^v?\d+\.\d+(\.\d{1,3})?$/.test(text) ? text.replace(/^v/, '') : null;
 }
 
-/** 6 for `3.6.14`. */
+/** 6 for `3.6.14`. Infinity for etcd 4, which follows every minor version of etcd 3. */
 export function minorOf(version: string): number {
-  return Number(/^3\.(\d+)/.exec(version)?.[1] ?? 0);
+  const { major = 0, minor = 0 } = parseVersion(version) ?? {};
+  return major === 3 ? minor : major > 3 ? Infinity : 0;
 }
 
 export function versionOf(member: MemberEvidence): string | null {
@@ -19,11 +22,11 @@ export function versionOf(member: MemberEvidence): string | null {
 
 /** Whether this version is the target already. */
 export function isAt(version: string | null, to: string): boolean {
-  return version !== null && minorOf(version) === minorOf(to) && [Infinity, patchOf(version)].includes(patchOf(to));
+  return compareVersions(patchOf(to) === Infinity ? minorVersionOf(version) : version, to) === 0;
 }
 
 export function isBefore(version: string, minor: number, patch: number): boolean {
-  return minorOf(version) < minor || (minorOf(version) === minor && patchOf(version) < patch);
+  return !isAtLeast(version, patch === 0 ? `3.${minor}` : `3.${minor}.${patch}`);
 }
 
 /** The cluster version: the lowest minor version of its members. */

@@ -72,7 +72,7 @@ function findingsOf(files: Files): readonly Finding[] {
 /** From the backup's cluster version and the image tags of the configuration. */
 function versionsIn({ upgrade: { clusterVersion }, backup, config }: Files): readonly Running[] {
   const configured = (config?.configurations ?? []).flatMap(({ file, version: tag }) => {
-    const version = /^v?(3\.\d+(\.\d+)?)/.exec(tag ?? '')?.[1];
+    const version = /^v?([3-9]\.\d+(\.\d+(-(alpha|beta|rc)\.\d+)?)?)/.exec(tag ?? '')?.[1];
     return version === undefined ? [] : { name: say.configuredEtcd({ file }), version };
   });
   const all = [...new Map(configured.map((each) => [each.name + each.version, each])).values()];

@@ -1,9 +1,9 @@
 /** Checks of the step itself: the upgrade path, the users, and the backup. */
 import { comment } from '../../base/shell-line.ts';
+import { isAtLeast, sortVersions } from '../../base/version.ts';
 import type { BackupEvidence } from '../../collect/backup.ts';
 import { text as backupText } from '../../troubles/text/backup.gen.ts';
 import { foundExcept, type Seen, unseen } from '../../collect/seen.ts';
-import { patchOf } from '../../flags/releases.ts';
 import { upgradeRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/upgrade.gen.ts';
 import { formatAge, hoursBetween, saveWords, isDated } from '../backup/backup-checks.ts';
@@ -73,12 +73,12 @@ function stopsTo(to: string, running: readonly Running[]): readonly string[] {
 /** 3.5.4 and 3.6.4 are the first patch versions that are safe to upgrade to. */
 function targetProblems(to: string): readonly Problem[] {
   const minor = `3.${minorOf(to)}`;
-  if ((minor !== '3.5' && minor !== '3.6') || patchOf(to) >= 4) return [];
+  if ((minor !== '3.5' && minor !== '3.6') || isAtLeast(to, `${minor}.4`)) return [];
   return [{ seen: text.route.knownBug[minor], remedy: text.route.knownBugFix({ minor, to }) }];
 }
 
 function describe(members: readonly Running[]): string {
-  return text.route.running({ members, versions: [...new Set(members.map(({ version }) => version))].sort() });
+  return text.route.running({ members, versions: sortVersions(members.map(({ version }) => version)) });
 }
 
 export const users: UpgradeCheck = check({

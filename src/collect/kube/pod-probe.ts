@@ -1,6 +1,7 @@
 /** What a member shows through a port-forward without a client certificate: its metrics, its health and its certificates. */
 import { sleep } from '../../base/clock.ts';
 import { messageOf, systemCodeOf } from '../../base/failure.ts';
+import { isAtLeast } from '../../base/version.ts';
 import { type Dial, httpRequest, type HttpResponse } from '../../client/dial.ts';
 import { type Endpoint, parseEndpoint } from '../../client/endpoint.ts';
 import { scrapeBytesMax } from '../../metrics/scrape.ts';
@@ -95,11 +96,11 @@ export class PodProber {
 
   /** /health writes to the Raft log in etcd 3.4, and on the client port of etcd 3.5 if the v2 API is enabled. */
   #healthProposes({ text }: SavedScrape): boolean {
-    const minor = Number(/^etcd_server_version\{server_version="3\.(\d+)/m.exec(text)?.[1] ?? 0);
+    const version = /^etcd_server_version\{server_version="([^"]*)/m.exec(text)?.[1];
     const isMetricsPort = listenersOf(this.#pod, 'listen-metrics-urls').some(
       ({ port }) => port === this.#ports.metrics,
     );
-    return minor < 5 || (minor === 5 && !isMetricsPort);
+    return !isAtLeast(version, isMetricsPort ? '3.5' : '3.6');
   }
 
   async #health(): Promise<PodProbe['health']> {

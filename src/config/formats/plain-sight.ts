@@ -42,7 +42,7 @@ interface Seen extends Variable {
 export const plainSight = 'a file with etcd settings';
 
 export function startsInPlainSight(text: string, file: string): readonly Start[] {
-  const version = /\betcd[\w-]*:v?(\d+\.\d+\.\d+)/.exec(text)?.[1] ?? null;
+  const version = /\betcd[\w-]*:v?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)/.exec(text)?.[1] ?? null;
   const members = membersIn(settingsIn(text.replace(spacedItem, '$1='), file));
   const lines = text.split('\n');
   const isSpaced = ({ isFlag, line }: Seen): boolean => isFlag && lines[line! - 1]!.search(spacedItem) !== -1;

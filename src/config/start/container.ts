@@ -1,4 +1,5 @@
 /** Which etcd a container starts: the same rules for compose files, `docker run`, quadlets and Pods. */
+import { isAtLeast } from '../../base/version.ts';
 import { type Command, type Container, type Launch, type Placed, type Variable, variableOf } from '../launch.ts';
 import { etcdFlags } from '../../flags/flag-table.ts';
 import { type Deployment, toLocation } from '../deployment.ts';
@@ -51,7 +52,7 @@ export function etcdIn(container: Container): ContainerStart | null {
   return {
     ...started,
     variables: isSetByBitnami ? merged(exportedBeside(flags, repository), started.variables) : started.variables,
-    version: /etcd/.test(repository) ? tag : null,
+    version: isTaggedByEtcdVersion(repository, tag) ? tag : null,
     added: isSetByBitnami ? addedByBitnami : {},
     entrypoint: runsOther ? `the entry point of ${repository}` : null,
     // Its configuration file and its scripts are there.
@@ -208,4 +209,9 @@ function optionIn(word: Placed): { readonly name: string; readonly value: Placed
   if (at === -1) return { name: letters[0] ?? 'h', value: null };
   const rest = letters.slice(at + 1).replace(/^=/, '');
   return { name: letters[at]!, value: rest === '' ? null : { ...word, text: rest } };
+}
+
+/** An image such as OpenShift's `origin-etcd:4.16` has the version of its distribution. */
+function isTaggedByEtcdVersion(repository: string, tag: string | null): boolean {
+  return (isAtLeast(tag, '4.0') ? /(^|\/)etcd$/ : /etcd/).test(repository);
 }

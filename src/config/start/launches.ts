@@ -97,7 +97,9 @@ async function onMachine(command: Command, { others, unread }: Around): Promise<
   const path = namedFile(found);
   const configFile = path === null ? null : await readPlaced(await locate(path, others), others, unread);
   // `/opt/etcd-v3.5.12-linux-amd64/etcd`, or what Container Linux' etcd-wrapper gets.
-  const ofPath = /\betcd[-_/]?(v?\d+\.\d+(?:\.\d+)?)\S*\/etcd$/.exec(command.words[0]!.text)?.[1];
+  const ofPath = /\betcd[-_/]?(v?\d+\.\d+(?:\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)?)\S*\/etcd$/.exec(
+    command.words[0]!.text,
+  )?.[1];
   const version = ofPath ?? found.variables.find(({ name }) => name === 'ETCD_IMAGE_TAG')?.text ?? null;
   return { ...found, version, configFile };
 }
