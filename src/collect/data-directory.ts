@@ -2,19 +2,24 @@
  * Reads the data directory of an etcd: whose it is, which members it calls, and how far its log goes. It never writes.
  *
  * The members that an etcd before 3.6 calls are those of its raft snapshot, with the changes in its log. The list in its database
- * may be out of date, and counts only if the snapshot has none.
+ * may be out of date, and counts only if the snapshot has none. 3.8 writes no .snap files, and leaves those of 3.7 behind.
  */
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { utf8Text } from '../base/bytes.ts';
+import { equalBytes, utf8Text } from '../base/bytes.ts';
 import { readWhole } from '../base/files.ts';
+import { isAtLeast } from '../base/version.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
+import { metaKeys } from '../bolt/etcd-tables.ts';
 import { type StoredMember, storedMembersIn } from '../bolt/stored-members.ts';
+import { storageVersionIn } from '../bolt/stored-versions.ts';
+import { isNewerVersion } from '../flags/releases.ts';
 import { ConfChangeType, readConfChange } from '../wal/raftpb.ts';
 import { fileBytesMax } from '../wal/replayed-log.ts';
 import { snapFileName, snapsAmong, storeInSnap } from '../wal/snap-format.ts';
 import { readWholeLog, type WholeLog } from '../wal/whole-log.ts';
+import { hex16 } from '../wal/wal-format.ts';
 
 export interface DataDirectory {
   readonly memberId: string;
@@ -38,8 +43,9 @@ function memberOf(id: string, json: string): StoredMember {
 
 /** Throws if a file cannot be read, or is not what its name says. */
 export async function readDataDirectory(directory: string): Promise<DataDirectory> {
-  const { hasUsers } = await readDatabase(directory);
-  const log = await readWholeLog(join(directory, 'member/wal'));
+  const { hasUsers, storageVersion } = await readDatabase(directory);
+  const skipsUnknownRecords = isNewerVersion(storageVersion);
+  const log = await readWholeLog(join(directory, 'member/wal'), { skipsUnknownRecords });
   const { metadata, hardState, terms } = log;
   return {
     ...{ memberId: metadata.memberId.toString(16), clusterId: metadata.clusterId.toString(16) },
@@ -54,14 +60,41 @@ export async function membersUpTo(
   { changes, terms }: WholeLog,
   lastIndex: number,
 ): Promise<readonly StoredMember[]> {
-  const snapshot = await readSnapshot(directory);
-  const first =
-    snapshot === null && terms[0]!.from === 1 ? [] : (snapshot?.members ?? (await readDatabase(directory)).members);
-  const members = new Map(first.map((each) => [each.id, each]));
+  const start = await startingMembers(directory, terms[0]!.from);
+  const members = new Map(start.members.map((each) => [each.id, each]));
   for (const { index, data } of changes) {
-    if (index > (snapshot?.index ?? 0) && index <= lastIndex) applyChange(members, data);
+    if (index > start.index && index <= lastIndex) applyChange(members, data);
   }
   return [...members.values()];
+}
+
+/** The members at some index from which the WAL, which begins at `firstIndex`, has all changes. */
+async function startingMembers(
+  directory: string,
+  firstIndex: number,
+): Promise<{ readonly index: number; readonly members: readonly StoredMember[] }> {
+  const own = await readDatabase(directory).catch(() => null);
+  if (own !== null && !needsSnapFile(own.storageVersion)) {
+    // A database from the leader keeps this name until etcd has put it in place.
+    const sent = `${hex16(firstIndex)}.snap.db`;
+    return own.index >= firstIndex - 1 ? own : readDatabase(directory, sent).catch(() => own);
+  }
+  const snapshot = await readSnapshot(directory);
+  if (snapshot === null && firstIndex === 1) return { index: 0, members: [] };
+  if (snapshot === null || snapshot.index < firstIndex - 1)
+    return { index: 0, members: (await readDatabase(directory)).members };
+  return { index: snapshot.index, members: snapshot.members ?? (await readDatabase(directory)).members };
+}
+
+/** From 3.7 on, etcd takes its Raft snapshot from the WAL, and ignores .snap files. */
+export function needsSnapFile(storageVersion: string | null | undefined): boolean {
+  return !isAtLeast(storageVersion, '3.7');
+}
+
+/** The last entry of the Raft log that the database has applied. */
+export function appliedIndexIn(database: BoltFile): number {
+  const record = [...database.records('meta')].find(({ key }) => equalBytes(key, metaKeys.consistentIndex));
+  return Number(record?.value.readBigUInt64BE() ?? 0);
 }
 
 /** The list in the database, which etcd 3.6 and later begin with; null if it cannot be read. */
@@ -75,12 +108,20 @@ export async function newestSnapshot(directory: string): Promise<string | null> 
   return newest === undefined ? null : snapFileName(newest);
 }
 
-async function readDatabase(directory: string): Promise<Pick<DataDirectory, 'members' | 'hasUsers'>> {
-  const file = await open(join(directory, 'member/snap/db'), 'r');
+interface Database extends Pick<DataDirectory, 'members' | 'hasUsers'> {
+  /** See appliedIndexIn. */
+  readonly index: number;
+  readonly storageVersion: string | null;
+}
+
+async function readDatabase(directory: string, name = 'db'): Promise<Database> {
+  const file = await open(join(directory, 'member/snap', name), 'r');
   try {
     const database = BoltFile.open(file.fd);
-    if (database === null) throw new Error('member/snap/db is not an etcd database');
+    if (database === null) throw new Error(`member/snap/${name} is not an etcd database`);
     return {
+      index: appliedIndexIn(database),
+      storageVersion: storageVersionIn(database),
       members: storedMembersIn(file.fd),
       hasUsers: [...database.records('auth')].some(
         ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,

@@ -2,11 +2,9 @@
 import { existsSync } from 'node:fs';
 import { open, readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { utf8Text } from '../base/bytes.ts';
 import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import { readWhole } from '../base/files.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
-import { metaKeys } from '../bolt/etcd-tables.ts';
 import { keptRevisions } from '../bolt/live-keys.ts';
 import { readSnapshot } from '../bolt/snapshot.ts';
 import type { StoredMember } from '../bolt/stored-members.ts';
@@ -14,7 +12,8 @@ import { fileBytesMax } from '../wal/replayed-log.ts';
 import { decodeSnap, snapFileName } from '../wal/snap-format.ts';
 import { hex16 } from '../wal/wal-format.ts';
 import { readWholeLog, type Span, type TermSpan, type WholeLog } from '../wal/whole-log.ts';
-import { membersUpTo, storedMembers } from './data-directory.ts';
+import { isNewerVersion } from '../flags/releases.ts';
+import { appliedIndexIn, membersUpTo, needsSnapFile, storedMembers } from './data-directory.ts';
 import { isHeld } from './data-files.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
@@ -48,8 +47,8 @@ export interface DatabaseEvidence {
   readonly revision: number;
   /** The last entry of the log that is in it. */
   readonly appliedIndex: number;
-  /** From 3.7 on, etcd takes its raft snapshot from the log. */
-  readonly needsSnapFile: boolean;
+  /** Such as `3.6`; null if it records none. Absent in older bundles. */
+  readonly storageVersion?: string | null;
   /** What members have told about themselves. */
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientUrls: readonly string[] }[];
 }
@@ -105,9 +104,11 @@ async function tried<T>(read: Promise<T>, ifAbsent: string): Promise<Seen<T>> {
 async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
   const isRunning = (await isHeld(path).catch(() => null)) === true;
   const noLog = 'member/wal is missing; if etcd uses --wal-dir, copy or link that directory to member/wal';
-  const log = await tried(readWholeLog(join(path, 'member/wal')), noLog);
   const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
-  const start = log.value === null ? null : await startOf(path, log.value, own.value?.needsSnapFile ?? true);
+  const version = own.value?.storageVersion;
+  const skipsUnknownRecords = isNewerVersion(version);
+  const log = await tried(readWholeLog(join(path, 'member/wal'), { skipsUnknownRecords }), noLog);
+  const start = log.value === null ? null : await startOf(path, log.value, needsSnapFile(version));
   // etcd renames the database that a leader has sent after it has written the snapshot, and at its next start.
   const sent = join(path, `member/snap/${hex16(start ?? 0)}.snap.db`);
   const isReplaced = own.value !== null && own.value.appliedIndex < (start ?? 0) && existsSync(sent);
@@ -156,14 +157,13 @@ async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
 async function readDatabase(path: string): Promise<DatabaseEvidence> {
   const file = await open(path, 'r');
   try {
-    const { damage } = await readSnapshot(file.fd, (await file.stat()).size);
+    const { damage, storageVersion = null } = await readSnapshot(file.fd, (await file.stat()).size);
     if (damage !== null) throw new Error(damage);
     const database = BoltFile.open(file.fd)!;
-    const meta = new Map([...database.records('meta')].map(({ key, value }) => [key.toString(), value]));
     return {
       revision: keptRevisions(database).newest,
-      appliedIndex: Number(meta.get(utf8Text(metaKeys.consistentIndex))?.readBigUInt64BE() ?? 0),
-      needsSnapFile: !(Number(meta.get('storageVersion')?.toString().split('.')[1]) >= 7),
+      appliedIndex: appliedIndexIn(database),
+      storageVersion,
       members: [...database.records('members')].map(({ key, value }) => {
         const { name, clientURLs } = JSON.parse(value.toString()) as { name?: string; clientURLs?: string[] | null };
         return { id: key.toString(), name: name ?? '', clientUrls: clientURLs ?? [] };

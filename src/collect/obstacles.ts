@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { constants } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
+import { segmentsAmong } from '../wal/wal-format.ts';
 import {
   type Account,
   type Denial,
@@ -198,7 +199,9 @@ async function dataLoss(host: Host, needs: Requirements): Promise<Obstacle | nul
     namesIn(host, within(directory, 'member/snap')),
     host.files.stat(fullPath(database)).catch(() => null),
   ]);
-  const hasSnapshot = snapshots?.some((name) => name.endsWith('.snap')) === true;
+  // 3.8 writes no .snap files. etcd purges the first segment only after a Raft snapshot.
+  const isPurged = (segmentsAmong(segments ?? [])[0]?.sequence ?? 0) > 0;
+  const hasSnapshot = isPurged || snapshots?.some((name) => name.endsWith('.snap')) === true;
   if (segments?.some((name) => name.endsWith('.wal'))) {
     // Until the first snapshot, etcd rebuilds the database from the WAL.
     if (!hasSnapshot) return null;

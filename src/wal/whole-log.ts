@@ -47,10 +47,13 @@ export interface WholeLog {
   readonly end: { readonly path: string; readonly position: number; readonly crc: number };
 }
 
-/** Throws an Error that says what is wrong with the log, and where. */
-export async function readWholeLog(folder: string): Promise<WholeLog> {
+/**
+ * Throws an Error that says what is wrong with the log, and where. A record of an unknown type is corruption, unless the log is from
+ * a newer etcd: then pass `skipsUnknownRecords`.
+ */
+export async function readWholeLog(folder: string, { skipsUnknownRecords = false } = {}): Promise<WholeLog> {
   const names = segmentsAmong(await readdir(folder)).map(segmentFileName);
-  const log = new GrowingLog();
+  const log = new GrowingLog({ skipsUnknownRecords });
   let end: WholeLog['end'] | null = null;
   for (const name of names) {
     await nextTurn(); // Ctrl-C is heard between segments
@@ -62,6 +65,14 @@ export async function readWholeLog(folder: string): Promise<WholeLog> {
   if (hardState.commit > lastIndex)
     throw new Error(`the WAL ends at entry ${lastIndex}, but entries up to ${hardState.commit} were committed`);
   return { metadata, hardState, terms, writes, changes, snapshots, end };
+}
+
+/** The index of the newest Raft snapshot that the last segment records; null if it records none. Throws like readWholeLog. */
+export async function newestSnapshotIndex(folder: string): Promise<number | null> {
+  const last = segmentsAmong(await readdir(folder)).at(-1);
+  const log = new GrowingLog({ skipsUnknownRecords: true });
+  if (last !== undefined) readSegment(join(folder, segmentFileName(last)), log, true);
+  return log.snapshots.at(-1)?.index ?? null;
 }
 
 function readSegment(path: string, log: GrowingLog, isLast: boolean): WholeLog['end'] {
@@ -97,6 +108,11 @@ class GrowingLog {
   readonly writes: Growing<Span>[] = [];
   readonly changes: Pick<Entry, 'index' | 'data'>[] = [];
   readonly snapshots: SnapName[] = [];
+  readonly #skipsUnknownRecords: boolean;
+
+  constructor({ skipsUnknownRecords }: { readonly skipsUnknownRecords: boolean }) {
+    this.#skipsUnknownRecords = skipsUnknownRecords;
+  }
 
   get lastIndex(): number {
     return this.terms.at(-1)?.to ?? 0;
@@ -122,7 +138,7 @@ class GrowingLog {
       if (entry === null) return 'an entry is malformed';
       this.#followSnapshot(entry.index - 1);
       this.#add(entry);
-    } else if (type !== RecordType.crc) return 'a record has an unknown type';
+    } else if (type !== RecordType.crc && !this.#skipsUnknownRecords) return 'a record has an unknown type';
     return null;
   }
 

@@ -36,10 +36,7 @@ function directory(id: string, shape: Shape = {}): DirectoryEvidence {
   return {
     ...{ path: id, isRunning: false, misfit: null },
     log: lost === 'log' ? unseen('a checksum does not match') : found(log),
-    database:
-      lost === 'database'
-        ? unseen('it is empty')
-        : found({ revision, appliedIndex: applied, needsSnapFile: true, members }),
+    database: lost === 'database' ? unseen('it is empty') : found({ revision, appliedIndex: applied, members }),
   };
 }
 
