@@ -5,12 +5,14 @@
  *
  * No raft snapshot is forced before a step unless the user asks for it, because that hides the faults of old entries in the log.
  */
+import { join } from 'node:path';
 import { DowngradeRequest_DowngradeAction } from '../../api/gen/etcdserverpb/maintenance.ts';
 import { KV, Maintenance } from '../../api/methods.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { nowMs, sleep } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { Failure } from '../../base/failure.ts';
+import { isAtLeast, minorSteps } from '../../base/version.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { Scraper } from '../../metrics/scrape.ts';
@@ -21,6 +23,7 @@ import { newestSnapshot, storedMembers } from '../../collect/data-directory.ts';
 import { faultOfStart } from '../targets/started-cluster.ts';
 import type { Release, Upgrade } from '../targets/target.ts';
 import type { MemberRole, PlannedEvent } from '../workload/workload.ts';
+import { newestSnapshotIndex } from '../../wal/whole-log.ts';
 import type { EventOutcome } from './drill.ts';
 import type { EventTools } from './event-actions.ts';
 import { LeaseWitness } from './lease-witness.ts';
@@ -58,7 +61,7 @@ const putsPerLook = 25;
 /** How long the newest release is measured, at most. */
 const quietMsMax = 10_000;
 /** The first release that has `downgrade enable`, and the one that sends passwords as 3.4 does not expect them. */
-const [minorOfDowngrades, minorOfHashedPasswords] = [6, 5];
+const [firstWithDowngrades, firstWithHashedPasswords] = ['3.6', '3.5'];
 
 const unsure: readonly number[] = [Code.DeadlineExceeded, Code.Unavailable];
 
@@ -186,7 +189,8 @@ export class Rehearsal {
         await this.#restart(back, done[0]!, from);
         await this.#restart(back, done[0]!, to);
       });
-      const changesPasswords = from.minor < minorOfHashedPasswords && to.minor >= minorOfHashedPasswords;
+      const changesPasswords =
+        !isAtLeast(from.minorVersion, firstWithHashedPasswords) && isAtLeast(to.minorVersion, firstWithHashedPasswords);
       if (changesPasswords) user = await this.#addUser(place);
     }
     await this.#untilAll('etcdcluster', to);
@@ -202,8 +206,8 @@ export class Rehearsal {
   }
 
   async #downgrade(stage: Stage, from: Release, to: Release): Promise<void> {
-    if (from.minor !== to.minor) {
-      const request = { action: DowngradeRequest_DowngradeAction.ENABLE, version: `3.${to.minor}` };
+    if (from.minorVersion !== to.minorVersion) {
+      const request = { action: DowngradeRequest_DowngradeAction.ENABLE, version: to.minorVersion };
       // A call without an answer may have begun it all the same.
       await this.#cluster.unary(Maintenance.Downgrade, request).catch(async (thrown: unknown) => {
         if (!(thrown instanceof StatusError) || !unsure.includes(thrown.code)) throw thrown;
@@ -219,12 +223,17 @@ export class Rehearsal {
   async #writeSnapshot(stage: Stage, place: number): Promise<void> {
     const { name, dataDirectory } = this.#tools.members.places[place]!;
     await this.#restart(stage, place, this.#running[place]!, [fewEntries]);
-    const before = await newestSnapshot(dataDirectory);
+    // 3.8 writes no .snap files. Where they exist, listing them disturbs the load less than reading the WAL.
+    const newest = (): Promise<string | number | null> =>
+      isAtLeast(this.#running[place]!.minorVersion, '3.8')
+        ? newestSnapshotIndex(join(dataDirectory, 'member/wal')).catch(() => null) // a record may be half written
+        : newestSnapshot(dataDirectory);
+    const before = await newest();
     await this.#until(`${name} has not written a Raft snapshot`, async () => {
       for (let i = 0; i < putsPerLook; i++) {
         if ((await this.#cluster.unary(KV.Put, { key: utf8(this.#prefix) }).catch(unanswered)) === null) break;
       }
-      return (await newestSnapshot(dataDirectory)) !== before;
+      return ((await newest()) ?? before) !== before;
     });
   }
 
@@ -290,13 +299,13 @@ export class Rehearsal {
   }
 
   /** Waits until this field of /version has the minor release on every member. */
-  async #untilAll(field: 'etcdcluster' | 'storage', { minor }: Release): Promise<void> {
+  async #untilAll(field: 'etcdcluster' | 'storage', { minorVersion }: Release): Promise<void> {
     const { endpoints, tls } = this.#tools;
     const pages = endpoints.map((url) => new Scraper(parseEndpoint(url), tls, { path: '/version' }));
     try {
-      await this.#until(`not every member reports "${field}": "3.${minor}.0" in /version`, async () => {
+      await this.#until(`not every member reports "${field}": "${minorVersion}.0" in /version`, async () => {
         const texts = await Promise.all(pages.map((page) => page.text().catch(() => '')));
-        return texts.every((text) => text.includes(`"${field}":"3.${minor}.`));
+        return texts.every((text) => text.includes(`"${field}":"${minorVersion}.`));
       });
     } finally {
       for (const page of pages) page.close();
@@ -317,8 +326,8 @@ export class Rehearsal {
 
 /** Whether the last step has a way back after all members are new. */
 function canGoBack(releases: readonly Release[]): boolean {
-  const [old, newest] = releases.slice(-2).map(({ minor }) => minor) as [number, number];
-  return newest === old || (newest === old + 1 && newest >= minorOfDowngrades);
+  const [old, newest] = releases.slice(-2).map(({ minorVersion }) => minorVersion) as [string, string];
+  return newest === old || (minorSteps(old, newest) === 1 && isAtLeast(newest, firstWithDowngrades));
 }
 
 function throwIf(fault: UpgradeFault | null): void {

@@ -7,6 +7,7 @@ import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Failure, messageOf, systemReason } from '../../base/failure.ts';
+import { isAtLeast, isBetween, minorVersionOf } from '../../base/version.ts';
 import { readSnapshot } from '../../bolt/snapshot.ts';
 import { cleanEnvironment, findProgram } from './child-server.ts';
 import type { ServerKind } from './server-kind.ts';
@@ -30,29 +31,32 @@ export async function checkBackup(path: string): Promise<void> {
 
 /** The program that writes data directories. */
 async function restoringTool(kind: ServerKind): Promise<string> {
-  const { minor: server } = await versionOf(kind.program, '--version');
+  const server = await versionOf(kind.program, '--version');
   const tool = await firstTool(kind, (name, release) => restoresFor(server, name, release));
   if (tool !== null) return tool;
-  const release = Number.isNaN(server) ? 'etcd' : `etcd 3.${server}`;
+  const release = server === null ? 'etcd' : `etcd ${minorVersionOf(server)}`;
   throw new Failure('ETCD_MISSING', `no etcdutl in PATH can restore snapshots for ${release}`, {
     remedy: `put the etcdutl of the same version next to ${kind.program}, or omit --etcd`,
   });
 }
 
 /** The same, of the server's own minor release; null if there is none. */
-export function toolOfRelease(kind: ServerKind, minor: number): Promise<string | null> {
-  return firstTool(kind, (name, release) => release === minor && restoresFor(minor, name, release));
+export function toolOfRelease(kind: ServerKind, server: string): Promise<string | null> {
+  return firstTool(
+    kind,
+    (name, release) => minorVersionOf(release) === minorVersionOf(server) && restoresFor(server, name, release),
+  );
 }
 
 /** Looks beside the server, and in PATH. */
 async function firstTool(
   { program }: ServerKind,
-  fits: (name: string, minor: number) => boolean,
+  fits: (name: string, version: string | null) => boolean,
 ): Promise<string | null> {
   for (const name of ['etcdutl', 'etcdctl']) {
     for (const place of [join(dirname(program), name), name]) {
       const tool = await findProgram(place);
-      if (tool !== null && fits(name, (await versionOf(tool, 'version')).minor)) return tool;
+      if (tool !== null && fits(name, await versionOf(tool, 'version'))) return tool;
     }
   }
   return null;
@@ -62,21 +66,17 @@ async function firstTool(
  * etcdctl restores up to 3.5. That of 3.4 leaves the old members in the database, where etcd 3.6 and later read them: the new
  * members would call the old ones, and never have a leader. An unknown release is tried.
  */
-function restoresFor(server: number, tool: string, release: number): boolean {
-  if (tool === 'etcdctl' && release > 5) return false;
-  return !(release < 5 && server > 5);
+function restoresFor(server: string | null, tool: string, release: string | null): boolean {
+  if (tool === 'etcdctl' && isAtLeast(release, '3.6')) return false;
+  return !(isBetween(release, '3.0', '3.5') && isAtLeast(server, '3.6'));
 }
 
 const versionTimeoutMs = 30_000;
 
-/** `3.7.1` and its 7; null and NaN if the program does not say it. */
-export async function versionOf(
-  program: string,
-  flag: string,
-): Promise<{ readonly version: string | null; readonly minor: number }> {
+/** Such as `3.7.1`; null if the program does not report it. */
+export async function versionOf(program: string, flag: string): Promise<string | null> {
   const told = await runTool(program, [flag], AbortSignal.timeout(versionTimeoutMs)).catch(() => null);
-  const [, version = null, minor] = /version: (3\.(\d+)[\w.-]{0,30})/i.exec(told?.stdout ?? '') ?? [];
-  return { version, minor: Number(minor) };
+  return /version: ([3-9]\.\d[\w.-]{0,30})/i.exec(told?.stdout ?? '')?.[1] ?? null;
 }
 
 /** Without the user's ETCDCTL_* variables: etcdctl refuses a flag that one of them sets too. */

@@ -66,8 +66,8 @@ export interface Release {
   readonly kind: ServerKind;
   /** `3.5.21`. Unique within the upgrade. */
   readonly name: string;
-  /** The 5 of 3.5.21. */
-  readonly minor: number;
+  /** `3.5` */
+  readonly minorVersion: string;
 }
 
 export interface Upgrade {

@@ -17,6 +17,7 @@ import { type BackupEvidence, databaseOf } from '../../collect/backup.ts';
 import { type SavedKeys, savedKeys, servedKeys } from '../../collect/key-digest.ts';
 import { type Restored, type TriedRestore, untried } from '../../collect/tried-restore.ts';
 import { activeAlarms } from '../../client/control.ts';
+import { clusterVersionIn } from '../../bolt/stored-versions.ts';
 import { TryRoom } from './try-room.ts';
 import { programFor, type TriedFile, type TryProgram, TryServer } from './try-server.ts';
 
@@ -58,7 +59,7 @@ async function tryDatabase(backup: BackupEvidence, source: BoltSource, options: 
   const database = BoltFile.open(source)!;
   const unpacked = typeof source === 'number' ? null : source;
   const file = { path: resolve(backup.file), bytes: unpacked?.length ?? backup.bytes, hasHash: backup.hasHash };
-  const program = await programFor(minorReleaseOf(database));
+  const program = await programFor(clusterVersionIn(database));
   // The node writes all records anew, and its pages may be half empty.
   const copies = (program.tool === null ? 2 : 1) + (unpacked === null ? 0 : 1);
   const room = await TryRoom.under(tmpdir());
@@ -71,12 +72,6 @@ async function tryDatabase(backup: BackupEvidence, source: BoltSource, options: 
     const plan = { ...options, signal: AbortSignal.any([options.signal, full]), program, saved, file, unpacked };
     return inOwnFolder((folder) => tryIn(folder, plan));
   });
-}
-
-/** The 6 of a cluster of etcd 3.6; NaN if the database does not say it. */
-function minorReleaseOf(database: BoltFile): number {
-  const record = [...database.records('cluster')].find(({ key }) => key.toString() === 'clusterVersion');
-  return Number(/^3\.(\d+)/.exec(record?.value.toString() ?? '')?.[1]);
 }
 
 const roomPollMs = 100;

@@ -3,6 +3,7 @@
  * of the backup, so both its ports ask for a certificate, and the keys of those are in its folder.
  */
 import { join } from 'node:path';
+import { isAtLeast, minorVersionOf } from '../../base/version.ts';
 import { Client } from '../../client/client.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { clusterTls, type ClusterTls } from './cluster-certificates.ts';
@@ -22,20 +23,22 @@ export interface TryProgram {
   readonly isOfBackup: boolean;
 }
 
-/** `savedMinor` is the 6 of a backup of etcd 3.6; NaN if it does not say. */
-export async function programFor(savedMinor: number): Promise<TryProgram> {
+/** `savedBy` is the backup's cluster version, such as `3.6`; null if it records none. */
+export async function programFor(savedBy: string | null): Promise<TryProgram> {
   const node = (whyNoEtcd: string): TryProgram => {
     return { kind: embeddedKind(), name: 'bench node', tool: null, whyNoEtcd, isOfBackup: false };
   };
   const kind = await etcdKind(null, '--try').catch(() => null);
   if (kind === null) return node('etcd was not found in PATH');
-  const { version, minor } = await versionOf(kind.program, '--version');
+  const version = await versionOf(kind.program, '--version');
   if (version === null) return node('the etcd in PATH does not report its version');
   const name = `etcd ${version}`;
-  if (minor < savedMinor) return node(`${name} in PATH is older than etcd 3.${savedMinor}, which saved the backup`);
-  const tool = await toolOfRelease(kind, minor);
-  if (tool === null) return node(`${name} in PATH has no ${minor < 5 ? 'etcdctl' : 'etcdutl'} of the same version`);
-  return { kind, name, tool, whyNoEtcd: null, isOfBackup: minor === savedMinor };
+  if (savedBy !== null && !isAtLeast(version, savedBy))
+    return node(`${name} in PATH is older than etcd ${savedBy}, which saved the backup`);
+  const tool = await toolOfRelease(kind, version);
+  if (tool === null)
+    return node(`${name} in PATH has no ${isAtLeast(version, '3.5') ? 'etcdutl' : 'etcdctl'} of the same version`);
+  return { kind, name, tool, whyNoEtcd: null, isOfBackup: minorVersionOf(version) === savedBy };
 }
 
 export interface TriedFile {

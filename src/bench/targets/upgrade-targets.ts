@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { assert } from '../../base/assert.ts';
 import { Failure } from '../../base/failure.ts';
+import { isAtLeast } from '../../base/version.ts';
 import { CopiedTarget } from './copied-target.ts';
 import type { Copies } from './copies.ts';
 import type { OwnNetwork } from './own-network.ts';
@@ -80,7 +81,7 @@ class UpgradeTarget implements Target {
       const flag = `--to ${text}`;
       const kind = text === 'embedded' ? embeddedKind() : await etcdKind(text.replace(/^etcd@/, ''), flag);
       const [before, release] = [releases.at(-1)!, await releaseOf(kind, flag)];
-      if (release.minor < before.minor) {
+      if (!isAtLeast(release.minorVersion, before.minorVersion)) {
         throw new Failure('UPGRADE', `${flag} is ${release.name}, which is older than ${before.name}`, {
           remedy:
             'pass the oldest version as --target and the others in ascending order; each rehearsal also tests the rollback',
@@ -97,14 +98,14 @@ async function releaseOf(kind: ServerKind, flag: string): Promise<Release> {
   const told = await promisify(execFile)(kind.program, [...kind.firstArguments, '--version'], options).catch(
     () => null,
   );
-  const [, version, minor] = /^etcd Version: (3\.(\d+)\.\S{1,40})/m.exec(told?.stdout ?? '') ?? [];
+  const [, version, minorVersion] = /^etcd Version: (([3-9]\.\d+)\.\S{1,40})/m.exec(told?.stdout ?? '') ?? [];
   if (version === undefined) {
     throw new Failure('UPGRADE', `${flag}: the output of --version does not contain an etcd 3 version`, {
       remedy: 'pass the path of an etcd binary built for this platform',
     });
   }
   const isNode = told!.stdout.includes('(quorumbench ');
-  return { kind, name: isNode ? 'bench node' : version, minor: Number(minor) };
+  return { kind, name: isNode ? 'bench node' : version, minorVersion: minorVersion! };
 }
 
 /** Two builds may say the same of themselves. */
