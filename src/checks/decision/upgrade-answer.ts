@@ -1,6 +1,7 @@
 /** The result of an upgrade rehearsal. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
+import { minorSteps } from '../../base/version.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import type { UpgradeSummary } from '../../bench/result/upgrade-summary.ts';
 import { troubles } from '../../troubles/table.gen.ts';
@@ -123,10 +124,10 @@ function describeRollback({ stages, releases }: UpgradeSummary): readonly string
 export function upgradeNotes(evidence: Rehearsed): readonly string[] {
   const upgrade = upgradeOf(evidence);
   if (upgrade === null || faultyStage(upgrade) !== null) return [];
-  const minors = upgrade.releases.map((release) => Number(/^3\.(\d+)/.exec(release)?.[1]));
+  const skipsMinor = upgrade.releases.slice(1).some((to, i) => minorSteps(upgrade.releases[i]!, to) > 1);
   const lengthMs = Math.min(upgrade.before?.lengthMs ?? 0, upgrade.after?.lengthMs ?? 0);
   return [
-    ...(minors.some((minor, i) => minors[i + 1]! > minor + 1) ? [text.notes.skipsMinor] : []),
+    ...(skipsMinor ? [text.notes.skipsMinor] : []),
     upgrade.data === 'empty' ? text.notes.emptyCluster : text.notes.defaultFlags,
     ...(lengthMs === 0 ? [] : [text.notes.shortSample({ seconds: Math.round(lengthMs / 1e3) })]),
   ];

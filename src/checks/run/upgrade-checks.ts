@@ -1,5 +1,6 @@
 /** Checks of an upgrade rehearsal, and the descriptions of its stages and its fault. */
 import { formatList } from '../../base/figures.ts';
+import { isAtLeast, minorSteps } from '../../base/version.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import type { UpgradeFault, UpgradeStage } from '../../bench/result/upgrade-result.ts';
 import { type UpgradeSummary, upgradeSummary } from '../../bench/result/upgrade-summary.ts';
@@ -40,8 +41,7 @@ export function faultWords(stage: FaultyStage): string {
 
 /** Null if the cause is unknown. */
 export function troubleOfFault({ fault, kind, from, to }: FaultyStage): TroubleId | null {
-  const minorOf = (release: string): number => Number(/^3\.(\d+)/.exec(release)?.[1]);
-  const skipsRelease = (kind === 'upgrade' || kind === 'first-start') && minorOf(to) > minorOf(from) + 1;
+  const skipsRelease = (kind === 'upgrade' || kind === 'first-start') && minorSteps(from, to) > 1;
   switch (fault.kind) {
     case 'ended': {
       const id = lastWordsIn(fault.words)?.id ?? null;
@@ -53,7 +53,7 @@ export function troubleOfFault({ fault, kind, from, to }: FaultyStage): TroubleI
     case 'old-peer-urls':
       return 'old-peer-urls';
     case 'other-members':
-      return minorOf(to) >= 6 ? 'former-members' : null;
+      return isAtLeast(to, '3.6') ? 'former-members' : null;
     case 'unequal-data':
       return 'unequal-data';
     case 'login-refused':
