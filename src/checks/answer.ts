@@ -27,6 +27,8 @@ export interface Answer {
   readonly facts: readonly string[];
   /** Caveats: how reliable the verdict is, and what it does not cover. */
   readonly notes: readonly string[];
+  /** The etcd versions in the evidence that are newer than bench knows. The first note names them. */
+  readonly newerVersions?: readonly string[];
   /** Most severe first. */
   readonly causes: readonly Cause[];
   /** The findings of all checks, including those that passed. */

@@ -14,8 +14,10 @@ import { memberWith } from '../checks/state/whose.ts';
 import { targetOf, wantedFor } from '../checks/state/upgrade-route.ts';
 import type { UpgradeSubject } from '../checks/upgrade/subject.ts';
 import type { FixedCluster } from '../fix/fixed-cluster.ts';
-import { releases } from '../flags/releases.ts';
+import { newestRelease, releases } from '../flags/releases.ts';
 import { text } from '../troubles/text/upgrade.gen.ts';
+import { describeNewer } from '../checks/newer-version.ts';
+import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import { examineBackup, readConfig } from './check-files.ts';
 import { storyOf } from './check-log.ts';
 import { type NamedCluster, readClusterAccess } from './connection-options.ts';
@@ -56,7 +58,9 @@ export function readTarget({ flags }: NamedCluster, flag: string): string {
   const value = flags.text(flag);
   const to = targetOf(value ?? '');
   if (to !== null) return to;
-  const remedy = text.usage.versionFix({ flag, first: releases[0], last: releases.at(-1)! });
+  const newer = describeNewer([value]);
+  if (newer !== null) throw new Failure('USAGE', `--${flag}: ${newer}`, { remedy: newerText.upgradeRemedy });
+  const remedy = text.usage.versionFix({ flag, first: releases[0], last: newestRelease });
   throw new Failure('USAGE', value === null ? text.usage.noVersion : text.usage.badVersion({ flag, value }), {
     remedy,
   });

@@ -8,6 +8,7 @@ import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
 import { capitalized } from '../report/answer-words.ts';
 import { printable } from '../report/text.ts';
 import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
+import { describeNewer } from '../checks/newer-version.ts';
 import type { TypedFlags } from './flags.ts';
 import { interrupted, type Interrupts } from './interrupts.ts';
 import type { MetricsListener } from './metrics-listener.ts';
@@ -39,7 +40,7 @@ export interface WatchOptions {
 }
 
 type Before = Pick<Answer, 'causes' | 'findings'>;
-type State = Pick<Answer, 'verdict' | 'exitCode' | 'meaning' | 'causes' | 'findings' | 'names'>;
+type State = Pick<Answer, 'verdict' | 'exitCode' | 'meaning' | 'causes' | 'findings' | 'names' | 'newerVersions'>;
 
 /** What no look shows, such as a certificate that ends, is found by a whole check after this time. */
 const calmMs = 10 * 60_000;
@@ -96,6 +97,8 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
   await metrics?.servePage((set) =>
     addFindings(set, () => ({ findings: state.findings, causes: causes.causes, answeredMs })),
   );
+  const newer = describeNewer(state.newerVersions ?? []);
+  if (newer !== null) progress.line(`note: ${printable(newer)}`);
   tell(state, first, isJson);
   while (!stop.aborted) {
     progress.status(`${clock()}  ${printable(state.meaning)}`);

@@ -14,11 +14,19 @@ import {
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { carryOut } from '../fix/carry-out.ts';
 import { defragProcedure } from '../fix/defragment.ts';
-import { afterChange, blocked, demandAccess, type Procedure, type StepContext } from '../fix/procedure.ts';
+import {
+  afterChange,
+  blocked,
+  demandAccess,
+  demandKnownVersions,
+  type Procedure,
+  type StepContext,
+} from '../fix/procedure.ts';
 import { replaceProcedure } from '../fix/replace.ts';
 import { spaceProcedure } from '../fix/space.ts';
 import { stepWords } from '../fix/step-words.ts';
 import { upgradeProcedure } from '../fix/upgrade.ts';
+import { memberVersions } from '../checks/newer-version.ts';
 import { lookBeforeUpgrade, readTarget } from './check-upgrade.ts';
 import { withNamedCluster } from './connection-options.ts';
 import { bringBackCommand } from './fix-bring-back.ts';
@@ -66,6 +74,7 @@ export async function fixCommand(typed: Typed, interrupts: Interrupts): Promise<
     return bringBackCommand({ given, subject: subjects[0]!, waitMsMax: awayMsMax }, interrupts);
   const cluster = await clusterFrom(given);
   const evidence = await cluster.look();
+  demandKnownVersions(memberVersions(evidence));
   demandAccess(evidence);
   const plan =
     to !== null

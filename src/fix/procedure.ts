@@ -8,6 +8,8 @@ import { quorumStateOf } from '../checks/state/member-state.ts';
 import type { Blocker, Unknown } from '../checks/repairs/preconditions.ts';
 import type { RepairStep } from '../checks/repairs/repair.ts';
 import { text } from '../troubles/text/fix.gen.ts';
+import { describeNewer, type MaybeVersion } from '../checks/newer-version.ts';
+import { text as newerText } from '../troubles/text/newer-version.gen.ts';
 import type { FixedCluster } from './fixed-cluster.ts';
 
 export interface Procedure {
@@ -71,6 +73,12 @@ export function demandAccess({ members }: ClusterEvidence): void {
   if (!withheld) return;
   const urls = members.flatMap(({ endpoint }) => endpoint ?? []);
   throw refused(withheld, text.withheldRemedy({ urls: urls.join(',') }));
+}
+
+/** Throws a Failure for an etcd that is newer than bench knows: no test has run the procedures on it. */
+export function demandKnownVersions(versions: readonly MaybeVersion[]): void {
+  const fact = describeNewer(versions);
+  if (fact !== null) throw refused(newerText.refusal({ fact }), newerText.refusalRemedy);
 }
 
 /** Throws a Failure unless the cluster has a quorum and a leader. */

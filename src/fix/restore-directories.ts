@@ -26,7 +26,7 @@ import { isVendor } from '../checks/repairs/distribution.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
 import { type ForcedCopy, planCopy } from './forced-copy.ts';
-import { refused } from './procedure.ts';
+import { demandKnownVersions, refused } from './procedure.ts';
 import { restoreInstructions, type RestoreRequest, timeOf, typedMembers } from './restore.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { savedCluster } from './saved-cluster.ts';
@@ -49,6 +49,7 @@ interface Found extends Choice {
 /** Throws a Failure if none can be chosen. */
 export async function wayBack(paths: readonly string[], request: Request): Promise<WayBack> {
   const directories = await gatherDirectories(paths);
+  demandKnownVersions(directories.map(({ database }) => database.value?.storageVersion));
   const found = { directories, ...choose(directories) };
   const { way } = found;
   if (way.is === 'apart') throw refused(apartWords(directories, way), text.directories.divergedRemedy);

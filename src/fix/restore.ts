@@ -9,7 +9,7 @@ import { isVendor } from '../checks/repairs/distribution.ts';
 import type { NamedMember } from '../checks/repairs/repair.ts';
 import { whoHas } from '../checks/repairs/who-runs-it.ts';
 import { text } from '../troubles/text/restore.gen.ts';
-import { refused } from './procedure.ts';
+import { demandKnownVersions, refused } from './procedure.ts';
 import { stepsByDistribution } from './restore-steps.ts';
 import { findBackup, type SavedCluster, savedCluster } from './saved-cluster.ts';
 
@@ -25,6 +25,7 @@ export interface RestoreRequest {
 /** Throws a Failure for a file that cannot be restored, and if it is not certain who the members are. */
 export async function restoreInstructions({ path, members, now }: RestoreRequest): Promise<string> {
   const backup = await findBackup(path);
+  demandKnownVersions([backup.storageVersion]);
   const { file, hasHash, bytes, keys } = backup;
   const unusable = (reason: string, remedy: string): Error => refused(text.unusable({ file, reason }), remedy);
   if (backup.damage !== null) throw unusable(backup.damage, text.useSnapshot);

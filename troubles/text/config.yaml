@@ -383,6 +383,8 @@ sizes:
 flags:
   pass: etcd recognizes every setting
   removed: '--{flag} is removed after etcd {lastIn}[: use {successor}]'
+  scheduledForRemoval: '--{flag} is scheduled for removal after etcd {newest}, and etcd does not start with a removed flag'
+  possiblyNew: 'not checked, because the name or value may be new in this version: {settings}'
   ignored: '{name} is ignored[: did you mean {meant}?]'
   notInVersion: '{name} is ignored: etcd {version} has no such setting'
   ignoredFix: Correct or remove the ignored settings.

@@ -1,5 +1,6 @@
 /** Different data on different members: the check, and the advice for the CORRUPT alarm. */
 import { comment, shellLine } from '../../base/shell-line.ts';
+import { isBetween } from '../../base/version.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { found, type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -9,6 +10,7 @@ import { compareData, type DataComparison } from '../state/data-comparison.ts';
 import { hasMajority, quorumStateOf } from '../state/member-state.ts';
 import { type ClusterCheck, compared } from './needs.ts';
 import { etcdctl, etcdctlOn, snapshotFile } from '../repairs/print-steps.ts';
+import { hasNewerMember } from '../newer-version.ts';
 import { mayReplace, replacementCommands } from './remedies.ts';
 import { undecidedAdvice } from './undecided-data.ts';
 
@@ -55,7 +57,7 @@ function replaceAdvice(evidence: ClusterEvidence, odd: readonly MemberEvidence[]
 
 /** https://groups.google.com/a/kubernetes.io/g/dev/c/B7gJs88XtQc: fixed in 3.5.3. */
 function isCorrupting(member: MemberEvidence): boolean {
-  return /^3\.5\.[012]$/.test(statusOf(member)?.version ?? '');
+  return isBetween(statusOf(member)?.version, '3.5', '3.5.3');
 }
 
 /**
@@ -64,20 +66,21 @@ function isCorrupting(member: MemberEvidence): boolean {
  */
 export function corruptAlarmAdvice(evidence: ClusterEvidence, alarm: string): Advice {
   const { agreeing, odd, differing } = compareData(evidence);
-  const disarm = etcdctl(evidence, ['alarm', 'disarm']);
+  const disarm = hasNewerMember(evidence) ? [] : [etcdctl(evidence, ['alarm', 'disarm'])];
   const voters = evidence.members.filter(({ isLearner }) => !isLearner);
   if (voters.length === 1) {
     const member = voters[0]!;
     const save = etcdctlOn(evidence, member, ['snapshot', 'save', snapshotFile(evidence, member)]);
     const seen = text.alarm.alone({ alarm, member, hasLearners: evidence.members.length > 1 });
-    return { evidence: seen, remedy: text.alarm.aloneRemedy, commands: [save, comment(text.alarm.ifCorrect), disarm] };
+    const commands = [save, ...disarm.flatMap((command) => [comment(text.alarm.ifCorrect), command])];
+    return { evidence: seen, remedy: text.alarm.aloneRemedy, commands };
   }
   if (differing.length > 0)
     return { evidence: alarm, remedy: odd.length > 0 ? text.alarm.odd({ odd }) : text.alarm.undecided };
   const [member, ...more] = voters.filter((voter) => !agreeing.includes(voter));
   if (agreeing.length > 0 && member === undefined) {
     const revision = agreeing[0]!.hash.value?.revision;
-    return { evidence: text.alarm.stale({ alarm, revision }), remedy: text.alarm.disarm, commands: [disarm] };
+    return { evidence: text.alarm.stale({ alarm, revision }), remedy: text.alarm.disarm, commands: disarm };
   }
   if (member !== undefined && more.length === 0 && mayReplace(evidence, member)) {
     const commands = replacementCommands(evidence, member);

@@ -1,5 +1,6 @@
 /** Checks of the cluster's setup: its members and their versions. */
 import { comment } from '../../base/shell-line.ts';
+import { isAtLeast, isBetween } from '../../base/version.ts';
 import { allOf, check, type Problem } from '../check.ts';
 import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../collect/cluster-evidence.ts';
 import { describeDistribution } from '../repairs/by-distribution.ts';
@@ -11,6 +12,7 @@ import { asked, type ClusterCheck } from './needs.ts';
 import { troubles, ways } from '../../troubles/table.gen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/members.gen.ts';
+import { memberVersions } from '../newer-version.ts';
 import { isHidden, isLocalUrl } from './peer-address.ts';
 import { mayReplace } from './remedies.ts';
 
@@ -90,9 +92,9 @@ function learnerProblem(member: MemberEvidence, evidence: ClusterEvidence): Prob
 }
 
 function versionProblem({ members }: ClusterEvidence): readonly Problem[] {
-  const versions = [...new Set(members.flatMap((member) => statusOf(member)?.version ?? []))];
-  const seen = text.membership.mixedVersions({ versions: versions.sort() });
-  const isRisky = versions.some((version) => /^3\.([6-9]|\d\d)\./.test(version)) && versions.some(isBeforeBridge);
+  const versions = memberVersions({ members });
+  const seen = text.membership.mixedVersions({ versions });
+  const isRisky = versions.some((version) => isAtLeast(version, '3.6')) && versions.some(isBeforeBridge);
   return versions.length > 1
     ? [{ trouble: 'upgrade-left', seen, remedy: isRisky ? ways.bridge : troubles['upgrade-left'].remedy }]
     : [];
@@ -106,7 +108,7 @@ export function upgradeNotes({ members }: ClusterEvidence): readonly string[] {
 
 /** A 3.5 version from which the upgrade to 3.6 is unsafe. */
 function isBeforeBridge(version: string): boolean {
-  return /^3\.5\.(1?\d|2[0-5])$/.test(version);
+  return isBetween(version, '3.5', '3.5.26');
 }
 
 /** Many clients discover endpoints automatically, and connect to the advertised URLs. */

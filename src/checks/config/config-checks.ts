@@ -1,7 +1,7 @@
 /** Checks of etcd's settings. A missing setting has the default of its version. */
 import { flagsByVariable, hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { type EtcdFlag, etcdFlags } from '../../flags/flag-table.ts';
-import { hasFlag, isOldVersion } from '../../flags/releases.ts';
+import { hasFlag, isNewerVersion, isOldVersion, newestRelease } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import type { CheckJudgement } from '../check.ts';
@@ -9,6 +9,7 @@ import { fileLines, flagWords, hourlyCompaction } from '../setting-words.ts';
 import { addressChecks, type ConfigCheck, isOnOneHost } from './address-checks.ts';
 import { servesKubernetes } from './kubernetes-signs.ts';
 import { listenerCheck } from './listener-checks.ts';
+import { possiblyNewSettings } from './newer-settings.ts';
 import { ownerCheck, pathCheck } from './path-checks.ts';
 import { clusterSizeCheck, peerCheck } from './peer-checks.ts';
 import { imageCheck, probeCheck } from './probe-checks.ts';
@@ -142,14 +143,20 @@ export const ofKubeadm = new Set([
 const knownFlags: ConfigCheck = {
   ...configRules['known-flags'],
   judge: (settings) => {
+    const unjudged = possiblyNewSettings(settings);
     const ignored = settings.passedOver
-      .filter((each) => each.why === 'unknown')
+      .filter((each) => each.why === 'unknown' && !unjudged.includes(each))
       .flatMap((at) => unrecognized(at, settings.version));
     const removed = settings.settings.flatMap((at) => {
       const flag = etcdFlags.get(at.name);
-      if (flag === undefined || at.from !== 'flag' || !isRemovedLater(flag, settings)) return [];
+      if (flag === undefined || at.from !== 'flag') return [];
+      if (flag.deprecation !== null && isNewerVersion(settings.version))
+        return [{ at, words: text.flags.scheduledForRemoval({ flag, newest: newestRelease }) }];
+      if (!isRemovedLater(flag, settings)) return [];
       return [{ at, words: text.flags.removed({ flag, lastIn: flag.lastIn!, successor: flag.successor }) }];
     });
+    if (ignored.length + removed.length === 0 && unjudged.length > 0)
+      return { status: 'skip', evidence: text.flags.possiblyNew({ settings: unjudged }) };
     const remedy = ignored.length > 0 ? text.flags.ignoredFix : text.flags.removedFix;
     return judgeProblems([...ignored, ...removed], 'warn', text.flags.pass, { remedy });
   },

@@ -1,5 +1,6 @@
 /** The verdict on all that a file or a folder starts. */
 import { formatList } from '../../base/figures.ts';
+import { minorVersionOf, sortVersions } from '../../base/version.ts';
 import { effects } from '../../troubles/rule.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
@@ -274,7 +275,9 @@ const alike: ComparisonCheck = {
   judge: (all) => {
     const names = ['heartbeat-interval', 'election-timeout', 'quota-backend-bytes'];
     const problems = clustersIn(all).flatMap((cluster) => {
-      const versions = [...new Set(cluster.flatMap(({ release }) => release ?? []))].sort();
+      const versions = sortVersions(
+        cluster.flatMap(({ release, version }) => (release && minorVersionOf(version)) ?? []),
+      );
       const mixed = versions.length < 2 ? [] : [text.members.mixedVersions({ versions })];
       return [...names.flatMap((name) => differenceIn(cluster, name)), ...mixed];
     });

@@ -15,6 +15,7 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { about, type Check, type CheckJudgement } from '../check.ts';
 import { isOpen, type Placed, unclosed, variableOf } from '../../config/launch.ts';
+import { possiblyNewSettings } from './newer-settings.ts';
 import { asWritten, locationOf, report } from './places.ts';
 import { hasAllUrls, membersOf } from './urls.ts';
 import { valueMistake } from './value-mistakes.ts';
@@ -67,7 +68,8 @@ export function startFaults(settings: Settings): readonly StartFault[] {
       found.set(key, { ...fault, releases: [...(found.get(key)?.releases ?? []), release] });
     }
   }
-  return [...found.values()];
+  const unjudged = possiblyNewSettings(settings).filter((each) => settings.settings.includes(each));
+  return [...found.values()].filter(({ names }) => !unjudged.some(({ name }) => names.includes(name)));
 }
 
 /** The release, if it is known. Otherwise a flag that came later says that it is at least that one. */

@@ -19,11 +19,12 @@ import { type DirectoriesEvidence, judgeDirectories, withLog } from '../director
 import type { Beside, LocalEvidence, SilenceEvidence } from '../beside.ts';
 import { risksIn } from '../signals/settings.ts';
 import { combine } from '../verdicts/files-verdict.ts';
+import { savedCluster } from '../saved/saved-cluster.ts';
 import type { SavedInput } from '../saved/saved-input.ts';
 import { judgeApiServer } from '../verdicts/api-server-verdict.ts';
 import { judgePeriod } from '../verdicts/period-verdict.ts';
 import { withKubeReport } from '../kube/access-report.ts';
-import type { PodsInput } from '../kube/probed-cluster.ts';
+import { type PodsInput, probedCluster } from '../kube/probed-cluster.ts';
 import { judgePods } from '../verdicts/pods-verdict.ts';
 import { judgeSavedFiles } from '../verdicts/saved-verdict.ts';
 import { judgeSilence } from '../verdicts/silence-verdict.ts';
@@ -36,6 +37,8 @@ import { judgeMachine } from '../machine/machine-verdict.ts';
 import { type Profile, profiles } from '../profiles.ts';
 import { judgeUpgradeOfFiles } from '../upgrade/files-verdict.ts';
 import { judgeUpgrade } from '../upgrade/upgrade-verdict.ts';
+import { type MaybeVersion, memberVersions } from '../newer-version.ts';
+import { withNewerVersions } from '../verdicts/newer-version-report.ts';
 
 export type Evidence =
   | (Beside & {
@@ -75,7 +78,7 @@ export interface FilesEvidence extends Pick<Beside, 'config' | 'story'> {
 
 export function judgeEvidence(of: Evidence, profile: Profile = profiles.etcd): Answer {
   const answer = judgeByKind(of, profile);
-  return 'kube' in of ? withKubeReport(answer, of.kube) : answer;
+  return withNewerVersions('kube' in of ? withKubeReport(answer, of.kube) : answer, versionsIn(of));
 }
 
 function judgeByKind(of: Evidence, profile: Profile): Answer {
@@ -131,6 +134,37 @@ function judgeFiles({ upgrade, ...files }: FilesEvidence): Answer {
   return story === undefined ? answer : combine([answer], story);
 }
 
+/** The etcd versions that the evidence shows. */
+function versionsIn(of: Evidence): readonly MaybeVersion[] {
+  switch (of.kind) {
+    case 'cluster':
+      return [...memberVersions(of.evidence), of.evidence.backup?.value?.storageVersion, ...inLogsAndConfig(of)];
+    case 'saved':
+      return [...memberVersions(savedCluster(of).evidence), ...inLogsAndConfig(of)];
+    case 'pods':
+      return [...memberVersions(probedCluster(of).evidence), ...inLogsAndConfig(of)];
+    case 'files':
+      return [of.backup?.backup.value?.storageVersion, ...inLogsAndConfig(of)];
+    case 'silence':
+    case 'log':
+      return inLogsAndConfig(of);
+    case 'config':
+      return inLogsAndConfig({ config: of.evidence });
+    case 'backup':
+      return [of.evidence.backup.value?.storageVersion];
+    case 'directories':
+      return of.evidence.directories.map(({ database }) => database.value?.storageVersion);
+    case 'machine':
+    case 'api-server':
+    case 'period':
+      return [];
+  }
+}
+
+function inLogsAndConfig({ story, config }: Pick<Beside, 'story' | 'config'>): readonly MaybeVersion[] {
+  return [...(story?.members ?? []), ...(config?.configurations ?? [])].map(({ version }) => version);
+}
+
 /** What `--json` prints for several inputs. Scripts read it: a field stays, with its meaning. */
 export interface CombinedDocument extends CheckVerdict {
   /** As `--log` alone prints it. */
@@ -138,6 +172,8 @@ export interface CombinedDocument extends CheckVerdict {
   /** The findings of the configuration that warn or fail, as `--config` alone reports them. */
   readonly settings?: readonly Finding[];
   readonly local?: LocalEvidence;
+  /** Only if the evidence shows etcd versions that are newer than bench knows. */
+  readonly newerVersions?: readonly string[];
   /** Only for `bench check FILE…`: when the files were collected, or null if nothing shows it. */
   readonly collectedAt?: string | null;
   /** Only for `bench check FILE…`: what each file was used for, or why it could not be used. */
@@ -179,11 +215,12 @@ export function documentOf(of: Evidence, answer: Answer): CombinedDocument | Log
   return {
     ...checkDocument(answer),
     ...periodDocument(answer),
-    ...(story && { log: logDocument(judgeLogs(story)) }),
+    ...(story && { log: logDocument(judgeEvidence({ kind: 'log', story })) }),
     ...(config && { settings: risksIn(config) }),
     ...(local && { local }),
     ...(access && { kube: { reads: access.reads, gaps: access.gaps } }),
     ...(restore && { restore }),
+    ...(answer.newerVersions && { newerVersions: answer.newerVersions }),
     ...(of.kind === 'saved' && {
       collectedAt: of.saved.collectedAt,
       files: of.saved.files.map(({ path, uses, problem }) => ({ path, uses, problem })),

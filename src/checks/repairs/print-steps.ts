@@ -9,12 +9,17 @@ import { isDenial } from '../../troubles/find-trouble.ts';
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { compareData } from '../state/data-comparison.ts';
 import { quorumStateOf } from '../state/member-state.ts';
+import { hasNewerMember } from '../newer-version.ts';
 import { describeDistribution } from './by-distribution.ts';
 import { blockerOf, confirmationQuestion, type Unknown, unmetPreconditions } from './preconditions.ts';
 import type { HandStep, PrintedStep } from './repair.ts';
 
-/** Empty if no member is left that could run them. If a precondition is false, only a compaction remains: it is always safe. */
+/**
+ * Empty if no member is left that could run them, or if a member is newer than bench knows. If a precondition is false, only a
+ * compaction remains: it is always safe.
+ */
 export function printSteps(evidence: ClusterEvidence, planned: readonly PrintedStep[]): readonly string[] {
+  if (hasNewerMember(evidence)) return [];
   const steps = blockerOf(evidence, planned) === null ? planned : planned.filter((step) => step.do === 'compact');
   const changed = evidence.members.filter((member) => steps.some((step) => changes(step, member)));
   const helpers = changed.length === 0 ? ableEndpoints(evidence) : endpointsBeside(evidence, changed);

@@ -11,6 +11,7 @@ import { healthOf } from './hindrances.ts';
 import { newSettings } from './new-settings.ts';
 import { lookThere, rejectingMinor, replayedLog, replaysOf, unreadNames, v2Keys } from './replay-checks.ts';
 import { isAt, versionOf } from '../state/upgrade-route.ts';
+import { memberVersions } from '../newer-version.ts';
 import { freshBackup, route, users } from './step-checks.ts';
 import { sourcesOf, storedMembers } from './stored-members.ts';
 import type { UpgradeCheck, UpgradeSubject } from './subject.ts';
@@ -23,7 +24,7 @@ export function judgeUpgrade(gathered: UpgradeSubject): Answer {
   const findings = [...health.findings, ...own];
   const verdict = severityOf(findings);
   const causes = [...health.causes, ...diagnoseFindings(own).causes];
-  const versions = [...new Set(cluster.members.flatMap((member) => versionOf(member) ?? []))].sort();
+  const versions = memberVersions(cluster);
   return {
     verdict,
     exitCode: exitCodes[verdict],

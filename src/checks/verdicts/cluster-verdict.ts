@@ -37,6 +37,7 @@ import { withPasswordHint } from '../cluster/remedies.ts';
 import { upgradeNotes } from '../cluster/setup-checks.ts';
 import { clusterTraffic, heavyWriter } from '../cluster/traffic.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
+import { memberVersions } from '../newer-version.ts';
 
 /** `host` has the facts about the host of a member, and `beside` the logs, configuration and certificate files of members. */
 export function judgeCluster(
@@ -135,7 +136,7 @@ function headline(
   return text.cluster.headline({
     state: areas === '' ? text.cluster[verdict] : text.cluster.incomplete({ isPass: verdict === 'PASS', areas }),
     count: evidence.members.length,
-    versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version ?? []))].sort(),
+    versions: memberVersions(evidence),
     leadership: leader === null || lossesLeft < 0 ? text.cluster.noLeader : text.cluster.leader({ leader }),
     restored: restoreWords(evidence.backup?.value ?? null),
   });

@@ -1,5 +1,4 @@
 /** The diagnosis of etcd pods that were checked without client credentials. */
-import { statusOf } from '../../collect/cluster-evidence.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/kube-verdict.gen.ts';
 import type { Answer } from '../answer.ts';
@@ -18,6 +17,7 @@ import { stateFindings, stateSignals } from '../saved/saved-checks.ts';
 import { savedClues } from '../saved/saved-logs.ts';
 import { metricFindings } from '../signals/metrics.ts';
 import { settingsFindings } from '../signals/settings.ts';
+import { memberVersions } from '../newer-version.ts';
 import { remarksOn } from './remarks.ts';
 
 type Verdict = 'PASS' | 'WARNING' | 'FAIL' | 'INCONCLUSIVE';
@@ -63,7 +63,7 @@ function headline(cluster: ProbedCluster, verdict: Verdict): string {
   return text.headline.cluster({
     state: describeState(cluster, verdict),
     count: members.length,
-    versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version || []))].sort(),
+    versions: memberVersions(evidence),
     leadership: isLeaderless ? diagnosis.cluster.noLeader : leader && diagnosis.cluster.leader({ leader }),
   });
 }

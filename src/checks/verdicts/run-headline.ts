@@ -3,6 +3,7 @@ import type { RunResult } from '../../bench/result/result.ts';
 import type { Answer } from '../answer.ts';
 import { hasHeld, type Outcome, type OutcomeWord, type Recommendation, type RunVerdict } from '../verdict.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
+import { describeNewer } from '../newer-version.ts';
 
 /** `meaning` is that of the verdict. */
 type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets'>;
@@ -19,7 +20,11 @@ export function runHeadline(result: RunResult, judged: Judged): Headline {
   const { recommendation, targets } = judged;
   const headline = recommendation === null ? measured(result, judged) : advised(result, judged, recommendation);
   const labels = targets.flatMap(({ target, label }) => (label === target ? [] : text.server.label({ label, target })));
-  return { ...headline, notes: [...headline.notes, ...(labels.length === 0 ? [] : [labels.join(', ')])] };
+  const newer = describeNewer(
+    result.rounds.flatMap(({ server, upgrade }) => [server.version, ...(upgrade?.releases ?? [])]),
+  );
+  const notes = [...headline.notes, ...(labels.length === 0 ? [] : [labels.join(', ')])];
+  return { ...headline, notes: newer === null ? notes : [newer, ...notes] };
 }
 
 function measured({ workload }: RunResult, { verdict, meaning, comparison, targets }: Judged): Headline {

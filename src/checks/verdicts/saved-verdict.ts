@@ -1,5 +1,4 @@
 /** One diagnosis from saved files of any kind. */
-import { statusOf } from '../../collect/cluster-evidence.ts';
 import { text as diagnosis } from '../../troubles/text/diagnosis.gen.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { type Answer, blockOf, type Cause } from '../answer.ts';
@@ -24,6 +23,7 @@ import { memberLists, memberWithId } from '../saved/saved-members.ts';
 import { Logs } from '../signals/logs.ts';
 import { settingsFindings } from '../signals/settings.ts';
 import { sortLogs } from '../state/whose.ts';
+import { memberVersions } from '../newer-version.ts';
 import { combine, logFindings } from './files-verdict.ts';
 import { remarksOn } from './remarks.ts';
 
@@ -208,7 +208,7 @@ function clusterHeadline({ members, isComplete, leader, evidence, input }: Saved
     state: states[verdict],
     time: timeOf(input),
     members: headline[isComplete ? 'listed' : 'seen']({ count: isSplit ? everListed : count }),
-    versions: [...new Set(evidence.members.flatMap((member) => statusOf(member)?.version || []))].sort(),
+    versions: memberVersions(evidence),
     leadership:
       leader && members.filter(({ status }) => status?.isLeader).length < 2
         ? diagnosis.cluster.leader({ leader })

@@ -1,0 +1,119 @@
+/** Versions that are newer than bench knows, most of them invented. test/peers/cli/newer-version.test.ts runs a real one. */
+import { describe, expect, it } from 'vitest';
+import type { Answer } from '../../src/checks/answer.ts';
+import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
+import { describeNewer } from '../../src/checks/newer-version.ts';
+import { survivesFullDisk } from '../../src/checks/repairs/preconditions.ts';
+import { isAt, targetOf } from '../../src/checks/state/upgrade-route.ts';
+import { judgeRoute } from '../../src/checks/upgrade/step-checks.ts';
+import { withNewerVersions } from '../../src/checks/verdicts/newer-version-report.ts';
+import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
+import { type ClusterEvidence, statusOf } from '../../src/collect/cluster-evidence.ts';
+import { digestOf } from '../../src/collect/metrics-digest.ts';
+import { found } from '../../src/collect/seen.ts';
+import { Exposition } from '../../src/metrics/exposition.ts';
+import { troubles } from '../../src/troubles/table.gen.ts';
+import { sampleResult } from '../tools/sample-result.ts';
+import { clusterCases, healthy } from './cluster-cases.ts';
+import { verdictOn } from './config-cases.ts';
+
+const versions = ['3.8.0-alpha.0', '3.9.0', '4.0.0'];
+
+function running(version: string, evidence: ClusterEvidence = healthy): ClusterEvidence {
+  const members = evidence.members.map((member) => {
+    const status = statusOf(member);
+    return status === null
+      ? member
+      : { ...member, status: found({ ...status, version }), later: { ...status, version } };
+  });
+  return { ...evidence, members };
+}
+
+const judge = (evidence: ClusterEvidence): Answer => judgeEvidence({ kind: 'cluster', evidence, host: null });
+const newerNotes = ({ notes }: Answer): readonly string[] => notes.filter((note) => note.includes('newer than 3.7'));
+
+it.each([
+  [['3.7.99', '3.3.1', 'latest', null], null],
+  [['3.8', 'v3.8.0-alpha.0', '3.7.1', '3.8.0-alpha.0 (new)'], 'etcd 3.8.0-alpha.0 is newer'],
+  [['4.0.0', '3.10.0', '3.9.0'], 'etcd 3.9.0, 3.10.0 and 4.0.0 are newer'],
+])('of %j, the note says: %s', (all, words) => expect(describeNewer(all)?.split(' than ')[0] ?? null).toBe(words));
+
+describe.each(versions)('etcd %s', (version) => {
+  it('passes with one note, also without any known metric', () => {
+    const metrics = found(digestOf([new Exposition(new Map(), new Map())], []));
+    const bare = { ...healthy, members: healthy.members.map((member) => ({ ...member, metrics })) };
+    for (const answer of [healthy, bare].map((evidence) => judge(running(version, evidence)))) {
+      expect(answer.verdict).toBe('PASS');
+      expect(newerNotes(answer)).toHaveLength(1);
+    }
+  });
+
+  it('gets one note in a run', () => {
+    const result = sampleResult('two-targets');
+    const rounds = result.rounds.map((round) => ({ ...round, server: { ...round.server, version } }));
+    const verdict = judgeRun({ ...result, rounds });
+    expect(verdict.verdict).toBe(judgeRun(result).verdict);
+    expect(newerNotes(verdict)).toHaveLength(1);
+  });
+
+  it('is ordered after the known versions', () => {
+    expect(survivesFullDisk(running(version).members[0]!)).toBe(true);
+    expect(judgeRoute([{ name: 'a', version }], '3.7').evidence).toContain('is a downgrade');
+    expect(targetOf(version)).toBeNull();
+  });
+});
+
+it('a pre-release is not yet its release', () => {
+  expect(['3.7', '3.7.0-rc.1', '3.7.0'].map((to) => isAt('3.7.0-rc.1', to))).toEqual([true, true, false]);
+});
+
+const destructive = /bench fix|member (add|remove|update)|alarm disarm|compact --physical|\bdefrag\b|snapshot restore/;
+
+it('no problem of a newer cluster gets a destructive command', () => {
+  const adviceFor = (version: string): readonly string[] =>
+    clusterCases
+      .map(({ evidence }) => judge(running(version, evidence)))
+      .flatMap(({ findings, causes }) => [
+        ...findings.flatMap(({ remedy, commands }) => [remedy ?? '', ...commands]),
+        ...causes.map(({ remedy }) => remedy ?? ''),
+      ])
+      .filter((line) => destructive.test(line));
+  expect(adviceFor('3.7.1').length).toBeGreaterThan(10);
+  expect(adviceFor('3.9.0')).toEqual([]);
+});
+
+it('no remedy of the catalogue keeps a destructive command, or half of a procedure', () => {
+  const answer = judge(healthy);
+  const remedies = Object.values(troubles).flatMap(({ remedy }) => (destructive.test(remedy) ? remedy : []));
+  const findings = remedies.map((remedy) => ({ ...answer.findings[0]!, remedy }));
+  const kept = withNewerVersions({ ...answer, findings }, ['4.0.0']).findings.map(({ remedy }) => remedy!);
+  expect(kept.length).toBeGreaterThan(10);
+  expect(kept.filter((remedy) => destructive.test(remedy) || remedy.includes('(1)'))).toEqual([]);
+});
+
+describe('the configuration', () => {
+  const problemsOf = async (image: string, flag: string, variable = 'TZ=UTC'): Promise<readonly string[]> => {
+    const service = { image, command: ['etcd', flag], environment: [variable] };
+    const { findings } = await verdictOn(`services:\n  etcd: ${JSON.stringify(service)}\n`, 'compose.yaml');
+    return findings.flatMap(({ id, status }) =>
+      ['start', 'known-flags'].includes(id) && status !== 'pass' ? `${status} ${id}` : [],
+    );
+  };
+  const image = (version: string): string => `quay.io/coreos/etcd:v${version}`;
+
+  it.each([
+    { flag: '--brand-new=1', known: ['fail known-flags'], newer: ['skip known-flags'] },
+    { flag: '--feature-gates=BrandNew=true', known: ['fail start'], newer: ['skip known-flags'] },
+    { flag: '--name=a', variable: 'ETCD_MAX_WALZ=1', known: ['warn known-flags'], newer: ['skip known-flags'] },
+    { flag: '--max-snapshots=3', known: [], newer: ['warn known-flags'] },
+    { flag: '--v2-deprecation=gone', known: [], newer: ['warn known-flags'] },
+    { flag: '--enable-v2', known: ['fail known-flags'], newer: ['fail known-flags'] },
+    { flag: '--max-wals=many', known: ['fail start'], newer: ['fail start'] },
+  ])('$flag $variable: $newer', async ({ flag, variable, known, newer }) => {
+    expect(await problemsOf(image('3.7.1'), flag, variable)).toEqual(known);
+    for (const version of versions) expect(await problemsOf(image(version), flag, variable)).toEqual(newer);
+  });
+
+  it("does not take OpenShift's version for etcd's", async () =>
+    expect(await problemsOf('quay.io/openshift/origin-etcd:4.16', '--brand-new=1')).toEqual(['fail known-flags']));
+});
