@@ -1,13 +1,13 @@
 /** Before the peers suite: every program it drives must be there, or one line says what to install. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { etcd35, etcd35Late, etcd36, etcd36Late, etcd37 } from '../tools/releases.ts';
+import { etcd35, etcd35Late, etcd36, etcd36Late, etcd37, etcd38 } from '../tools/releases.ts';
 
 const programs = ['etcd', 'etcdctl', 'h2load', 'curl', 'chromium', 'promtool', 'protoc', 'ps', 'faketime', 'xz', 'zip'];
 
 export default function setup(): void {
   const missing = programs.filter((program) => !isInstalled(program));
-  const absent = [etcd35, etcd35Late, etcd36, etcd36Late, etcd37].filter(({ etcd }) => !existsSync(etcd));
+  const absent = [etcd35, etcd35Late, etcd36, etcd36Late, etcd37, etcd38].filter(({ etcd }) => !existsSync(etcd));
   if (missing.length === 0 && absent.length > 0) {
     const versions = [...new Set(absent.map(({ version }) => version))].join(', ');
     throw plainError(`test:peers needs etcd ${versions}: run test/peers/install-etcd.sh`);

@@ -1,7 +1,7 @@
 /** Runs `bench run --to` with a small load, and reads what it says of the upgrade. */
 import type { JsonSummary, JsonTarget } from '../../src/checks/verdicts/json-summary.ts';
 import { type Ended, start, type Started } from './bench.ts';
-import type { Release } from './releases.ts';
+import type { Programs } from './releases.ts';
 
 /** Without watchers, for whom etcd waits 7 s at each stop. */
 const smallLoad = `
@@ -14,8 +14,8 @@ events: [{ at: 1s, do: stop, member: each, with: new, endsLoad: true }]
 `;
 
 export interface RehearsalPlan {
-  readonly from: Release;
-  readonly to: Release;
+  readonly from: Programs;
+  readonly to: Programs;
   /** Data directories by the names of their members. */
   readonly data?: Readonly<Record<string, string>>;
   readonly out: string;

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { bench, benchFunction, start } from './bench.ts';
 import { type Etcd, type EtcdOptions, startEtcdCluster } from './etcd.ts';
-import { etcd34, type Release } from './releases.ts';
+import { etcd34, type Programs } from './releases.ts';
 import { RestoreSteps } from './restore-steps.ts';
 
 /** The keys that `save` puts. */
@@ -18,14 +18,14 @@ export const saved: readonly string[] = Array.from({ length: 6 }, (_, i) => `sav
 export class Site {
   readonly folder = mkdtempSync(join(tmpdir(), 'qb-restore-'));
   readonly members: Map<string, Etcd>;
-  readonly #release: Release;
+  readonly #release: Programs;
 
-  private constructor(release: Release, members: readonly Etcd[]) {
+  private constructor(release: Programs, members: readonly Etcd[]) {
     this.#release = release;
     this.members = new Map(members.map((member) => [member.name, member]));
   }
 
-  static async start(release: Release, size = 3, options: EtcdOptions = {}): Promise<Site> {
+  static async start(release: Programs, size = 3, options: EtcdOptions = {}): Promise<Site> {
     return new Site(release, await startEtcdCluster(size, { binary: release.etcd, ...options }));
   }
 
