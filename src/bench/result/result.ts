@@ -12,6 +12,7 @@ import type { EncodedHistogram, LatencySummary } from '../measure/histogram.ts';
 import type { TimeBucket, Timeline } from '../measure/timeline.ts';
 import { operationKinds } from '../plan/operations/operations.ts';
 import { clusterActions, memberActions, type Goal, type Variant, type Workload } from '../workload/workload.ts';
+import { clusterStalls } from './cluster-stalls.ts';
 import { upgradeResult } from './upgrade-result.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
@@ -711,6 +712,8 @@ export const runResult = z.object({
   worseMax: z.number().optional(),
   /** Only for `bench run --fail-if-worse`. Each target has one round, which includes all its turns. */
   pairs: z.array(pair).optional(),
+  /** From `--stalls-from`. */
+  stalls: clusterStalls.optional(),
   /** The signal that ended the run early, or null. */
   interrupted: textOrNull,
 });

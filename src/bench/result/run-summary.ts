@@ -96,7 +96,7 @@ export interface TargetCurves {
 }
 
 /** The part of a result that a summary needs. */
-export type Measured = Pick<RunResult, 'targets' | 'rounds' | 'roundsAsked'>;
+export type Measured = Pick<RunResult, 'targets' | 'rounds' | 'roundsAsked' | 'stalls'>;
 
 /** One summary for each target, in the order of `result.targets`. */
 export function summarizeRun(result: Measured): readonly TargetSummary[] {
