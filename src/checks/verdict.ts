@@ -72,6 +72,10 @@ export interface Recommendation {
   readonly regression?: Regression;
   /** No variant does what was asked for. The verdict is FAIL, or INCONCLUSIVE with `othersTook`. */
   readonly noneHolds?: boolean;
+  /** With `noneHolds`: the verdict, if an idle host would not change it. */
+  readonly verdict?: 'FAIL' | 'INCONCLUSIVE';
+  /** The variant that would be recommended if it passed a confirmation run. */
+  readonly candidate?: string;
   /** What others took of the machine while no variant held. */
   readonly othersTook?: string;
   /** The reasons, one fact each, the most important first. */
@@ -144,6 +148,8 @@ export interface TradeOffAxis {
 export interface TradeOff {
   readonly x: TradeOffAxis;
   readonly y: TradeOffAxis;
+  /** A horizontal line. */
+  readonly limit?: { readonly value: number; readonly name: string };
   readonly points: readonly {
     readonly name: string;
     readonly chosen: boolean;

@@ -153,7 +153,7 @@ function doubtUnderContention(
   evidence: readonly TargetEvidence[],
 ): Recommendation | null {
   const [othersTook] = evidence.flatMap((each) => spoiltByOthers(each, []) ?? []);
-  if (found?.noneHolds !== true || othersTook === undefined) return found;
+  if (found?.noneHolds !== true || found.verdict !== undefined || othersTook === undefined) return found;
   const doubt = text.contention.mayPass({ noise: othersTook });
   return { ...found, othersTook, details: [doubt, ...found.details] };
 }
@@ -210,7 +210,7 @@ function wordOf(
   if (interrupted !== null) return byPrecedence[0]!;
   const worst = byPrecedence.find(([word]) => serving.some((target) => target.verdict === word)) ?? undecided;
   if (recommendation?.noneHolds !== true || worst[1] !== ExitCode.pass) return worst;
-  return recommendation.othersTook === undefined ? failed : undecided;
+  return recommendation.othersTook === undefined && recommendation.verdict !== 'INCONCLUSIVE' ? failed : undecided;
 }
 
 /** A failure has its own exit code. Remaining keys have a higher priority, the verdict a lower one. */
