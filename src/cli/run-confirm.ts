@@ -4,6 +4,7 @@
  */
 import { Failure } from '../base/failure.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
+import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import type { Variant } from '../bench/workload/workload.ts';
 import { recommend } from '../checks/compare/recommendation.ts';
@@ -15,6 +16,7 @@ export interface Confirmation {
   readonly lengthMs: number;
   readonly variants: readonly Variant[];
   readonly roundsAsked: number;
+  readonly stalls?: ClusterStalls | undefined;
   /** Measures the variant for one round. `slice` is for the log: `2/5`. */
   measure(variant: Variant, slice: string): Promise<ExperimentOutcome>;
 }
@@ -24,7 +26,7 @@ export async function confirmed(first: ExperimentOutcome, spec: Confirmation): P
   const slices = Math.ceil(spec.lengthMs / sliceMsMax);
   let outcome = first;
   for (;;) {
-    const name = outcome.failure === null ? recommendedIn(outcome, spec.roundsAsked) : null;
+    const name = outcome.failure === null ? variantToConfirm(outcome, spec) : null;
     const variant = spec.variants.find((each) => each.name === name);
     if (variant === undefined) return outcome;
     const long = longRunOf(variant, spec.lengthMs / slices);
@@ -47,10 +49,13 @@ function nothingMeasured(thrown: unknown): null {
   throw thrown;
 }
 
-function recommendedIn({ targets, rounds }: ExperimentOutcome, roundsAsked: number): string | null {
-  const result = { targets, rounds, roundsAsked };
+function variantToConfirm(
+  { targets, rounds }: ExperimentOutcome,
+  { roundsAsked, stalls }: Confirmation,
+): string | null {
+  const result = { targets, rounds, roundsAsked, stalls };
   const recommendation = recommend(result, summarizeRun(result));
-  return recommendation?.rows.find(({ chosen }) => chosen)?.name ?? null;
+  return recommendation?.candidate ?? recommendation?.rows.find(({ chosen }) => chosen)?.name ?? null;
 }
 
 /** The warm-up of the variant, and its first measured phase. */

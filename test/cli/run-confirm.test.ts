@@ -1,48 +1,36 @@
-/** After a comparison the recommended variant runs on; one that does not hold makes room for the next. */
+/** After a comparison, the best variant is confirmed in a longer run. If it fails, the next best one is. */
 import { expect, it } from 'vitest';
 import type { ExperimentOutcome } from '../../src/bench/experiment/experiment.ts';
-import type { Leadership } from '../../src/bench/result/result.ts';
 import { confirmed } from '../../src/cli/run-confirm.ts';
-import { comparedTimeouts, election, quiet } from '../tools/compared-timeouts.ts';
+import { confirmationRound, election, quiet, stallsOf, sweepOf } from '../tools/compared-timeouts.ts';
 
-const { targets, rounds, roundsAsked } = comparedTimeouts(quiet, quiet);
-const [short, long] = targets.map(({ name }) => name);
+const { targets, rounds, roundsAsked } = sweepOf([{ timeoutMs: 500 }, { timeoutMs: 1_000 }, { timeoutMs: 2_000 }]);
 
-/** Which variants were run on, when each run showed this of its leader. */
-async function runsOn(
-  ...shown: readonly Leadership[]
-): Promise<readonly (readonly [confirms: string | undefined, slices: number])[]> {
-  const left = [...shown];
+it.each([
+  { what: 'the defaults', slices: [], runs: { '1000 ms': 5 } },
+  { what: 'a longer timeout once the defaults fail', slices: [quiet, election], runs: { '1000 ms': 2, '2000 ms': 5 } },
+  { what: 'nothing more once all fail', slices: [election, quiet, election], runs: { '1000 ms': 1, '2000 ms': 2 } },
+  { what: 'a shorter timeout that a bundle justifies', stalls: stallsOf(), slices: [], runs: { '500 ms': 5 } },
+  { what: 'the defaults once that fails', stalls: stallsOf(), slices: [election], runs: { '500 ms': 1, '1000 ms': 5 } },
+])('confirms $what', async ({ stalls, slices, runs }) => {
+  const left = [...slices];
   const outcome = await confirmed(
     { targets, rounds, failure: null },
     {
       lengthMs: 600_000,
       variants: targets.flatMap(({ variant }) => variant ?? []),
       roundsAsked,
+      stalls,
       measure: async ({ name, workload }): Promise<ExperimentOutcome> => {
         expect(workload.events).toEqual([]);
         expect(workload.phases.at(-1)!.durationMs).toBe(120_000);
-        const round = { ...rounds[0]!, target: name, drill: null, leadership: left.shift() ?? quiet };
+        const round = confirmationRound(name, 120_000, left.shift() ?? quiet);
         return { targets: [{ ...targets[0]!, name }], rounds: [round], failure: null };
       },
     },
   );
-  return outcome.targets
+  const counted = outcome.targets
     .slice(targets.length)
     .map(({ name, confirms }) => [confirms, outcome.rounds.filter(({ target }) => target === name).length]);
-}
-
-it('the recommended pair is confirmed in five slices', async () => {
-  expect(await runsOn()).toEqual([[short, 5]]);
-});
-
-it('one with an election in a slice makes room for the next at once', async () => {
-  expect(await runsOn(quiet, election)).toEqual([
-    [short, 2],
-    [long, 5],
-  ]);
-  expect(await runsOn(election, quiet, election)).toEqual([
-    [short, 1],
-    [long, 2],
-  ]);
+  expect(counted).toEqual(Object.entries(runs));
 });

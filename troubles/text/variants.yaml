@@ -7,10 +7,7 @@ column:
   tolerates: tolerated failures
   lag: entries behind
   heartbeat: heartbeat
-  failover: failover
   range: range
-  elections: spurious elections
-  heartbeatGap: longest gap
   oneRound: one round
   perSecond: '{noun} per second'
 ratio:
@@ -51,30 +48,3 @@ slowMember:
   replaceForLeader: 'Give this member the same kind of disk as the others: any member can become the leader'
   lag: 'as a follower, the member lagged by {lag} Raft log entries, compared with {usual} when all members used the same disk; it needed {snapshots} {snapshots|snapshot|snapshots} to catch up'
   entries: '{median} (at most {max})'
-timeouts:
-  use: 'Use {flags}{isLocal| for members on one host|}[: failover takes {failoverMs} ({trials})]'
-  oneTrial: in one trial
-  trials: '{range} in {trials} trials'
-  range: '{minMs} to {maxMs}'
-  none: 'None of these settings is stable. The closest is an election timeout of {timeoutMs}: {stability}. Find what delays the leader (a slow disk, a saturated CPU), or compare longer timeouts'
-  elections: '{elections} spurious {elections|election|elections} occurred during {calmMs} of load with a healthy leader'
-  gap: 'the longest gap between heartbeats was {gap} of the election timeout'
-  gapShare: '{isBound|under |}{gapShare}'
-  otherZones: 'if your members are in different zones, repeat the run with the round-trip time between the zones, for example --set network.rtt=2ms'
-  lead: The settings were tested in turn. The range column runs from the shortest to the longest write outage.
-  result:
-    elections: spurious elections
-    gap: heartbeat gap too long
-    roundTrips: under ten round trips
-    chosen: best
-    stable: stable
-  variables: 'to use environment variables instead of flags, set {variables}'
-  kubeadm: 'with kubeadm, set etcd.local.extraArgs to {extraArgs}'
-  sameValues: set the same values on all members
-  confidence: 'a test of {calmMs} cannot rule out rare spurious elections: it shows only that they occur less often than once every {perMs}'
-  longerGap: 'with {variant}, one gap between heartbeats lasted {gapMs}: a timeout of {timeoutMs} would have triggered an election'
-  etcdGuidance: 'etcd recommends a heartbeat interval of about one peer round trip[ ({roundTripMs} here)], and an election timeout of at least ten round trips'
-  clientMatters: 'failover time also depends on the client: bench switches to the next member when a connection closes or is silent for 3.5 s'
-  chart:
-    failover: write outage after a leader failure
-    gap: longest heartbeat gap, % of the timeout

@@ -33,7 +33,7 @@ export function recommend(result: Measured, summaries: readonly TargetSummary[])
   );
   if (figures.length < (timeouts === null ? 2 : 1) || figures.some(({ rates }) => rates.size === 0)) return null;
   const recommendation =
-    (timeouts === null ? null : recommendTimeouts(timeouts)) ??
+    (timeouts === null ? null : recommendTimeouts(timeouts, result.stalls ?? null)) ??
     recommendForSlowMember(result, figures) ??
     (onlyMembersDiffer(figures) ? recommendSize(figures) : recommendDisk(figures)) ??
     recommendFastest(figures);

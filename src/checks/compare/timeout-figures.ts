@@ -1,70 +1,69 @@
 /** The figures of a run for each pair of heartbeat interval and election timeout. */
-import { etcdFlags } from '../../flags/flag-table.ts';
-import { medianKnown } from '../../bench/measure/statistics.ts';
+import { sum } from '../../base/sum.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
-import { networkOf } from '../../bench/workload/workload.ts';
+import { networkOf, type Variant } from '../../bench/workload/workload.ts';
 import type { Measured } from '../../bench/result/run-summary.ts';
 import type { VariantFigures } from './variant-figures.ts';
 
+export const etcdDefaults = { heartbeatMs: 100, timeoutMs: 1_000 } as const;
+
 export interface TimeoutFigures {
-  readonly of: VariantFigures;
+  readonly name: string;
   readonly heartbeatMs: number;
   readonly timeoutMs: number;
+  /** The longest leader stall that cannot cause an election. A stall may begin just before a heartbeat is due. */
+  readonly toleratedMs: number;
   /** The time under load before the first event, over all rounds. */
   readonly calmMs: number;
   /** Elections in that time, although the leader was running. */
-  readonly needless: number;
+  readonly spuriousElections: number;
   /** The longest time between two heartbeats of the leader in that time; null if it was never late. */
-  readonly silenceMs: number | null;
+  readonly gapMs: number | null;
   /** The variant also ran for much longer, without events. */
   readonly confirmed: boolean;
   /** For how long writes stopped after each loss of the leader. */
-  readonly lossesMs: readonly number[];
-  /** The round trip between members; null if unknown. */
-  readonly roundTripMs: number | null;
-  /** The members shared a machine, and nothing delayed their messages. */
-  readonly isLocal: boolean;
+  readonly failoversMs: readonly number[];
+  /** The simulated round trip between members; 0 without one. A measured one would only show how busy this host was. */
+  readonly roundTripMs: number;
 }
 
-/** Null if the variants differ in other settings, or if the logs of their members cannot be read. */
+/** A variant that does not set the election timeout runs with the default. */
+export function comparesTimeouts(variants: readonly Variant[]): boolean {
+  return variants.some(({ flags }) => 'election-timeout' in flags);
+}
+
+/** Null if no variant sets the election timeout, or if the server logs cannot be read. */
 export function timeoutFigures(result: Measured, figures: readonly VariantFigures[]): readonly TimeoutFigures[] | null {
-  const all = figures.flatMap((of) => {
-    const rounds = result.rounds.filter(({ target }) => target === of.variant.name);
+  if (!comparesTimeouts(result.targets.flatMap(({ variant }) => variant ?? []))) return null;
+  const all = figures.flatMap(({ variant }) => {
+    const rounds = result.rounds.filter(({ target }) => target === variant.name);
     const readable = rounds.every(({ leadership, drill }) => (leadership ?? null) !== null && drill !== null);
-    const confirming = result.targets.find(({ confirms }) => confirms === of.variant.name)?.name;
+    const confirming = result.targets.find(({ confirms }) => confirms === variant.name)?.name;
     const longer = result.rounds.filter(({ target }) => target === confirming);
-    return readable && 'election-timeout' in of.variant.flags ? [figuresOf(of, rounds, longer)] : [];
+    return readable ? [figuresOf(variant, rounds, longer)] : [];
   });
   return all.length < figures.length || all.length === 0 ? null : all;
 }
 
 /** `longer` are the rounds that confirm the recommendation. */
-function figuresOf(of: VariantFigures, rounds: readonly RoundResult[], longer: readonly RoundResult[]): TimeoutFigures {
-  const timeoutMs = flagMs(of, 'election-timeout');
+function figuresOf(variant: Variant, rounds: readonly RoundResult[], longer: readonly RoundResult[]): TimeoutFigures {
+  const heartbeatMs = Number(variant.flags['heartbeat-interval'] ?? etcdDefaults.heartbeatMs);
+  const timeoutMs = Number(variant.flags['election-timeout'] ?? etcdDefaults.timeoutMs);
   const calm = [...rounds, ...longer].map((round) => calmOf(round, timeoutMs));
-  const silences = calm.flatMap((each) => each.silencesMs);
   const events = rounds.flatMap(({ drill }) => drill?.events ?? []);
-  const addedMs = networkOf(of.variant.workload)?.rttMs ?? 0;
-  const measuredMs = medianKnown(
-    rounds.flatMap(({ server }) => server.series.flatMap(({ samples }) => samples.map((each) => each.peerRoundTripMs))),
-  );
   return {
-    of,
-    heartbeatMs: flagMs(of, 'heartbeat-interval'),
+    name: variant.name,
+    heartbeatMs,
     timeoutMs,
-    calmMs: calm.reduce((sum, { lengthMs }) => sum + lengthMs, 0),
-    needless: calm.reduce((sum, { elections }) => sum + elections, 0),
-    silenceMs: silences.length === 0 ? null : Math.max(...silences),
+    toleratedMs: timeoutMs - heartbeatMs,
+    calmMs: sum(calm, ({ lengthMs }) => lengthMs),
+    spuriousElections: sum(calm, ({ elections }) => elections),
+    gapMs: largestKnown(calm.flatMap(({ gapsMs }) => gapsMs)),
     confirmed: longer.length > 0,
-    lossesMs: events.flatMap(({ role, writesStoppedMs }) => (role === 'leader' ? (writesStoppedMs ?? []) : [])),
-    // A short run sees one or two of etcd's probes, which do not show the whole delay.
-    roundTripMs: addedMs > 0 ? Math.max(addedMs, measuredMs ?? 0) : measuredMs,
-    isLocal: addedMs === 0,
+    failoversMs: events.flatMap(({ role, writesStoppedMs }) => (role === 'leader' ? (writesStoppedMs ?? []) : [])),
+    roundTripMs: networkOf(variant.workload)?.rttMs ?? 0,
   };
-}
-
-function flagMs({ variant }: VariantFigures, name: string): number {
-  return Number(variant.flags[name] ?? etcdFlags.get(name)?.defaultText);
 }
 
 /** The time from the first measured request to the first event, or to the end of the load. */
@@ -78,7 +77,7 @@ function calmOf({ phases, drill, leadership }: RoundResult, timeoutMs: number) {
   return {
     lengthMs: toMs - fromMs,
     elections: countElections(elections.filter(within), timeoutMs),
-    silencesMs: silences.filter(within).map(({ ms }) => ms),
+    gapsMs: silences.filter(within).map(({ ms }) => ms),
   };
 }
 

@@ -1,112 +1,213 @@
-/**
- * Recommends a heartbeat interval and an election timeout: the shortest timeout without a spurious election that is well
- * above the longest gap between heartbeats. Rare events need longer runs.
- */
+/** Presents the choice of timeout-choice.ts: the advice, its evidence, and the trade-off as a table and a chart. */
 import { formatDurationMs } from '../../base/duration.ts';
+import { capital } from '../../base/figures.ts';
 import { median } from '../../bench/measure/statistics.ts';
-import type { Recommendation, TradeOff } from '../verdict.ts';
-import type { TimeoutFigures } from './timeout-figures.ts';
+import type { ClusterStalls } from '../../bench/result/cluster-stalls.ts';
+import { text } from '../../troubles/text/timeouts.gen.ts';
 import { text as variantText } from '../../troubles/text/variants.gen.ts';
+import type { Recommendation, TradeOff } from '../verdict.ts';
+import {
+  chooseTimeouts,
+  historyMsMin,
+  isShorter,
+  objectionTo,
+  type Rejection,
+  rejectionOf,
+  roundTripOf,
+  ruleOfThree,
+  stableMsMin,
+  stallBoundMs,
+  type TimeoutChoice,
+} from './timeout-choice.ts';
+import type { TimeoutFigures } from './timeout-figures.ts';
+import { bundleCaveats, culpritFor, describeBundle, formatPeriod, stallLine } from './timeout-stalls.ts';
 
-/** The smallest ratio of the timeout to the longest gap between heartbeats. A longer run sees longer gaps. */
-const silencesMin = 3;
-const silencesMinConfirmed = 1.5;
-/** etcd's tuning guide: the smallest ratio of the timeout to the round trip between members. */
-const roundTripsMin = 10;
+interface Sweep extends TimeoutChoice {
+  /** The shortest election timeout first. */
+  readonly settings: readonly TimeoutFigures[];
+  readonly stalls: ClusterStalls | null;
+  /** The defaults, or else the next longer setting, or else the longest one. */
+  readonly baseline: TimeoutFigures;
+  /** Why the baseline is ruled out. */
+  readonly rejection: Rejection | null;
+}
 
-const { timeouts: text, column } = variantText;
-
-export function recommendTimeouts(figures: readonly TimeoutFigures[]): Recommendation {
-  const byLength = [...figures].sort((a, b) => a.timeoutMs - b.timeoutMs);
-  const chosen = byLength.find((each) => whyNot(each) === null) ?? null;
-  // Fewest spurious elections first, then the shortest heartbeat gap relative to the timeout.
-  const nearest = chosen ?? figures.toSorted((a, b) => a.needless - b.needless || silentShare(a) - silentShare(b))[0]!;
-  const stability = describeStability(nearest);
+export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: ClusterStalls | null): Recommendation {
+  const choice = chooseTimeouts(figures, stalls);
+  const { chosen, candidate, defaults } = choice;
+  const settings = figures.toSorted((a, b) => a.timeoutMs - b.timeoutMs);
+  const baseline = defaults ?? settings.find((each) => !isShorter(each)) ?? settings.at(-1)!;
+  const sweep = { ...choice, settings, stalls, baseline, rejection: rejectionOf(baseline, stalls) };
+  const { heartbeat, range } = variantText.column;
+  const { failover, tolerated, elections, gap } = text.column;
   return {
-    advice: chosen ? adviceFor(chosen) : text.none({ timeoutMs: nearest.timeoutMs, stability }),
+    ...(chosen === null ? withoutChoice(sweep) : { advice: adviceFor(chosen, sweep) }),
     noneHolds: chosen === null,
-    details: [...(nearest.isLocal ? [text.otherZones] : []), ...(chosen === null ? [] : stability)],
-    notes: [...(chosen === null ? [] : settingsOf(chosen)), ...limitsOf(nearest, figures)],
+    ...(candidate && { candidate: candidate.name }),
+    details: detailsOf(sweep),
+    notes: [
+      ...(chosen === null || defaults === null || chosen === defaults ? [] : howToApply(chosen)),
+      ...limitsOf(sweep),
+    ],
     lead: text.lead,
-    columns: [column.heartbeat, column.failover, column.range, column.elections, column.heartbeatGap, 'result'],
-    rows: figures.map((each) => ({
-      name: each.of.variant.name,
-      chosen: each === chosen,
-      cells: [
-        formatDurationMs(each.heartbeatMs),
-        each.lossesMs.length === 0 ? '–' : formatDurationMs(median(each.lossesMs)!),
-        rangeOf(each) ?? '–',
-        String(each.needless),
-        formatGap(each),
-        whyNot(each) ?? (each === chosen ? text.result.chosen : text.result.stable),
-      ],
-    })),
-    tradeOff: tradeOffOf(figures, chosen),
+    columns: [heartbeat, failover, range, tolerated, elections, gap, 'result'],
+    rows: figures.map((each) => ({ name: each.name, chosen: each === chosen, cells: cellsOf(each, sweep) })),
+    tradeOff: chartOf(sweep),
   };
 }
 
-/** Why the pair is not recommended; null if it can be. */
-function whyNot({ needless, silenceMs, confirmed, timeoutMs, roundTripMs }: TimeoutFigures): string | null {
-  if (needless > 0) return text.result.elections;
-  if ((confirmed ? silencesMinConfirmed : silencesMin) * (silenceMs ?? 0) > timeoutMs) return text.result.gap;
-  return roundTripsMin * (roundTripMs ?? 0) > timeoutMs ? text.result.roundTrips : null;
+function adviceFor(chosen: TimeoutFigures, sweep: Sweep): string {
+  const { defaults, baseline, stalls, rejection } = sweep;
+  const culprit = culpritFor(baseline, stalls);
+  if (chosen === defaults)
+    return culprit === null ? text.advice.keep({ failover: formatFailover(chosen) }) : text.advice.keepAndFix(culprit);
+  const flags = `--heartbeat-interval=${chosen.heartbeatMs} --election-timeout=${chosen.timeoutMs}`;
+  if (culprit !== null && rejection === 'stalls') return capital(text.advice.workaround({ ...culprit, flags }));
+  return defaults === null
+    ? text.advice.bestTested({ flags })
+    : text.advice.use({ flags, reason: reasonForChange(sweep) });
 }
 
-function adviceFor(chosen: TimeoutFigures): string {
-  const { heartbeatMs, timeoutMs, lossesMs, isLocal } = chosen;
-  const range = rangeOf(chosen);
-  const trials = range === null ? text.oneTrial : text.trials({ range, trials: lossesMs.length });
-  const flags = `--heartbeat-interval=${heartbeatMs} --election-timeout=${timeoutMs}`;
-  return text.use({ flags, isLocal, failoverMs: median(lossesMs), trials });
+/** Only a failure on this host is left without a verdict, because other processes may have caused it. */
+function withoutChoice(sweep: Sweep): Pick<Recommendation, 'advice' | 'verdict'> {
+  const { candidate, baseline, stalls, rejection } = sweep;
+  const culprit = rejection === 'stalls' ? culpritFor(baseline, stalls) : null;
+  if (candidate !== null) {
+    const values = { timeoutMs: candidate.timeoutMs, stable: formatPeriod(candidate.calmMs) };
+    const advice = culprit
+      ? capital(text.advice.fixFirst({ ...culprit, ...values }))
+      : text.advice.notSure({ reason: reasonForChange(sweep), ...values });
+    return { advice, verdict: 'INCONCLUSIVE' };
+  }
+  if (isShorter(baseline)) return { advice: text.advice.onlyShorter, verdict: 'INCONCLUSIVE' };
+  if (culprit !== null) return { advice: capital(text.advice.fixOnly(culprit)), verdict: 'FAIL' };
+  if (rejection !== 'roundTrip') return { advice: text.advice.unstable };
+  return { advice: text.advice.tooDistant({ roundTripMs: roundTripOf(baseline, stalls) }), verdict: 'FAIL' };
 }
 
-function describeStability(figures: TimeoutFigures): readonly string[] {
-  const { needless: elections, calmMs } = figures;
-  return [text.elections({ elections, calmMs }), text.gap({ gap: formatGap(figures) })];
+function reasonForChange({ defaults, rejection, stalls }: Sweep): string {
+  if (defaults === null) return text.reason.unmeasured;
+  if (rejection === 'elections') return text.reason.elections({ elections: defaults.spuriousElections });
+  if (rejection === 'gap') return text.reason.gap({ gapMs: defaults.gapMs! });
+  if (rejection === 'roundTrip') return text.reason.roundTrip({ roundTripMs: roundTripOf(defaults, stalls) });
+  return text.reason.faster({ period: formatPeriod(stalls!.periodMs!) });
 }
 
-function settingsOf({ heartbeatMs, timeoutMs }: TimeoutFigures): readonly string[] {
-  const variables = `ETCD_HEARTBEAT_INTERVAL=${heartbeatMs} ETCD_ELECTION_TIMEOUT=${timeoutMs}`;
-  const extraArgs = `[{name: heartbeat-interval, value: "${heartbeatMs}"}, {name: election-timeout, value: "${timeoutMs}"}]`;
-  return [text.variables({ variables }), text.kubeadm({ extraArgs }), text.sameValues];
-}
-
-function limitsOf(nearest: TimeoutFigures, all: readonly TimeoutFigures[]): readonly string[] {
-  const { needless, calmMs, roundTripMs, timeoutMs } = nearest;
-  const longer = all.filter((each) => each.timeoutMs > timeoutMs && (each.silenceMs ?? 0) > timeoutMs);
+function detailsOf(sweep: Sweep): readonly string[] {
+  const { chosen, candidate, stalls, rejection } = sweep;
+  const best = chosen ?? candidate;
+  const isClusterAtFault =
+    rejection === 'stalls' || (rejection === 'roundTrip' && (stalls?.roundTripMs ?? 0) > sweep.baseline.roundTripMs);
+  const bundle = stalls === null ? [] : [describeBundle(stalls), ...(isClusterAtFault ? [text.bundle.diagnose] : [])];
+  if (best === null) return bundle;
   return [
-    // If there was no event in a time, there are with 95 % confidence fewer than three in the same time.
-    ...(needless > 0 ? [] : [text.confidence({ calmMs, perMs: calmMs / 3 })]),
-    ...longer.map(({ of, silenceMs }) => text.longerGap({ variant: of.variant, gapMs: silenceMs!, timeoutMs })),
-    text.etcdGuidance({ roundTripMs }),
-    text.clientMatters,
+    ...(candidate === null
+      ? []
+      : [text.needsConfirmation({ timeoutMs: candidate.timeoutMs, stable: formatPeriod(stableMsMin) })]),
+    ...(rejection === 'elections' || rejection === 'gap' ? [text.hostFirst] : []),
+    ...describeTradeOff(best, sweep),
+    ...bundle,
+    ...(stalls === null ? [] : bundleCaveats(best, stalls)),
+    ...describeObjection(sweep),
+    ...describeBound(best),
+    ...(stalls === null ? [text.noBundle] : []),
   ];
 }
 
-function rangeOf({ lossesMs }: TimeoutFigures): string | null {
-  return lossesMs.length < 2 ? null : text.range({ minMs: Math.min(...lossesMs), maxMs: Math.max(...lossesMs) });
+/** Compares a change with the baseline, and the baseline with the next shorter timeout. */
+function describeTradeOff(best: TimeoutFigures, { settings, baseline }: Sweep): readonly string[] {
+  const other = best === baseline ? settings.findLast(({ timeoutMs }) => timeoutMs < best.timeoutMs) : baseline;
+  if (other === undefined || other.timeoutMs === best.timeoutMs) return [];
+  const [shorter, longer] = other.timeoutMs < best.timeoutMs ? [other, best] : [best, other];
+  if (shorter.failoversMs.length === 0 || longer.failoversMs.length === 0) return [];
+  const gainMs = Math.round(median(longer.failoversMs)! - median(shorter.failoversMs)!);
+  const values = {
+    shorterMs: shorter.timeoutMs,
+    longerMs: longer.timeoutMs,
+    shorterStallMs: shorter.toleratedMs,
+    longerStallMs: longer.toleratedMs,
+  };
+  return [gainMs > 0 ? text.tradeOff.faster({ ...values, gainMs }) : text.tradeOff.notFaster(values)];
 }
 
-/** etcd logs a late heartbeat only if it is late by more than an interval. */
-function formatGap(figures: TimeoutFigures): string {
-  return text.gapShare({ isBound: figures.silenceMs === null, gapShare: silentShare(figures) });
+/** Why the bundle does not justify the next shorter timeout, although that was stable. */
+function describeObjection({ settings, chosen, defaults, stalls }: Sweep): readonly string[] {
+  const shorter = settings.findLast((each) => isShorter(each) && rejectionOf(each, stalls) === null);
+  if (shorter === undefined || stalls === null || chosen === null || chosen !== defaults) return [];
+  const objection = objectionTo(shorter, chosen, stalls);
+  if (objection === null || objection === 'noBundle' || culpritFor(chosen, stalls) !== null) return [];
+  const { timeoutMs } = shorter;
+  const boundMs = stallBoundMs(stalls);
+  const sentences = {
+    ...text.objection,
+    shortHistory: text.objection.shortHistory({ needed: formatPeriod(historyMsMin) }),
+    thinMargin: text.objection.thinMargin({ timeoutMs, boundMs: Number.isFinite(boundMs) ? boundMs : null }),
+    noGain: text.objection.noGain({ timeoutMs }),
+  };
+  return [sentences[objection]];
 }
 
-function silentShare({ silenceMs, heartbeatMs, timeoutMs }: TimeoutFigures): number {
-  return (silenceMs ?? 2 * heartbeatMs) / timeoutMs;
+function describeBound({ timeoutMs, calmMs }: TimeoutFigures): readonly string[] {
+  if (calmMs < ruleOfThree * 1e3) return [text.tooShort];
+  return [text.bound({ timeoutMs, stable: formatPeriod(calmMs), interval: formatPeriod(calmMs / ruleOfThree) })];
 }
 
-/** Without spurious elections, the longest heartbeat gap shows which pairs were closest to one. */
-function tradeOffOf(figures: readonly TimeoutFigures[], chosen: TimeoutFigures | null): TradeOff | null {
-  const quiet = figures.every(({ needless }) => needless === 0);
-  const risk = (each: TimeoutFigures): number => (quiet ? 100 * silentShare(each) : each.needless);
-  const points = figures.flatMap((each) => {
-    const x = median(each.lossesMs);
+function howToApply({ heartbeatMs, timeoutMs }: TimeoutFigures): readonly string[] {
+  const variables = `ETCD_HEARTBEAT_INTERVAL=${heartbeatMs} ETCD_ELECTION_TIMEOUT=${timeoutMs}`;
+  const extraArgs = `[{name: heartbeat-interval, value: "${heartbeatMs}"}, {name: election-timeout, value: "${timeoutMs}"}]`;
+  return [text.apply.variables({ variables }), text.apply.kubeadm({ extraArgs }), text.apply.sameValues];
+}
+
+function limitsOf({ chosen, settings, stalls }: Sweep): readonly string[] {
+  if (chosen === null) return [];
+  const { timeoutMs } = chosen;
+  const longer = settings.filter((each) => each.timeoutMs > timeoutMs && (each.gapMs ?? 0) > timeoutMs);
+  return [
+    ...longer.map(({ name, gapMs }) => text.longerGap({ variant: name, gapMs: gapMs!, timeoutMs })),
+    ...(roundTripOf(chosen, stalls) === 0 ? [text.otherZones] : []),
+  ];
+}
+
+function cellsOf(setting: TimeoutFigures, { chosen, candidate, stalls }: Sweep): readonly string[] {
+  const { heartbeatMs, failoversMs, toleratedMs, spuriousElections, gapMs } = setting;
+  const standing = setting === chosen ? 'chosen' : setting === candidate ? 'candidate' : 'stable';
+  return [
+    formatDurationMs(heartbeatMs),
+    failoversMs.length === 0 ? '–' : formatDurationMs(median(failoversMs)!),
+    formatRange(setting) ?? '–',
+    formatDurationMs(toleratedMs),
+    String(spuriousElections),
+    // etcd logs only gaps of more than two intervals.
+    gapMs === null ? text.gapBound({ gapMs: 2 * heartbeatMs }) : formatDurationMs(gapMs),
+    text.result[rejectionOf(setting, stalls) ?? standing],
+  ];
+}
+
+function formatFailover(setting: TimeoutFigures): string | null {
+  const [medianMs, range] = [median(setting.failoversMs), formatRange(setting)];
+  if (medianMs === null) return null;
+  const trials = setting.failoversMs.length;
+  return range === null ? text.failover.one({ medianMs }) : text.failover.several({ medianMs, range, trials });
+}
+
+function formatRange({ failoversMs: all }: TimeoutFigures): string | null {
+  return all.length < 2 ? null : text.failover.range({ minMs: Math.min(...all), maxMs: Math.max(...all) });
+}
+
+function chartOf({ settings, chosen, stalls }: Sweep): TradeOff | null {
+  const points = settings.flatMap((each) => {
+    const { name, failoversMs, toleratedMs } = each;
+    const x = median(failoversMs);
     if (x === null) return [];
-    const [low, high] = [Math.min(...each.lossesMs), Math.max(...each.lossesMs)];
-    return [{ name: each.of.variant.name, chosen: each === chosen, x, low, high, y: risk(each) }];
+    const [low, high] = [Math.min(...failoversMs), Math.max(...failoversMs)];
+    return [{ name, chosen: each === chosen, x, low, high, y: toleratedMs }];
   });
-  const title = quiet ? text.chart.gap : column.elections;
-  const axes = { x: { title: text.chart.failover, unit: 'ms' } } as const;
-  return points.length === 0 ? null : { ...axes, y: { title, unit: 'count' }, points };
+  if (points.length === 0) return null;
+  const limit = stallLine(stalls);
+  return {
+    x: { title: text.chart.failover, unit: 'ms' },
+    y: { title: text.chart.tolerated, unit: 'ms' },
+    ...(limit && { limit }),
+    points,
+  };
 }

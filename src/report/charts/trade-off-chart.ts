@@ -1,4 +1,4 @@
-/** Variants by what one gains and what it costs: the better ones are towards one corner. */
+/** A scatter plot of variants, with a benefit on one axis and its cost on the other. */
 import type { EChartsCoreOption } from 'echarts/core';
 import type { TradeOff, TradeOffAxis } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
@@ -20,7 +20,8 @@ const labelOf: Readonly<Record<TradeOffAxis['unit'], (value: number) => string>>
 };
 
 /** `low` and `high` of a point are drawn as a bar along x. */
-export function tradeOffChart({ x, y, points }: TradeOff, limit?: Limit): Markup {
+export function tradeOffChart(tradeOff: TradeOff, limit: Limit | undefined = tradeOff.limit): Markup {
+  const { x, y, points } = tradeOff;
   const said = points.map((point) => `${point.name}: ${labelOf[x.unit](point.x)}, ${labelOf[y.unit](point.y)}`);
   const right = Math.max(...points.map((point) => point.high ?? point.x), 0) || 1;
   const top = Math.max(...points.map((point) => point.y), limit?.value ?? 0) || 1;

@@ -1,95 +1,259 @@
-/** Which pair of heartbeat interval and election timeout is recommended, and which are out. */
+/** Which heartbeat interval and election timeout the timeouts experiment recommends, and on what evidence. */
 import { describe, expect, it } from 'vitest';
-import type { Leadership } from '../../../src/bench/result/result.ts';
-import { jsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
+import type { ClusterStalls } from '../../../src/bench/result/cluster-stalls.ts';
+import { parseResult } from '../../../src/bench/result/result-file.ts';
+import type { RunResult } from '../../../src/bench/result/result.ts';
 import { summarizeRun } from '../../../src/bench/result/run-summary.ts';
+import { recommend } from '../../../src/checks/compare/recommendation.ts';
 import type { Recommendation } from '../../../src/checks/verdict.ts';
-import { afterLoadBegan, comparedTimeouts, election, quiet } from '../../tools/compared-timeouts.ts';
+import { jsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
+import { tradeOffChart } from '../../../src/report/charts/trade-off-chart.ts';
+import {
+  afterLoadBegan,
+  dayMs,
+  election,
+  gapOf,
+  quiet,
+  type Setting,
+  stallsOf,
+  sweepOf,
+} from '../../tools/compared-timeouts.ts';
 import { documentOf } from '../../tools/sample-report.ts';
 
-function recommended(short: Leadership, long: Leadership): Recommendation {
-  return documentOf(comparedTimeouts(short, long)).recommendation!;
+/** The settings of 500, 1000 and 2000 ms, with these changes. */
+function sweep(changes: Record<number, Partial<Setting>> = {}, length?: Parameters<typeof sweepOf>[1]): RunResult {
+  return sweepOf(
+    [500, 1_000, 2_000].map((timeoutMs) => ({ timeoutMs, ...changes[timeoutMs] })),
+    length,
+  );
 }
 
-const silent = (ms: number): Leadership => ({ ...quiet, silences: [{ atMs: afterLoadBegan, ms }] });
+function recommended(run: RunResult, stalls?: ClusterStalls): Recommendation {
+  return recommend({ ...run, stalls }, summarizeRun(run))!;
+}
 
-describe('timeouts', () => {
-  it('the shortest pair that holds is recommended, with what a lost leader costs', () => {
-    const { advice, details, notes } = recommended(quiet, quiet);
-    expect(details[0]).toContain('--set network.rtt=');
-    expect(advice).toMatch(
-      /^Use --heartbeat-interval=50 --election-timeout=500 for members on one host: failover takes 700 ms /,
-    );
-    expect(notes!.join('\n')).toContain('ETCD_HEARTBEAT_INTERVAL=50 ETCD_ELECTION_TIMEOUT=500');
-    expect(notes!.join('\n')).toContain(
-      'a test of 1m 0s cannot rule out rare spurious elections: it shows only that they occur less often than once every 20 s',
-    );
+const allText = ({ advice, details, notes = [] }: Recommendation): string => [advice, ...details, ...notes].join('\n');
+const chosenIn = ({ rows }: Recommendation): string | undefined => rows.find(({ chosen }) => chosen)?.name;
+const pasteable = /--election-timeout=|ETCD_ELECTION_TIMEOUT|extraArgs/;
+
+const confirmed = { confirmation: quiet };
+const unstable = { leadership: election };
+const quick = sweep({}, { trials: 2 });
+const shorterConfirmed = sweep({ 500: confirmed });
+const longerConfirmed = sweep({ 2_000: confirmed });
+const slowFsyncs = { minMs: 1_100, maxMs: 1_500, count: 12 };
+const hungDisk = { minMs: 8_192, maxMs: null, count: 12 };
+
+interface Case {
+  readonly what: string;
+  readonly run: RunResult;
+  readonly stalls?: ClusterStalls;
+  readonly says: string;
+}
+
+describe("etcd's defaults are kept, with nothing to paste", () => {
+  const onBundle = (what: string, stalls: ClusterStalls, says: string): Case => ({
+    what,
+    run: shorterConfirmed,
+    stalls,
+    says,
   });
+  const lateElection = { ...quiet, elections: [{ atMs: afterLoadBegan + 20_000, endpoint: 'x' }] };
+  it.each<Case>([
+    { what: 'a quick run', run: quick, says: 'in 10 s of load. That shows only that they are rarer than about one every 3 s' },
+    { what: 'a confirmed shorter timeout without a bundle', run: shorterConfirmed, says: '--stalls-from FILE' },
+    { what: 'a run without load before the failure', run: sweep({}, { calmMs: 0 }), says: 'too short to say anything' },
+    { what: 'missing rounds', run: { ...quick, roundsAsked: 5 }, says: 'based on 1 of 5 rounds' },
+    { what: 'a near miss', run: sweep({ 1_000: { leadership: gapOf(800) } }), says: 'failover took 1.4 s' },
+    { what: 'an election after the kill', run: sweep({ 1_000: { leadership: lateElection } }), says: 'no spurious' },
+    { what: 'a gap in another variant', run: sweep({ 2_000: { leadership: gapOf(1_200) } }), says: 'lasted 1.2 s' },
+    {
+      what: 'a tie',
+      run: sweep({ 500: { ...confirmed, failoverMs: 1_400 } }),
+      stalls: stallsOf(),
+      says: 'did not fail over sooner',
+    },
+    { what: 'a quick run with a clean bundle', run: quick, stalls: stallsOf(), says: 'do not show reliably' },
+    { what: 'a missing confirmation', run: sweep(), stalls: stallsOf(), says: 'needs a confirmation run' },
+    onBundle('a short history', stallsOf(undefined, { periodMs: 20 * dayMs }), 'at least 21 days'),
+    onBundle('an unknown period', stallsOf(slowFsyncs, { periodMs: null }), 'covers an unknown period'),
+    onBundle('a missing member', stallsOf(undefined, { isComplete: false }), 'every member'),
+    onBundle('late heartbeats', stallsOf(undefined, { lateHeartbeats: 2 }), 'already has late heartbeats'),
+    onBundle('a thin margin', stallsOf({ minMs: 128, maxMs: 256, count: 1 }), 'stalls of up to 256 ms'),
+    onBundle('a longer timeout in use', stallsOf(undefined, { heartbeatMs: 500, timeoutMs: 5_000 }), 'timeout of 5 s'),
+    onBundle('a bucket across the limit', stallsOf({ minMs: 512, maxMs: 1_024, count: 99 }), 'may exceed the 900 ms'),
+    onBundle('one very long stall', stallsOf({ ...hungDisk, count: 1 }), 'fix the disk of cp2: 1 WAL fsync took'),
+    onBundle('less than one stall a week', stallsOf({ ...slowFsyncs, count: 4 }), 'to justify slower failover'),
+  ])('after $what', ({ run, stalls, says }) => {
+    const found = recommended(run, stalls);
+    expect(chosenIn(found)).toBe('1000 ms');
+    expect(found.advice).toMatch(/^Keep etcd's default timeouts/);
+    expect(allText(found)).toContain(says);
+    expect(allText(found)).not.toMatch(pasteable);
+  });
+});
 
-  it('scripts find it in the summary', () => {
-    const run = comparedTimeouts(quiet, quiet);
-    const summary = jsonSummary(run, summarizeRun(run), documentOf(run), '/out');
-    expect(summary.recommendation).toMatchObject({ variant: run.targets[0]!.name });
+describe('a change is recommended', () => {
+  it.each<Case & { readonly to: number }>([
+    {
+      what: 'a month without stalls',
+      run: shorterConfirmed,
+      stalls: stallsOf(),
+      to: 500,
+      says: 'no stall close to this timeout in 30 days',
+    },
+    {
+      what: 'spurious elections',
+      run: sweep({ 1_000: unstable, 2_000: confirmed }),
+      to: 2_000,
+      says: 'caused 1 spurious election on this host',
+    },
+    {
+      what: 'a gap beyond the timeout',
+      run: sweep({ 1_000: { leadership: gapOf(1_100) }, 2_000: confirmed }),
+      to: 2_000,
+      says: 'no heartbeat for 1.1 s',
+    },
+    {
+      what: 'distant members',
+      run: longerConfirmed,
+      stalls: stallsOf(undefined, { roundTripMs: 150 }),
+      to: 2_000,
+      says: 'ten peer round trips of 150 ms',
+    },
+    {
+      what: 'frequent slow fsyncs',
+      run: longerConfirmed,
+      stalls: stallsOf(slowFsyncs),
+      to: 2_000,
+      says: 'Fix the disk of cp2: 12 WAL fsyncs took longer than 900 ms in 30 days. Until then',
+    },
+    {
+      what: 'frequent pauses',
+      run: longerConfirmed,
+      stalls: stallsOf(slowFsyncs, { kind: 'heartbeat' }),
+      to: 2_000,
+      says: 'Find what stalls cp2',
+    },
+  ])('to $to ms after $what', ({ run, stalls, to, says }) => {
+    const found = recommended(run, stalls);
+    expect(chosenIn(found)).toBe(`${to} ms`);
+    expect(found.advice).toContain(`--heartbeat-interval=${to / 10} --election-timeout=${to}`);
+    expect(found.advice).toContain(says);
+    expect(allText(found)).toContain(`ETCD_ELECTION_TIMEOUT=${to}`);
   });
 
   it.each([
-    { short: election, why: 'spurious elections' },
-    { short: silent(170), why: 'heartbeat gap too long' },
-  ])('a pair with $why is out', ({ short, why }) => {
-    const { advice, rows } = recommended(short, quiet);
-    expect(advice).toMatch(/^Use --heartbeat-interval=100 --election-timeout=1000/);
-    expect(rows.map(({ cells }) => cells.at(-1))).toEqual([why, 'best']);
+    { gapMs: 300, chosen: '500 ms' },
+    { gapMs: 400, chosen: '1000 ms' },
+  ])('$chosen after a gap of $gapMs ms in the confirmation of 500 ms', ({ gapMs, chosen }) => {
+    expect(chosenIn(recommended(sweep({ 500: { confirmation: gapOf(gapMs) } }), stallsOf()))).toBe(chosen);
+  });
+});
+
+describe('nothing is recommended', () => {
+  const onlyShorter = sweepOf([{ timeoutMs: 200 }, { timeoutMs: 500, ...confirmed }]);
+  it.each<Case & { readonly verdict: string }>([
+    {
+      what: 'a short run in which the defaults failed',
+      run: sweep({ 1_000: unstable }, { trials: 2 }),
+      verdict: 'INCONCLUSIVE',
+      says: 'Not sure yet',
+    },
+    {
+      what: 'a short run with frequent stalls',
+      run: quick,
+      stalls: stallsOf(slowFsyncs),
+      verdict: 'INCONCLUSIVE',
+      says: 'Fix the disk of cp2',
+    },
+    {
+      what: 'only shorter timeouts',
+      run: onlyShorter,
+      stalls: stallsOf(),
+      verdict: 'INCONCLUSIVE',
+      says: 'Keep your current timeouts',
+    },
+    {
+      what: 'no stable setting',
+      run: sweep({ 500: unstable, 1_000: unstable, 2_000: unstable }),
+      verdict: 'FAIL',
+      says: 'Check the host',
+    },
+    {
+      what: 'luck with the shortest timeout',
+      run: sweep({ 500: confirmed, 1_000: unstable, 2_000: unstable }),
+      verdict: 'FAIL',
+      says: 'Check the host',
+    },
+    {
+      what: 'stalls longer than any timeout',
+      run: quick,
+      stalls: stallsOf(hungDisk),
+      verdict: 'FAIL',
+      says: 'Fix the disk of cp2',
+    },
+    {
+      what: 'very distant members',
+      run: quick,
+      stalls: stallsOf(undefined, { roundTripMs: 300 }),
+      verdict: 'FAIL',
+      says: 'Add longer timeouts',
+    },
+  ])('$verdict after $what', ({ run, stalls, verdict, says }) => {
+    const { recommendation, ...document } = documentOf({ ...run, stalls });
+    expect([document.verdict, document.exitCode]).toEqual([verdict, verdict === 'FAIL' ? 1 : 4]);
+    expect(chosenIn(recommendation!)).toBeUndefined();
+    expect(recommendation!.advice).toContain(says);
+    expect(allText(recommendation!)).not.toMatch(pasteable);
   });
 
-  it('an election that the drill has caused is none of the needless', () => {
-    const late = { ...quiet, elections: [{ atMs: afterLoadBegan + 20_000, endpoint: 'x' }] };
-    expect(recommended(late, quiet).advice).toMatch(/--election-timeout=500/);
-  });
-
-  it('none is recommended when none holds', () => {
-    const { verdict, exitCode, recommendation } = documentOf(comparedTimeouts(election, silent(400)));
-    expect([verdict, exitCode]).toEqual(['FAIL', 1]);
-    expect(recommendation!.advice).toMatch(
-      /^None of these settings is stable. The closest is an election timeout of 1 s: 0 spurious /,
-    );
-  });
-
-  it('none is ruled out when none holds beside other programs', () => {
-    const run = comparedTimeouts(election, silent(400));
+  it("other processes excuse a failure on this host, but not the real cluster's stalls", () => {
+    const run = sweep({ 1_000: unstable, 2_000: unstable }, { trials: 2 });
     const others = { cpuCores: 1.5, writtenBytesPerSec: 0 };
     const rounds = run.rounds.map((round) => ({
       ...round,
       host: { ...round.host, others },
       phases: round.phases.map((phase) => ({ ...phase, generator: { ...phase.generator, hostCpuFraction: 0.97 } })),
     }));
-    const { verdict, recommendation } = documentOf({ ...run, rounds });
-    expect(verdict).toBe('INCONCLUSIVE');
-    expect(recommendation!.details[0]).toMatch(
-      /^a variant may pass on an otherwise idle host: other processes used 1\.5 of /,
-    );
+    expect(documentOf({ ...run, rounds }).verdict).toBe('INCONCLUSIVE');
+    expect(documentOf({ ...run, rounds, stalls: stallsOf(hungDisk) }).verdict).toBe('FAIL');
   });
+});
 
-  it('a longer silence than a third is allowed in the confirmation, but not one that is near an election', () => {
-    const run = comparedTimeouts(quiet, quiet);
-    const [short, long] = run.targets;
-    const recommendedAfter = (ms: number): string => {
-      const confirming = { ...short!, name: 'again', confirms: short!.name };
-      const round = { ...run.rounds[0]!, target: confirming.name, drill: null, leadership: silent(ms) };
-      const longer = { ...run, targets: [short!, long!, confirming], rounds: [...run.rounds, round] };
-      return documentOf(longer).recommendation!.rows.find(({ chosen }) => chosen)!.name;
-    };
-    expect(recommendedAfter(300)).toBe(short!.name);
-    expect(recommendedAfter(400)).toBe(long!.name);
-  });
+it('without the defaults in the sweep, the next longer timeout is only the best tested one', () => {
+  const found = recommended(sweepOf([{ timeoutMs: 500 }, { timeoutMs: 3_000 }, { timeoutMs: 2_000, ...confirmed }]));
+  expect(chosenIn(found)).toBe('2000 ms');
+  expect(found.advice).toMatch(/^etcd's defaults were not measured: .* keep them/);
+  expect(allText(found)).not.toContain('extraArgs');
+});
 
-  it('a pair that did not serve is told, and does not spoil the verdict', () => {
-    const run = comparedTimeouts(quiet, quiet);
-    const [short, long] = run.targets;
-    const targets = [{ ...short!, gaveUp: 'no leader' }, long!];
-    const rounds = run.rounds.filter(({ target }) => target === long!.name);
-    const { verdict, recommendation } = documentOf({ ...run, targets, rounds });
-    expect(recommendation!.advice).toMatch(/--election-timeout=1000/);
-    expect(recommendation!.details).toContain(`${short!.name} did not serve requests: no leader`);
-    expect(verdict).toBe(documentOf(run).targets[1]!.verdict);
-  });
+it('a variant that did not serve is reported, and does not decide the verdict', () => {
+  const [short, ...others] = quick.targets;
+  const targets = [{ ...short!, gaveUp: 'no leader' }, ...others];
+  const { verdict, recommendation } = documentOf({ ...quick, targets, rounds: quick.rounds.slice(1) });
+  expect([verdict, chosenIn(recommendation!)]).toEqual([documentOf(quick).verdict, '1000 ms']);
+  expect(recommendation!.details).toContain('500 ms did not serve requests: no leader');
+});
+
+it('the trade-off is in the text, the table and the chart', () => {
+  const { details, columns, rows, tradeOff } = recommended(quick, stallsOf({ minMs: 512, maxMs: 800, count: 9 }));
+  expect(details[0]).toBe(
+    'an election timeout of 500 ms fails over 700 ms sooner than one of 1 s, but tolerates a leader stall of only 450 ms instead of 900 ms',
+  );
+  expect(rows.map(({ cells }) => [cells[columns.indexOf('tolerated stall')], cells.at(-1)])).toEqual([
+    ['450 ms', 'cluster stalls'],
+    ['900 ms', 'recommended'],
+    ['1.8 s', 'stable here'],
+  ]);
+  expect(tradeOff!.points[0]).toMatchObject({ x: 700, y: 450 });
+  expect(tradeOffChart(tradeOff!).text).toContain('longest stall of your cluster: 512 ms to 800 ms');
+});
+
+it('--json keeps its fields, and result.json keeps the stalls', () => {
+  const run = parseResult(JSON.stringify({ ...quick, stalls: stallsOf() }), 'result.json');
+  expect(run.stalls).toEqual(stallsOf());
+  const { recommendation } = jsonSummary(run, summarizeRun(run), documentOf(run), '/out');
+  expect(Object.keys(recommendation!)).toEqual(['advice', 'variant', 'details']);
+  expect(recommendation!.variant).toBe('1000 ms');
 });
