@@ -120,6 +120,11 @@ export const runFlags: readonly Flag[] = [
       help: `Test two targets for a performance regression. ${gateExitCodes}`,
     },
     { name: 'within', value: 'TIME', help: 'Maximum time that --fail-if-worse may spend measuring. Default: 10m.' },
+    {
+      name: 'stalls-from',
+      value: 'BUNDLE',
+      help: 'For the timeouts workload: also judge each setting against the slow fsyncs, late heartbeats and peer round trips of your cluster. BUNDLE is a file written by "bench check --bundle".',
+    },
   ]),
   ...group('Rehearse an upgrade', [
     {

@@ -55,6 +55,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
     ),
     ...(pairs !== undefined && { pairs, worseMax: run.options.gate?.worseMax, ratios: [] }), // its pairs have the one ratio
     ...(run.search === undefined ? {} : { search: run.search }),
+    ...(run.stalls && { stalls: run.stalls }),
     interrupted,
   };
 }

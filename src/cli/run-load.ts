@@ -7,6 +7,7 @@ import {
 } from '../bench/experiment/experiment.ts';
 import type { RunMeters } from '../bench/load/live-meters.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
+import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
 import type { RateSearch } from '../bench/result/result.ts';
 import type { Log, Target } from '../bench/targets/target.ts';
 import type { Experiment, Workload } from '../bench/workload/workload.ts';
@@ -39,6 +40,8 @@ export interface Run {
   readonly search?: RateSearch | undefined;
   /** What `--search` looks for. */
   readonly parameter?: SearchedParameter | undefined;
+  /** From `--stalls-from`. */
+  readonly stalls?: ClusterStalls | undefined;
   readonly targets: readonly Target[];
   /** The other settings of the workload file. */
   readonly experiment?: Experiment | undefined;

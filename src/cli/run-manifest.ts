@@ -31,6 +31,7 @@ const refused: Readonly<Record<string, string>> = {
   json: 'pass it to "bench report -", which prints the result',
   junit: 'pass it to "bench report -", which writes the result',
   'metrics-listen': 'remove it',
+  'stalls-from': 'remove it: it applies only to "bench run timeouts"',
 };
 
 /** Flags that the manifest has in another form. All others go to the pods as they are. */

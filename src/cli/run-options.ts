@@ -31,6 +31,8 @@ export interface RunOptions extends Outputs {
   readonly metricsListen: ListenAddress | null;
   /** The parameter of `--search`. */
   readonly search: string | null;
+  /** The bundle of `--stalls-from`. */
+  readonly stallsFrom: string | null;
   /** Null without `--fail-if-worse`. */
   readonly gate: GateOptions | null;
   /** This process sends one part of the load; null if it sends all. */
@@ -98,6 +100,7 @@ export async function readRunOptions(positional: readonly string[], flags: Typed
     metricsListen: metricsListen === null ? null : listenAddress('--metrics-listen', metricsListen),
     ...(await readOutputs(flags)),
     search: flags.text('search'),
+    stallsFrom: flags.text('stalls-from'),
     gate: readGate(flags),
     part: readPart(flags, process.env),
     upgrade: flags.has('to')

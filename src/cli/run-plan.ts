@@ -40,9 +40,12 @@ export async function planRun(typed: Typed): Promise<RunPlan> {
         remedy: 'run it once for each target',
       },
     );
+  const { stallsFrom } = options;
+  const stalls =
+    stallsFrom === null ? undefined : await (await import('./run-stalls.ts')).readStalls(stallsFrom, asked);
   const usual = options.cluster !== null && targets.length > 1 ? comparedRounds : 1;
   return {
-    ...{ options, experiment: asked, workload: asked.workload, parameter, targets, words },
+    ...{ options, experiment: asked, workload: asked.workload, parameter, stalls, targets, words },
     rounds: options.gate === null ? (options.rounds ?? asked.rounds ?? usual) : 1,
     variables: flags.variables,
     user: await readUser(flags, process.env),

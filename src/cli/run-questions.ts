@@ -67,5 +67,5 @@ async function confirmation(
     const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };
     return sendLoad({ ...run, targets, rounds: 1 }, { meters: undefined, events: titled, interrupts });
   };
-  return confirmed(outcome, { lengthMs: confirmMs, variants, roundsAsked: run.rounds, measure });
+  return confirmed(outcome, { lengthMs: confirmMs, variants, roundsAsked: run.rounds, stalls: run.stalls, measure });
 }
