@@ -2,10 +2,11 @@
 #
 # Compares pairs of heartbeat interval and election timeout. A short timeout replaces a failed leader sooner, but can
 # also replace a leader that is only busy. Each pair runs under a saturating load, and then the leader is paused and
-# later killed. Pairs that cause a spurious election are rejected. Of the remaining pairs, bench recommends the shortest
-# timeout that leaves a safety margin.
+# later killed. bench recommends etcd's defaults unless it has strong evidence for a change (docs/timeouts.md). A bundle
+# of `bench check` adds the stalls of your real cluster to that evidence.
 #
 #   bench run timeouts --target etcd:3
+#   bench run timeouts --target etcd:3 --stalls-from prod.tgz
 #
 name: timeouts
 description: Compares heartbeat intervals and election timeouts, and recommends a value for each.
@@ -51,6 +52,6 @@ thresholds:
   maxErrors: 50%
 
 rounds: 5
-confirm: 10m # runs the recommended pair under constant load, to catch rare spurious elections
+confirm: 10m # runs the best pair under constant load; a change from the defaults needs at least 5m
 quick:
   rounds: 1
