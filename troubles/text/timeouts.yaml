@@ -53,7 +53,7 @@ bundle:
   under: 'under {maxMs}'
   beyond:
     fsync: '{count} WAL {count|fsync|fsyncs} took longer than {toleratedMs}[ in {period}]'
-    heartbeat: 'as the leader, it stalled {count} {count|time|times} for longer than {toleratedMs}[ in {period}]'
+    heartbeat: '{count} leader {count|stall|stalls} lasted longer than {toleratedMs}[ in {period}]'
   tooRare: 'a stall of more than {toleratedMs} can cause an election, but the bundle does not show enough of them (at least three, and more than one a week) to justify slower failover'
   mayExceed: 'the longest of these stalls may exceed the {toleratedMs} that an election timeout of {timeoutMs} tolerates'
   lengthUnknown: 'metrics do not record how late a heartbeat was. To include that, add the server logs to the bundle'

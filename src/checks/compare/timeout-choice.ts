@@ -25,8 +25,6 @@ const stallMargin = 2;
 export const stableMsMin = 300_000;
 /** Failover times are random. Fewer trials cannot show that one setting is faster. */
 const trialsMin = 5;
-/** The smallest ratio of the timeout to the longest gap between heartbeats. A longer run sees longer gaps. */
-const gapMargin = { measured: 3, confirmed: 1.5, default: 1 };
 /** etcd's tuning guide: the smallest ratio of the timeout to the round trip between members. */
 const roundTripsMin = 10;
 
@@ -67,8 +65,14 @@ export function rejectionOf(setting: TimeoutFigures, stalls: ClusterStalls | nul
   if (stalls?.series.some((series) => stallsOften(series, setting))) return 'stalls';
   if (roundTripsMin * roundTripOf(setting, stalls) > setting.timeoutMs) return 'roundTrip';
   if (setting.spuriousElections > 0) return 'elections';
-  const margin = gapMargin[isDefault(setting) ? 'default' : setting.confirmed ? 'confirmed' : 'measured'];
-  return margin * (setting.gapMs ?? 0) > setting.timeoutMs ? 'gap' : null;
+  return gapMarginOf(setting) * (setting.gapMs ?? 0) > setting.timeoutMs ? 'gap' : null;
+}
+
+/** The smallest ratio of the timeout to the longest gap between heartbeats. A near miss is no reason to leave the defaults. */
+function gapMarginOf(setting: TimeoutFigures): number {
+  if (isDefault(setting)) return 1;
+  // A longer run sees longer gaps.
+  return isShorter(setting) && !setting.confirmed ? 3 : 1.5;
 }
 
 export function roundTripOf({ roundTripMs }: TimeoutFigures, stalls: ClusterStalls | null): number {

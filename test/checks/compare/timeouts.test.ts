@@ -60,7 +60,11 @@ describe("etcd's defaults are kept, with nothing to paste", () => {
   });
   const lateElection = { ...quiet, elections: [{ atMs: afterLoadBegan + 20_000, endpoint: 'x' }] };
   it.each<Case>([
-    { what: 'a quick run', run: quick, says: 'in 10 s of load. That shows only that they are rarer than about one every 3 s' },
+    {
+      what: 'a quick run',
+      run: quick,
+      says: 'in 10 s of load. That shows only that they are rarer than about one every 3 s',
+    },
     { what: 'a confirmed shorter timeout without a bundle', run: shorterConfirmed, says: '--stalls-from FILE' },
     { what: 'a run without load before the failure', run: sweep({}, { calmMs: 0 }), says: 'too short to say anything' },
     { what: 'missing rounds', run: { ...quick, roundsAsked: 5 }, says: 'based on 1 of 5 rounds' },
@@ -226,6 +230,12 @@ it('without the defaults in the sweep, the next longer timeout is only the best 
   expect(chosenIn(found)).toBe('2000 ms');
   expect(found.advice).toMatch(/^etcd's defaults were not measured: .* keep them/);
   expect(allText(found)).not.toContain('extraArgs');
+});
+
+it('a gap that the defaults survive does not rule out a longer timeout', () => {
+  const near = { leadership: gapOf(700) };
+  const { rows } = recommended(sweep({ 500: { leadership: gapOf(170) }, 1_000: near, 2_000: near }));
+  expect(rows.map(({ cells }) => cells.at(-1))).toEqual(['gap too long', 'recommended', 'stable here']);
 });
 
 it('a variant that did not serve is reported, and does not decide the verdict', () => {
