@@ -29,6 +29,7 @@ interface Stream {
   readonly call: ServerCall;
   /** The revision at which each of its watches began. */
   readonly starts: number[];
+  progressRequests: number;
   send(watch: number, ...revisions: readonly number[]): void;
   respond(response: DeepPartial<WatchResponse>): void;
 }
@@ -65,6 +66,7 @@ class Member {
       call,
       respond,
       starts: [],
+      progressRequests: 0,
       send: (watch, ...revisions) => {
         for (const each of revisions) respond({ watch_id: BigInt(watch), events: [eventOf(each)] });
       },
@@ -73,6 +75,7 @@ class Member {
     return {
       onMessage: (payload: Uint8Array) => {
         const { request_union: request }: WatchRequest = Watch.Watch.request.decode(payload);
+        if (request?.$case === 'progress_request') stream.progressRequests++;
         if (request?.$case !== 'create_request') return;
         const watch = stream.starts.push(request.value.start_revision) - 1;
         respond({ watch_id: BigInt(watch), created: true });
@@ -137,6 +140,14 @@ it('finds the events that one watcher does not get, gets twice, or gets too late
   const { count, latency } = phaseEvents(report.phases);
   expect(count).toBe(24);
   expect(latency.summary.p50).toBeGreaterThanOrEqual(dueMs);
+});
+
+it('opens idle streams, which request progress like the others, but are not counted as watchers', async () => {
+  const member = await new Member().start();
+  const watching = await watch([member], '{count: 2, streams: 1, idleStreams: 3, progress: 20ms}');
+  expect(member.streams.map(({ starts }) => starts.length).sort()).toEqual([1, 1, 1, 2]);
+  await expect.poll(() => member.streams.filter(({ progressRequests }) => progressRequests > 1)).toHaveLength(4);
+  expect((await watching.finish([[]])).result).toMatchObject({ watchers: 2, streams: 4, lost: 0 });
 });
 
 it('goes on after its last event at another member when its stream ends', async () => {
