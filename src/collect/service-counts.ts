@@ -11,11 +11,12 @@ export function serviceOf(pages: readonly Exposition[]): ServiceEvidence | null 
   if (last === undefined || last.sum(handled) === null) return null;
   const all = pages.map(totalsOf);
   const lately = all.slice(1).map((totals, i) => countsBetween(all[i]!, totals));
+  const uncounted = uncountedIn(last);
   return {
     sinceStart: countsBetween(nothing, all.at(-1)!),
     lately,
     leaderMoves: last.value(handled, { grpc_method: 'MoveLeader', grpc_code: 'OK' }) ?? 0,
-    ...uncountedIn(last),
+    ...(uncounted > 0 && { uncounted }),
   };
 }
 
@@ -27,10 +28,10 @@ const uncountedShareMin = 0.1;
  * With several client listeners, as on kubeadm, etcd 3.6.4 exports the gRPC counters of only one ("failed to register grpc metrics").
  * Its own request counter covers all listeners.
  */
-function uncountedIn(scrape: Exposition): Pick<ServiceEvidence, 'uncounted'> {
+export function uncountedIn(scrape: Exposition): number {
   const received = scrape.sum('etcd_server_client_requests_total', { type: 'unary' }) ?? 0;
   const uncounted = received - (scrape.sum('grpc_server_started_total', { grpc_type: 'unary' }) ?? received);
-  return uncounted >= Math.max(uncountedMin, received * uncountedShareMin) ? { uncounted } : {};
+  return uncounted >= Math.max(uncountedMin, received * uncountedShareMin) ? uncounted : 0;
 }
 
 /** The writes of clients between two pages of a member. */

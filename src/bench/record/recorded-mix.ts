@@ -186,9 +186,7 @@ function eventsOf({ creates, updates, deletes }: Writes, keys: ReplayedKeys): Lo
 
 /** API servers write with transactions, which look at the revision first. */
 function usesTransactions({ isKind }: RecordedPrefix, { requests }: Recording): boolean {
-  return requests === null || requests.transactions + requests.puts === 0
-    ? isKind
-    : requests.transactions > requests.puts;
+  return requests === null || requests.uncounted > 0 ? isKind : requests.transactions > requests.puts;
 }
 
 /**

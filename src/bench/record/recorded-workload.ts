@@ -77,6 +77,9 @@ function comments(recording: Recording, name: string, { seconds, traffic, notes:
           `The metrics of ${formatCount(silentMembers, 'member')} could not be scraped, so the reads, leases and watches served there are missing.`,
         ]
       : []),
+    ...(requests !== null && requests.uncounted > 0
+      ? ['The metrics show the method of only some requests, so all other requests that wrote nothing count as reads.']
+      : []),
     ...(typeof kinds === 'string' ? ['Prometheus returned no data on what the API servers read.'] : []),
     ...guesses,
   ];

@@ -21,13 +21,14 @@ import { targetFailure } from '../../client/control.ts';
 import type { Exposition } from '../../metrics/exposition.ts';
 import { apiServerRequests, type KindRequests } from './api-servers.ts';
 import { eventBytes, headerBytes, keyValueBytes, leaseBytes } from './message-bytes.ts';
-import { countsBetween, type PagePair, ratesOf, type RequestCounts } from './request-counts.ts';
+import { countsBetween, type PagePair, ratesOf, type RequestCounts, withUncounted } from './request-counts.ts';
 import { StoredKeys, type StoredPrefix } from './stored-keys.ts';
 import {
   type PrefixTraffic,
   requireFullRead,
   TrafficTallies,
   type WatchedTraffic,
+  watchedSeconds,
   watchTraffic,
 } from './traffic-watch.ts';
 
@@ -121,12 +122,13 @@ export async function record(options: RecordOptions): Promise<Recording> {
     const [durationMs, after, looks] = [nowMs() - fromMs, await scrapeAll(), await looking];
     const pairs = pairsOf(before, after);
     const seconds = durationMs / 1e3;
+    const allWrites = (writes.sums.count * seconds) / Math.max(0.001, watchedSeconds(watched));
     const ownPage = before[members.indexOf(watchedMember)];
     const own = pairs.some(([page]) => page === ownPage) ? writes.caused(watched.ownReads) : {};
     return {
       ...{ durationMs, watched, writesBySecond: writes.bySecond, traffic: writes.tallies.prefixes() },
       ...{ stored: stored.prefixes(), uncounted: counted.value.stopped, leases: writes.leases },
-      requests: pairs.length === 0 ? null : ratesOf(countsBetween(pairs), own, seconds),
+      requests: pairs.length === 0 ? null : ratesOf(withUncounted(countsBetween(pairs), allWrites), own, seconds),
       looks,
       silentMembers: voterCount - pairs.length,
       kinds: options.prometheus === null ? null : await apiServerRequests(options.prometheus, seconds).catch(messageOf),

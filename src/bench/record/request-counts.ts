@@ -1,5 +1,6 @@
 /** What clients asked of a cluster between two looks at its members' /metrics pages. */
 import { sum } from '../../base/sum.ts';
+import { uncountedIn } from '../../collect/service-counts.ts';
 import type { Exposition } from '../../metrics/exposition.ts';
 
 /** Over all members. */
@@ -12,6 +13,8 @@ export interface RequestCounts {
   readonly transactions: number;
   readonly grants: number;
   readonly keepAlives: number;
+  /** Requests whose method the metrics do not show. */
+  readonly uncounted: number;
   /** Events that were sent to watches. */
   readonly events: number;
   readonly receivedBytes: number;
@@ -44,10 +47,18 @@ export function countsBetween(pages: readonly PagePair[]): RequestCounts {
   return {
     ...named,
     all: sum(Object.values(named), (each) => each) + handled('DeleteRange', 'LeaseRevoke', 'LeaseTimeToLive'),
+    uncounted: sum(pages, ([before, after]) => Math.max(0, uncountedIn(after) - uncountedIn(before))),
     events: count('etcd_debugging_mvcc_events_total'),
     receivedBytes: count('etcd_network_client_grpc_received_bytes_total'),
     sentBytes: Math.max(0, count('etcd_network_client_grpc_sent_bytes_total') - backupBytes),
   };
+}
+
+/** Takes the uncounted requests for reads, except as many as the cluster's `writes` need. */
+export function withUncounted(counts: RequestCounts, writes: number): RequestCounts {
+  const { all, reads, puts, transactions, uncounted } = counts;
+  const uncountedWrites = Math.max(0, writes - puts - transactions);
+  return { ...counts, all: all + uncounted, reads: reads + Math.max(0, uncounted - uncountedWrites) };
 }
 
 /** For each second, without what the recorder has caused itself. */

@@ -43,7 +43,7 @@ function recordingOf(cluster: Readonly<Record<string, Below>>, more: Partial<Rec
 
 /** 100 reads a second, each of a value of 1,000 bytes. */
 const requests = {
-  ...{ all: 150, reads: 100, puts: 0, transactions: 50, grants: 0, keepAlives: 0, events: 0 },
+  ...{ all: 150, reads: 100, puts: 0, transactions: 50, grants: 0, keepAlives: 0, uncounted: 0, events: 0 },
   ...{ receivedBytes: 60_000, sentBytes: 110_000 },
 };
 
