@@ -70,6 +70,11 @@ export function writeBigEndian64(into: Uint8Array, at: number, value: number): v
   into[at + 7] = low;
 }
 
+/** Whether `readBigEndian64` can read there: eight bytes follow, and their value is below 2^53. */
+export function isStoredCount(bytes: Uint8Array, at: number): boolean {
+  return at + 8 <= bytes.length && bytes[at] === 0 && bytes[at + 1]! < 0x20;
+}
+
 /** Reads what `writeBigEndian64` wrote. */
 export function readBigEndian64(bytes: Uint8Array, at: number): number {
   const high = (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
