@@ -9,12 +9,15 @@
  */
 import {
   closeSync,
+  existsSync,
   fsyncSync,
   mkdirSync,
   openSync,
   readFileSync,
   readdirSync,
   renameSync,
+  rmdirSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -33,6 +36,8 @@ export interface DataDir {
   readonly backendPath: string;
   /** Releases the locks. */
   release(): Promise<void>;
+  /** Releases the locks, and removes what `openDataDir` created, unless data has been written since. */
+  abandon(): Promise<void>;
 }
 
 /**
@@ -52,15 +57,30 @@ export async function openDataDir(
   };
   try {
     const directories = [member, paths.walDir, paths.snapDir];
+    const created = [resolve(dataDir), ...directories].filter((path) => !existsSync(path));
     for (const path of directories) mkdirSync(path, { recursive: true, mode: 0o700 });
     for (const path of withoutAliases(directories)) locks.push(await lockDirectory(path));
     await checkStamp(member, paths, takeOver);
     for (const path of [member, dirname(member), dirname(paths.walDir)]) syncDirectory(path);
-    return { ...paths, backendPath: join(paths.snapDir, 'db'), release };
+    const abandon = async (): Promise<void> => {
+      if (created.includes(member) && !holdsData(paths)) rmSync(join(member, stampName));
+      await release();
+      for (const path of created.reverse()) removeIfEmpty(path);
+    };
+    return { ...paths, backendPath: join(paths.snapDir, 'db'), release, abandon };
   } catch (error) {
     await release();
     throw unusable(dataDir, error);
   }
+}
+
+/** Whether a backend or a WAL is there. */
+export function holdsData({ snapDir, walDir }: MemberDirectories): boolean {
+  return [snapDir, walDir].flatMap((path) => readdirSync(path)).some((name) => name === 'db' || name.endsWith('.wal'));
+}
+
+function removeIfEmpty(directory: string): void {
+  if (existsSync(directory) && readdirSync(directory).length === 0) rmdirSync(directory);
 }
 
 /** A link, or an odd --wal-dir, can name one directory twice. */

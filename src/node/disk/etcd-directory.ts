@@ -12,6 +12,7 @@ import { utf8Text } from '../../base/bytes.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { syncPath } from '../../base/files.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
+import { Damage } from '../../bolt/damage.ts';
 import type { SavedMember } from '../../bolt/member-records.ts';
 import { ConfChangeType, type Entry, EntryType, readConfChange } from '../../wal/raftpb.ts';
 import { segmentsAmong } from '../../wal/wal-format.ts';
@@ -20,7 +21,7 @@ import type { Logger } from '../ports.ts';
 import { isBackend } from './lmdb-environment.ts';
 import type { SnapLoader } from './log-assembly.ts';
 import { realFiles } from './real-files.ts';
-import { appliedIndexIn, writeBackend } from './restored-backup.ts';
+import { appliedIndexIn, type RecordCheck, writeBackend } from './restored-backup.ts';
 import { recoverLog } from './wal-recovery.ts';
 
 export interface MemberDirectories {
@@ -28,15 +29,35 @@ export interface MemberDirectories {
   readonly snapDir: string;
 }
 
-/** False if an etcd has started on it since, and has taken part in its cluster. Throws an Error if the database is damaged. */
-export async function takeOverRestored({ walDir, snapDir }: MemberDirectories, logger: Logger): Promise<boolean> {
+/** False if an etcd has started on it since, and has taken part in its cluster. Throws `Failure` if the database is corrupt. */
+export async function takeOverRestored(
+  paths: MemberDirectories,
+  isIntact: RecordCheck,
+  logger: Logger,
+): Promise<boolean> {
+  try {
+    return await importDatabase(paths, isIntact, logger);
+  } catch (error) {
+    if (!(error instanceof Damage)) throw error;
+    throw new Failure('BACKEND_DAMAGED', `cannot import ${join(paths.snapDir, 'db')}: ${error.message}`, {
+      remedy: 'use an empty data directory for the next restore',
+      exitCode: ExitCode.fail,
+    });
+  }
+}
+
+async function importDatabase(
+  { walDir, snapDir }: MemberDirectories,
+  isIntact: RecordCheck,
+  logger: Logger,
+): Promise<boolean> {
   const path = join(snapDir, 'db');
   if (!isBackend(path) && !isDatabase(path)) throw interrupted(path);
   const founders = foundersIn(walDir, snapDir, logger);
   if (founders === null || (await appliedIndexIn(path)) !== founders.length) return false;
   if (isBackend(path)) return true; // an earlier start has got so far
   logger.info('importing a restored etcd data directory', { path, members: founders.map(({ name }) => name) });
-  const { written, revision } = await writeBackend(path, snapDir, { founders });
+  const { written, revision } = await writeBackend({ path, isIntact }, snapDir, { founders });
   await rename(written, path);
   await syncPath(snapDir);
   logger.info('imported the etcd data directory', { path, revision });

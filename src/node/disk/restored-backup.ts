@@ -5,10 +5,11 @@
 import { closeSync, existsSync, openSync, statSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { emptyBytes } from '../../base/bytes.ts';
+import { emptyBytes, utf8Text } from '../../base/bytes.ts';
 import { syncPath } from '../../base/files.ts';
 import { BoltFile } from '../../bolt/bolt-file.ts';
-import { metaKeys, readBigEndian64 } from '../../bolt/etcd-tables.ts';
+import { Damage } from '../../bolt/damage.ts';
+import { isStoredCount, metaKeys, readBigEndian64 } from '../../bolt/etcd-tables.ts';
 import { foundingRecords, type SavedMember } from '../../bolt/member-records.ts';
 import { isOfOldCluster, revisionKey, revisionOf } from '../../bolt/restored-database.ts';
 import { readSnapshot } from '../../bolt/snapshot.ts';
@@ -16,6 +17,15 @@ import { hex16 } from '../../wal/wal-format.ts';
 import { keyBytesMax, type Table, tables, type WriteTransaction } from '../ports.ts';
 import { isBackend } from './lmdb-environment.ts';
 import { type BackendStorage, openStorage } from './lmdb-storage.ts';
+
+/** The state machine knows what a record must contain, so the caller supplies this check. */
+export type RecordCheck = (table: Table, key: Uint8Array, value: Uint8Array) => boolean;
+
+export interface BackupFile {
+  /** A database of etcd, or the backend of a built-in server. */
+  readonly path: string;
+  readonly isIntact: RecordCheck;
+}
 
 /** The cluster that begins with the backup. */
 export interface NewCluster {
@@ -35,9 +45,9 @@ export interface RestoredBackup {
   readonly hasHash: boolean;
 }
 
-/** Takes a database of etcd, or the backend of a member of ours. Throws an Error that says why it cannot be read. */
-export async function restoreBackup(path: string, snapDir: string, cluster: NewCluster): Promise<RestoredBackup> {
-  const { written, ...restored } = await writeBackend(path, snapDir, cluster);
+/** Throws an Error that says why the backup cannot be read, and then leaves no file behind. */
+export async function restoreBackup(backup: BackupFile, snapDir: string, cluster: NewCluster): Promise<RestoredBackup> {
+  const { written, ...restored } = await writeBackend(backup, snapDir, cluster);
   await removeEarlier(snapDir);
   await rename(written, join(snapDir, `${hex16(cluster.founders.length)}.snap.db`));
   await syncPath(snapDir);
@@ -46,16 +56,21 @@ export async function restoreBackup(path: string, snapDir: string, cluster: NewC
 
 /** The same, as a synced file that has no final name yet. */
 export async function writeBackend(
-  path: string,
+  backup: BackupFile,
   snapDir: string,
   cluster: NewCluster,
 ): Promise<RestoredBackup & { readonly written: string }> {
   const written = join(snapDir, 'restored.tmp');
   await rm(written, { force: true });
-  const restored = await (isBackend(path) ? copyBackend(path, written) : copyDatabase(path, written));
-  const revision = await changeStorage(written, (storage) => beginCluster(storage, restored, cluster));
-  await syncPath(written);
-  return { written, revision, hasHash: restored.hasHash };
+  try {
+    const restored = await (isBackend(backup.path) ? copyBackend(backup, written) : copyDatabase(backup, written));
+    const revision = await changeStorage(written, (storage) => beginCluster(storage, restored, cluster));
+    await syncPath(written);
+    return { written, revision, hasHash: restored.hasHash };
+  } catch (error) {
+    await rm(written, { force: true });
+    throw error;
+  }
 }
 
 interface Copied {
@@ -85,8 +100,11 @@ async function beginCluster(
 
 /** The newest log entry that the file has; 0 if it does not say. */
 export async function appliedIndexIn(path: string): Promise<number> {
-  const indexFrom = (bytes: Uint8Array | null): number => (bytes === null ? 0 : readBigEndian64(bytes, 0));
   const { consistentIndex } = metaKeys;
+  const indexFrom = (bytes: Uint8Array | null): number => {
+    if (bytes !== null && !isStoredCount(bytes, 0)) throw corruptRecord('meta', consistentIndex);
+    return bytes === null ? 0 : readBigEndian64(bytes, 0);
+  };
   if (isBackend(path))
     return readStorage(path, (storage) => Promise.resolve(indexFrom(storage.get('meta', consistentIndex))));
   const file = openSync(path, 'r');
@@ -111,12 +129,13 @@ async function readStorage<T>(path: string, read: (storage: BackendStorage) => P
 }
 
 /** Reads every record first, which finds damage: each has a checksum. */
-async function copyBackend(path: string, written: string): Promise<Copied> {
+async function copyBackend({ path, isIntact }: BackupFile, written: string): Promise<Copied> {
   const left: { readonly table: Table; readonly key: Uint8Array }[] = [];
   let newestKey: Uint8Array | null = null;
   await readStorage(path, (source) => {
     for (const table of tables) {
-      source.scan(table, emptyBytes, null, (key) => {
+      source.scan(table, emptyBytes, null, (key, value) => {
+        if (!isIntact(table, key, value)) throw corruptRecord(table, key);
         if (isOfOldCluster(table, key)) left.push({ table, key: Buffer.from(key) });
         else if (table === 'key') newestKey = Buffer.from(key);
         return true;
@@ -142,13 +161,13 @@ async function changeStorage<T>(path: string, change: (storage: BackendStorage) 
   }
 }
 
-async function copyDatabase(path: string, written: string): Promise<Copied> {
+async function copyDatabase({ path, isIntact }: BackupFile, written: string): Promise<Copied> {
   const file = openSync(path, 'r');
   try {
     const { damage, hasHash } = await readSnapshot(file, statSync(path).size);
-    if (damage !== null) throw new Error(damage);
+    if (damage !== null) throw new Damage(damage);
     const database = BoltFile.open(file)!;
-    const raisedKey = await changeStorage(written, (storage) => copyRecords(database, storage));
+    const raisedKey = await changeStorage(written, (storage) => copyRecords(database, storage, isIntact));
     return { newestKey: database.lastKey('key'), raisedKey, hasHash };
   } finally {
     closeSync(file);
@@ -162,7 +181,7 @@ async function removeEarlier(snapDir: string): Promise<void> {
 }
 
 /** Returns the key of a raised revision. Its record is the only one without a value, and `meta` has it here. */
-async function copyRecords(from: BoltFile, to: BackendStorage): Promise<Uint8Array | null> {
+async function copyRecords(from: BoltFile, to: BackendStorage, isIntact: RecordCheck): Promise<Uint8Array | null> {
   let raisedKey: Uint8Array | null = null;
   let transaction = to.begin();
   let records = 0;
@@ -170,11 +189,12 @@ async function copyRecords(from: BoltFile, to: BackendStorage): Promise<Uint8Arr
   for (const table of tables) {
     for (const { key, value } of from.records(table)) {
       if (isOfOldCluster(table, key)) continue;
+      if (key.length > keyBytesMax) throw new Damage(`table "${table}" has a key of ${key.length} bytes`);
+      if (!isIntact(table, key, value)) throw corruptRecord(table, key);
       if (table === 'key' && value.length === 0) {
         raisedKey = Buffer.from(key);
         continue;
       }
-      if (key.length > keyBytesMax) throw new Error(`table "${table}" has a key of ${key.length} bytes`);
       transaction.put(table, key, value);
       bytes += key.length + value.length;
       if (++records < recordsPerTransaction && bytes < bytesPerTransaction) continue;
@@ -185,6 +205,15 @@ async function copyRecords(from: BoltFile, to: BackendStorage): Promise<Uint8Arr
   }
   await committed(transaction);
   return raisedKey;
+}
+
+const keyBytesShown = 32;
+
+/** Names are shown as text, and binary keys in hex, as etcdctl shows lease IDs. */
+function corruptRecord(table: Table, key: Uint8Array): Damage {
+  const shown = Buffer.from(key.subarray(0, keyBytesShown));
+  const name = /^[ -~]+$/.test(utf8Text(shown)) ? JSON.stringify(utf8Text(shown)) : shown.toString('hex');
+  return new Damage(`record ${name} in bucket "${table}" is corrupt: restore another snapshot`);
 }
 
 function committed(transaction: WriteTransaction): Promise<void> {

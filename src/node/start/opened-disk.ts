@@ -23,6 +23,7 @@ import type { PeerMeters } from '../peer/peer-meters.ts';
 import type { DatabaseImage, Logger } from '../ports.ts';
 import type { SnapshotStore } from '../snapshot-store.ts';
 import { appliedSnapshotOf } from '../state/members.ts';
+import { isIntactRecord } from '../state/record-check.ts';
 import type { Identity } from './identity.ts';
 import { realClock } from './real-clock.ts';
 
@@ -62,7 +63,7 @@ export async function openDisk(
 ): Promise<OpenedDisk> {
   makeWritable(config.dataDir);
   if (config.walDir !== null) makeWritable(config.walDir);
-  const takeOver = (paths: MemberDirectories): Promise<boolean> => takeOverRestored(paths, logger);
+  const takeOver = (paths: MemberDirectories): Promise<boolean> => takeOverRestored(paths, isIntactRecord, logger);
   const directory = await openDataDir(config.dataDir, config.walDir, takeOver);
   let storage: BackendStorage | null = null;
   try {

@@ -2,7 +2,7 @@
  * `bench node --restore FILE`: begins a new cluster with the keys, leases and history of a backup. Its members come from
  * --initial-cluster, as those of an empty cluster do, and each of them needs the same backup.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FieldReader } from '../../base/protobuf.ts';
 import { type Entry, EntryType } from '../../wal/raftpb.ts';
@@ -10,12 +10,13 @@ import { foundersOf } from '../../wal/new-cluster.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { initialClusterOf } from '../config/initial-cluster.ts';
 import { goSystemText, StartFailure } from '../config/start-failure.ts';
-import { openDataDir } from '../disk/data-dir.ts';
+import { holdsData, openDataDir } from '../disk/data-dir.ts';
 import { realFiles } from '../disk/real-files.ts';
 import { appliedIndexIn, restoreBackup } from '../disk/restored-backup.ts';
 import { recoverLog } from '../disk/wal-recovery.ts';
 import type { Logger } from '../ports.ts';
 import type { RestoredLog } from '../log-store.ts';
+import { isIntactRecord } from '../state/record-check.ts';
 import { RequestField } from '../state/request-fields.ts';
 
 export interface Backup {
@@ -33,21 +34,20 @@ export async function restoreCluster({ path, raise }: Backup, config: NodeConfig
   const founders = foundersOf(initialClusterOf(config), config.initialClusterToken);
   const directory = await openDataDir(config.dataDir, config.walDir);
   try {
-    const names = [directory.snapDir, directory.walDir].flatMap((path) => readdirSync(path));
-    const hasData = names.some((name) => name === 'db' || name.endsWith('.wal'));
-    if (hasData)
+    if (holdsData(directory))
       throw refuse(`${config.dataDir} already contains data: start without --restore, or choose an empty --data-dir`);
     const missing = await writesMissingIn(path, logger);
     if (missing > 0) throw refuse(`${missing} newer writes exist only in the WAL next to this file: ${wholeBackup}`);
     logger.info('restoring a backup', { path, 'data-dir': config.dataDir });
-    const { revision, hasHash } = await restoreBackup(path, directory.snapDir, { founders, raise });
+    const backup = { path, isIntact: isIntactRecord };
+    const { revision, hasHash } = await restoreBackup(backup, directory.snapDir, { founders, raise });
     if (!hasHash) logger.warn('the backup has no sha256, so nothing shows whether its values have changed', { path });
     logger.info('restored the backup', { path, 'data-dir': config.dataDir, revision });
   } catch (error) {
+    await directory.abandon();
     throw error instanceof StartFailure ? error : refuse(goSystemText(error));
-  } finally {
-    await directory.release();
   }
+  await directory.release();
 }
 
 const wholeBackup =

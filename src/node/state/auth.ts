@@ -102,8 +102,8 @@ export const authRequests: ApplyTable<Auth> = [
   },
 ];
 
-const enabledKey = utf8('authEnabled');
-const revisionKey = utf8('authRevision');
+/** Keys of table `auth`. */
+export const authKeys = { enabled: utf8('authEnabled'), revision: utf8('authRevision') } as const;
 
 /** etcd takes longer ones. Here they are keys of the backend. */
 const nameTooLong: EtcdError = {
@@ -133,8 +133,8 @@ export class Auth implements AuthView {
   }
 
   load(storage: Storage): void {
-    this.isEnabled = storage.get('auth', enabledKey)?.[0] === 1;
-    const revision = storage.get('auth', revisionKey);
+    this.isEnabled = storage.get('auth', authKeys.enabled)?.[0] === 1;
+    const revision = storage.get('auth', authKeys.revision);
     if (revision !== null) this.revision = readBigEndian64(revision, 0);
     storage.scan('authUsers', emptyBytes, null, (key, value) => {
       this.#users.set(utf8Text(key), User.decode(copyBytes(value)));
@@ -328,14 +328,14 @@ export class Auth implements AuthView {
 
   #setEnabled(isEnabled: boolean): void {
     this.isEnabled = isEnabled;
-    this.#writes.put('auth', enabledKey, Uint8Array.of(isEnabled ? 1 : 0));
+    this.#writes.put('auth', authKeys.enabled, Uint8Array.of(isEnabled ? 1 : 0));
   }
 
   #changed(): void {
     this.#rights.clear();
     const bytes = new Uint8Array(8);
     writeBigEndian64(bytes, 0, ++this.revision);
-    this.#writes.put('auth', revisionKey, bytes);
+    this.#writes.put('auth', authKeys.revision, bytes);
   }
 }
 

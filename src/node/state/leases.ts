@@ -132,7 +132,8 @@ function idOf(low: number, high: number): bigint {
   return BigInt.asIntN(64, (BigInt(high) << 32n) | BigInt(low));
 }
 
-function storedId(id: bigint): Uint8Array {
+/** The key of a lease's record. */
+export function storedId(id: bigint): Uint8Array {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(id);
   return bytes;

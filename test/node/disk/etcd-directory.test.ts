@@ -12,6 +12,7 @@ import { openDataDir } from '../../../src/node/disk/data-dir.ts';
 import { takeOverRestored } from '../../../src/node/disk/etcd-directory.ts';
 import { isBackend } from '../../../src/node/disk/lmdb-environment.ts';
 import { openStorage } from '../../../src/node/disk/lmdb-storage.ts';
+import { isIntactRecord } from '../../../src/node/state/record-check.ts';
 import { firstLogOf } from '../../../src/wal/first-log.ts';
 import { foundersOf } from '../../../src/wal/new-cluster.ts';
 import type { Logger } from '../../../src/node/ports.ts';
@@ -46,7 +47,7 @@ afterEach(() => rmSync(dataDir, { recursive: true }));
 
 const backend = (): string => join(dataDir, 'member/snap/db');
 const open = async (): Promise<void> => {
-  await (await openDataDir(dataDir, null, (paths) => takeOverRestored(paths, logger))).release();
+  await (await openDataDir(dataDir, null, (paths) => takeOverRestored(paths, isIntactRecord, logger))).release();
 };
 
 async function expectOurs(): Promise<void> {
@@ -73,6 +74,13 @@ it('but not after an interrupted restore', async () => {
   writeFileSync(backend(), readFileSync(backend()).fill(0, 0, 8_192));
   await expect(open()).rejects.toThrow('possibly from an interrupted restore');
   expect(isBackend(backend())).toBe(false);
+});
+
+it('but not with a corrupt record', async () => {
+  const opening = openDataDir(dataDir, null, (paths) => takeOverRestored(paths, (table) => table !== 'key', logger));
+  await expect(opening).rejects.toMatchObject({ code: 'BACKEND_DAMAGED', exitCode: 1 });
+  expect(isBackend(backend())).toBe(false);
+  expect(readdirSync(join(dataDir, 'member/snap'))).not.toContain('restored.tmp');
 });
 
 it('but not without the snapshot of its log: members that join later would get no keys', async () => {

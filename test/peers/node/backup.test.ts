@@ -1,6 +1,7 @@
 /** Backups go both ways between `bench node` and etcd, with history and leases. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -118,11 +119,22 @@ function refusal(...words: readonly string[]): string {
     timeout: 20_000,
   });
   expect(status).toBe(1);
+  expect(existsSync(data)).toBe(false);
   const { msg, error } = JSON.parse(stderr.trim().split('\n').at(-1)!) as {
     readonly msg: string;
     readonly error: string;
   };
   return `${msg}: ${error}`;
+}
+
+/** Has a valid checksum, like the snapshot of a corrupt member. */
+function withCorruptLease(snapshot: Buffer): Buffer {
+  const database = snapshot.subarray(0, -32);
+  const [lease] = BoltFile.open(database)!.records('lease');
+  const record = Buffer.concat([lease!.key, lease!.value]);
+  for (let at = database.indexOf(record); at !== -1; at = database.indexOf(record))
+    database.fill(0xff, at + lease!.key.length, at + record.length);
+  return Buffer.concat([database, createHash('sha256').update(database).digest()]);
 }
 
 it('refuses what is no backup, what is damaged, and a name that would not fit', async () => {
@@ -131,6 +143,9 @@ it('refuses what is no backup, what is damaged, and a name that would not fit', 
   const ctl = (...words: readonly string[]): string => run('etcdctl', `--endpoints=${etcd.url}`, ...words);
   const backup = join(folder, 'whole.db');
   ctl('snapshot', 'save', backup);
+  const corrupt = join(folder, 'corrupt-lease.db');
+  writeFileSync(corrupt, withCorruptLease(readFileSync(backup)));
+  expect(refusal('--restore', corrupt)).toMatch(/: record [0-9a-f]{16} in bucket "lease" is corrupt: restore another/);
   const changed = join(folder, 'changed.db');
   const bytes = readFileSync(backup);
   bytes[bytes.length - 1_000]! ^= 1;
