@@ -22,6 +22,7 @@ export function parseDurationMs(text: string): number | null {
 
 /** A short form for people: 850 µs, 12.3 ms, 1.25 s, 2m 5s. */
 export function formatDurationMs(ms: number): string {
+  if (ms > 0 && ms < 0.001) return '<1 µs';
   if (ms < 1) return `${trim(ms * 1e3, 0)} µs`;
   if (ms < 1e3) return `${trim(ms, ms < 10 ? 2 : 1)} ms`;
   if (ms < 6e4) return `${trim(ms / 1e3, 2)} s`;

@@ -5,11 +5,25 @@
 /** By their digits. Making one takes 50 times as long as using it. */
 const formats: Intl.NumberFormat[] = [];
 
-/** 1,234,567. Below 10 with two decimals, below 100 with one, without trailing zeros. */
+/** Smaller magnitudes are shown as a bound, because their digits are mostly floating-point noise. */
+const smallest = 0.0001;
+
+/**
+ * 1,234,567. Below 10 with two decimals, below 100 with one, without trailing zeros. Only 0 itself is shown as 0: values
+ * below 0.01 keep two significant digits.
+ */
 export function formatNumber(value: number): string {
   const size = Math.abs(value);
+  if (size > 0 && size < smallest) return value > 0 ? `<${smallest}` : `>-${smallest}`;
+  if (size > 0 && size < 0.01) return String(Number(value.toPrecision(2)));
   const digits = size < 10 ? 2 : size < 100 ? 1 : 0;
   return (formats[digits] ??= new Intl.NumberFormat('en-US', { maximumFractionDigits: digits })).format(value);
+}
+
+/** Rounds to a multiple of `step`. A value that would become 0 keeps two significant digits instead. */
+export function roundNonZero(value: number, step = 1): number {
+  const rounded = Number((Math.round(value / step) * step).toPrecision(15)); // 3 * 0.1 is not 0.3
+  return rounded === 0 ? Number(value.toPrecision(2)) : rounded;
 }
 
 /** 15,000/s */
@@ -29,6 +43,7 @@ const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
 /** 1 KiB, 8 GiB, 1.5 MiB */
 export function formatBytes(bytes: number): string {
+  if (Math.abs(bytes) < 1) return `${formatNumber(bytes)} B`; // a mean or a rate
   let size = bytes;
   let unit = 0;
   while (Math.abs(size) >= 1024 && unit < units.length - 1) {

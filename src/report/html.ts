@@ -31,7 +31,7 @@ export const pageScript = `
 'use strict';
 (() => {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const number = (v) => v.toLocaleString('en-US', { maximumFractionDigits: v < 10 ? 2 : v < 100 ? 1 : 0 });
+  const number = (v) => v.toLocaleString('en-US', v < 0.01 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: v < 10 ? 2 : v < 100 ? 1 : 0 });
   const formats = {
     rate: (v) => number(v) + '/s',
     ms: (v) => (v < 1 ? Math.round(v * 1000) + ' µs' : v < 1000 ? number(v) + ' ms' : number(v / 1000) + ' s'),

@@ -1,4 +1,5 @@
 /** How the terminal and the page write the times of a period. All are in UTC, so that a report reads the same everywhere. */
+import { roundNonZero } from '../base/figures.ts';
 import type { Cause, Incident, Period, Table } from '../checks/answer.ts';
 
 /** Beyond this, the samples are too far apart to show seconds. */
@@ -57,7 +58,7 @@ function timeOf(ms: number, { fromMs, toMs }: Period): string {
 
 function describeLength(ms: number): string {
   const minutes = Math.round(ms / 60_000);
-  if (ms < 120_000) return `${Math.round(ms / 1e3)} s`;
+  if (ms < 120_000) return `${roundNonZero(ms / 1e3)} s`;
   if (minutes < 60) return `${minutes} min`;
   return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
 }

@@ -13,8 +13,9 @@ import {
   perSecond,
   phaseCells,
   phaseTitles,
+  ratio,
+  ratioInterval,
   unique,
-  unknown,
 } from './words.ts';
 import { text } from '../troubles/text/variants.gen.ts';
 
@@ -139,8 +140,8 @@ function sharedWarnings(targets: readonly TargetVerdict[]): Block {
 
 function ratioTable({ result, summaries }: ReportInput): Table {
   const rows = result.ratios.map(({ a, b, metric, value, low, high }) => [
-    ...[`${labelOf(summaries, a)} / ${labelOf(summaries, b)}`, metricName(metric), value.toFixed(2)],
-    low === null || high === null ? unknown : `${low.toFixed(2)} to ${high.toFixed(2)}`,
+    ...[`${labelOf(summaries, a)} / ${labelOf(summaries, b)}`, metricName(metric), ratio(value)],
+    ratioInterval(low, high),
   ]);
   const columns = [result.roundsAsked > 1 ? 'ratio per round' : 'ratio', 'metric', 'value', '95 % interval'];
   return { kind: 'table', title: 'Ratios', of: 'results', columns, rows, minor };

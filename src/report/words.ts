@@ -80,6 +80,16 @@ export function perSecond(rate: number | null): string {
   return rate === null ? unknown : formatPerSecond(rate);
 }
 
+/** A ratio with two decimals, or more if it is below 0.01. */
+export function ratio(value: number): string {
+  return value > 0 && value < 0.01 ? formatNumber(value) : value.toFixed(2);
+}
+
+/** The confidence interval of a ratio, or the sign for unknown. */
+export function ratioInterval(low: number | null, high: number | null): string {
+  return low === null || high === null ? unknown : `${ratio(low)} to ${ratio(high)}`;
+}
+
 /** CPU time of an operation, or the sign for unknown. */
 export function microseconds(us: number | null): string {
   return us === null ? unknown : `${formatNumber(us)} µs`;

@@ -23,6 +23,7 @@ describe('parseDurationMs', () => {
 
 describe('formatDurationMs', () => {
   it.each([
+    { ms: 0.0002, text: '<1 µs' },
     { ms: 0.85, text: '850 µs' },
     { ms: 5.127, text: '5.13 ms' },
     { ms: 12.34, text: '12.3 ms' },

@@ -1,6 +1,6 @@
 /** The chart of the members: a lane for each. */
 import { formatClock, formatDurationMs } from '../../base/duration.ts';
-import { formatNumber } from '../../base/figures.ts';
+import { formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { EventResult, RoundResult } from '../../bench/result/result.ts';
 import type { Outage } from '../../checks/run/outages.ts';
 import { type Away, laneChart, type Lane } from '../charts/time-chart.ts';
@@ -72,7 +72,7 @@ function disturbance({ action, fromMs, toMs }: EventResult): readonly Away[] {
 }
 
 function lengthWords(fromMs: number, toMs: number): string {
-  return formatDurationMs(Math.round((toMs - fromMs) / 100) * 100);
+  return formatDurationMs(roundNonZero(toMs - fromMs, 100));
 }
 
 const awayWords: Readonly<Record<Outage['kind'], string>> = {

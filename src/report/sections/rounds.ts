@@ -3,7 +3,7 @@ import { dotChart, intervalChart } from '../charts/rounds-chart.ts';
 import { html, type Markup } from '../markup.ts';
 import { num, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import { labelOf, metricName, perSecond, unknown } from '../words.ts';
+import { labelOf, metricName, perSecond, ratio, ratioInterval } from '../words.ts';
 import { targetColor } from './percentiles.ts';
 
 /** Nothing for a single round. */
@@ -37,17 +37,17 @@ function roundDots({ summaries, curves }: ReportInput): Markup {
 }
 
 function ratios({ result, summaries }: ReportInput): Markup {
-  const all = result.ratios.map((ratio) => ({
-    ...ratio,
-    a: labelOf(summaries, ratio.a),
-    b: labelOf(summaries, ratio.b),
+  const all = result.ratios.map((each) => ({
+    ...each,
+    a: labelOf(summaries, each.a),
+    b: labelOf(summaries, each.b),
   }));
-  const others = new Set(all.map((ratio) => ratio.b));
-  const rows = all.map((ratio) => ({
-    ...ratio,
-    name: `${metricName(ratio.metric)}${others.size > 1 ? ` / ${ratio.b}` : ''}`,
+  const others = new Set(all.map((each) => each.b));
+  const rows = all.map((each) => ({
+    ...each,
+    name: `${metricName(each.metric)}${others.size > 1 ? ` / ${each.b}` : ''}`,
   }));
-  const firsts = new Set(all.map((ratio) => ratio.a));
+  const firsts = new Set(all.map((each) => each.a));
   return html`<h3 class="target">${[...firsts].join(', ')} relative to ${[...others].join(', ')}</h3>
     <p class="lead">
       Ratios are computed per round and shown with their 95 % confidence interval (Student's t). If an interval includes
@@ -58,9 +58,10 @@ function ratios({ result, summaries }: ReportInput): Markup {
     </figure>
     ${table(
       ['metric', num('ratio'), num('95 % interval')],
-      rows.map(({ name, value, low, high }) => {
-        const interval = low === null || high === null ? unknown : `${low.toFixed(2)} to ${high.toFixed(2)}`;
-        return [name, html`<strong>${value.toFixed(2)}</strong>`, interval];
-      }),
+      rows.map(({ name, value, low, high }) => [
+        name,
+        html`<strong>${ratio(value)}</strong>`,
+        ratioInterval(low, high),
+      ]),
     )}`;
 }

@@ -1,6 +1,6 @@
 /** The charts of a timeline, from the load down to the disk. Null: there is nothing to show. */
 import { maxOf } from '../../base/extremes.ts';
-import { formatCount, formatNumber } from '../../base/figures.ts';
+import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
 import { withRoomForName, type Line, type Point } from '../charts/line.ts';
@@ -243,7 +243,7 @@ function diskStrip(round: RoundResult): Strip | null {
   const writes = hostPoints(round, (sample) => sample.diskWriteBytesPerSec);
   if (!hasValues(writes)) return null;
   const busy = valuesOf(hostPoints(round, (sample) => sample.diskBusyFraction));
-  const note = busy.length === 0 ? '' : `; peak device utilization ${Math.round(maxOf(busy) * 100)} %`;
+  const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
   return lineStrip(
     { title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
     {
