@@ -5,7 +5,7 @@
 import type { LoadProgress } from '../bench/load/load-spec.ts';
 import { nowMs as monotonicMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
-import { formatBytes, formatCount, formatPerSecond } from '../base/figures.ts';
+import { formatBytes, formatCount, formatPerSecond, roundNonZero } from '../base/figures.ts';
 import { columnsOf } from './output.ts';
 
 /** How often a terminal is redrawn, and how often a log gets a line. */
@@ -95,7 +95,7 @@ export function describe(progress: LoadProgress): string {
   const parts = [
     `${String(Math.round(progress.fraction * 100)).padStart(3)} %`,
     progress.warmUp && progress.phase !== 'warm-up' ? `${progress.phase} (warm-up)` : progress.phase,
-    formatPerSecond(Math.round(progress.ratePerSec)),
+    formatPerSecond(roundNonZero(progress.ratePerSec)),
     `p99 ${progress.latencyP99Ms === null ? '-' : formatDurationMs(progress.latencyP99Ms)}`,
   ];
   if (progress.errors > 0) parts.push(formatCount(progress.errors, 'error'));

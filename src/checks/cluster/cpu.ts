@@ -1,4 +1,5 @@
 /** Whether members have CPU left. Slow syncs and late heartbeats are often nothing else. */
+import { roundNonZero } from '../../base/figures.ts';
 import { type ClusterEvidence, cpuShare, cpuShareMax, type WorkEvidence } from '../../collect/cluster-evidence.ts';
 import type { Seen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -35,7 +36,7 @@ function describe(all: Told<readonly WorkEvidence[]>): string {
   const uses = all.map(([member, looks]) => {
     const { seconds, cpuSeconds, cpus } = looks.at(-1)!;
     return Number.isInteger(cpus)
-      ? text.cpu.ofCpus({ member, used: Math.round((10 * cpuSeconds!) / seconds) / 10, cpus: cpus! })
+      ? text.cpu.ofCpus({ member, used: roundNonZero(cpuSeconds! / seconds, 0.1), cpus: cpus! })
       : text.cpu.ofQuota({ member, share: Math.min(1, cpuShare(looks.at(-1)!)!), cpus: cpus! });
   });
   return uses.join(', ');

@@ -1,5 +1,6 @@
 /** Checks of the cluster's speed: elections, the network between members, and their clocks. */
 import { formatDurationMs } from '../../base/duration.ts';
+import { roundNonZero } from '../../base/figures.ts';
 import type { ClusterEvidence, MemberEvidence, PeerEvidence } from '../../collect/cluster-evidence.ts';
 import { type Seen, unseen } from '../../collect/seen.ts';
 import { clusterRules } from '../../troubles/rules.gen.ts';
@@ -124,7 +125,7 @@ export const clocks: ClusterCheck = check({
     const apartMs = most - least;
     const possibleMs = bounds(1).at(-1)![1] - bounds(-1)[0]![1];
     return apartMs <= 1e3 * clusterRules.clocks.limits.secondsMax
-      ? { status: 'pass', evidence: text.network.clocksAgree({ skew: Math.round(possibleMs) }) }
+      ? { status: 'pass', evidence: text.network.clocksAgree({ skew: roundNonZero(possibleMs) }) }
       : { status: 'warn', evidence: text.network.clockAhead({ member: last, other: first, ms: apartMs }) };
   },
 });

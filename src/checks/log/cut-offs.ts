@@ -1,6 +1,7 @@
 /** Members that ran, and heard nothing of the others: the network between them was cut, or too slow for their timeouts. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
+import { roundNonZero } from '../../base/figures.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { about, type Seen, who } from './cause.ts';
 import type { ClusterStory, Told } from './cluster-story.ts';
@@ -29,7 +30,7 @@ function byLeader(member: MemberLog, losses: readonly Told[], story: ClusterStor
   if (sign === undefined || othersEnded(story, sign)) return null;
   const fromMs = sign.fromMs - noticedMs;
   const back = backFrom(sign);
-  const time = back === undefined ? undefined : formatDurationMs(Math.round((back.fromMs - fromMs) / 1e3) * 1e3);
+  const time = back === undefined ? undefined : formatDurationMs(roundNonZero(back.fromMs - fromMs, 1e3));
   return {
     ...{ trouble: 'cut-off', members: [member.name], facts: { who: who(story, member, fromMs), time } },
     ...{ fromMs, toMs: back?.fromMs ?? story.toMs, holds: back === undefined },

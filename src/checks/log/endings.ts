@@ -1,6 +1,7 @@
 /** Unplanned exits, crash loops, and members that are stopped by a probe or by systemd. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { maxOf, minOf } from '../../base/extremes.ts';
+import { roundNonZero } from '../../base/figures.ts';
 import { readOnlyDisk } from '../../logs/disk-errors.ts';
 import { errorIn, lastWordsIn } from '../../troubles/find-trouble.ts';
 import { type TroubleId, troubles } from '../../troubles/table.gen.ts';
@@ -198,7 +199,7 @@ export function stoppedFromOutside(story: ClusterStory): readonly Seen[] {
     const last = stops.at(-1);
     if (last === undefined) return [];
     const stop = { members: [member.name], fromMs: last.life.toMs, toMs: last.life.toMs, holds: false };
-    const time = formatDurationMs(Math.round((last.life.toMs - last.life.fromMs) / 1e3) * 1e3);
+    const time = formatDurationMs(roundNonZero(last.life.toMs - last.life.fromMs, 1e3));
     if (stops.length < loopMin)
       return isExcerpt(story, last) ? [{ ...stop, trouble: 'stopped-once', facts: { time } }] : [];
     const holds = last.backMs === null || story.toMs - last.backMs < 3 * maxOf(uptimes);

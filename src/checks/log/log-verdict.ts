@@ -1,5 +1,6 @@
 /** The result for logs alone: what happened, what to do, and what else was wrong. */
 import { ExitCode } from '../../base/failure.ts';
+import { roundNonZero } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import type { Life } from '../../logs/process-log.ts';
 import type { LogStory, MemberLog } from '../../logs/story.ts';
@@ -132,7 +133,7 @@ interface Telling {
 function timedCause(cause: DiagnosedCause, { story, time }: Telling): TimedCause {
   const { id, trouble, member, fromMs, toMs, holds, remedy, confidence, outages } = cause;
   const stoppedMs = sum(outages, (outage) => (outage.toMs ?? story.toMs) - outage.fromMs);
-  const stop = { ms: Math.round(stoppedMs / 100) * 100, isAtLeast: outages.some(({ isAtLeast }) => isAtLeast) };
+  const stop = { ms: roundNonZero(stoppedMs, 100), isAtLeast: outages.some(({ isAtLeast }) => isAtLeast) };
   const isOpen = outages.some((outage) => outage.toMs === null);
   const times = outages.filter(({ lost }) => story.nameOf(lost) === member).length;
   const consequences = [

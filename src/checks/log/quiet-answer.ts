@@ -1,4 +1,5 @@
 /** The result if no cause was found. It is clean only if no warning, stop or incomplete start is left unexplained. */
+import { roundNonZero } from '../../base/figures.ts';
 import { text } from '../../troubles/text/log.gen.ts';
 import type { ClusterStory } from './cluster-story.ts';
 import { hasStartup, isTerminated } from './endings.ts';
@@ -43,6 +44,6 @@ function describeWarnings(story: ClusterStory): readonly string[] {
 function describeStop(story: ClusterStory, time: TimeWords): readonly string[] {
   const end = story.ends.at(-1);
   if (story.members.length > 1 || end?.backMs !== null || !isTerminated(end, story)) return [];
-  const upMs = hasStartup(end, story) ? Math.round((end.atMs - end.life.fromMs) / 100) * 100 : null;
+  const upMs = hasStartup(end, story) ? roundNonZero(end.atMs - end.life.fromMs, 100) : null;
   return [text.quiet.stopped({ when: time.span(end.atMs, end.atMs), member: end.member, upMs })];
 }

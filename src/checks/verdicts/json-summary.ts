@@ -2,6 +2,7 @@
  * The object that `bench run --json` prints, for scripts: the figures, and the most important of verdict.json. Fields may be added,
  * but never renamed or removed. Null means unknown.
  */
+import { roundNonZero } from '../../base/figures.ts';
 import type { EncodedHistogram, LatencySummary, Ratio, RunResult } from '../../bench/result/result.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../../bench/result/run-summary.ts';
 import { type UpgradeSummary, upgradeSummary } from '../../bench/result/upgrade-summary.ts';
@@ -125,5 +126,5 @@ function latencyOf({ summary }: EncodedHistogram): LatencySummary {
 }
 
 function rounded(value: number | null, digits: number): number | null {
-  return value === null ? null : Number(value.toFixed(digits));
+  return value === null ? null : roundNonZero(value, 10 ** -digits);
 }

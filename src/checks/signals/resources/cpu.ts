@@ -1,5 +1,5 @@
 /** Whether a member waits for a CPU: because of a CFS quota, other processes, or the hypervisor. */
-import { formatNumber } from '../../../base/figures.ts';
+import { formatNumber, roundNonZero } from '../../../base/figures.ts';
 import { share } from '../../../collect/resources/meter.ts';
 import type { CpuEvidence } from '../../../collect/resources/resource-evidence.ts';
 import { clusterRules } from '../../../troubles/rules.gen.ts';
@@ -45,7 +45,7 @@ export function throttlingEffect(
 }
 
 export function formatCores(cores: number): string {
-  return cores < 1 ? `${Math.round(cores * 1e3)}m` : formatNumber(cores);
+  return cores < 1 ? `${roundNonZero(cores * 1e3)}m` : formatNumber(cores);
 }
 
 export const cpuQuota: ResourceCheck = {

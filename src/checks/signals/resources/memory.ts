@@ -1,4 +1,5 @@
 /** Whether a member pages, was OOM-killed, or is about to be. */
+import { roundNonZero } from '../../../base/figures.ts';
 import {
   type MemoryLimitEvidence,
   type OomKill,
@@ -80,7 +81,7 @@ function atLimit(subject: Subject, limit: MemoryLimitEvidence): Abnormal | null 
     return { cause: text.memory.throttled(values), remedy, effect: 'slow' };
   // The kernel does not say whom it killed. In a cgroup that others share, it may have been one of them.
   if (kills > 0 && uptimeSeconds < recentKillSeconds && memory.anonymousBytes >= usedBytes / 2) {
-    const cause = text.memory.killed({ ...values, kills, uptimeMs: Math.round(uptimeSeconds) * 1e3 });
+    const cause = text.memory.killed({ ...values, kills, uptimeMs: roundNonZero(uptimeSeconds) * 1e3 });
     return { cause, remedy, effect: 'thin-margin', explains: followsRestart };
   }
   return isFull ? { cause: text.memory.nearLimit(values), remedy, effect: 'later' } : null;
