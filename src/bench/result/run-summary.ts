@@ -114,13 +114,13 @@ export function curvesOf(result: RunResult, summary: TargetSummary): TargetCurve
   const shownRound = usualRound(result, summary);
   const round = result.rounds[shownRound];
   const series = round?.server.series ?? [];
+  // Older results have only the counter of leader changes.
+  const namesLeader = series.length > 1 && series.some(({ samples }) => samples.some((each) => each.isLeader !== null));
   return {
     target: summary.target,
     shownRound,
     achievedPerSec: roundsOf(result, summary.target).map((round) => achievedPerSec(measuredPhases(round))),
-    leaderChangesMs: [...new Set(series.flatMap(series.length > 1 ? newLeaders : countedChanges))].sort(
-      (a, b) => a - b,
-    ),
+    leaderChangesMs: [...new Set(series.flatMap(namesLeader ? newLeaders : countedChanges))].sort((a, b) => a - b),
     members: round === undefined ? [] : summarizeMembers(round),
     failedByEvent: round === undefined ? [] : failedByEvent(round, result.workload.requestTimeoutMs),
     hungByEvent: round === undefined ? [] : hungByEvent(round),
