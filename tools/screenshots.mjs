@@ -1,5 +1,5 @@
 /**
- * Takes pictures of the first screen of reports for the docs:
+ * Takes screenshots of reports for the docs, down to the first collapsed section:
  *
  *   node tools/screenshots.mjs NAME=RUN_DIR …
  *
@@ -20,7 +20,7 @@ try {
   for (const argument of process.argv.slice(2)) {
     const [name, run] = argument.split('=');
     await page.goto(pathToFileURL(resolve(run, 'report.html')).href);
-    const { y } = await page.locator('details.part').first().boundingBox(); // what is folded begins there
+    const { y } = await page.locator('details.part').first().boundingBox();
     const clip = { x: 0, y: 0, width: viewport.width, height: Math.round(y) };
     const picture = withPalette(await page.screenshot({ fullPage: true, clip }));
     const file = join(folder, `${name}.png`);

@@ -21,12 +21,12 @@ import {
 import { clientSection } from './clients.ts';
 import { contentsSection } from './contents.ts';
 import { statusIcon, tones, verdictIcon } from './icons.ts';
-import { commandLine, html, type Markup, prose } from './markup.ts';
+import { commandLine, flowingText, html, type Markup, prose } from './markup.ts';
 import { answerTable, table } from './page-parts.ts';
 import { periodSections } from './period-html.ts';
 import { pageHead } from './style.ts';
 import { trafficSection } from './traffic.ts';
-import { minute, targetName } from './words.ts';
+import { minute, sourceName, targetName } from './words.ts';
 
 /** More do not help to understand it, and browsers get slow. */
 const rowsMax = 2_000;
@@ -87,7 +87,7 @@ export function verdictSection(answer: Answer): Markup {
   const word = answer.word ?? answer.verdict;
   const targets = targetsOf(answer);
   const told = (lines: readonly string[]): readonly Markup[] =>
-    lines.map((line) => html`<p class="cause">${prose(sentence(line, names))}</p>`);
+    lines.map((line) => html`<p class="cause">${flowingText(sentence(line, names))}</p>`);
   const more = [...facts.slice(factsShown), ...notes];
   return html`<section class="verdict ${toneOf(answer)}">
     ${word !== null && html`<p class="badge">${verdictIcon(word)}${word}</p>`} ${headline(sentence(meaning, names))}
@@ -115,25 +115,19 @@ const boldMin = 28;
 
 /** Of a long sentence only the first part is bold. If it has none that is short enough, all of it is smaller. */
 export function headline(text: string): Markup {
-  const shown = (part: string): readonly (Markup | string)[] => unbrokenFlags(prose(part));
-  if (text.length <= boldMax) return html`<h1>${shown(text)}</h1>`;
+  if (text.length <= boldMax) return html`<h1>${flowingText(text)}</h1>`;
   const end = [/[.:;] /g, /, | (?=\()/g]
     .map((mark) => [...text.matchAll(mark)].map(({ 0: found, index }) => index + found.length))
     .map((ends) => ends.findLast((at) => at >= boldMin && at <= boldMax && !/\([^)]*$/.test(text.slice(0, at))))
     .find((at) => at !== undefined);
-  if (end === undefined) return html`<h1><span class="long">${shown(text)}</span></h1>`;
-  return html`<h1>${shown(text.slice(0, end))}<span class="rest">${shown(text.slice(end))}</span></h1>`;
-}
-
-/** A line may end at a hyphen, but not inside a flag. */
-function unbrokenFlags(text: string): readonly (Markup | string)[] {
-  return text.split(/(--[\w=-]+)/).map((each, i) => (i % 2 === 0 ? each : html`<span class="nowrap">${each}</span>`));
+  if (end === undefined) return html`<h1><span class="long">${flowingText(text)}</span></h1>`;
+  return html`<h1>${flowingText(text.slice(0, end))}<span class="rest">${flowingText(text.slice(end))}</span></h1>`;
 }
 
 function causeLines(cause: Cause, told: (lines: readonly string[]) => readonly Markup[]): Markup {
   const { words, remedy } = cause;
   return html`${words !== '' && told([words, ...doubtLines(cause)])}
-  ${remedy !== null && html`<p class="cause"><strong>${prose(remedy)}</strong></p>`}`;
+  ${remedy !== null && html`<p class="cause"><strong>${flowingText(remedy)}</strong></p>`}`;
 }
 
 function targetItem({ label, verdict }: TargetVerdict, facts: readonly Markup[]): Markup {
@@ -162,9 +156,9 @@ function trouble(
   return html`<div class="trouble">
     <h3>${statusIcon(status)} ${prose(capitalized(evidence, names))}</h3>
     <p>${prose(why)}</p>
-    ${remedy !== null && html`<p><strong>${prose(remedy)}</strong></p>`}
+    ${remedy !== null && html`<p><strong>Fix:</strong> ${flowingText(remedy)}</p>`}
     ${commands.length > 0 && html`<div class="commands">${commands.map(commandLine)}</div>`}
-    <p class="remedy">Limit: ${prose(threshold)}. Source: ${source}.</p>
+    <p class="remedy">Threshold: ${prose(threshold)}. Source: ${sourceName(source)}.</p>
   </div>`;
 }
 
@@ -182,7 +176,7 @@ export function findingTable(findings: readonly Finding[], seen: string): Markup
       { title: '', kind: 'state' },
       { title: 'check', width: '30%' },
       seen,
-      { title: 'limit', kind: 'quiet', width: '27%' },
+      { title: 'threshold', kind: 'quiet', width: '27%' },
     ],
     findings.map(({ status, title, evidence, threshold, why, remedy }) => [
       statusIcon(status),

@@ -3,6 +3,7 @@ import { capital } from '../base/figures.ts';
 import type { ExplainedCheck, Explanation } from '../checks/explain.ts';
 import { text } from '../troubles/text/explain.gen.ts';
 import { printable, wrapText } from './text.ts';
+import { sourceName } from './words.ts';
 
 /** Ends with a newline. */
 export function renderExplanation(explanation: Explanation, width: number): string {
@@ -38,7 +39,7 @@ function checkLines(
 ): readonly string[] {
   return [
     text.check.heading({ id, scope: scopes[of] ?? of, title }),
-    text.check.threshold({ threshold, source: source === 'own' ? null : source }),
+    text.check.threshold({ threshold, source: source === 'own' ? null : sourceName(source) }),
     ...(why === below.why ? [] : [why]),
     ...(remedy === null || remedy === below.remedy ? [] : [remedy]),
   ];

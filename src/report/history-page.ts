@@ -43,7 +43,7 @@ function seriesSection(
   ]);
   const changed = new Set(changes.map(({ at }) => at));
   return html`<section>
-    <h2>${workload} on ${target}: ${figure}</h2>
+    <h2>Workload ${workload} on ${target}: ${figure}</h2>
     ${changes
       .filter(({ words }) => words !== told)
       .map(({ words, details }) =>

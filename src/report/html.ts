@@ -4,22 +4,22 @@
  */
 import { createHash } from 'node:crypto';
 import { formatDurationMs } from '../base/duration.ts';
-import { html, type Markup, trusted } from './markup.ts';
+import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
 import type { ReportInput } from './report-input.ts';
 import { drillSection } from './sections/drill.ts';
-import { figuresSection, generatorSection } from './sections/figures.ts';
+import { breakdownSection, figuresSection, generatorSection } from './sections/figures.ts';
 import { failuresSection, findingsSection, thresholdsSection } from './sections/findings.ts';
 import { comparisonSection, percentileSection } from './sections/percentiles.ts';
 import { partsSection } from './sections/parts.ts';
 import { picture } from './sections/picture.ts';
-import { contextLine, nextSteps } from './sections/next-steps.ts';
+import { adviceOf, contextLine, nextSteps } from './sections/next-steps.ts';
 import { roundsSection } from './sections/rounds.ts';
 import { commandSection, environmentSection, workloadSection } from './sections/setting.ts';
-import { timelineSection } from './sections/timeline.ts';
+import { timelineSections } from './sections/timeline.ts';
 import { verdictSection } from './answer-html.ts';
-import { answerTable } from './page-parts.ts';
+import { answerTable, openPart, part } from './page-parts.ts';
 import { hadLoad, stageTables, variantTable } from './run-answer.ts';
-import { sizingOf, sizingSection, sizingStyle } from './sizing.ts';
+import { sizingOf, sizingSection, sizingStyle, trialsSection } from './sizing.ts';
 import { pageHead } from './style.ts';
 import { minute, targetName } from './words.ts';
 
@@ -94,15 +94,18 @@ function page(input: ReportInput): Markup {
   const { result, verdict: answer } = input;
   const { recommendation } = answer;
   const hasLoad = hadLoad(input);
-  const tables = recommendation === null ? stageTables(input) : [variantTable(recommendation)];
   const sizing = sizingOf(input);
+  const tables = recommendation === null ? stageTables(input) : sizing === null ? [variantTable(recommendation)] : [];
+  const { open, collapsed } = hasLoad ? loadSections(input) : { open: [], collapsed: [] };
+  const hasAdvice = adviceOf(input).length > 0; // a mere suggestion for the next run follows the charts
   return html`<html lang="en">
     ${pageHead(`${sizing?.headline ?? answer.word ?? answer.verdict}: ${result.workload.name} on ${targetNames(input)}`, pageScriptSource, sizing === null ? '' : sizingStyle)}
     <body>
       ${masthead(input)}
       <main>
         ${sizing === null ? verdictSection(answer) : sizingSection(sizing, input)} ${hasLoad && picture(input)}
-        ${tables.map((each) => answerTable(each, 'tight wraps'))} ${nextSteps(input)} ${hasLoad && loadSections(input)}
+        ${tables.map((each) => answerTable(each, 'tight wraps'))} ${hasAdvice && nextSteps(input)} ${open}
+        ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)} ${collapsed}
         ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)}
         ${commandSection(input)}
       </main>
@@ -111,12 +114,30 @@ function page(input: ReportInput): Markup {
   </html>`;
 }
 
-function loadSections(input: ReportInput): Markup {
-  if (input.result.pairs !== undefined)
-    return html`${contextLine(input)} ${failuresSection(input)} ${percentileSection(input)}`;
-  return html`${contextLine(input)} ${drillSection(input)} ${figuresSection(input)} ${thresholdsSection(input)}
-  ${failuresSection(input)} ${timelineSection(input)} ${percentileSection(input)} ${partsSection(input)}
-  ${generatorSection(input)} ${comparisonSection(input)} ${roundsSection(input)}`;
+function loadSections(input: ReportInput): Record<'open' | 'collapsed', readonly MarkupValue[]> {
+  const { result, summaries, verdict } = input;
+  if (result.pairs !== undefined) return { open: [], collapsed: [failuresSection(input), percentileSection(input)] };
+  const timeline = timelineSections(input);
+  // A table of variants, or of the stages of an upgrade, already has the numbers that matter.
+  const showsFigures = summaries.length === 1 || verdict.recommendation === null;
+  const showsDrill = summaries.length === 1 && stageTables(input).length === 0;
+  return {
+    open: [showsFigures && figuresSection(input, openPart), timeline.key, showsDrill && drillSection(input, openPart)],
+    collapsed: [
+      !showsFigures && figuresSection(input, part),
+      !showsDrill && drillSection(input, part),
+      sizingOf(input) !== null && trialsSection(input),
+      thresholdsSection(input),
+      failuresSection(input),
+      breakdownSection(input),
+      timeline.more,
+      percentileSection(input),
+      partsSection(input),
+      generatorSection(input),
+      comparisonSection(input),
+      roundsSection(input),
+    ],
+  };
 }
 
 function masthead(input: ReportInput): Markup {
@@ -136,7 +157,7 @@ function targetNames({ result: { targets }, summaries }: ReportInput): string {
   const variants = targets.filter(({ variant, confirms }) => variant !== undefined && confirms === undefined);
   if (variants.length > 0)
     return `${variants.length} variants of ${variants[0]!.kind === 'etcd' ? 'etcd' : 'the built-in server'}`;
-  return summaries.map(({ label }) => targetName(label)).join(', ');
+  return summaries.flatMap(({ label }, i) => (targets[i]?.confirms === undefined ? targetName(label) : [])).join(', ');
 }
 
 function colophon({ result }: ReportInput): Markup {

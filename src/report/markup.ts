@@ -50,6 +50,13 @@ export function prose(text: string): string {
   return text.replace(/(\d) (?=(?:[munµ]?s|%|[KMGT]?i?B|MHz|requests|clients|cores)(?![\p{L}\d]))/gu, '$1\u00a0');
 }
 
+/** Like `prose`, and also keeps each flag on one line: a browser would break `--rounds` after a hyphen. */
+export function flowingText(text: string): readonly (Markup | string)[] {
+  return prose(text)
+    .split(/(--[\w=-]+)/)
+    .map((each, i) => (i % 2 === 0 ? each : html`<span class="whole">${each}</span>`));
+}
+
 /** A name that may break inside a path or an address. */
 export function breakable(name: string): Markup {
   const parts = prose(name).split(/(?<=[/@,:=])/);

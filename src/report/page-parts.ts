@@ -1,8 +1,20 @@
-/** What pages are made of: parts that are folded, and tables. */
+/** The building blocks of pages: sections and tables. */
 import type { Table } from '../checks/answer.ts';
 import { isNumeric } from './answer-words.ts';
 import { breakable, html, type Markup, type MarkupValue, prose } from './markup.ts';
 
+/** `openPart` or `part`. */
+export type Section = (title: string, ...content: readonly MarkupValue[]) => Markup;
+
+/** A section that is always visible. */
+export function openPart(title: string, ...content: readonly MarkupValue[]): Markup {
+  return html`<section class="open">
+    <h2>${title}</h2>
+    ${content}
+  </section>`;
+}
+
+/** A section that is collapsed until the reader opens it. */
 export function part(title: string, ...content: readonly MarkupValue[]): Markup {
   return html`<details class="part">
     <summary><h2>${title}</h2></summary>

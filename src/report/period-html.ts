@@ -8,7 +8,7 @@ import type { Line } from './charts/line.ts';
 import { type Band, bandChart, metricChart, type PeriodPlace } from './charts/period-chart.ts';
 import { layoutsFor } from './charts/svg.ts';
 import { statusIcon } from './icons.ts';
-import { html, type Markup, prose } from './markup.ts';
+import { html, type Markup, type MarkupValue, prose } from './markup.ts';
 import { answerTable } from './page-parts.ts';
 import { chronologyOf, chronologyTable, describePeriod } from './period-words.ts';
 
@@ -23,7 +23,7 @@ export function periodSections(period: Period, answer: Pick<Answer, 'causes' | '
 }
 
 /** `names` are those of all members. Each has the same color in every chart. */
-function drawPeriod(period: Period, names: readonly string[]): Record<'timeline' | 'metrics', Markup> {
+function drawPeriod(period: Period, names: readonly string[]): Record<'timeline' | 'metrics', MarkupValue> {
   const { fromMs, toMs, charts } = period;
   const incidents = chronologyOf(period);
   const named = [
@@ -53,14 +53,14 @@ function drawPeriod(period: Period, names: readonly string[]): Record<'timeline'
     });
     return strip(each.title, metricChart(place(`metric${i}`, each.title), { ...scaled(lines, each.unit), bands }));
   });
-  const timeline = html`<section>
-    <h2>Timeline</h2>
-    <p class="lead">
-      ${describePeriod(period)}.
-      ${incidents.length === 0 ? 'No incident was found.' : 'Red marks a failure, and amber a warning.'}
-    </p>
-    ${incidents.length > 0 && [html`<div class="strip">${bandChart(place('incidents', 'Incidents by member'), lanes)}</div>`, numberedTable(period)]}
-  </section>`;
+  const timeline =
+    incidents.length > 0 &&
+    html`<section>
+      <h2>Timeline</h2>
+      <p class="lead">${describePeriod(period)}. Red marks a failure, and amber a warning.</p>
+      <div class="strip">${bandChart(place('incidents', 'Incidents by member'), lanes)}</div>
+      ${numberedTable(period)}
+    </section>`;
   const metrics = html`<section>
     <h2>Metrics</h2>
     <p class="lead">Times are in UTC. ${incidents.length > 0 && 'The incidents are shaded.'}</p>

@@ -1,10 +1,13 @@
 /** The first screen of a search, for somebody who decides about machines and has never used bench. */
+import { formatDurationMs } from '../base/duration.ts';
+import { formatShare } from '../base/figures.ts';
+import type { RateSearch } from '../bench/result/result.ts';
 import type { Sizing } from '../checks/verdict.ts';
 import { headline } from './answer-html.ts';
 import { sentence } from './answer-words.ts';
 import { statusIcon, tones, verdictIcon } from './icons.ts';
 import { html, type Markup, prose } from './markup.ts';
-import { table } from './page-parts.ts';
+import { num, part, table } from './page-parts.ts';
 import type { ReportInput } from './report-input.ts';
 
 export const sizingStyle = `
@@ -17,12 +20,15 @@ export const sizingStyle = `
 .sizing .is-fail td{background:var(--tint)}
 @media (max-width:640px){.sizing .facts-table{grid-template-columns:minmax(0,1fr);gap:2px}.sizing dd{margin-bottom:8px}}`;
 
-/** The colour is that of the answer, not of the verdict: a search that finds 800 nodes passes, but 1,000 are not carried. */
+/** The color follows the answer, not the verdict: a search that finds 800 nodes passes, but 1,000 are not sustained. */
 const looks = {
   yes: { word: 'YES', like: 'PASS' },
   no: { word: 'NO', like: 'FAIL' },
   unsure: { word: 'NOT SURE', like: 'INCONCLUSIVE' },
 } as const;
+
+/** A rate search has no required load, so the rate that it finds is a measurement, not a pass. */
+const rateFound = { word: 'MEASURED', like: 'MEASURED' } as const;
 
 /** Null if the run is no search, or if it has something more urgent to tell, such as keys that are left. */
 export function sizingOf({ verdict: { verdict, recommendation } }: ReportInput): Sizing | null {
@@ -32,22 +38,26 @@ export function sizingOf({ verdict: { verdict, recommendation } }: ReportInput):
 }
 
 export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput): Markup {
-  const { word, like } = looks[sizing.answer];
+  const search = result.search!;
+  const isRateFound = sizing.answer === 'yes' && search.parameter === undefined;
+  const { word, like } = isRateFound ? rateFound : looks[sizing.answer];
+  const title = isRateFound ? verdict.meaning : sizing.headline;
   const told = (words: string): string => prose(sentence(words, verdict.names));
-  const { description } = result.workload;
   const reasons = verdict.verdict === 'PASS' ? [] : (verdict.targets[0]?.facts ?? []);
   const facts: readonly (readonly [title: string, ...lines: (string | null | undefined)[]])[] = [
     ['Bottleneck', sizing.limit],
     ['Recommendation', sizing.help],
-    ['Confidence', sizing.range],
-    ['Workload', description, sizing.unit],
+    // The description of a rate search states the default goal, which --set may have changed.
+    search.parameter === undefined
+      ? ['Goal', describeGoal(search)]
+      : ['Workload', result.workload.description, sizing.unit],
     ['What was tested', [verdict.targets[0]?.tested, ...(verdict.targets[0]?.where ?? [])].join(', ')],
     ['Notes', ...verdict.notes],
   ];
   return html`<section class="verdict ${tones[like]}">
       <p class="badge">${verdictIcon(like)}${word}</p>
-      ${headline(sentence(sizing.headline, verdict.names))}
-      ${[verdict.meaning, ...reasons].map((line) => line !== sizing.headline && html`<p class="cause">${told(line)}</p>`)}
+      ${headline(sentence(title, verdict.names))}
+      ${[verdict.meaning, ...reasons, sizing.range].map((line) => line !== title && html`<p class="cause">${told(line)}</p>`)}
     </section>
     <section class="sizing">
       ${wholeLoads(sizing)}
@@ -64,6 +74,23 @@ export function sizingSection(sizing: Sizing, { result, verdict }: ReportInput):
     </section>`;
 }
 
+function describeGoal({ goal: { p99Ms, errorFraction } }: RateSearch): string {
+  return `The p99 latency is at most ${formatDurationMs(p99Ms)}, and at most ${formatShare(errorFraction)} of requests fail`;
+}
+
+/** Every trial and full run, in the order in which they ran. */
+export function trialsSection({ result, verdict: { recommendation } }: ReportInput): Markup | null {
+  if (result.search === undefined || recommendation === null) return null;
+  const { probes } = result.search;
+  const rows = recommendation.rows.map(({ name, cells, chosen }, i) => ({
+    kind: chosen ? 'chosen' : '',
+    cells: [statusIcon(probes[i]!.holds ? 'pass' : 'fail'), name, ...cells.map(prose)],
+  }));
+  const metrics = recommendation.columns.map((title, i, all) => (i < all.length - 1 ? num(title) : title));
+  const columns = [{ title: '', kind: 'state' }, 'load', ...metrics];
+  return part(recommendation.title ?? 'Loads tested', table(columns, rows, 'tight wraps'));
+}
+
 function wholeLoads({ wholeLoads: loads }: Sizing): Markup | null {
   if (loads.length === 0) return null;
   const rows = loads.map(({ name, holds, words }) => ({
@@ -76,5 +103,5 @@ function wholeLoads({ wholeLoads: loads }: Sizing): Markup | null {
     ],
   }));
   return html`<h2>Full runs</h2>
-    ${table([{ title: '', kind: 'state' }, 'load', 'result', 'metrics'], rows, '')}`;
+    ${table([{ title: '', kind: 'state' }, 'load', { title: 'result', kind: 'minor' }, 'metrics'], rows, '')}`;
 }

@@ -54,33 +54,37 @@ const masthead = `
 .cause{text-wrap:pretty;margin-top:5px;font-size:16.5px;line-height:1.5;overflow-wrap:anywhere}
 .facts{display:flex;flex-wrap:wrap;gap:6px 26px;margin-top:20px;font-size:14px}
 .facts div{display:flex;gap:8px}.facts dt{color:var(--ink-2)}.facts dd{overflow-wrap:anywhere}
-.next{margin-top:22px;padding-top:18px;border-top:1px solid color-mix(in srgb,var(--tone) 22%,transparent);font-size:15px}
-.next h2{font-size:15px}.next p{margin-top:4px;max-width:74ch}
-.next pre{margin-top:12px;background:color-mix(in srgb,var(--page) 70%,transparent)}
+.next{margin-top:22px;font-size:15px}
+.next h2{font-size:17px}.next p{margin-top:4px}
+.next pre{margin-top:8px}
 .each{list-style:none;margin-top:18px;display:grid;gap:14px}
 .each li{display:grid;grid-template-columns:auto 1fr;gap:2px 12px;overflow-wrap:anywhere}
 .each b{color:var(--tone)}.each p{grid-column:1/-1}
 .word{color:var(--tone);font-weight:700}`;
 
-/** The first screen of a run, and what is folded below it. */
+/** The visible sections of a run, and the collapsed ones below them. */
 const answer = `
 .badge{display:flex;align-items:center;gap:8px;color:var(--tone);font-size:17px;font-weight:750;letter-spacing:.02em}
 .badge svg{width:24px;height:24px;flex:none}
 .verdict details{margin-top:10px}
-main>.next{border:0;padding:0}
-main>.facts{font-size:13px;margin-bottom:36px}
+main>.facts{font-size:13px;margin-top:28px;margin-bottom:28px}
+.open{margin-top:28px}.open>h2{font-size:17px}
+.open .lead{font-size:14px;max-width:none}
+.open .figures,.open .scroll{margin-top:8px}
+.timeline .strip{margin-top:10px}.timeline .strip header{margin-bottom:0}
+.missing{margin-top:12px;padding:8px 14px;border-radius:8px;background:var(--panel);font-size:14px;overflow-wrap:anywhere}
 .part{margin:0;border-top:1px solid var(--hairline)}
 .part>summary{padding:13px 0;color:var(--ink)}.part>summary h2{display:inline;font-size:17px}
 .part[open]{padding-bottom:36px}`;
 
 const blocks = `
 pre{padding:14px 16px;border-radius:8px;background:var(--panel);overflow-x:auto;line-height:1.55;white-space:pre-wrap;overflow-wrap:anywhere}
-.figures{display:grid;grid-template-columns:repeat(4,1fr);gap:26px 32px;margin-top:22px}
-.figures>div{border-top:1px solid var(--hairline);padding-top:10px;display:flex;flex-direction:column}
+.figures{display:grid;grid-template-columns:repeat(6,minmax(0,1fr));gap:14px 20px;margin-top:22px}
+.figures>div{border-top:1px solid var(--hairline);padding-top:6px;display:flex;flex-direction:column}
 .figures dt{font-size:14px;color:var(--ink-2)}
-.figures dd{font-size:29px;line-height:1.25;font-weight:600;letter-spacing:-.02em;white-space:nowrap}
-.figures .note{font-size:13px;line-height:1.4;font-weight:400;color:var(--ink-2);letter-spacing:0;white-space:normal;margin-top:2px}
-.figures.small dd{font-size:20px}
+.figures dd{font-size:23px;line-height:1.25;font-weight:600;letter-spacing:-.02em;white-space:nowrap}
+.figures .note{font-size:12.5px;line-height:1.4;font-weight:400;color:var(--ink-2);letter-spacing:0;white-space:normal;margin-top:2px}
+.figures.small{grid-template-columns:repeat(auto-fill,minmax(min(200px,40%),1fr))}.figures.small dd{font-size:20px}
 .figures .bad{color:var(--fail)}
 .target{margin-top:34px;font-size:16px;overflow-wrap:anywhere}
 .scroll{overflow-x:auto;margin-top:18px}
@@ -91,6 +95,7 @@ td{padding:10px 18px 10px 0;border-top:1px solid var(--hairline);vertical-align:
 th:last-child,td:last-child{padding-right:0}
 .tight td{overflow-wrap:normal;white-space:nowrap}
 .tight th small{display:block;font-size:12.5px}
+.side-by-side{width:auto;min-width:min(100%,560px)}.side-by-side td{padding-top:4px;padding-bottom:4px}.side-by-side th{white-space:normal}
 .chosen td{font-weight:600}
 .num{text-align:right;white-space:nowrap}
 td .icon,.icon{color:var(--tone);display:inline-flex;width:20px;height:20px;vertical-align:-4px}
@@ -123,8 +128,9 @@ const charts = `
 .strip header span{color:var(--ink-2)}
 .strip output{margin-left:auto;color:var(--ink);font-size:13px;white-space:nowrap}
 .chart{position:relative}
+section>.chart{margin-top:16px;margin-bottom:20px}
 .cursor{position:absolute;top:0;bottom:24px;width:1px;background:var(--ink-2);opacity:.6;pointer-events:none}
-figcaption{font-size:13.5px;color:var(--ink-2);margin-top:8px;max-width:80ch}`;
+figcaption{font-size:13.5px;color:var(--ink-2);margin-top:8px}`;
 
 /** Shadows at the sides of a wide table show that it can be scrolled. Covers hide them at its ends. */
 const scrollShadow =
@@ -134,6 +140,7 @@ const scrollShadow =
   'linear-gradient(270deg,var(--axis),transparent) 100% 0/12px 100% no-repeat scroll';
 
 const phone = `
+@media screen and (max-width:959px){.figures{grid-template-columns:repeat(3,minmax(0,1fr))}}
 @media screen and (max-width:759px){
 .scroll{background:${scrollShadow}}
 main,.bar,footer{padding-left:16px;padding-right:16px}
@@ -141,8 +148,7 @@ section{margin-top:48px}
 .verdict{margin-left:-16px;margin-right:-16px;padding:24px 16px 26px;border-radius:0}
 .verdict h1{font-size:22px}.rest,.long{font-size:17px}.cause{font-size:15.5px}
 .facts{flex-direction:column;gap:4px}
-.figures{grid-template-columns:repeat(2,minmax(0,1fr));gap:20px 20px}
-.figures dd{font-size:24px}
+.figures{gap:12px}.figures dt{font-size:13px}.figures dd{font-size:18px}
 .columns,.columns.even{grid-template-columns:minmax(0,1fr);gap:28px}
 .chart .wide{display:none}.chart .narrow{display:block}.chart{max-width:520px;margin:0 auto}
 .facts-table{grid-template-columns:1fr;gap:0}.facts-table dd{margin-bottom:10px}

@@ -20,7 +20,8 @@ export interface TimeFrame {
   readonly warmUps: readonly (TimeSpan & { readonly name: string })[];
   /** Spans in which no message passed between the members. */
   readonly stalls: readonly (readonly [fromSec: number, toSec: number])[];
-  readonly marks: readonly TimeMark[];
+  readonly events: readonly TimeMark[];
+  readonly leaderChanges: readonly TimeMark[];
 }
 
 export function hasPreload({ preload, prefixes = {} }: Workload): boolean {
@@ -43,10 +44,8 @@ export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded 
     stalls: (round.network?.stalls ?? [])
       .filter(({ fromMs }) => fromMs < endMs)
       .map(({ fromMs, toMs }) => [Math.max(0, fromMs) / 1e3, Math.min(toMs, endMs) / 1e3]),
-    marks: [
-      ...(round.drill?.events ?? []).map(eventMark),
-      ...apart(curves.leaderChangesMs.filter((atMs) => atMs <= endMs)).map(leaderMark),
-    ],
+    events: (round.drill?.events ?? []).map(eventMark),
+    leaderChanges: apart(curves.leaderChangesMs.filter((atMs) => atMs <= endMs)).map(leaderMark),
   };
 }
 
@@ -60,7 +59,7 @@ function warmUpSpan(phase: PhaseResult, next: PhaseResult | undefined): TimeFram
 function eventMark({ fromMs, words }: EventResult, i: number): TimeMark {
   return {
     atSec: fromMs / 1e3,
-    names: [`${i + 1} ${words}`, `${i + 1} ${words.replace(/^(?:leader|follower|member) /, '')}`, String(i + 1)],
+    names: [`${i + 1}. ${words}`, `${i + 1}. ${words.replace(/^(?:leader|follower|member) /, '')}`, String(i + 1)],
     color: 'var(--ink)',
     dash: true,
     above: true,

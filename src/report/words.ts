@@ -1,17 +1,8 @@
 /** Formats figures and names, for the page and for the terminal. */
 import { formatDurationMs } from '../base/duration.ts';
-import { formatCount, formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
+import { formatCount, formatNumber, formatPerSecond } from '../base/figures.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../bench/result/run-summary.ts';
-import type { WatchSummary } from '../bench/result/watch-summary.ts';
-
-/** A figure as readers see it. */
-export interface KeyFigure {
-  readonly label: string;
-  readonly value: string;
-  /** What to compare the value with; may be empty. */
-  readonly note: string;
-}
 
 export function unique(values: readonly string[]): readonly string[] {
   return [...new Set(values)];
@@ -19,34 +10,6 @@ export function unique(values: readonly string[]): readonly string[] {
 
 /** Stands for a figure that is not known. */
 export const unknown = '–';
-
-/** The same figures for every target of a run, the most important first. */
-export function keyFigures(summary: TargetSummary): readonly KeyFigure[] {
-  const latency = summary.latency.summary;
-  const service = summary.service.summary;
-  const closed = summary.model === 'closed';
-  const beside = (ms: number | null): string => (closed || ms === null ? '' : `service time ${formatDurationMs(ms)}`);
-  return [
-    { label: 'achieved', value: perSecond(summary.achievedPerSec), note: offeredNote(summary) },
-    { label: 'p50', value: duration(latency.p50), note: beside(service.p50) },
-    { label: 'p99', value: duration(latency.p99), note: beside(service.p99) },
-    { label: 'p99.9', value: duration(latency.p999), note: beside(service.p999) },
-    { label: 'slowest', value: duration(latency.max), note: beside(service.max) },
-    ...(summary.watch === undefined ? [] : eventFigures(summary.watch)),
-    { label: 'errors', value: formatNumber(summary.errors), note: errorNote(summary) },
-    { label: 'server CPU', value: microseconds(summary.server.cpuUsPerOp), note: cpuNote(summary) },
-    { label: 'generator CPU', value: microseconds(summary.generator.cpuUsPerOp), note: 'per operation' },
-  ];
-}
-
-/** Events of all watchers, from the moment a put was due. */
-function eventFigures({ watchers, eventsPerSec, latency }: WatchSummary): readonly KeyFigure[] {
-  const { p50, p99 } = latency.summary;
-  return [
-    { label: 'events', value: perSecond(eventsPerSec), note: `at ${formatCount(watchers, 'watcher')}` },
-    { label: 'event p99', value: duration(p99), note: `p50 ${duration(p50)}` },
-  ];
-}
 
 /** `nodes=300, podsPerSec=10`, as for `--set`; null without any. Searches that are compared have found different values. */
 export function parameterWords({ workload: { parameters = {} }, searches }: RunResult): string | null {
@@ -95,35 +58,15 @@ export function microseconds(us: number | null): string {
   return us === null ? unknown : `${formatNumber(us)} µs`;
 }
 
-function offeredNote(summary: TargetSummary): string {
-  const { model, offeredPerSec, rounds } = summary;
-  const offered =
-    offeredPerSec !== null
-      ? `of ${formatPerSecond(offeredPerSec)} offered`
-      : model === 'mixed'
-        ? 'over open-loop and closed-loop phases'
-        : 'closed loop';
-  return rounds > 1 ? `${offered}, mean of ${roundsRan(summary)}` : offered;
-}
-
 /** `3 rounds`, or `1 of 3 rounds` when the others never ran. */
 export function roundsRan({ rounds, roundsAsked }: TargetSummary): string {
   const asked = formatCount(roundsAsked, 'round');
   return rounds < roundsAsked ? `${formatNumber(rounds)} of ${asked}` : asked;
 }
 
-function errorNote({ completed, errors, errorFraction }: TargetSummary): string {
-  const share = errors === 0 || errorFraction === null ? '' : `${formatShare(errorFraction)} `;
-  return `${share}of ${formatNumber(completed + errors)}`;
-}
-
-function cpuNote({ server: { cpuUsPerOp, cpuUsPerOpFromMetrics } }: TargetSummary): string {
-  if (cpuUsPerOp === null) return 'unknown';
-  const ratio = (cpuUsPerOpFromMetrics ?? 0) / cpuUsPerOp;
-  const same = cpuUsPerOpFromMetrics === null || (ratio > 0.9 && ratio < 1.1);
-  return same
-    ? 'per operation'
-    : `per operation; the server's own metrics report ${microseconds(cpuUsPerOpFromMetrics)}`;
+/** Where a threshold comes from. The catalogue and the JSON output say `own` for a threshold that this project chose. */
+export function sourceName(source: string): string {
+  return source.replace(/(?<=^|; )own\b/g, 'quorumbench');
 }
 
 const metricNames: Readonly<Record<string, string>> = {

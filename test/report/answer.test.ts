@@ -1,20 +1,11 @@
-/** The first screen: one answer, few facts, one picture; all else is folded. In a terminal, tables that fit. */
-import { describe, expect, it } from 'vitest';
+/** The headline, the advice and the names in a report, and the width of its tables in a terminal. */
+import { expect, it } from 'vitest';
 import { headline } from '../../src/report/answer-html.ts';
 import { renderHtml } from '../../src/report/html.ts';
 import { shortLabels } from '../../src/report/words.ts';
 import { reportOf, sampleReport } from '../tools/sample-report.ts';
 import { sampleResult, scenarios } from '../tools/sample-result.ts';
 import { renderText } from '../tools/sample-report.ts';
-
-describe.each(scenarios)('the report of %s', (scenario) => {
-  const [open = ''] = renderHtml(sampleReport(scenario)).split('<details class="part">');
-
-  it('has one answer and one picture before all that is folded', () => {
-    expect([...open.matchAll(/<h1>/g)]).toHaveLength(1);
-    expect([...open.matchAll(/<svg class="wide"/g)]).toHaveLength(1);
-  });
-});
 
 it('has tables of up to 80 columns, with names of any length', () => {
   const result = sampleResult('pass');
@@ -57,7 +48,7 @@ it('advises to change nothing but the other programs when they took much of the 
   expect(/<p>([^<]+)<\/p>/.exec(next)?.[1]).toBe('Stop other processes on this host, and repeat the run.');
 });
 
-it('names the second time of a load once more', () => {
+it('labels the automatic retry of a load', () => {
   const result = sampleResult('pass');
   const [target] = result.targets;
   const twice = { ...result, targets: [target!, { ...target!, name: 'etcd, once more', confirms: 'etcd' }] };

@@ -60,6 +60,7 @@ it('has a row for each part of a load', () => {
 
 describe('the page', () => {
   const page = pageOf('slow-disk');
+  const timeline = page.slice(page.indexOf('<div class="timeline">'), page.indexOf('<h2>Thresholds'));
 
   it('is the same when it is rendered again, which changes nothing', () => {
     const input = sampleReport('slow-disk');
@@ -81,8 +82,9 @@ describe('the page', () => {
     expect(headings).toEqual([
       'What to do next',
       'Key metrics',
-      'Thresholds',
       'Timeline',
+      'Thresholds',
+      'More charts',
       'Latency by percentile',
       'Load generator health',
       'Latency and service time',
@@ -98,20 +100,18 @@ describe('the page', () => {
     const strips = [...page.matchAll(/<figure class="strip"/g)].length;
     expect([...page.matchAll(/<svg class="wide"/g)]).toHaveLength(strips);
     expect([...page.matchAll(/<svg class="narrow"/g)]).toHaveLength(strips);
-    const timeline = page.slice(page.indexOf('<div class="timeline">'), page.indexOf('Latency by percentile'));
     const label = /text-anchor="middle"[^>]*translate\(([\d.]+) [\d.]+\)"[^>]*>(\d+:\d\d)</g;
     const drawings = timeline.split('<svg class="wide"').slice(1);
     const axes = drawings.map((svg) =>
       [...svg.split('</svg>')[0]!.matchAll(label)].map(([, x, text]) => `${text} at ${x}`).join(),
     );
     expect(axes[0]).toContain('0:10 at');
-    expect(axes).toHaveLength(8);
+    expect(axes).toHaveLength(6);
     expect(new Set(axes).size).toBe(1);
   });
 
   it('marks the new leaders in every strip and names them once per drawing', () => {
-    const timeline = page.slice(page.indexOf('<div class="timeline">'), page.indexOf('Latency by percentile'));
-    expect([...timeline.matchAll(/stroke="var\(--leader\)"/g)]).toHaveLength(8 * 2 * 2);
+    expect([...timeline.matchAll(/stroke="var\(--leader\)"/g)]).toHaveLength(6 * 2 * 2);
     expect([...timeline.matchAll(/>new leader</g)]).toHaveLength(2 * 2);
   });
 
@@ -264,8 +264,8 @@ describe('a cluster that lost a member', () => {
   it('names the member of each line', () => {
     const strips = page
       .split('<figure class="strip"')
-      .filter((strip) => /<h3>(Members|WAL fsync|Backend commit)</.test(strip));
-    expect(strips).toHaveLength(4); // the first screen has one of them
+      .filter((strip) => /<h3>(Members|WAL fsync latency|Backend commit latency)</.test(strip));
+    expect(strips).toHaveLength(3);
     for (const strip of strips)
       for (const name of ['10.0.0.5', '10.0.0.6', '10.0.0.7']) expect(strip).toContain(`>${name}</text>`);
   });

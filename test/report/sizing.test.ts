@@ -1,7 +1,8 @@
 /** The first screen of a search. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Probe } from '../../src/bench/result/result.ts';
-import { sizingOf, sizingSection } from '../../src/report/sizing.ts';
+import { searchChart } from '../../src/report/charts/search-chart.ts';
+import { sizingOf, sizingSection, trialsSection } from '../../src/report/sizing.ts';
 import { reportOf } from '../tools/sample-report.ts';
 import { sampleResult } from '../tools/sample-result.ts';
 
@@ -32,4 +33,25 @@ it.each([
   expect(text).toContain(`<h1>1,000 nodes: ${says}`);
   expect(text).toContain('1,000 &lt;nodes&gt;');
   expect(text.match(/<tr class="is-fail"/g)).toHaveLength(red);
+});
+
+describe('a rate search that passed at one rate and failed at two', () => {
+  const at = (ratePerSec: number, holds: boolean): Probe => ({ ...whole(0, holds), value: undefined, ratePerSec });
+  const probes = [{ ...at(400, false), confirms: undefined }, at(200, false), at(150, true)];
+  const search = { goal: { p99Ms: 30, errorFraction: 0.001, probeMs: 5_000 }, probes };
+  const input = reportOf({ ...sampleResult('pass'), search });
+
+  it('is not green, and names the failed rate and the goal', () => {
+    const [banner, rest] = sizingSection(sizingOf(input)!, input).text.split('</section>');
+    expect(banner).toContain('class="verdict unsure"');
+    expect(banner).toContain('MEASURED');
+    expect(banner).toContain('failed at 200/s');
+    expect(rest).toMatch(/at most 30\sms/);
+  });
+
+  it('marks each failed rate in the chart and in the table', () => {
+    const [wide] = searchChart(search)!.text.split('</svg>');
+    expect(wide!.match(/fill="var\(--(?:pass|fail)/g)?.map((fill) => fill.slice(-4))).toEqual(['fail', 'fail', 'pass']);
+    expect(trialsSection(input)!.text.match(/(?<=is-)(?:pass|fail)/g)).toEqual(['fail', 'fail', 'pass']);
+  });
 });

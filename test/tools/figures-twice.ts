@@ -48,7 +48,8 @@ export async function figuresTwice(
 const names: Readonly<Record<string, string>> = {
   ...{ achieved: 'rate', served: 'rate', 'puts/s': 'rate', 'requests/s': 'rate', rate: 'rate' },
   ...{ p50: 'p50', p90: 'p90', p99: 'p99', 'p99.9': 'p99.9', slowest: 'slowest', errors: 'errors', failed: 'errors' },
-  ...{ mean: 'mean', 'std. deviation': 'std. deviation', 'worst fsync': 'worst fsync' },
+  ...{ throughput: 'rate', 'p50 latency': 'p50', 'p99 latency': 'p99', 'p99.9 latency': 'p99.9' },
+  ...{ 'max latency': 'slowest', mean: 'mean', 'std. deviation': 'std. deviation', 'worst fsync': 'worst fsync' },
 };
 
 function seen(who: string, title: string, value: string, place: string): readonly Seen[] {
@@ -87,6 +88,10 @@ function ofPage(input: ReportInput): readonly Seen[] {
     if (titles.includes('phase') || titles.includes('operation')) return [];
     if (/^(?:target|variant|run)$/.test(titles[0] ?? ''))
       return rows.flatMap((cells) => cells.slice(1).flatMap((cell, i) => seen(cells[0]!, titles[i + 1]!, cell, place)));
+    if (titles[0] === 'metric')
+      return rows.flatMap(([name = '', ...cells]) =>
+        cells.flatMap((cell, i) => seen(titles[i + 1]!, name, cell, place)),
+      );
     const ofLatency = only !== null && titles[1]?.startsWith('latency') === true;
     return ofLatency ? rows.flatMap(([name = '', cell = '']) => seen(only, name, cell, place)) : [];
   });

@@ -46,7 +46,7 @@ export interface Limit {
 
 /** A value for a logarithmic axis that leaves room for the limit's name above its line. */
 export function withRoomForName({ value }: Limit): number {
-  return value * 1.2;
+  return value * 2.5;
 }
 
 export function limitLine({ value, name, atEnd = false }: Limit): EChartsCoreOption {

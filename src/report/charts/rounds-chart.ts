@@ -151,7 +151,7 @@ function valueAxis(layout: Layout, { min, max, format }: Scale): EChartsCoreOpti
     interval: niceStep((max - min) / (layout.narrow ? 3 : 6)),
     axisLine: { show: true, lineStyle: { color: 'var(--axis)' } },
     axisTick: { show: false },
-    axisLabel: { ...text, formatter: format, hideOverlap: true },
+    axisLabel: { ...text, formatter: format, hideOverlap: true, showMaxLabel: false },
     splitLine: { show: true, lineStyle: { color: 'var(--hairline)' } },
   };
 }

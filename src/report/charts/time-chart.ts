@@ -182,7 +182,7 @@ function spanSeries(spans: readonly Away[], { frame, layout, max, tint, ink }: S
 /** Room for the names of marks. */
 function topPx({ namesMarks, frame }: TimePlace): number {
   if (!namesMarks) return 8;
-  return frame.marks.some(({ above }) => above === true) ? 20 + rowPx : 20;
+  return frame.events.length > 0 ? 20 + rowPx : 20;
 }
 
 function shadedAreas(frame: TimeFrame, layout: Layout, named: boolean): EChartsCoreOption {
@@ -214,5 +214,5 @@ function warmUpNames({ warmUps, endSec }: TimeFrame, layout: Layout): readonly N
 
 function marksOf(frame: TimeFrame, layout: Layout, named: boolean): readonly EChartsCoreOption[] {
   const taken = warmUpNames(frame, layout).filter(({ name }) => name !== '');
-  return markLines(frame.marks, named ? { layout, endSec: frame.endSec, taken } : null);
+  return markLines([...frame.events, ...frame.leaderChanges], named ? { layout, endSec: frame.endSec, taken } : null);
 }

@@ -6,13 +6,13 @@ import type { TargetCurves } from '../../bench/result/run-summary.ts';
 import type { TargetVerdict } from '../../checks/verdict.ts';
 import { statusIcon } from '../icons.ts';
 import { html, type Markup, prose } from '../markup.ts';
-import { num, part, table } from '../page-parts.ts';
+import { num, type Section, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
 import { duration, unknown } from '../words.ts';
 import { targetHeading } from './figures.ts';
 
 /** Nothing for a load without events. */
-export function drillSection({ result, summaries, curves, verdict }: ReportInput): Markup | null {
+export function drillSection({ result, summaries, curves, verdict }: ReportInput, section: Section): Markup | null {
   if (result.workload.events.length === 0) return null;
   const ofTargets = curves.map((each, i) => {
     if (result.targets[i]?.confirms !== undefined) return null; // a confirmation has no events
@@ -26,7 +26,7 @@ export function drillSection({ result, summaries, curves, verdict }: ReportInput
       </p>`;
     return [targetHeading(summaries, summaries[i]!), events, which, dataFindings(verdict.targets[i]!)];
   });
-  return part('Drill', html`<p class="lead">All acknowledged writes are read back after the load.</p>`, ofTargets);
+  return section('Drill', html`<p class="lead">All acknowledged writes are read back after the load.</p>`, ofTargets);
 }
 
 const columns = [

@@ -1,33 +1,30 @@
 /** The key figures of each target, and how well the load generator kept up. */
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../../bench/result/run-summary.ts';
-import { html, type Markup } from '../markup.ts';
-import { num, part, table } from '../page-parts.ts';
+import { html, type Markup, prose } from '../markup.ts';
+import { num, part, type Section, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import {
-  duration,
-  type KeyFigure,
-  keyFigures,
-  microseconds,
-  phaseCells,
-  phaseTitles,
-  targetName,
-  unknown,
-} from '../words.ts';
+import { duration, microseconds, phaseCells, phaseTitles, targetName, unknown } from '../words.ts';
+import { type KeyFigure, keyFigures } from './key-figures.ts';
 
-/** Rate, latencies, errors and CPU of each target. */
-export function figuresSection({ summaries }: ReportInput): Markup {
-  const closed = summaries.every((summary) => summary.model === 'closed');
-  const lead = closed
-    ? 'This load is a closed loop: each client sends its next request as soon as it receives a response.'
-    : 'Latency is measured from the time a request was scheduled. Service time is measured from the time it was actually sent.';
-  return part(
-    'Key metrics',
-    html`<p class="lead">${lead}</p>`,
-    figuresOf(summaries, keyFigures),
+/** Null if no request was measured. */
+export function figuresSection({ result, summaries, curves, verdict }: ReportInput, section: Section): Markup | null {
+  if (summaries.every(({ completed, errors }) => completed + errors === 0)) return null;
+  const figures = figuresOf(summaries, (summary) => {
+    const { shownRound } = curves[summaries.indexOf(summary)]!;
+    return keyFigures(summary, result.rounds[shownRound]?.server);
+  });
+  const lead = result.search === undefined ? undefined : verdict.recommendation?.lead;
+  return section('Key metrics', lead !== undefined && html`<p class="lead">${lead}</p>`, figures);
+}
+
+/** Null for a workload with one phase and one operation. */
+export function breakdownSection({ summaries }: ReportInput): Markup | null {
+  const tables = [
     partsTable(summaries, 'phase', ({ phases }) => phases),
     partsTable(summaries, 'operation', ({ operations }) => operations),
-  );
+  ];
+  return tables.every((each) => each === null) ? null : part('Phases and operations', tables);
 }
 
 /** The phases or the operations of a load that has several. */
@@ -49,7 +46,7 @@ function partsTable(
     html`${part.name}${conflictNote(part)}`,
     ...phaseCells(part).slice(hidden),
   ]);
-  return html`<h3>By ${what}</h3>
+  return html`<h3 class="target">By ${what}</h3>
     ${table(columns, cells)}`;
 }
 
@@ -58,19 +55,20 @@ function conflictNote(part: PhaseSummary | OperationSummary): Markup | null {
   return html`<span class="below">${formatCount(part.conflicts, 'conflict')}, retried</span>`;
 }
 
-/** A list for one target, and a table with a row for each of several. */
+/** A list for one target, and a table with a column for each of several. */
 function figuresOf(
   summaries: readonly TargetSummary[],
   of: (summary: TargetSummary) => readonly KeyFigure[],
   kind: '' | 'small' = '',
 ): Markup {
   if (summaries.length === 1) return figureList(of(summaries[0]!), kind);
-  const titles = [...new Set(summaries.flatMap((summary) => of(summary).map(({ label }) => label)))];
-  const rows = summaries.map((summary) => {
-    const values = new Map(of(summary).map(({ label, value }) => [label, value]));
-    return [targetName(summary.label), ...titles.map((title) => values.get(title) ?? unknown)];
-  });
-  return table(['target', ...titles.map((title) => num(title))], rows);
+  const all = summaries.map(of);
+  const labels = [...new Set(all.flat().map(({ label }) => label))];
+  const rows = labels.map((label) => [
+    label,
+    ...all.map((figures) => figures.find((each) => each.label === label)?.value ?? unknown),
+  ]);
+  return table(['metric', ...summaries.map(({ label }) => num(targetName(label)))], rows, 'tight side-by-side');
 }
 
 /** The target's name, where there are several to tell apart. */
@@ -85,11 +83,11 @@ export function targetHeading(
 function figureList(figures: readonly KeyFigure[], kind: '' | 'small' = ''): Markup {
   return html`<dl class="figures ${kind}">
     ${figures.map(
-      ({ label, value, note }) =>
+      ({ label, value, note, isBad = false }) =>
         html`<div>
           <dt>${label}</dt>
-          <dd class="${label === 'errors' && value !== '0' ? 'bad' : ''}">
-            ${value}${note !== '' && html`<span class="note" style="display:block">${note}</span>`}
+          <dd class="${isBad ? 'bad' : ''}">
+            ${value}${note !== '' && html`<span class="note" style="display:block">${prose(note)}</span>`}
           </dd>
         </div>`,
     )}
@@ -118,7 +116,7 @@ function healthFigures(summary: TargetSummary): readonly KeyFigure[] {
       note: generator.gcPauseMsTotal === null ? '' : `${duration(generator.gcPauseMsTotal)} in total`,
     },
     {
-      label: 'CPU per operation',
+      label: 'CPU per request',
       value: microseconds(generator.cpuUsPerOp),
       note: generator.cpuCores === null ? '' : `${formatNumber(generator.cpuCores)} cores`,
     },

@@ -3,7 +3,7 @@ import { formatDurationMs } from '../../base/duration.ts';
 import type { RunResult, TargetInfo } from '../../bench/result/result.ts';
 import type { TargetVerdict, VerdictWord } from '../../checks/verdict.ts';
 import { sentence } from '../answer-words.ts';
-import { commandLine, html, type Markup } from '../markup.ts';
+import { commandLine, flowingText, html, type Markup } from '../markup.ts';
 import type { ReportInput } from '../report-input.ts';
 import { parameterWords, roundsRan, unique } from '../words.ts';
 
@@ -71,20 +71,24 @@ const generatorChecks = new Set([
   'event-loop-lag',
 ]);
 
-/** What to do about the difference, or else the remedies, and then the suggested command. */
-export function nextSteps({ verdict }: ReportInput): Markup | null {
-  const { remedy, names, recommendation, targets } = verdict;
-  const advice =
-    remedy !== undefined
-      ? [sentence(remedy, names)]
-      : verdict.verdict === 'PASS' || recommendation !== null
-        ? []
-        : unique(targets.flatMap((target) => remedies(target, verdict.verdict))).slice(0, 2);
-  if (advice.length === 0 && verdict.next === null) return null;
+/** The advice, followed by the suggested command. */
+export function nextSteps(input: ReportInput): Markup | null {
+  const advice = adviceOf(input);
+  const { next } = input.verdict;
+  if (advice.length === 0 && next === null) return null;
   return html`<div class="next">
     <h2>What to do next</h2>
-    ${advice.map((each) => html`<p>${each}</p>`)} ${verdict.next !== null && commandLine(verdict.next)}
+    ${advice.map((each) => html`<p>${flowingText(each)}</p>`)} ${next !== null && commandLine(next)}
   </div>`;
+}
+
+/** What to do about a difference between targets, or else the remedies for a run that did not pass. */
+export function adviceOf({
+  verdict: { verdict, remedy, names, recommendation, targets },
+}: ReportInput): readonly string[] {
+  if (remedy !== undefined) return [sentence(remedy, names)];
+  if (verdict === 'PASS' || recommendation !== null) return [];
+  return unique(targets.flatMap((target) => remedies(target, verdict))).slice(0, 2);
 }
 
 /**

@@ -9,17 +9,17 @@ import type { ReportInput } from '../report-input.ts';
 import { targetHeading } from './figures.ts';
 import { latencyLimits } from './strip.ts';
 
-/** From the sixth on they share the last. */
-const colors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
+/** Further targets share the last color. */
+export const targetColors = ['--c1', '--c2', '--c3', '--c4', '--c5'];
 
 /** Of a target, or of a member in the timeline: the same in all charts. */
 export function targetColor(index: number): string {
-  return colors[Math.min(index, colors.length - 1)]!;
+  return targetColors[Math.min(index, targetColors.length - 1)]!;
 }
 
 /** The curve of every target; nothing when nothing was measured. */
 export function percentileSection(input: ReportInput): Markup | null {
-  const figure = percentileFigure(input, 'percentiles');
+  const figure = percentileFigure(input);
   if (figure === null) return null;
   const isOpen = input.summaries.length === 1 && input.summaries[0]!.model !== 'closed';
   const wait = isOpen && 'A gap between latency and service time means that requests waited before they were sent.';
@@ -30,13 +30,13 @@ export function percentileSection(input: ReportInput): Markup | null {
   );
 }
 
-export function percentileFigure(input: ReportInput, id: string): Markup | null {
+function percentileFigure(input: ReportInput): Markup | null {
   const lines = input.curves
     .flatMap((curves, i) => targetLines(input, curves, i))
     .filter((line) => line.points.length > 0);
   if (lines.length === 0) return null;
   const limits = latencyLimits(input.result.workload.thresholds);
-  return percentileChart({ id, label: 'Latency by percentile', lines, limits, marks: marksOf(input) });
+  return percentileChart({ id: 'percentiles', label: 'Latency by percentile', lines, limits, marks: marksOf(input) });
 }
 
 /** Only one target has room for them. */
@@ -70,7 +70,7 @@ export function comparisonSection({ summaries, verdict }: ReportInput): Markup |
   const closed = summaries.every((summary) => summary.model === 'closed');
   if (closed && verdict.targets.every((target) => target.oldTool.length === 0)) return null;
   const lead =
-    'Latency is measured from the time a request was scheduled. A tool that measures from the actual send misses the time that requests wait in its own queue (coordinated omission).';
+    'Latency is measured from the time a request was scheduled. A tool that measures from the actual send reports only the service time, and misses the time that requests wait in its own queue (coordinated omission).';
   const ofTargets = summaries.map((summary, i) => [
     targetHeading(summaries, summary),
     html`<div class="columns">${waysTable(summary)}${oldTool(verdict.targets[i]?.oldTool ?? [])}</div>`,

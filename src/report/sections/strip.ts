@@ -11,7 +11,7 @@ import type { Markup } from '../markup.ts';
 
 /** One chart of the timeline, with its heading. */
 export interface Strip {
-  /** Only of those that may be the picture of the answer. */
+  /** Set for the charts that may be shown without a click. */
   readonly id?: StripId;
   readonly title: string;
   readonly unit: string;
@@ -23,7 +23,8 @@ export interface Strip {
   readonly notes?: readonly string[];
 }
 
-export type StripId = 'throughput' | 'failures' | 'members' | 'latency' | 'disk';
+export type StripId =
+  'latency' | 'events' | 'throughput' | 'failures' | 'members' | 'leader' | 'fsync' | 'commit' | 'database';
 
 /** What the charts of one target need to know. */
 export interface StripInput {

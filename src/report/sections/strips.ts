@@ -1,6 +1,6 @@
-/** The charts of a timeline, from the load down to the disk. Null: there is nothing to show. */
+/** The charts of a timeline, from the client's view down to the host. A chart without data is left out. */
 import { maxOf } from '../../base/extremes.ts';
-import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
+import { formatNumber, formatShare } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
 import { withRoomForName, type Line, type Point } from '../charts/line.ts';
@@ -11,6 +11,7 @@ import {
   eventPoints,
   hasValues,
   hostPoints,
+  leadSpans,
   percentilePoints,
   positive,
   ratePoints,
@@ -25,17 +26,20 @@ import { rateScale, type Strip, type StripInput, whereNotZero } from './strip.ts
 export function stripsOf(input: StripInput): readonly Strip[] {
   const { round } = input;
   const strips = [
+    latencyStrip(input),
+    eventStrip(round),
     throughputStrip(round),
     failureStrip(round),
     membersStrip(input),
-    latencyStrip(input),
-    eventStrip(round),
-    ...diskLatencyStrips(round),
+    diskLatencyStrip(round, walFsync),
+    diskLatencyStrip(round, backendCommit),
+    databaseStrip(round),
+    leaderStrip(round),
     proposalsStrip(round),
     memberCpuStrip(round),
     cpuStrip(input),
     diskStrip(round),
-    databaseStrip(round),
+    memoryStrip(round),
   ];
   return strips.filter((strip) => strip !== null);
 }
@@ -57,23 +61,28 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
   const latencies = linesOf((round) => positive(bucketPoints(round, (bucket) => bucket.p99Ms)));
   const events = linesOf((round) => positive(eventPoints(round, (bucket) => bucket.p99Ms)));
   const syncs = linesOf((round) => positive(largest(serverPoints(round, (sample) => sample.walFsyncP99Ms))));
+  const sizes = linesOf((round) => largest(serverPoints(round, (sample) => sample.dbSizeBytes)));
   const { max, cut } = rateScale(rates.flatMap(({ points }) => valuesOf(points)));
-  const logStrip = (title: string, unit: string, lines: readonly Line[]): readonly Strip[] => {
+  const logStrip = (words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null => {
     const yAxis = logAxis(valuesOf(...lines.map(({ points }) => points)), latencyLabel);
-    return lines.length === 0 ? [] : [lineStrip({ title, unit, format: 'ms' }, { lines, yAxis, height: 190 })];
+    return lines.length === 0 ? null : lineStrip({ ...words, format: 'ms' }, { lines, yAxis, height: 160 });
   };
-  return [
+  const strips = [
+    logStrip({ id: 'latency', title: 'Latency', unit: 'p99, log scale' }, latencies),
+    logStrip({ id: 'events', title: 'Watch event latency', unit: 'p99 over all watchers, log scale' }, events),
     lineStrip(
-      { title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
-      { lines: rates, yAxis: linearAxis({ max: max * 1.02, format: countLabel }), height: 190 },
+      { id: 'throughput', title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
+      { lines: rates, yAxis: linearAxis({ max: max * 1.02, format: countLabel }) },
     ),
-    ...logStrip('Latency', 'p99, log scale', latencies),
-    ...logStrip('Event latency', 'p99 over all watchers, log scale', events),
-    ...logStrip('WAL fsync', 'p99 of the slowest member, log scale', syncs),
+    logStrip({ id: 'fsync', title: walFsync.title, unit: 'p99 of the slowest member, log scale' }, syncs),
+    bytesStrip({ id: 'database', title: 'Database size', unit: 'of the largest member' }, sizes),
   ];
+  return strips.filter((strip) => strip !== null);
 }
 
-function lineStrip(words: Pick<Strip, 'id' | 'title' | 'unit' | 'format'>, lineChartSpec: LineChart): Strip {
+type StripHeading = Pick<Strip, 'id' | 'title' | 'unit' | 'format'>;
+
+function lineStrip(words: StripHeading, lineChartSpec: LineChart): Strip {
   return { ...words, lines: lineChartSpec.lines, draw: (place) => lineChart(place, lineChartSpec) };
 }
 
@@ -88,7 +97,7 @@ function throughputStrip(round: RoundResult): Strip {
     : [achieved];
   return lineStrip(
     { id: 'throughput', title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
-    { lines, yAxis: linearAxis({ max: max * 1.02, format: countLabel }), height: 190 },
+    { lines, yAxis: linearAxis({ max: max * 1.02, format: countLabel }), height: 120 },
   );
 }
 
@@ -131,7 +140,7 @@ function latencyStrip({ round, limits }: StripInput): Strip {
       ],
       yAxis: logAxis([...values, ...limits.map(withRoomForName)], latencyLabel),
       limits,
-      height: 240,
+      height: 190,
     },
   );
 }
@@ -147,11 +156,12 @@ function eventStrip(round: RoundResult): Strip | null {
   if (values.length === 0) return null;
   return lineStrip(
     {
-      title: 'Event latency',
+      id: 'events',
+      title: 'Watch event latency',
       unit: 'from the scheduled time of a put until a watcher receives its event, log scale',
       format: 'ms',
     },
-    { lines, yAxis: logAxis(values, latencyLabel), height: 190 },
+    { lines, yAxis: logAxis(values, latencyLabel) },
   );
 }
 
@@ -162,27 +172,30 @@ function typicalCount(round: RoundResult): number {
   return filled[filled.length >> 1] ?? 0;
 }
 
-/** A single server has both in one chart. A cluster has a chart for each, with a line per member. */
-function diskLatencyStrips(round: RoundResult): readonly (Strip | null)[] {
-  const fsync = perMember(round, 'fsync', '--c1', ({ walFsyncP99Ms: ms }) => (ms === 0 ? null : ms));
-  const commit = perMember(round, 'commit', '--c2', ({ backendCommitP99Ms: ms }) => (ms === 0 ? null : ms));
-  if (round.server.series.length < 2)
-    return [diskLatencyStrip('Disk latency reported by the server', 10, [...commit, ...fsync])];
-  return [diskLatencyStrip('WAL fsync', 10, fsync), diskLatencyStrip('Backend commit', 25, commit)];
-}
+/** `limitMs` is the p99 that etcd's documentation recommends. */
+const walFsync = { id: 'fsync', title: 'WAL fsync latency', field: 'walFsyncP99Ms', limitMs: 10 } as const;
+const backendCommit = {
+  id: 'commit',
+  title: 'Backend commit latency',
+  field: 'backendCommitP99Ms',
+  limitMs: 25,
+} as const;
 
-function diskLatencyStrip(title: string, limitMs: number, lines: readonly Line[]): Strip | null {
+function diskLatencyStrip(
+  round: RoundResult,
+  { id, title, field, limitMs }: typeof walFsync | typeof backendCommit,
+): Strip | null {
+  const lines = perMember(round, 'p99', '--c2', (sample) => sample[field] || null); // a log axis has no 0
   const values = valuesOf(...lines.map((line) => line.points));
   if (values.length === 0) return null;
   const limits = maxOf(values) >= limitMs / 3 ? [{ value: limitMs, name: '' }] : [];
   const dotted = limits.length > 0 ? `; dotted line: etcd's recommended limit of ${limitMs} ms` : '';
   return lineStrip(
-    { id: 'disk', title, unit: `p99 per scrape interval, log scale${dotted}`, format: 'ms' },
+    { id, title, unit: `p99 per scrape interval, log scale${dotted}`, format: 'ms' },
     {
       lines,
       yAxis: logAxis([...values, ...limits.map((limit) => limit.value / 1.5)], latencyLabel),
       limits,
-      height: 150,
     },
   );
 }
@@ -254,25 +267,44 @@ function diskStrip(round: RoundResult): Strip | null {
 }
 
 function databaseStrip(round: RoundResult): Strip | null {
-  const memory = largest(serverPoints(round, (sample) => sample.rssBytes));
-  const database = largest(serverPoints(round, (sample) => sample.dbSizeBytes));
-  const values = valuesOf(memory, database);
-  if (values.length === 0) return null;
-  const members = round.server.series.length;
-  return lineStrip(
-    {
-      title: 'Memory and database size',
-      unit: members < 2 ? 'bytes' : `bytes, for the largest of ${formatCount(members, 'member')}`,
-      format: 'bytes',
-    },
-    {
-      lines: [
-        { name: 'memory', points: memory, color: '--c4' },
-        { name: 'database', points: database, color: '--c3' },
-      ],
-      yAxis: bytesAxis(maxOf(values, 1)),
-    },
-  );
+  const lines = perMember(round, 'size', '--c3', (sample) => sample.dbSizeBytes);
+  return bytesStrip({ id: 'database', title: 'Database size', unit: 'including free pages' }, lines);
+}
+
+function memoryStrip(round: RoundResult): Strip | null {
+  const lines = perMember(round, 'RSS', '--c4', (sample) => sample.rssBytes);
+  return bytesStrip({ title: 'Server memory', unit: 'resident set size' }, lines);
+}
+
+function bytesStrip(words: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
+  if (lines.length === 0) return null;
+  const max = maxOf(valuesOf(...lines.map(({ points }) => points)), 1);
+  return lineStrip({ ...words, format: 'bytes' }, { lines, yAxis: bytesAxis(max), height: 110 });
+}
+
+/** A row for each member that was the leader, with a bar for each of its terms. */
+function leaderStrip(round: RoundResult): Strip | null {
+  const terms = round.server.series.map(({ endpoint }) => leadSpans(round, endpoint));
+  const leaders = terms.filter((spans) => spans.length > 0);
+  if (leaders.length === 0) return null;
+  const bars = terms.map((spans) => {
+    const row = leaders.length - leaders.indexOf(spans) - 0.5;
+    return spans.flatMap(({ fromSec, toSec }): Point[] => [
+      [fromSec, row],
+      [toSec, row],
+      [toSec, null],
+    ]);
+  });
+  const lines = memberLines(round, bars).map((line) => ({ ...line, width: 8 }));
+  const yAxis = { type: 'value', min: 0, max: leaders.length, show: false };
+  return {
+    id: 'leader',
+    title: 'Leader',
+    unit: 'which member was the leader',
+    format: 'number',
+    lines: lines.map((line) => ({ ...line, points: [] })), // a row number is no value to show under the pointer
+    draw: (place) => lineChart(place, { lines, yAxis, height: 36 + 16 * leaders.length }),
+  };
 }
 
 /** A line per member, with its name and colour. A single server's line has those of the metric. */

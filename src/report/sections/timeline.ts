@@ -1,116 +1,173 @@
-/** What happened when, in the round with the most usual rate: charts with one time axis. */
-import { formatBytes, formatCount, formatNumber } from '../../base/figures.ts';
+/**
+ * Charts of one round on a shared time axis. The key charts are visible when the page opens, and the others are
+ * collapsed. Of several rounds, the one whose throughput is closest to the mean is shown.
+ */
+import { formatBytes, formatList, formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
-import type { TargetCurves } from '../../bench/result/run-summary.ts';
 import type { MemberSummary, SeriesSummary } from '../../bench/result/server-summary.ts';
 import type { Point } from '../charts/line.ts';
 import { type Layouts, layoutsFor } from '../charts/svg.ts';
 import type { TimePlace } from '../charts/time-chart.ts';
 import { html, jsonBlock, type Markup, type MarkupValue } from '../markup.ts';
-import { num, part, table } from '../page-parts.ts';
+import { num, openPart, part, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import { hasPreload, timeFrame } from '../timeline-series.ts';
+import { hasPreload, serverPoints, type TimeFrame, timeFrame, valuesOf } from '../timeline-series.ts';
 import { duration, memberNames, shortLabels, targetName, unknown } from '../words.ts';
-import { targetColor } from './percentiles.ts';
+import { targetColor, targetColors } from './percentiles.ts';
 import { latencyLimits, type Strip, type StripId } from './strip.ts';
 import { overlaidStrips, stripsOf } from './strips.ts';
 
-/** Several targets in the same charts, and then each by itself. */
-export function timelineSection(input: ReportInput): Markup {
-  const several = input.curves.length > 1;
-  const ofTargets = input.curves.map((curves, i) => {
-    const own = targetTimeline(input, curves, i);
-    if (!several) return own;
-    return html`<details class="own">
-      <summary>${targetName(input.summaries[i]!.label)}</summary>
-      ${own}
-    </details>`;
-  });
-  const lead = html`<p class="lead">${leadWords(input)}</p>`;
-  return part('Timeline', lead, several && overlaidTimeline(input), ofTargets);
+/** `key` is visible when the page opens, and `more` is collapsed. */
+export function timelineSections(input: ReportInput): { readonly key: Markup | null; readonly more: Markup | null } {
+  const timelines = input.curves.flatMap((_, i) => timelineOf(input, i) ?? []);
+  const [first] = timelines;
+  if (first === undefined) return { key: null, more: null };
+  if (input.curves.length === 1) {
+    const ids = keyStripIds(input, first);
+    const key = first.strips.filter(({ id }) => id !== undefined && ids.includes(id));
+    const more = first.strips.filter((strip) => !key.includes(strip) && strip.id !== 'leader');
+    return {
+      key: openPart('Timeline', legend(timelines), drawTimeline(key, first.frame, 'key'), missingNotes(first)),
+      more: more.length === 0 ? null : part('More charts', drawTimeline(more, first.frame, 'more'), memberTable(first)),
+    };
+  }
+  const overlaid = [legend(timelines), overlaidTimeline(input, timelines)];
+  const separate = timelines.map(
+    (each) =>
+      html`<details class="own">
+        <summary>${each.label}</summary>
+        ${legend([each])} ${drawTimeline(each.strips, each.frame, `t${each.index}`)} ${missingNotes(each)}
+        ${memberTable(each)}
+      </details>`,
+  );
+  // Lines that share a color cannot be read at a glance.
+  if (input.curves.length > targetColors.length) return { key: null, more: part('Timeline', overlaid, separate) };
+  return { key: openPart('Timeline', overlaid), more: part('Timeline of each target', separate) };
 }
 
-/** The first of these charts that the run of a single target has. */
-export function timelinePicture(input: ReportInput, ids: readonly StripId[]): Markup | null {
-  const { result, curves } = input;
-  const round = result.rounds[curves[0]?.shownRound ?? -1];
-  if (round === undefined) return null;
-  const strips = targetStrips(input, round, curves[0]!.shownRound);
-  const strip = ids.flatMap((id) => strips.find((each) => each.id === id) ?? [])[0];
-  if (strip === undefined) return null;
-  const frame = timeFrame(round, curves[0]!, hasPreload(result.workload));
-  const layouts = layoutsFor(strip.lines.map(({ name }) => name));
-  return drawStrip(result.workload.events.length > 0 ? { ...strip, notes: [] } : strip, {
-    frame,
-    layouts,
-    id: 'answer',
-    namesMarks: true,
-  });
+/** The round that is shown for one target. */
+interface Timeline {
+  /** Of the target, in `result.targets`. */
+  readonly index: number;
+  readonly label: string;
+  readonly round: RoundResult;
+  readonly roundCount: number;
+  readonly frame: TimeFrame;
+  readonly strips: readonly Strip[];
+  readonly members: readonly MemberSummary[];
 }
 
-/** The round with the most usual rate of each target. */
-function overlaidTimeline({ result, summaries, curves }: ReportInput): Markup {
-  const labels = shortLabels(result, summaries);
-  const shown = curves.flatMap((each, i) => {
-    const round = result.rounds[each.shownRound];
-    return round === undefined
-      ? []
-      : [
-          {
-            name: labels[i]!,
-            color: targetColor(i),
-            round,
-            frame: timeFrame(round, each, hasPreload(result.workload)),
-          },
-        ];
-  });
-  const strips = overlaidStrips(shown);
-  const [first] = shown;
-  if (first === undefined) return html`<p class="lead">No round was run.</p>`;
-  const endSec = Math.max(...shown.map(({ frame }) => frame.endSec));
-  const frame = { endSec, warmUps: first.frame.warmUps, stalls: [], marks: [] };
-  const layouts = layoutsFor(labels);
-  return html`<div class="timeline">
-    ${cursorData(strips, layouts, endSec)}
-    ${strips.map((strip, i) => drawStrip(strip, { frame, layouts, id: `all${i}`, namesMarks: i === 0 }))}
-  </div>`;
-}
-
-function leadWords({ result, curves }: ReportInput): string {
-  const hasWarmUp = result.workload.phases.some((phase) => phase.warmUp);
-  const hasStalls = curves.some(({ shownRound }) => (result.rounds[shownRound]?.network?.stalls.length ?? 0) > 0);
-  return [
-    'All charts have the same time axis.',
-    ...(hasWarmUp ? ['The shaded warm-up is excluded from the results.'] : []),
-    ...(curves.some(({ leaderChangesMs }) => leaderChangesMs.length > 0) ? ['A red line marks a leader change.'] : []),
-    ...(hasStalls ? ['Yellow areas mark periods when all traffic between the members was blocked.'] : []),
-  ].join(' ');
-}
-
-function targetTimeline(input: ReportInput, curves: TargetCurves, index: number): Markup {
-  const { result, summaries } = input;
-  const round = result.rounds[curves.shownRound];
-  if (round === undefined) return html`<p class="lead">No round of this target was run.</p>`;
-  const frame = timeFrame(round, curves, hasPreload(result.workload));
-  const strips = targetStrips(input, round, curves.shownRound);
-  const layouts = layoutsFor(strips.flatMap(({ lines }) => lines.map((line) => line.name)));
-  const rounds = summaries[index]?.rounds ?? 1;
-  return html`<div class="timeline">
-    ${cursorData(strips, layouts, frame.endSec)}
-    ${strips.map((strip, i) => drawStrip(strip, { frame, layouts, id: `t${index}s${i}`, namesMarks: i === 0 }))}
-    ${memberTable(curves.members, rounds > 1 ? ` in round ${round.round + 1}` : '')}
-    ${rounds > 1 && html`<p class="lead">These charts show round ${round.round + 1} of ${rounds}, whose throughput is closest to the mean of all rounds.</p>`}
-    ${unavailableNote(round)}
-  </div>`;
-}
-
-function targetStrips({ result, outages }: ReportInput, round: RoundResult, index: number): readonly Strip[] {
-  return stripsOf({
+/** Null if no round of the target got past its preload. */
+function timelineOf({ result, summaries, curves, outages }: ReportInput, index: number): Timeline | null {
+  const { shownRound, members } = curves[index]!;
+  const round = result.rounds[shownRound];
+  if (round === undefined || round.phases.length === 0) return null;
+  const strips = stripsOf({
     round,
-    outages: outages[index] ?? [],
+    outages: outages[shownRound] ?? [],
     limits: latencyLimits(result.workload.thresholds),
     cpuCount: result.environment.cpuCount,
   });
+  const { label, rounds: roundCount } = summaries[index]!;
+  const frame = timeFrame(round, curves[index]!, hasPreload(result.workload));
+  return { index, label: targetName(label), round, roundCount, frame, strips, members };
+}
+
+/** Causes that the chart of the members shows. */
+const memberCauses = ['member-down', 'member-restarted', 'member-silent', 'member-cut', 'member-slow', 'quorum-lost'];
+
+/** The charts of every run, and those that show the drill or the diagnosed cause. */
+function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips }: Timeline): readonly StripId[] {
+  const causes: readonly string[] = verdict.targets[0]?.causes.map(({ id }) => id) ?? [];
+  const isAboutMembers =
+    result.workload.events.length > 0 ||
+    (outages[curves[0]!.shownRound]?.length ?? 0) > 0 ||
+    causes.some((id) => memberCauses.includes(id));
+  // The chart of the members shows the leader too.
+  const leader = isAboutMembers && strips.some(({ id }) => id === 'members') ? 'members' : 'leader';
+  const ids = ['latency', 'events', 'throughput', 'failures', 'fsync', 'database', leader] as const;
+  return causes.includes('backend-commit-latency') ? [...ids, 'commit'] : ids;
+}
+
+/** A line for each target. A leader change is marked in the color of its target. */
+function overlaidTimeline({ result, summaries }: ReportInput, timelines: readonly Timeline[]): Markup {
+  const names = shortLabels(result, summaries);
+  const strips = overlaidStrips(
+    timelines.map(({ index, round }) => ({ name: names[index]!, color: targetColor(index), round })),
+  );
+  const frames = timelines.map(({ frame }) => frame);
+  const frame: TimeFrame = {
+    endSec: Math.max(...frames.map(({ endSec }) => endSec)),
+    warmUps: frames[0]!.warmUps,
+    stalls: [],
+    events: frames.every(({ events }) => events.length > 0) ? frames[0]!.events : [],
+    leaderChanges: timelines.flatMap(({ index, frame: { leaderChanges } }) =>
+      leaderChanges.map((mark) => ({ ...mark, color: `var(${targetColor(index)})` })),
+    ),
+  };
+  const notes = timelines.map((each) => missingNotes(each, `${each.label}: `));
+  return html`${drawTimeline(strips, frame, 'all')} ${notes}`;
+}
+
+/** Explains only the marks that the charts have. */
+function legend(timelines: readonly Timeline[]): Markup {
+  const has = (marks: 'warmUps' | 'events' | 'leaderChanges' | 'stalls'): boolean =>
+    timelines.some(({ frame }) => frame[marks].length > 0);
+  const isOverlaid = timelines.length > 1;
+  const isStable = !has('leaderChanges') && timelines.every((each) => hasStableLeader(each.round));
+  const { round, roundCount } = timelines[0]!;
+  const shown = isOverlaid
+    ? 'For each target, the charts show the round'
+    : `The charts show round ${round.round + 1} of ${roundCount},`;
+  const sentences = [
+    timelines.some((each) => each.roundCount > 1) && `${shown} whose throughput is closest to the mean.`,
+    has('warmUps') && 'Gray areas are excluded from the results.',
+    has('events') && 'Dashed lines mark drill events.',
+    has('leaderChanges') && `${isOverlaid ? "Vertical lines in a target's color" : 'Red lines'} mark leader changes.`,
+    isOverlaid && isStable && 'There was no leader change.',
+    has('stalls') && !isOverlaid && 'Yellow areas mark periods when all traffic between the members was blocked.',
+  ];
+  return html`<p class="lead">${sentences.filter((each) => each !== false).join(' ')}</p>`;
+}
+
+/** Names the key series that have no data, so that a missing chart or mark is not mistaken for a healthy one. */
+function missingNotes({ round, strips }: Timeline, prefix = ''): Markup | null {
+  const { series } = round.server;
+  const isDrawn = (id: StripId): boolean => strips.some((strip) => strip.id === id);
+  const missing = [
+    ...(isDrawn('fsync') ? [] : ['WAL fsync latency']),
+    ...(isDrawn('database') ? [] : ['database size']),
+    ...(countsLeaderChanges(round) ? [] : ['leader changes']),
+  ];
+  const reason = series.every(({ samples }) => samples.length === 0)
+    ? 'This run has no server metrics'
+    : 'The server reported no values in this run';
+  const notes = [
+    ...(missing.length === 0 ? [] : [`${prefix}Not measured: ${formatList(missing)}. ${reason}.`]),
+    ...series.flatMap(({ endpoint, unavailable }) =>
+      unavailable === null ? [] : [`${endpoint} returned no metrics: ${unavailable}.`],
+    ),
+  ];
+  return notes.length === 0 ? null : html`<div class="missing">${notes.map((note) => html`<p>${note}</p>`)}</div>`;
+}
+
+function countsLeaderChanges({ server }: RoundResult): boolean {
+  return server.series.some(({ samples }) => samples.some(({ leaderChangesTotal }) => leaderChangesTotal !== null));
+}
+
+/** By the counters, which also include an election that started and ended between two scrapes. */
+function hasStableLeader(round: RoundResult): boolean {
+  const counters = serverPoints(round, (sample) => sample.leaderChangesTotal);
+  return countsLeaderChanges(round) && counters.every((points) => new Set(valuesOf(points)).size <= 1);
+}
+
+/** `id` is unique in the page. The charts share their margins, so that their time axes line up. */
+function drawTimeline(strips: readonly Strip[], frame: TimeFrame, id: string): Markup {
+  const layouts = layoutsFor(strips.flatMap(({ lines }) => lines.map(({ name }) => name)));
+  return html`<div class="timeline">
+    ${cursorData(strips, layouts, frame.endSec)}
+    ${strips.map((strip, i) => drawStrip(strip, { frame, layouts, id: `${id}s${i}`, namesMarks: i === 0 }))}
+  </div>`;
 }
 
 /** For the page's script: the lines of each chart, and where the plots are. */
@@ -138,25 +195,17 @@ function drawStrip({ title, unit, format, lines, draw, notes = [] }: Strip, plac
   </figure>`;
 }
 
-function unavailableNote(round: RoundResult): Markup | null {
-  const missing = round.server.series.filter((series) => series.unavailable !== null);
-  if (missing.length === 0) return null;
-  return html`<p class="lead">
-    ${formatCount(missing.length, 'endpoint')} returned no metrics:
-    ${missing.map((series) => `${series.endpoint} (${series.unavailable})`).join(', ')}.
-  </p>`;
-}
-
 /** The figures of each member of a cluster. Nothing for a single server. */
-function memberTable(members: readonly MemberSummary[], when: string): Markup | null {
+function memberTable({ members, round, roundCount }: Timeline): Markup | null {
   if (members.length < 2) return null;
+  const when = roundCount > 1 ? ` in round ${round.round + 1}` : '';
   const names = memberNames(members.map(({ endpoint }) => endpoint));
   const lagKnown = members.some(({ behind }) => behind !== null);
-  const entries = (count: number): string => formatNumber(Math.round(count));
+  const entries = (count: number): string => formatNumber(roundNonZero(count));
   const columns = [
     'member',
-    num(html`WAL fsync<small>p99; worst below</small>`),
-    ...(lagKnown ? [num(html`Raft lag<small>entries; worst below</small>`)] : []),
+    num(html`WAL fsync<small>typical p99 / worst</small>`),
+    ...(lagKnown ? [num(html`Raft lag<small>typical / worst, in entries</small>`)] : []),
     num(html`peer RTT<small>mean</small>`),
     num(html`CPU<small>cores</small>`),
     num(html`memory<small>peak</small>`),

@@ -13,7 +13,7 @@ import { hostileResult, reportOf, sampleReport } from '../../tools/sample-report
 import { scenarios } from '../../tools/sample-result.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'report-'));
-const names = [...scenarios, 'lost-member', 'timeouts', 'searches', 'hostile'] as const;
+const names = [...scenarios, 'lost-member', 'timeouts', 'search', 'searches', 'hostile'] as const;
 const wide: BrowserContextOptions = { viewport: { width: 1180, height: 900 } };
 const phone: BrowserContextOptions = { viewport: { width: 390, height: 900 } };
 let browser: Browser;
@@ -22,6 +22,7 @@ beforeAll(async () => {
   for (const scenario of scenarios) save(scenario, renderHtml(sampleReport(scenario)));
   save('lost-member', renderHtml(reportOf(lostMemberResult(5))));
   save('timeouts', renderHtml(reportOf(comparedTimeouts(quiet, quiet))));
+  save('search', renderHtml(reportOf(searchedNodes(2_000))));
   save('searches', renderHtml(reportOf(compared(searchedNodes(2_000), searchedNodes(1_000)))));
   save('hostile', renderHtml(reportOf(hostileResult())));
   browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
@@ -149,11 +150,11 @@ it('measures what it says it measures', async () => {
 
 it('shows values under the pointer', async () => {
   await open('slow-disk', wide, async ({ page }) => {
-    const strip = page.locator('.timeline .strip').first();
+    const strip = page.locator('.timeline .strip', { hasText: 'Throughput' });
     expect(await strip.locator('output').textContent()).toBe('');
     await strip.locator('svg.wide').hover();
     expect(await strip.locator('output').textContent()).toMatch(/^\d+:\d\d\.\d  offered 1,000\/s, achieved /);
-    expect(await page.locator('.timeline .cursor:visible').count()).toBe(8);
+    expect(await page.locator('.timeline .cursor:visible').count()).toBe(6);
     await page.mouse.move(2, 2);
     expect(await strip.locator('output').textContent()).toBe('');
   });

@@ -1,0 +1,77 @@
+/** The key numbers of a target: what the clients measured, and what the server reported. */
+import { formatBytes, formatCount, formatNumber, formatPerSecond, formatShare } from '../../base/figures.ts';
+import type { ServerResult } from '../../bench/result/result.ts';
+import type { TargetSummary } from '../../bench/result/run-summary.ts';
+import type { WatchSummary } from '../../bench/result/watch-summary.ts';
+import { duration, microseconds, perSecond, roundsRan, unknown } from '../words.ts';
+
+export interface KeyFigure {
+  readonly label: string;
+  readonly value: string;
+  /** Context for the value. May be empty. */
+  readonly note: string;
+  readonly isBad?: boolean;
+}
+
+/** `shown` is the server's part of the round that the timeline shows. */
+export function keyFigures(summary: TargetSummary, shown: ServerResult | undefined): readonly KeyFigure[] {
+  const { p50, p99, p999, max } = summary.latency.summary;
+  return [
+    { label: 'throughput', value: perSecond(summary.achievedPerSec), note: offeredNote(summary) },
+    { label: 'p50 latency', value: duration(p50), note: '' },
+    { label: 'p99 latency', value: duration(p99), note: '' },
+    { label: 'p99.9 latency', value: duration(p999), note: '' },
+    { label: 'max latency', value: duration(max), note: '' },
+    { label: 'errors', value: formatNumber(summary.errors), note: errorNote(summary), isBad: summary.errors > 0 },
+    ...serverFigures(summary, shown),
+    ...(summary.watch === undefined ? [] : eventFigures(summary.watch)),
+  ];
+}
+
+function serverFigures(summary: TargetSummary, shown: ServerResult | undefined): readonly KeyFigure[] {
+  const { walFsyncP99Ms: fsync, leaderChanges, cpuUsPerOp } = summary.server;
+  const { dbSizeBytesBefore: before = null, dbSizeBytesAfter: after = null } = shown ?? {};
+  const growth = before === null ? '' : `from ${formatBytes(before)}`;
+  return [
+    figure('WAL fsync p99', fsync && [duration(fsync.median), `at worst ${duration(fsync.max)}`]),
+    figure('database size', after === null ? null : [formatBytes(after), growth]),
+    figure('leader changes', leaderChanges === null ? null : [formatNumber(leaderChanges), '']),
+    figure('server CPU time', cpuUsPerOp === null ? null : [microseconds(cpuUsPerOp), cpuNote(summary)]),
+  ];
+}
+
+function figure(label: string, measured: readonly [value: string, note: string] | null): KeyFigure {
+  const [value, note] = measured ?? [unknown, 'not measured'];
+  return { label, value, note };
+}
+
+/** The latency of an event is measured from the scheduled time of its put. */
+function eventFigures({ watchers, eventsPerSec, latency }: WatchSummary): readonly KeyFigure[] {
+  const { p50, p99 } = latency.summary;
+  return [
+    { label: 'watch events', value: perSecond(eventsPerSec), note: `to ${formatCount(watchers, 'watcher')}` },
+    { label: 'event p99', value: duration(p99), note: `p50 ${duration(p50)}` },
+  ];
+}
+
+function offeredNote(summary: TargetSummary): string {
+  const { model, offeredPerSec, rounds } = summary;
+  const offered =
+    offeredPerSec !== null
+      ? `of ${formatPerSecond(offeredPerSec)} offered`
+      : model === 'mixed'
+        ? 'over open-loop and closed-loop phases'
+        : 'closed loop';
+  return rounds > 1 ? `${offered}, mean of ${roundsRan(summary)}` : offered;
+}
+
+function errorNote({ completed, errors, errorFraction }: TargetSummary): string {
+  const share = errors === 0 || errorFraction === null ? '' : `${formatShare(errorFraction)} `;
+  return `${share}of ${formatNumber(completed + errors)}`;
+}
+
+function cpuNote({ server: { cpuUsPerOp, cpuUsPerOpFromMetrics } }: TargetSummary): string {
+  const ratio = (cpuUsPerOpFromMetrics ?? 0) / (cpuUsPerOp ?? 0);
+  const same = cpuUsPerOpFromMetrics === null || (ratio > 0.9 && ratio < 1.1);
+  return same ? 'per request' : `per request; the server's own metrics report ${microseconds(cpuUsPerOpFromMetrics)}`;
+}
