@@ -89,7 +89,8 @@ function causeSection({ incidents }: Period, { causes, names }: Pick<Answer, 'ca
 /** The numbers are those of the bands. */
 function numberedTable(period: Period): Markup {
   const { columns, rows, ...table } = chronologyTable(period);
-  return answerTable({ ...table, columns: ['', ...columns], rows: rows.map((row, i) => [`${i + 1}`, ...row]) });
+  const numbered = rows.map((row, i) => [`${i + 1}`, ...row]);
+  return answerTable({ ...table, columns: ['', ...columns], rows: numbered, minor: ['duration'] }, 'tight wraps');
 }
 
 function strip(title: string, drawing: Markup): Markup {

@@ -38,7 +38,8 @@ function drillTable({ events, quietP50Ms }: DrillResult, { failedByEvent, hungBy
   const rows = events.map(({ words, endpoint, fromMs, toMs, writesStoppedMs, p50Ms, error }, i) => [
     i + 1,
     formatClock(fromMs),
-    html`${words}${error !== null && `: ${error}`} ${endpoint !== null && html`<span class="below">${endpoint}</span>`}`,
+    html`${words}${error !== null && `: ${error}`}
+    ${endpoint !== null && html`<span class="below minor">${endpoint}</span>`}`,
     duration(writesStoppedMs),
     duration(hungByEvent[i] ?? null),
     formatNumber(failedByEvent[i]!),
