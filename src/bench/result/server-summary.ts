@@ -51,7 +51,9 @@ export interface MemberSummary {
 export function summarizeMembers(round: RoundResult): readonly MemberSummary[] {
   return round.server.series.map((series) => {
     const window = whileMeasured(series.samples, round);
-    const cpu = steps(series.samples, 'cpuSecondsTotal').filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
+    const cpu = counterSteps(series.samples, 'cpuSecondsTotal').filter(({ fromMs, toMs }) =>
+      wasMeasured(round, fromMs, toMs),
+    );
     const cpuMs = cpu.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     return {
       endpoint: series.endpoint,
@@ -124,10 +126,11 @@ interface CounterStep {
 
 /** All increases of a counter. If it falls, the server was restarted and it counts from 0. */
 export function increments(samples: readonly ServerSample[], counter: Counter): readonly CounterStep[] {
-  return steps(samples, counter).filter((step) => step.by > 0);
+  return counterSteps(samples, counter).filter((step) => step.by > 0);
 }
 
-function steps(samples: readonly ServerSample[], counter: Counter): readonly CounterStep[] {
+/** The change between each two scrapes, including none. */
+export function counterSteps(samples: readonly ServerSample[], counter: Counter): readonly CounterStep[] {
   const found: CounterStep[] = [];
   let last: { readonly atMs: number; readonly value: number } | null = null;
   for (const { atMs, [counter]: value } of samples) {
@@ -169,7 +172,7 @@ function increase(rounds: readonly RoundResult[], counter: Counter): number | nu
 /** Every member counts the same election, so the endpoint with the largest increase counts. */
 function increaseIn(round: RoundResult, counter: Counter): number | null {
   const counts = round.server.series.map(({ samples }) => {
-    const measured = steps(samples, counter).filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
+    const measured = counterSteps(samples, counter).filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
     return totalKnown(measured.map(({ by }) => by));
   });
   return largestKnown(counts);

@@ -1,4 +1,5 @@
 /** Checks whether the load generator and its host kept up with the schedule. Their delays look like a slow server. */
+import { peakCpuUsage } from '../../bench/result/cpu-usage.ts';
 import { cpuFractionFull, stealFractionMax, stolenWords } from '../../bench/result/other-users.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import { known } from '../../collect/seen.ts';
@@ -80,32 +81,23 @@ export const hostCpu: RunCheck = check({
   },
 });
 
-export function describeCpuUsage(evidence: RunEvidence, busyShare: number): string {
-  const { server, generator, others } = cpuUsers(evidence);
-  const processes = evidence.rounds[0]?.host.programs.filter(({ cpuCores }) => cpuCores >= 0.1) ?? [];
+export function describeCpuUsage({ rounds, target, environment }: RunEvidence, busyShare: number): string {
+  const { server, generator, rest, programs } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
+  const processes = programs.filter(({ cpuCores }) => cpuCores >= 0.1);
   // A server that bench did not start is listed among the other processes.
-  const isListed = processes.length > 0 && evidence.target.kind === 'endpoints';
+  const isListed = processes.length > 0 && target.kind === 'endpoints';
   const users = [
     { name: text.cpu.server, cpuCores: isListed ? null : server },
     { name: text.cpu.generator, cpuCores: generator },
-    ...(processes.length > 0 ? processes : [{ name: text.cpu.rest, cpuCores: others }]),
+    ...(processes.length > 0 ? processes : [{ name: text.cpu.rest, cpuCores: rest }]),
   ].flatMap(({ name, cpuCores }) => (cpuCores === null ? [] : text.cpu.user({ name, cores: +cpuCores.toFixed(2) })));
-  return text.cpu.usage({ busyShare, cpus: evidence.environment.cpuCount, users: users.join(', ') });
+  return text.cpu.usage({ busyShare, cpus: environment.cpuCount, users: users.join(', ') });
 }
 
-export function cpuRemedy(evidence: RunEvidence): string {
-  const { server, generator, others } = cpuUsers(evidence);
-  if (others !== null && others > (server ?? 0) + (generator ?? 0)) return runRules['other-programs'].remedy;
-  return evidence.target.sharesHost ? text.cpu.sharedHostRemedy : text.cpu.remedy;
-}
-
-/** In cores; null if unknown. */
-function cpuUsers({ summary, target, environment }: RunEvidence) {
-  const [perOp, rate] = [summary.server.cpuUsPerOp, summary.achievedPerSec];
-  const server = target.sharesHost && perOp !== null && rate !== null ? (perOp * rate) / 1e6 : null;
-  const { cpuCores: generator, hostCpuFraction: busy } = summary.generator;
-  const known = server !== null && generator !== null && busy !== null;
-  return { server, generator, others: known ? Math.max(0, busy * environment.cpuCount - server - generator) : null };
+export function cpuRemedy({ rounds, target, environment }: RunEvidence): string {
+  const { server, generator, rest } = peakCpuUsage(rounds, target.sharesHost, environment.cpuCount);
+  if (rest !== null && rest > (server ?? 0) + (generator ?? 0)) return runRules['other-programs'].remedy;
+  return target.sharesHost ? text.cpu.sharedHostRemedy : text.cpu.remedy;
 }
 
 export const cpuSteal: RunCheck = check({
