@@ -12,7 +12,7 @@ import { createHostSampler, type HostSampler } from '../../metrics/host-sampler.
 import { lookMs, OtherCpuMeter } from '../../metrics/other-cpu.ts';
 import { parseProcessCpuSeconds } from '../../metrics/proc-texts.ts';
 import { ProgramMeter, readCpu } from '../../metrics/program-meter.ts';
-import { largestKnown } from '../measure/statistics.ts';
+import { largestKnown, totalKnown } from '../measure/statistics.ts';
 import type { HostSample, HostSeries, PhaseResult, ServerResult, ServerSeries } from '../result/result.ts';
 import type { Meeting } from '../parts/meeting.ts';
 import { DiskGuard } from '../targets/disk-guard.ts';
@@ -193,12 +193,14 @@ interface CpuPerOperation {
   readonly fromProc: number | null;
 }
 
+/** The CPU time of each member; null if it is unknown, or if the process has exited. */
+type MemberSeconds = readonly (number | null)[];
+
 interface Reading {
   readonly atMs: number;
-  /** All members together; null if one is unknown. */
-  readonly metricsSeconds: number | null;
-  /** All members together; null if bench did not start them, or if one has ended. */
-  readonly procSeconds: number | null;
+  readonly metricsSeconds: MemberSeconds;
+  /** Empty if bench did not start the members. */
+  readonly procSeconds: MemberSeconds;
 }
 
 /**
@@ -235,8 +237,8 @@ class CpuMeter {
     const completed = phases.reduce((sum, phase) => sum + phase.completed, 0);
     const windowMs = ends.reduce((sum, end, i) => sum + end.atMs - begins[i]!.atMs, 0);
     if (completed === 0 || windowMs < windowMsMin) return { fromMetrics: null, fromProc: null };
-    const us = (of: (reading: Reading) => number | null): number | null => {
-      const seconds = difference(begins.map(of), ends.map(of));
+    const us = (of: (reading: Reading) => MemberSeconds): number | null => {
+      const seconds = cpuSecondsBetween(begins.flatMap(of), ends.flatMap(of));
       return seconds === null ? null : (seconds * 1e6) / completed;
     };
     return { fromMetrics: us((reading) => reading.metricsSeconds), fromProc: us((reading) => reading.procSeconds) };
@@ -248,21 +250,20 @@ class CpuMeter {
       Promise.all(this.#pids.map(processCpuSeconds)),
     ]);
     const seconds = expositions.map((exposition) => exposition?.value('process_cpu_seconds_total') ?? null);
-    return { atMs: nowMs(), metricsSeconds: total(seconds), procSeconds: total(procSeconds) };
+    return { atMs: nowMs(), metricsSeconds: seconds, procSeconds };
   }
 }
 
-function difference(begins: readonly (number | null)[], ends: readonly (number | null)[]): number | null {
-  const from = total(begins);
-  const to = total(ends);
-  // If the counter is lower, the process was restarted, and its earlier CPU time is unknown.
-  return from === null || to === null || to < from ? null : to - from;
-}
-
-/** The sum; null without values, or if one is unknown. */
-function total(values: readonly (number | null)[]): number | null {
-  if (values.length === 0) return null;
-  return values.reduce((sum, value) => (sum === null || value === null ? null : sum + value), 0);
+/**
+ * The total increase; null if that of any member is unknown. A counter that fell belongs to a restarted member, whose earlier
+ * CPU time is lost. The other members would hide that in the total.
+ */
+export function cpuSecondsBetween(begins: MemberSeconds, ends: MemberSeconds): number | null {
+  const used = begins.flatMap((from, i) => {
+    const to = ends[i] ?? null;
+    return from === null || to === null || to < from ? [] : to - from;
+  });
+  return used.length < begins.length ? null : totalKnown(used);
 }
 
 /** The CPU seconds of all threads since the process started; null without /proc, or if the process has ended. */
