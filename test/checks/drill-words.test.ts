@@ -32,7 +32,7 @@ it('says what each event did', () => {
   expect(cause).toContain(
     'killing the leader stopped writes for 1.4 s, and no request failed; ' +
       'slowing the leader raised the median latency from 4 ms to 104 ms; ' +
-      'compacting the keys had no measurable impact; no acknowledged write was lost',
+      'compacting the keys caused no errors, no write outage and no large rise in median latency; no acknowledged write was lost',
   );
 });
 
@@ -63,7 +63,7 @@ it.each([
   );
   const hit = second === 12 ? 'compacting the keys' : 'stopping the leader';
   expect(cause).toContain(`after ${hit}, 13 requests failed; `);
-  expect(cause).not.toMatch(new RegExp(`${hit}[^;]* had no measurable impact`));
+  expect(cause).not.toMatch(new RegExp(`${hit}[^;]* caused no errors`));
 });
 
 it('says for how long writes stopped and requests hung, first for all events and then for each', () => {
@@ -81,10 +81,10 @@ it('says for how long writes stopped and requests hung, first for all events and
   );
 });
 
-it('does not say that an event had no measurable impact when the latency is unknown', () => {
+it('does not say that an event was harmless when the latency is unknown', () => {
   const { cause } = verdictOn({ ...drill, events: [{ ...harmless, p50Ms: null }] });
   expect(cause).toContain('compacting the keys did not stop writes');
-  expect(cause).not.toContain('no measurable impact');
+  expect(cause).not.toContain('caused no errors');
 });
 
 describe('answers first', () => {
@@ -148,7 +148,7 @@ it('fails when an acknowledged write was lost, and names it', () => {
 
 it('decides nothing when an event did not happen', () => {
   const { verdict, cause } = verdictOn({ ...drill, events: [{ ...harmless, error: 'no member was the leader' }] });
-  expect(cause).not.toContain('no measurable impact');
+  expect(cause).not.toContain('caused no errors');
   expect(verdict).toBe('INCONCLUSIVE');
   expect(cause).toContain('the drill hit an error while compacting the keys: no member was the leader');
 });

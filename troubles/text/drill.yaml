@@ -2,16 +2,18 @@
 noWriteLost: no acknowledged write was lost
 caughtUp: 'all members caught up within {time}'
 writesStopped: 'writes stopped for up to {stoppedMs}[, and requests hung for up to {hungMs}]'
+neverResumed: writes had not resumed when the load ended
 requestsHung: 'requests hung for up to {hungMs}'
 # {doing} is an event, such as "killing the leader".
 event:
-  stoppedWrites: '{doing} stopped writes for {stoppedMs}[, requests hung for up to {hungMs}], and {failures}'
+  stoppedWrites: '{doing} stopped writes for {neverResumed|at least |}{stoppedMs}[, requests hung for up to {hungMs}], and {failures}'
   noFailures: no request failed
   failures: '{failed} {failed|request|requests} failed'
   raisedLatency: '{doing} raised the median latency from {quietMs} to {p50Ms}[, and {impact}]'
   impact: 'after {doing}, {impact}'
   writesContinued: '{doing} did not stop writes'
-  harmless: '{events} had no measurable impact'
+  unmeasured: 'the impact of {doing} was not measured'
+  harmless: '{events} caused no errors, no write outage and no large rise in median latency'
 rollingRestart:
   errors: 'clients are affected: requests fail[, writes stop for up to {stoppedMs}], and the slowest request takes {maxMs}'
   unnoticed: 'clients are not affected: no request fails, and the slowest takes {maxMs}'
@@ -53,7 +55,7 @@ upgrade:
     throughput: 'throughput {beforePerSec} before, {afterPerSec} after'
     latency: 'median latency {beforeMs} before, {afterMs} after'
     busyHost: 'the host was too busy to show whether the upgrade changes performance: {metrics}'
-    same: 'the cluster is about as fast after the upgrade: {metrics}'
+    same: 'this short test shows no clear change in performance: {metrics}'
     changed: 'the cluster is {isSlower|slower|faster} after the upgrade: {metrics}'
   rollback:
     always: 'rollback to {version} works, both while one member still runs that version and after all members are upgraded'

@@ -26,7 +26,7 @@ import { lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.t
 import { blameFor } from './blame.ts';
 import { drillWords } from './drill-answer.ts';
 import { upgradeDecision, upgradeWords } from './upgrade-answer.ts';
-import { disorderWords, failedEvent, lostWords } from '../run/drill-checks.ts';
+import { disorderWords, drillsOf, failedEvent, isAfterLoad, lostWords } from '../run/drill-checks.ts';
 import { fellBehind, unsentWords } from '../run/generator-checks.ts';
 import { lacksParts, missingPartsWords } from '../run/parts-check.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
@@ -187,9 +187,14 @@ function lostData({ rounds }: TargetEvidence): Decision | null {
 /** INCONCLUSIVE if an event did not happen as planned, or if a member did not come back. */
 function incompleteDrill(evidence: TargetEvidence): Decision | null {
   if (upgradeOf(evidence)?.outlastedLoad === true) return decision('INCONCLUSIVE', [drillText.upgrade.loadTooShort]);
-  const event = failedEvent(evidence.rounds);
-  if (event === null) return null;
-  return decision('INCONCLUSIVE', [text.incomplete.drillError({ doing: doingWords(event), error: event.error! })]);
+  const { rounds, workload } = evidence;
+  const failed = failedEvent(rounds);
+  if (failed !== null)
+    return decision('INCONCLUSIVE', [text.incomplete.drillError({ doing: doingWords(failed), error: failed.error! })]);
+  const [late] = rounds.flatMap((round) => round.drill?.events.filter((event) => isAfterLoad(event, round)) ?? []);
+  if (late !== undefined) return decision('INCONCLUSIVE', [text.incomplete.lateEvent({ doing: doingWords(late) })]);
+  const hadNoEvent = workload.events.length > 0 && drillsOf(rounds).every(({ events }) => events.length === 0);
+  return hadNoEvent ? decision('INCONCLUSIVE', [text.incomplete.noEvent]) : null;
 }
 
 function unmeasured(evidence: TargetEvidence): Decision | null {

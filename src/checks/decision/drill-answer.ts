@@ -4,14 +4,17 @@ import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { failedByEvent, hungByEvent } from '../../bench/result/failed-by-event.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
-import { drillsOf, equalWords, total } from '../run/drill-checks.ts';
+import { drillsOf, equalWords, isAfterLoad, loadEndMs, total } from '../run/drill-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { text } from '../../troubles/text/drill.gen.ts';
+import { text as runText } from '../../troubles/text/run.gen.ts';
 
 type Drilled = Pick<RunEvidence, 'rounds' | 'summary' | 'workload'>;
 
 /** A shorter pause does not count as a stop. */
 const stopMsMin = 500;
+/** At a low rate, a pause must also last as long as this many gaps between requests. */
+const gapsPerStopMin = 3;
 /** A smaller change of the latency does not count. */
 const slowerMin = 2;
 const slowerMsMin = 2;
@@ -24,11 +27,20 @@ export function drillWords(evidence: Drilled): readonly string[] {
   const equal = equalWords(drills);
   const effects = effectsOf(evidence);
   return [
-    ...overallImpact(evidence, [...effects.values()]),
+    ...(isComplete(evidence) ? overallImpact(evidence, [...effects.values()]) : []),
     ...impactOfEvents(effects),
-    ...(lost === 0 && checked === acknowledged ? [text.noWriteLost] : []),
-    ...(equal === null ? [] : [text.caughtUp({ time: equal })]),
+    ...(lost === 0 && checked === acknowledged && checked > 0 ? [text.noWriteLost] : []),
+    ...(checked === 0 && acknowledged > 0 ? [runText.drill.unreadable] : []),
+    equal === null ? runText.drill.stillBehind : text.caughtUp({ time: equal }),
   ];
+}
+
+/** Whether every event took place under load. If not, the worst one may be missing. */
+function isComplete({ rounds }: Drilled): boolean {
+  return rounds.every((round) => {
+    const events = round.drill?.events ?? [];
+    return events.length > 0 && events.every((event) => event.error === null && !isAfterLoad(event, round));
+  });
 }
 
 /** Null below `minMs`, so that a template leaves the value out. */
@@ -41,6 +53,7 @@ function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly 
   const { summary, workload } = evidence;
   const worst = (of: 'stoppedMs' | 'hungMs') => atLeast(stopMsMin, Math.max(0, ...effects.map((effect) => effect[of])));
   const [stoppedMs, hungMs, maxMs] = [worst('stoppedMs'), worst('hungMs'), summary.latency.summary.max];
+  if (effects.some(({ neverResumed }) => neverResumed)) return [text.neverResumed];
   if (workload.events.some(({ member }) => member === 'each') && maxMs !== null) {
     const impact = summary.errors > 0 ? 'errors' : maxMs < stopMsMin ? 'unnoticed' : 'delays';
     const facts = { maxMs, stoppedMs };
@@ -64,7 +77,8 @@ function describePartition({ rounds, workload }: Drilled): readonly string[] {
       .filter(({ action, endpoint, error }) => action === 'cut' && endpoint !== null && error === null)
       .flatMap((event) => measuredPhases(round).map((phase) => ({ role: event.role, ...writesDuring(phase, event) }))),
   );
-  if (cuts.length === 0 || rounds.some((round) => !measuredPhases(round).every(onlyWrites))) return [];
+  if (!cuts.some(({ wasSeen }) => wasSeen) || rounds.some((round) => !measuredPhases(round).every(onlyWrites)))
+    return [];
   const [inside, outside] = [sum(cuts, (cut) => cut.inside), sum(cuts, (cut) => cut.outside)];
   const writers = inside > 0 ? (outside > 0 ? 'both' : 'onlyInside') : outside > 0 ? 'onlyOutside' : 'neither';
   return [text.partition[writers]({ inside, outside, role: cuts[0]!.role ?? 'member' })];
@@ -74,17 +88,18 @@ function onlyWrites({ operations }: PhaseResult): boolean {
   return operations.every(({ op, completed }) => op !== 'range' || completed === 0);
 }
 
-/** The writes that the member of the event and the others have acknowledged, in whole seconds. */
+/** The writes that the member of the event and the others have acknowledged, in whole seconds. A short partition has none. */
 function writesDuring(
   { offsetMs, members }: PhaseResult,
   { endpoint, fromMs, toMs }: EventResult,
-): { readonly inside: number; readonly outside: number } {
-  const sums = { inside: 0, outside: 0 };
+): { readonly inside: number; readonly outside: number; readonly wasSeen: boolean } {
+  const sums = { inside: 0, outside: 0, wasSeen: false };
   for (const member of members) {
     for (const [second, count] of member.completed.entries()) {
       const atMs = offsetMs + second * secondMs;
       if (atMs < fromMs + inFlightMs || atMs + secondMs > (toMs ?? Infinity)) continue;
       sums[member.endpoint === endpoint ? 'inside' : 'outside'] += count;
+      sums.wasSeen = true;
     }
   }
   return sums;
@@ -92,6 +107,9 @@ function writesDuring(
 
 interface Effect {
   readonly stoppedMs: number;
+  /** Writes were still stopped when the load ended, so `stoppedMs` is a lower bound. */
+  readonly neverResumed: boolean;
+  readonly hadWrites: boolean;
   /** The longest wait of a request. */
   readonly hungMs: number;
   readonly failed: number;
@@ -105,34 +123,47 @@ const hungMsMin = 1_000;
 
 function impactOfEvents(effects: ReadonlyMap<string, Effect>): readonly string[] {
   const harmless: string[] = [];
-  const words = [...effects].flatMap(([doing, { stoppedMs, hungMs, failed, p50Ms, quietMs }]) => {
-    const failures = failed === 0 ? text.event.noFailures : text.event.failures({ failed });
-    if (stoppedMs >= stopMsMin)
-      return text.event.stoppedWrites({ doing, stoppedMs, hungMs: atLeast(stopMsMin, hungMs), failures });
-    const known = p50Ms !== null && quietMs !== null;
-    const impact = [...(hungMs < hungMsMin ? [] : [text.requestsHung({ hungMs })]), ...(failed ? [failures] : [])];
-    if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin))
-      return text.event.raisedLatency({ doing, quietMs, p50Ms, impact });
-    if (impact.length > 0) return text.event.impact({ doing, impact });
-    if (!known) return text.event.writesContinued({ doing });
-    harmless.push(doing);
-    return [];
-  });
+  const words = [...effects].flatMap(
+    ([doing, { stoppedMs, neverResumed, hadWrites, hungMs, failed, p50Ms, quietMs }]) => {
+      const failures = failed === 0 ? text.event.noFailures : text.event.failures({ failed });
+      if (stoppedMs >= stopMsMin)
+        return text.event.stoppedWrites({
+          doing,
+          neverResumed,
+          stoppedMs,
+          hungMs: atLeast(stopMsMin, hungMs),
+          failures,
+        });
+      const known = p50Ms !== null && quietMs !== null;
+      const impact = [...(hungMs < hungMsMin ? [] : [text.requestsHung({ hungMs })]), ...(failed ? [failures] : [])];
+      if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin))
+        return text.event.raisedLatency({ doing, quietMs, p50Ms, impact });
+      if (impact.length > 0) return text.event.impact({ doing, impact });
+      if (!known) return text.event[hadWrites ? 'writesContinued' : 'unmeasured']({ doing });
+      harmless.push(doing);
+      return [];
+    },
+  );
   return harmless.length === 0 ? words : [...words, text.event.harmless({ events: harmless })];
 }
 
-/** The worst effect of each kind of event, by its label. Failed requests are summed. Events with an error are ignored. */
-function effectsOf({ rounds, workload }: Drilled): ReadonlyMap<string, Effect> {
+/** The worst effect of each kind of event, by its label. Failed requests are summed. Events that did not take place under load are ignored. */
+function effectsOf({ rounds, workload, summary }: Drilled): ReadonlyMap<string, Effect> {
   const effects = new Map<string, Effect>();
+  const usualGapMs = (gapsPerStopMin * secondMs) / (summary.offeredPerSec ?? Infinity);
   for (const round of rounds) {
     const failed = failedByEvent(round, workload.requestTimeoutMs);
     const hung = hungByEvent(round);
     for (const [i, event] of (round.drill?.events ?? []).entries()) {
-      if (event.error !== null) continue;
+      if (event.error !== null || isAfterLoad(event, round)) continue;
+      const stoppedMs = atLeast(usualGapMs, event.writesStoppedMs ?? 0) ?? 0;
+      const neverResumed = stoppedMs >= stopMsMin && event.fromMs + stoppedMs >= loadEndMs(round);
       const doing = doingWords(event);
       const before = effects.get(doing);
       effects.set(doing, {
-        stoppedMs: Math.max(before?.stoppedMs ?? 0, event.writesStoppedMs ?? 0),
+        stoppedMs: Math.max(before?.stoppedMs ?? 0, stoppedMs),
+        neverResumed: neverResumed || before?.neverResumed === true,
+        hadWrites: event.writesStoppedMs !== null,
         hungMs: Math.max(before?.hungMs ?? 0, hung[i] ?? 0),
         failed: (before?.failed ?? 0) + failed[i]!,
         p50Ms: event.p50Ms === null ? (before?.p50Ms ?? null) : Math.max(before?.p50Ms ?? 0, event.p50Ms),

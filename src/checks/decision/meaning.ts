@@ -8,6 +8,7 @@ import type { Finding } from '../check.ts';
 import type { VerdictWord } from '../verdict.ts';
 import type { TargetEvidence } from './decision.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
+import { drillsOf } from '../run/drill-checks.ts';
 import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
 import { closeThresholds, requiredRate } from '../run/thresholds.ts';
@@ -47,10 +48,23 @@ export function meaningOf(verdict: VerdictWord, evidence: TargetEvidence): strin
   const { workload, thresholds, summary } = evidence;
   const isClose = closeThresholds(thresholds, summary).length > 0;
   const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
+  if (verdict === 'PASS' && !hasRecovered(evidence)) return text.notRecovered(values);
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
     return text.drill[verdict](values);
   if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
-  return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict](values);
+  const roundMs = summary.measuredMs / summary.rounds;
+  const shortMs = roundMs < sustainedMsMin ? roundMs : null;
+  return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict]({ ...values, shortMs });
+}
+
+/** A shorter load says little about what a server sustains. */
+const sustainedMsMin = 5_000;
+
+/** After a drill, all members caught up and the written keys could be read. */
+function hasRecovered({ rounds }: TargetEvidence): boolean {
+  return drillsOf(rounds).every(
+    (drill) => drill.equalAfterMs !== null && (drill.checked > 0 || drill.acknowledged === 0),
+  );
 }
 
 /** The sentence for several targets. The worst verdict decides. */

@@ -61,6 +61,15 @@ export function failedEvent(rounds: readonly RoundResult[]): EventResult | null 
   return events.find(({ error }) => error !== null) ?? null;
 }
 
+/** An event that waits for earlier ones, such as the last restart of a rolling restart, can begin after the load. */
+export function isAfterLoad({ fromMs }: EventResult, round: RoundResult): boolean {
+  return fromMs >= loadEndMs(round);
+}
+
+export function loadEndMs({ phases }: RoundResult): number {
+  return Math.max(0, ...phases.map(({ offsetMs, elapsedMs }) => offsetMs + elapsedMs));
+}
+
 export function total(drills: readonly DrillResult[]): Pick<DrillResult, 'acknowledged' | 'checked' | 'lost'> {
   return {
     acknowledged: sum(drills, (each) => each.acknowledged),
