@@ -27,6 +27,7 @@ headline:
   noRate: No rate was sustained
   noResult: 'No result: {reason}'
   withHeadroom: '{asked}: yes, with headroom: {times} times as much was sustained for {length}'
+  littleHeadroom: '{asked}: yes, with little headroom shown: the highest load sustained for {length} was {most}'
   noHeadroom: '{asked}: yes, sustained for {length}, but the search did not show that a higher load passes'
   lessThanAsked: '{asked}: {isNo|no|not sure}; {reason}'
   lower: 'the highest load sustained for {length} was {value}'
@@ -58,7 +59,7 @@ bottleneck:
   disk: 'the disk[: {metrics}]'
   network: 'the peer network: round trip {roundTripMs}'
   singleCore: the single core that the built-in server uses
-  unknown: 'inside the cluster: no resource was saturated[ ({metrics})]'
+  unknown: 'unknown: none of the measured resources was saturated[ ({metrics})]'
 help:
   generator: send the load from a separate host, with --endpoints
   generatorCpu: 'the saturated CPU is on the host that runs bench: send the load from a larger host'
@@ -66,4 +67,6 @@ help:
   disk: give each member a dedicated disk with lower fsync latency
   network: reduce the network latency between the members
   singleCore: use a faster core, or --target etcd, which uses several cores
-  unknown: 'these metrics do not show which hardware would help: run the failing load without --search to see when requests are slow'
+  unknown: 'the cause was not found: run the failing load at a fixed rate, without a search, and see in its HTML report when requests are slow'
+  notTried: 'the server may sustain more: to find out, resolve what prevented the test of higher loads'
+  unfinished: 'the search stopped before it found a limit: resolve the reported problem before you search again'

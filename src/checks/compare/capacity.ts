@@ -36,6 +36,6 @@ function adviceOf(search: RateSearch, summary: TargetSummary, { verdict, tested 
     goalMs: search.goal.p99Ms,
     p99: p99 === null ? null : formatP99(p99, search),
   };
-  if (verdict === 'PASS') return text.rate.sustains(values);
-  return verdict === 'FAIL' && held === null ? text.rate.noneFound(values) : null;
+  if (held === null) return verdict === 'FAIL' ? text.rate.noneFound(values) : null;
+  return verdict === 'PASS' ? text.rate.sustains(values) : null;
 }

@@ -29,7 +29,7 @@ export function parameterAdvice(
   const nameOf = (value: number): string => valueWords(parameter, value);
   const sizing = sizingOf(search, { summary, target, nameOf });
   const { verdict, tested } = target;
-  const hasResult = verdict === 'PASS' || (verdict === 'FAIL' && held === null);
+  const hasResult = verdict === (held === null ? 'FAIL' : 'PASS');
   const value = nameOf((held ?? probes.at(-1))?.value ?? 0);
   const values = { tested, isLeast, value, p99Ms: summary.latency.summary.p99 };
   return {

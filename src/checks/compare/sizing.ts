@@ -79,7 +79,8 @@ function headlineOf(
   const asked = nameOf(parameter.value);
   if (most !== null && most >= parameter.value) {
     const times = Math.floor((10 * most) / parameter.value + 1e-9) / 10;
-    return { answer: 'yes', headline: words[times > 1 ? 'withHeadroom' : 'noHeadroom']({ asked, times, length }) };
+    const say = words[times > 1 ? 'withHeadroom' : most > parameter.value ? 'littleHeadroom' : 'noHeadroom'];
+    return { answer: 'yes', headline: say({ asked, times, length, most: nameOf(most) }) };
   }
   const isTooMuch = tooMuch !== null && tooMuch.wasOnlyLate !== true && valueOf(tooMuch) <= parameter.value;
   const isNo = verdict === 'FAIL' || (isTooMuch && (verdict === 'PASS' || tooMuch.confirms === true));
@@ -116,13 +117,27 @@ function describeRun(search: RateSearch, probe: Probe): string {
 }
 
 /** The bottleneck at the lowest value that failed. */
-function limitOf(search: RateSearch, { tooMuch }: Carried, { target, nameOf }: Seen): Pick<Sizing, 'limit' | 'help'> {
+function limitOf(search: RateSearch, carried: Carried, { target, nameOf }: Seen): Pick<Sizing, 'limit' | 'help'> {
+  const { tooMuch } = carried;
   if ((search.atLeastBecause ?? search.endedBy) !== undefined) return { limit: null, help: text.repeatWhenIdle };
-  if (tooMuch?.busy === undefined || search.notTried !== undefined) return { limit: null, help: null };
+  if (tooMuch?.busy === undefined || search.notTried !== undefined)
+    return { limit: null, help: helpWithoutBottleneck(search, carried, target) };
   const [bottleneck, help] = tooMuch.wasOnlyLate
     ? [text.bottleneck.generator, text.help.generator]
     : bottleneckOf(tooMuch.busy, search.goal.p99Ms, target.kind);
   return { limit: text.limit({ value: nameOf(valueOf(tooMuch)), broken: tooMuch.broken, bottleneck }), help };
+}
+
+/** Null if the search passed and no load failed. */
+function helpWithoutBottleneck(
+  { notTried }: RateSearch,
+  { failed, tooMuch }: Carried,
+  { verdict }: SearchedTarget,
+): string | null {
+  if (notTried !== undefined) return text.help.notTried;
+  if (tooMuch !== null) return text.help.unknown;
+  if (failed !== null) return text.repeatWhenIdle;
+  return verdict === 'PASS' ? null : text.help.unfinished;
 }
 
 /** A resource is saturated from this utilization on. */

@@ -29,7 +29,7 @@ it.each([
   { busy: { peerRoundTripMs: 30 }, limit: 'the peer network: round trip 30 ms' },
   {
     busy: {},
-    limit: 'inside the cluster: no resource was saturated (CPU 40 % busy, WAL fsync p99 2 ms, round trip 1 ms)',
+    limit: 'unknown: none of the measured resources was saturated (CPU 40 % busy, WAL fsync p99 2 ms, round trip 1 ms)',
   },
 ])('the next higher rate is limited by $limit', ({ busy, limit }) => {
   const probes = [probe(4_000, false, { cpuFraction: 1 }), probe(1_000, true), probe(2_000, false, busy)];
@@ -43,7 +43,7 @@ it('gives no rate when other programs decided it, and says who', () => {
   expect(verdict).toBe('INCONCLUSIVE');
   expect(recommendation?.advice).toMatch(/^No result: no full run passed/);
   expect(targets[0]!.parts).toMatchObject({ what: 'the search was aborted', why: `cause: ${endedBy}` });
-  expect(next).not.toContain('--duration');
+  expect(next).toBeNull();
 });
 
 it('calls a rate that held beside other programs a lower limit, and says who they are', () => {
