@@ -57,7 +57,7 @@ export interface TargetVerdict extends Answer {
   readonly rehearsal?: { readonly stages: Table; readonly hadLoad: boolean };
 }
 
-/** What changed from one to another. `unclear`: chance or the machine may explain it. `same`: within the limit of a gate. */
+/** What changed from one to another. `unclear`: chance or the machine may explain it. `same`: small, or within the limit of a gate. */
 export type Outcome = 'better' | 'same' | 'worse' | 'unclear';
 /** The same, in the place of a verdict. */
 export type OutcomeWord = 'BETTER' | 'SAME' | 'WORSE' | 'NOT SURE';
@@ -82,6 +82,8 @@ export interface Recommendation {
   readonly details: readonly string[];
   /** What to do about the difference between two runs. */
   readonly remedy?: string;
+  /** The flag with which a new run should settle a comparison that is not sure yet. */
+  readonly rerun?: { readonly flag: '--rounds' | '--within'; readonly value: string };
   /** How to do it, and what the run cannot tell. */
   readonly notes?: readonly string[];
   /** The title of the table. Default: variants. */

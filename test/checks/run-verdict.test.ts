@@ -124,9 +124,9 @@ describe('the next command', () => {
     { what: "PASS of somebody's cluster", changes: { ...shipped, target: { kind: 'endpoints' } }, next: null },
     { what: 'PASS with overrides', changes: { ...shipped, run: { overrides: ['--rate 5'] } }, next: null },
     {
-      what: 'FAIL for no known reason: again',
+      what: 'FAIL for no known reason: a lighter load',
       changes: { ...shipped, phase: slow },
-      next: 'bench run s --target etcd',
+      next: 'bench run s --target etcd --rate 80',
     },
     {
       what: 'FAIL for too few clients: more',
@@ -144,9 +144,9 @@ describe('the next command', () => {
       next: 'bench run s --target etcd --rate 40',
     },
     {
-      what: 'INVALID through slip: again',
+      what: 'INVALID through slip: none',
       changes: { ...shipped, phase: late },
-      next: 'bench run s --target etcd',
+      next: null,
     },
     {
       what: 'INCONCLUSIVE: long enough',

@@ -35,7 +35,8 @@ remedy:
   fsync: '{name} waits longer for WAL fsync: check whether it writes more, or whether the disk was slower'
   unknown: 'to find out why {name} is worse, compare the configurations of the two targets, and review the changes between their builds'
   alike: this workload gives no reason to prefer either target
-  moreRounds: 'to find out whether the targets differ, repeat with --rounds {rounds}'
+  moreRounds: 'to find out, repeat the run with --rounds {rounds}, which takes about {minutes} {minutes|minute|minutes}'
+  tooNoisy: 'the rounds vary so much that more rounds are unlikely to give a clear result: use an otherwise idle host, and a longer --duration'
 separated:
   rounds: 'every round of {after} is {isBetter|better|worse} than every round of {before}'
   fewRounds: '{separated}, but with only {rounds} rounds each, this may be chance'
@@ -47,10 +48,10 @@ contention:
 paired:
   rate: '{a} has {ratio} times the throughput of {b}'
   p99: '{a} has {ratio} times the p99 of {b}'
-  oneRound: '{claim} (one round each: use --rounds 5 for a confidence interval)'
+  oneRound: 'not sure yet whether {a} and {b} differ: in a single round, {claim}'
   significant: '{claim}{isLatency| per round|} (95 % confidence interval: {low} to {high})'
-  notSignificant: '{claim}{isLatency| per round|}, which is not significant (95 % confidence interval: {low} to {high})'
-  noDifference: '{a} and {b}: no significant difference (ratio {ratio}{isLatency| per round|}, 95 % confidence interval: {low} to {high})'
+  unclear: 'not sure yet whether {a} and {b} differ: {claim}{isLatency| per round|} (95 % confidence interval: {low} to {high})'
+  small: '{a} and {b} differ by at most 10 % in {isLatency|p99|throughput} (ratio {ratio}{isLatency| per round|}, 95 % confidence interval: {low} to {high})'
   changes: 'with {name}: {changes}'
   byRound: '{isLatency|p99|throughput} by round: {pairs}[, and {more} more]'
   servedNothing: '{name} served no requests in {empty} of {rounds} {rounds|round|rounds}'
@@ -83,7 +84,7 @@ gate:
   noPair: no pair of baseline and candidate measurements was completed
   significant: 'the result is statistically significant: this test gives a wrong result in at most {percent} of 100 comparisons'
   generatorSaturated: 'the load generator was CPU-bound, so both targets may be faster than measured: give bench more cores, or compare at a fixed --rate'
-  onePair: 'one pair of measurements is not enough: use --within 10m'
+  onePair: 'one pair of measurements is not enough: use --within {within}'
   tooClose: 'the measurements vary by {noiseShare}, and the difference is so close to the limit that even a day of measuring would not give a clear result'
   needsLonger: 'the measurements vary by {noiseShare}, so a clear result needs about {minutes} more {minutes|minute|minutes}; {advice}'
   useWithin: 'use --within {within}'
@@ -108,7 +109,9 @@ saved:
   otherLength: '{after} was measured for {afterMs} and {before} for {beforeMs}: compare throughput and percentiles, not the slowest requests'
   significant: 'the difference is significant: {spread}, over {rounds} {rounds|round|rounds} each'
   significantSearch: 'the difference is significant: {spread}, judging by the loads that passed and failed'
-  noDifference: '{result}, no significant difference'
+  same: '{result}, a difference of at most 10 %'
+  moreErrors: '{result}, but {errorShare} of its requests failed'
+  sameRange: 'the true ratio is {spread}, over {rounds} rounds each'
   uncertain: '{result}, {ratio}, which is not conclusive'
   separated: '{separated}, but that is not conclusive: {doubt}'
   acceptable: 'this workload gives no reason to reject {name}'
@@ -125,10 +128,10 @@ saved:
     searchSteps: 'judging by the loads that passed and failed, the true ratio could be {spread}'
     fewRounds: '{rounds} rounds each are too few: the true ratio could be {spread}'
     noisyRounds: 'the rounds vary too much: the true ratio could be {spread}'
-    outlier: 'one round dominates this metric, and the other rounds show the opposite: {spread}'
+    outlier: 'one round dominates this metric, and the other rounds disagree: {spread}'
     errors: '{errorShare} of the requests of {name} failed'
   remedy:
-    moreRounds: 'repeat both with --rounds {rounds}, or compare both targets in a single bench run, which measures them in turn'
+    moreRounds: 'repeat both with --rounds {rounds} (about {minutes} {minutes|minute|minutes} each), or compare both targets in a single bench run, which measures them in turn'
     idleHost: 'repeat {name} on an otherwise idle host, or compare both targets in a single bench run, which measures them in turn'
     fullRun: to detect a smaller difference, compare both targets in a single bench run at a fixed load
     repeatSearch: 'see the report of {name} for why its search stopped, then repeat the search'
@@ -144,5 +147,8 @@ history:
   runAgain: 'run the workload again: bench needs three runs after a change to confirm it'
   shortSeries: 'detecting a change takes about {enoughRuns} runs; {series} {series|workload has|workloads have} fewer runs'
   unchanged: 'no significant change in {runs} saved runs of {series} {series|workload|workloads}'
+  noisy: 'not sure yet whether {workload} on {target} has changed: the last {later} runs measured {low} to {high} times the {metric} of the {earlier} before (95 % confidence interval)'
+  moreRuns: 'a clear result needs about {runs} more saved runs; a higher --rounds makes each run less noisy'
+  tooNoisy: 'the runs vary too much for a clear result: use an otherwise idle host, and a higher --rounds'
   tooFew: 'too few runs to detect a change: {runs} saved {runs|run|runs} of {series} {series|workload|workloads}'
   compareTwo: to compare two runs, pass both directories to bench report

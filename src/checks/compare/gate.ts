@@ -21,6 +21,8 @@ interface Decided {
   readonly outcome: Outcome;
   readonly words: string;
   readonly facts: readonly string[];
+  /** A value for `--within` that should give a clear result. */
+  readonly within?: string;
   /** Failed requests have decided. */
   readonly failed?: Pick<Regression, 'figure' | 'before' | 'after' | 'low' | 'high'>;
 }
@@ -33,7 +35,7 @@ export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recomme
   }) as [Side, Side];
   const ratio = ratioOf(paired);
   const figure = figureOf(result.workload);
-  const { outcome, words, facts, failed } = byFailures(before, after) ?? bySpeed(paired, ratio, before, after);
+  const { outcome, words, facts, failed, within } = byFailures(before, after) ?? bySpeed(paired, ratio, before, after);
   const known = { figure: figure.name, before: before.value, after: after.value, low: null, high: null, ...ratio };
   const { figure: name, before: was, after: is, low, high } = failed ?? known;
   const regression: Regression = {
@@ -46,6 +48,7 @@ export function gateAnswer(result: RunResult, sides: readonly Judged[]): Recomme
     // What went wrong with the run itself comes before its answer.
     ...(result.interrupted === null && result.failure === null && !isUnclean && { outcome, regression }),
     ...((outcome === 'worse' || outcome === 'better') && { remedy: remedyFor(before, after, outcome) }),
+    ...(within !== undefined && { rerun: { flag: '--within', value: within } }),
     details: [...facts, ...changesOf(before, after)],
     notes: pairs.length === 0 ? [] : [text.gate.alternated({ pairs: pairs.length, tookMs: durationOf(pairs) })],
     title: text.gate.title,
@@ -112,11 +115,20 @@ function bySpeed(paired: Paired & RunResult, ratio: RatioSoFar | null, before: S
   const result = text.gate.result({ ...values, ratio: formatInterval(ratio) });
   const found = outcomeOf(ratio, paired);
   const outcome = found === 'unclear' && isWithinLimit(ratio, paired) ? 'same' : found;
-  if (outcome === 'unclear') return unclear(result, [...ends, estimateTimeNeeded(paired, ratio)]);
+  if (outcome === 'unclear') {
+    const { words, ...rerun } = estimateTimeNeeded(paired, ratio);
+    return { ...unclear(result, [...ends, words]), ...rerun };
+  }
   if (outcome === 'same' && isGeneratorSaturated(paired, before, after))
     return unclear(result, [text.gate.generatorSaturated]);
-  const words = text.gate.outcome[outcome]({ ...gate, result, mayBeBetter: found !== 'same' });
+  const words = text.gate.outcome[outcome]({ ...gate, result, mayBeBetter: mayBeBetter(ratio, paired) });
   return { outcome, words, facts: [text.gate.significant({ percent: (missChance / 2) * 100 })] };
+}
+
+/** Whether the interval includes a gain that is larger than the limit. */
+function mayBeBetter({ low, high }: RatioSoFar, paired: Paired): boolean {
+  const gain = 1 / edgeOf(paired);
+  return figureOf(paired.workload).moreIsBetter ? (high ?? Infinity) > gain : (low ?? 0) < gain;
 }
 
 /** A lane that uses this share of a core has no time for more requests. */
@@ -130,18 +142,23 @@ function isGeneratorSaturated({ rounds }: RunResult, ...sides: readonly Side[]):
 
 /** About a day. */
 const pairsMax = 8_000;
+/** One pair shows no noise to estimate from. */
+const firstWithin = '10m';
 
-function estimateTimeNeeded(paired: Paired, ratio: RatioSoFar): string {
-  if (ratio.pairs === 1) return text.gate.onePair;
+function estimateTimeNeeded(paired: Paired, ratio: RatioSoFar): Pick<Decided, 'words' | 'within'> {
+  if (ratio.pairs === 1) return { words: text.gate.onePair({ within: firstWithin }), within: firstWithin };
   const noiseShare = Math.expm1(ratio.noise);
   const needed = pairsToTell(ratio, edgeOf(paired), pairsMax);
-  if (needed === null) return text.gate.tooClose({ noiseShare });
+  if (needed === null) return { words: text.gate.tooClose({ noiseShare }) };
   const pairMs = durationOf(paired.pairs) / paired.pairs.length;
   const minutes = (pairs: number): number => Math.ceil((pairs * pairMs) / 60_000);
   // Half of all comparisons take longer than the estimate.
-  const within = Math.min(minutes(1.5 * needed) + 1, turnsMsMax / 60_000);
-  const advice = minutes(needed) > within ? text.gate.exceedsMaximum : text.gate.useWithin({ within: `${within}m` });
-  return text.gate.needsLonger({ noiseShare, minutes: minutes(needed - ratio.pairs), advice });
+  const withinMinutes = Math.min(minutes(1.5 * needed) + 1, turnsMsMax / 60_000);
+  const values = { noiseShare, minutes: minutes(needed - ratio.pairs) };
+  if (minutes(needed) > withinMinutes)
+    return { words: text.gate.needsLonger({ ...values, advice: text.gate.exceedsMaximum }) };
+  const within = `${withinMinutes}m`;
+  return { words: text.gate.needsLonger({ ...values, advice: text.gate.useWithin({ within }) }), within };
 }
 
 function durationOf(pairs: readonly Pair[]): number {

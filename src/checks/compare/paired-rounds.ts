@@ -3,20 +3,17 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { apartFrom, formatList, formatNumber, formatPerSecond } from '../../base/figures.ts';
 import type { Ratio, RunResult } from '../../bench/result/result.ts';
 import { rateOf } from '../../bench/result/run-summary.ts';
+import type { Outcome, Recommendation } from '../verdict.ts';
 import { changesOf, type Compared, describeSeparation, doubtSeparation, remedyFor } from './differences.ts';
+import { effectOf, rerunAdvice, roundsNeeded } from './effect.ts';
 import type { Loaded } from './subject.ts';
-import { differs } from './variant-figures.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
 
 type Side = Compared & Loaded;
 
-export interface PairedAnswer {
+export interface PairedAnswer extends Pick<Recommendation, 'outcome' | 'remedy' | 'rerun'> {
   /** Empty with one target. */
   readonly facts: readonly string[];
-  /** What to do about the difference; null if nothing was compared. */
-  readonly remedy: string | null;
-  /** How many rounds to try next; null if these are enough. */
-  readonly rounds: number | null;
 }
 
 /** Names of `result.ratios`. */
@@ -34,27 +31,25 @@ export function comparePairedRounds(result: RunResult, sides: readonly Side[]): 
     ratio === undefined ? incomparable([first!, other]) : factsOf(ratio, first!, other),
   );
   // What is worse needs advice most.
-  const [chosen] = (['worse', 'unclear', 'better', 'alike'] as const).flatMap((outcome) =>
+  const [chosen] = (['worse', 'unclear', 'better', 'same'] as const).flatMap((outcome) =>
     pairs.flatMap(({ other, ratio }) =>
-      ratio !== undefined && outcomeOf(ratio) === outcome ? { other, outcome } : [],
+      ratio !== undefined && outcomeOf(ratio) === outcome ? { other, outcome, ratio } : [],
     ),
   );
-  if (chosen === undefined) return { facts, remedy: null, rounds: null };
-  const { other, outcome } = chosen;
-  if (outcome === 'alike') return { facts, remedy: text.remedy.alike, rounds: null };
-  if (outcome !== 'unclear') return { facts, remedy: remedyFor(first!, other, outcome), rounds: null };
-  const rounds = Math.max(5, 2 * other.rounds.length);
-  return { facts, remedy: text.remedy.moreRounds({ rounds }), rounds };
+  if (chosen === undefined) return { facts };
+  const { other, outcome, ratio } = chosen;
+  if (outcome === 'same') return { facts, outcome, remedy: text.remedy.alike };
+  if (outcome !== 'unclear') return { facts, outcome, remedy: remedyFor(first!, other, outcome) };
+  const rounds = roundsNeeded(ratio, ratio.pairs?.length ?? other.rounds.length);
+  return { facts, outcome, ...rerunAdvice(rounds, result.rounds) };
 }
 
-/** Within this factor a difference does not matter. */
-const alikeMax = 1.1;
-
 /** Of the second target. */
-function outcomeOf(ratio: Ratio): 'better' | 'worse' | 'alike' | 'unclear' {
-  const { metric, value, low, high } = ratio;
-  if (differs(ratio)) return value > 1 === (metric === rateMetric) ? 'worse' : 'better';
-  return low !== null && high !== null && low > 1 / alikeMax && high < alikeMax ? 'alike' : 'unclear';
+function outcomeOf(ratio: Ratio): Outcome {
+  const effect = effectOf(ratio);
+  if (effect === 'small') return 'same';
+  if (effect === 'unclear') return effect;
+  return (effect === 'higher') === (ratio.metric === rateMetric) ? 'worse' : 'better';
 }
 
 function factsOf(ratio: Ratio, first: Side, other: Side): readonly string[] {
@@ -64,8 +59,8 @@ function factsOf(ratio: Ratio, first: Side, other: Side): readonly string[] {
   const separated = describeSeparation({ name: a, values: ofA }, { name: b, values: ofB }, metric === rateMetric);
   const changes = changesOf(first, other).join(', ');
   return [
-    describeRatio({ ...ratio, a, b }, separated !== null),
-    ...(differs(ratio) ? [] : doubtSeparation(separated, pairs.length)),
+    describeRatio({ ...ratio, a, b }),
+    ...(effectOf(ratio) === 'unclear' ? doubtSeparation(separated, pairs.length) : []),
     ...(changes === '' ? [] : [text.paired.changes({ name: b, changes })]),
     ...listRounds(ratio),
   ];
@@ -85,11 +80,12 @@ function incomparable(pair: readonly Side[]): readonly string[] {
 const formatRatio = apartFrom(1, formatNumber, '');
 
 /** The p99 in the tables is of all rounds together, so two of them do not divide to this ratio. */
-function describeRatio({ metric, a, b, value, low, high }: Ratio, areSeparated: boolean): string {
+function describeRatio({ metric, a, b, value, low, high }: Ratio): string {
   const sides = { a, b, ratio: formatRatio(value), isLatency: metric !== rateMetric };
   const claim = text.paired[sides.isLatency ? 'p99' : 'rate'](sides);
-  if (low === null || high === null) return text.paired.oneRound({ claim });
-  const result = low > 1 || high < 1 ? 'significant' : areSeparated ? 'notSignificant' : 'noDifference';
+  if (low === null || high === null) return text.paired.oneRound({ a, b, claim });
+  const effect = effectOf({ low, high });
+  const result = effect === 'higher' || effect === 'lower' ? 'significant' : effect;
   return text.paired[result]({ ...sides, claim, low: formatRatio(low), high: formatRatio(high) });
 }
 

@@ -5,19 +5,22 @@
 import type { Measured, TargetSummary } from '../../bench/result/run-summary.ts';
 import { ways } from '../../troubles/table.gen.ts';
 import type { Recommendation } from '../verdict.ts';
-import { describeSeparation, doubtSeparation } from './differences.ts';
+import { brokenLimits } from '../run/thresholds.ts';
+import { rerunAdvice, smallFactor } from './effect.ts';
 import { timeoutFigures } from './timeout-figures.ts';
 import { recommendTimeouts } from './timeouts.ts';
 import {
   compared,
-  differs,
   compareP99,
   describeDisks,
-  ratioValues,
-  tableOf,
+  describeOrder,
+  describeRatio,
+  fastestFirst,
   figuresOfVariants,
-  isTooWide,
-  ratioOf,
+  isTooShort,
+  type Speedup,
+  speedupOf,
+  tableOf,
   type VariantFigures,
 } from './variant-figures.ts';
 import { largestKnown, medianKnown, totalKnown } from '../../bench/measure/statistics.ts';
@@ -33,13 +36,41 @@ export function recommend(result: Measured, summaries: readonly TargetSummary[])
   );
   if (figures.length < (timeouts === null ? 2 : 1) || figures.some(({ rates }) => rates.size === 0)) return null;
   const recommendation =
-    (timeouts === null ? null : recommendTimeouts(timeouts, result.stalls ?? null)) ??
-    recommendForSlowMember(result, figures) ??
-    (onlyMembersDiffer(figures) ? recommendSize(figures) : recommendDisk(figures)) ??
-    recommendFastest(figures);
+    (timeouts === null ? null : recommendTimeouts(timeouts, result.stalls ?? null)) ?? recommendBySpeed(result, figures);
   const rounds = Math.min(...figures.map(({ rates }) => rates.size));
   const early = rounds === result.roundsAsked ? [] : [text.fewerRounds({ rounds, roundsAsked: result.roundsAsked })];
   return { ...recommendation, details: [...early, ...failed, ...recommendation.details] };
+}
+
+/** A recommendation, and the comparisons that it needs but that are still unclear. */
+interface Draft extends Recommendation {
+  readonly unsettled: readonly Speedup[];
+}
+
+function recommendBySpeed(result: Measured, figures: readonly VariantFigures[]): Recommendation {
+  // A round without a response has no ratio, and the other rounds would show only the variant's good side.
+  const stalled = figures.find(({ rates, summary }) => rates.size < summary.rounds);
+  if (stalled !== undefined) {
+    const { variant, rates, summary } = stalled;
+    const advice = text.stalled.advice({ variant, empty: summary.rounds - rates.size, rounds: summary.rounds });
+    return { advice, details: [], remedy: text.stalled.remedy({ variant }), ...tableOf(figures, figures[0]!, null) };
+  }
+  const { unsettled, ...recommendation } =
+    recommendForSlowMember(result, figures) ??
+    (onlyMembersDiffer(figures) ? recommendSize(figures) : recommendDisk(figures)) ??
+    recommendFastest(figures);
+  if (unsettled.length === 0) return recommendation;
+  if (figures.some(isTooShort)) return { ...recommendation, remedy: text.tooShort };
+  const rounds = Math.max(...unsettled.map(({ roundsNeeded }) => roundsNeeded));
+  return { ...recommendation, ...rerunAdvice(rounds, result.rounds) };
+}
+
+function isUnclear({ effect }: Speedup): boolean {
+  return effect === 'unclear';
+}
+
+function meetsThresholds({ variant, summary }: VariantFigures): boolean {
+  return brokenLimits(variant.workload.thresholds, summary).length === 0;
 }
 
 function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
@@ -49,46 +80,45 @@ function onlyMembersDiffer(figures: readonly VariantFigures[]): boolean {
   return new Set(others).size === 1;
 }
 
-/** Takes the figures of two or more variants. In an open loop, the latency decides. */
-function recommendFastest(figures: readonly VariantFigures[]): Recommendation {
-  const [base] = figures as readonly [VariantFigures, ...VariantFigures[]];
-  const closed = base.summary.model === 'closed';
-  const rank = ({ summary }: VariantFigures): number =>
-    closed ? -(summary.achievedPerSec ?? 0) : (summary.latency.summary.p99 ?? Infinity);
-  const [best, second] = figures.toSorted((a, b) => rank(a) - rank(b)) as [VariantFigures, VariantFigures];
-  const ratio = closed ? ratioOf(best.rates, second.rates) : ratioOf(best.p99s, second.p99s);
-  const sure = ratio !== null && differs(ratio);
-  const values = ratio && { ...ratioValues(ratio), other: second.variant, isPerRound: best.p99s.size > 1 };
-  const latency = compareP99(best, second);
-  const result = values === null ? latency : text.ratio[closed ? 'throughput' : 'p99'](values);
-  const roundsOf = ({ variant, rates, p99s }: VariantFigures) => {
-    return { name: variant.name, values: [...(closed ? rates : p99s).values()] };
-  };
-  const separated = sure ? null : describeSeparation(roundsOf(second), roundsOf(best), closed);
+/** Recommends the variant that is faster than every other one that meets the thresholds. */
+function recommendFastest(figures: readonly VariantFigures[]): Draft {
+  const tableWith = (chosen: VariantFigures | null) => tableOf(figures, figures[0]!, chosen);
+  const [best, ...others] = figures.filter(meetsThresholds).sort(fastestFirst);
+  if (best === undefined || others.length === 0) {
+    const advice = best === undefined ? text.fastest.none : text.fastest.only({ best: best.variant });
+    return { advice, details: [], unsettled: [], ...tableWith(best ?? null) };
+  }
+  const rivals = others.map((other) => ({ other, ...speedupOf(best, other) }));
+  const { other, effect } = rivals.find(isUnclear) ?? rivals.find((each) => each.effect !== 'higher') ?? rivals[0]!;
+  // The p99 of all requests ranks the variants, and most rounds may contradict it.
+  const say = text.fastest[effect === 'lower' ? 'contradictory' : effect];
   return {
-    advice: text.fastest[sure ? 'use' : 'noDifference']({ best: best.variant, second: second.variant, result }),
-    details: [...doubtSeparation(separated, best.rates.size), ...(values === null ? [] : [latency])],
-    ...tableOf(figures, base, sure ? best : null),
+    advice: say({ best: best.variant, other: other.variant, result: describeRatio(best, other, other.variant.name) }),
+    details: [...(effect === 'unclear' ? describeOrder(best, other) : []), compareP99(best, other)],
+    unsettled: rivals.filter(isUnclear),
+    ...tableWith(effect === 'higher' ? best : null),
   };
 }
 
 /** Recommends the smallest cluster that tolerates a member failure, or else the largest one, and reports the cost of more members. */
-function recommendSize(figures: readonly VariantFigures[]): Recommendation | null {
+function recommendSize(figures: readonly VariantFigures[]): Draft | null {
   if (figures.some(({ variant }) => variant.members === null)) return null;
   const bySize = figures.toSorted((a, b) => a.variant.members! - b.variant.members!);
   const chosen = bySize.find((each) => faultTolerance(each) > 0) ?? bySize.at(-1)!;
   const base = bySize[0]!;
-  const larger = bySize.slice(bySize.indexOf(chosen) + 1);
-  const { low = null, high = null } = ratioOf(chosen.rates, base.rates) ?? {};
+  const costs = bySize.slice(1).map((each, i) => {
+    const smaller = bySize[i]!;
+    const speedup = speedupOf(each, smaller);
+    const values = { ...sizeOf(each), result: describeRatio(each, smaller, sizeOf(smaller).size) };
+    const say = text.size[isUnclear(speedup) ? 'unclearCost' : each === chosen ? 'cost' : 'largerCost'];
+    return { ...speedup, words: say(values) };
+  });
   const tolerance = { title: text.column.tolerates, cell: (each: VariantFigures) => String(faultTolerance(each)) };
   return {
     advice: text.size.advice(sizeOf(chosen)),
-    details: [
-      ...(chosen === base ? [] : [text.size.cost(costOf(chosen, base))]),
-      ...larger.map((each, i) => text.size.largerCost(costOf(each, larger[i - 1] ?? chosen))),
-      ...(low !== null && high !== null && isTooWide(low, high) ? [text.size.noisy] : []),
-    ],
+    details: costs.map(({ words }) => words),
     notes: [text.size.sharedHost],
+    unsettled: costs.filter(isUnclear),
     ...tableOf(figures, base, chosen, { ...tolerance, baseName: sizeOf(base).size }),
   };
 }
@@ -103,23 +133,11 @@ function sizeOf(each: VariantFigures): { readonly size: string; readonly toleran
   return { size, tolerance: text.size.tolerance({ failures: faultTolerance(each) }) };
 }
 
-function costOf(each: VariantFigures, smaller: VariantFigures) {
-  const ratio = ratioOf(each.rates, smaller.rates);
-  const throughput = ratio && text.ratio.throughput({ ...ratioValues(ratio), other: sizeOf(smaller).size });
-  return { ...sizeOf(each), result: throughput ?? compareP99(each, smaller) };
-}
-
-/**
- * The whole interval must be above this factor, or below its inverse. A gain of less than a tenth is not worth a disk.
- * And for equal disks one of 20 intervals does not contain 1, by chance.
- */
-const worthwhile = 1.1;
-
 /**
  * Judges whether a separate disk for the WAL is worth it, or what another writer on the same disk costs. Null unless
  * the variants differ in one of these.
  */
-function recommendDisk(figures: readonly VariantFigures[]): Recommendation | null {
+function recommendDisk(figures: readonly VariantFigures[]): Draft | null {
   const base = figures.find(
     ({ variant }) => variant.data !== null && variant.wal === null && variant.neighbour === null,
   );
@@ -127,33 +145,29 @@ function recommendDisk(figures: readonly VariantFigures[]): Recommendation | nul
   const apart = figures.find(({ variant }) => variant.wal !== null);
   const judged = apart ?? figures.find(({ variant }) => variant.neighbour !== null);
   if (judged === undefined) return null;
-  const { low, high } = intervalOf(judged, base);
+  // A small gain is not worth a disk.
+  const speedup = speedupOf(judged, base, smallFactor);
+  const outcome = apart !== undefined && !meetsThresholds(apart) ? 'fails' : speedup.effect;
   const values = { disk: judged.variant.wal ?? '', result: compared(judged, base) };
-  const outcome = high < 1 / worthwhile ? 'worse' : isTooWide(low, high) ? 'unclear' : 'same';
-  const shouldMove = apart !== undefined && low > worthwhile;
+  const shouldMove = apart !== undefined && outcome === 'higher';
   const others = figures.filter((each) => each !== base && each !== judged);
   return {
-    advice: shouldMove ? text.disk.wal.better(values) : text.disk[apart ? 'wal' : 'neighbour'][outcome](values),
+    advice: (apart === undefined ? text.disk.neighbour[speedup.effect] : text.disk.wal[outcome])(values),
     details: [
       ...others.map((each) => `${each.variant.name}: ${compared(each, base)}`),
       ...describeDisks(figures),
       ...(shouldMove ? [ways['move-wal']] : []),
     ],
-    ...tableOf(figures, base, shouldMove ? apart : outcome === 'worse' ? base : null),
+    unsettled: outcome === 'unclear' ? [speedup] : [],
+    ...tableOf(figures, base, shouldMove ? apart : outcome === 'lower' ? base : null),
   };
-}
-
-/** The interval of the ratio of the rates. Unlimited with a single round. */
-function intervalOf(a: VariantFigures, b: VariantFigures): { readonly low: number; readonly high: number } {
-  const ratio = ratioOf(a.rates, b.rates);
-  return { low: ratio?.low ?? 0, high: ratio?.high ?? Infinity };
 }
 
 /**
  * Judges what one member on another disk costs the cluster, as a follower and as the leader. Null unless one variant
  * has all members on the same disk, and in all others the same member is on another disk.
  */
-function recommendForSlowMember(result: Measured, figures: readonly VariantFigures[]): Recommendation | null {
+function recommendForSlowMember(result: Measured, figures: readonly VariantFigures[]): Draft | null {
   const base = figures.find(({ variant }) => variant.memberDisks === undefined && variant.data !== null);
   const others = figures.filter((each) => each !== base);
   if (base === undefined || others.length === 0) return null;
@@ -166,15 +180,16 @@ function recommendForSlowMember(result: Measured, figures: readonly VariantFigur
     ...(follows === undefined ? [] : [compared(follows, base)]),
     ...(leads === undefined ? [] : [text.slowMember.asLeader({ result: compared(leads, base) })]),
   ].join('; ');
-  const harmful = others.filter((each) => intervalOf(each, base).high < 1);
-  const isUnclear = others.map((each) => intervalOf(each, base)).some(({ low, high }) => isTooWide(low, high));
+  const harmful = others.filter((each) => speedupOf(each, base).effect === 'lower');
+  const unsettled = harmful.length > 0 ? [] : others.map((each) => speedupOf(each, base)).filter(isUnclear);
   // etcd does not consider disks when it elects a leader, so a disk that only slows the leader matters too.
   const ifHarmful = harmful.some((each) => each === follows) ? 'replace' : 'replaceForLeader';
-  const conclusion = text.slowMember[harmful.length > 0 ? ifHarmful : isUnclear ? 'unclear' : 'harmless'];
+  const conclusion = text.slowMember[harmful.length > 0 ? ifHarmful : unsettled.length > 0 ? 'unclear' : 'harmless'];
   const lagColumn = { title: text.column.lag, cell: (each: VariantFigures) => formatLag(lag(each)) };
   return {
     advice: text.slowMember.advice({ disk: others[0]!.variant.memberDisks![place]!, results, conclusion }),
     details: [...(follows === undefined ? [] : describeLag(lag(follows), lag(base))), ...describeDisks(figures)],
+    unsettled,
     ...tableOf(figures, base, harmful.length > 0 ? base : null, lagColumn),
   };
 }

@@ -2,11 +2,12 @@
 import { formatNumber } from '../../base/figures.ts';
 import { sum } from '../../base/sum.ts';
 import { changePoints, ordersTried } from '../../bench/measure/change-point.ts';
-import { median } from '../../bench/measure/statistics.ts';
+import { median, ratioOfSamples } from '../../bench/measure/statistics.ts';
 import type { RunResult } from '../../bench/result/result.ts';
 import { summarizeRun } from '../../bench/result/run-summary.ts';
 import { loadKey } from '../../bench/result/side-by-side.ts';
 import type { Answer } from '../answer.ts';
+import { effectOf, roundsNeeded, smallFactor } from './effect.ts';
 import { subjectOf } from './subject.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
 
@@ -180,6 +181,22 @@ function headlineOf(series: readonly RunSeries[]): Pick<Answer, 'word' | 'meanin
   }
   const count = (of: readonly RunSeries[]) => ({ runs: sum(of, ({ runs }) => runs.length), series: of.length });
   const long = series.filter(({ runs }) => runs.length >= enoughRuns);
+  const [noisy] = long.flatMap((each) => hiddenChange(each) ?? []);
+  if (noisy !== undefined) return { word: 'NOT SURE', ...noisy };
   if (long.length > 0) return { meaning: text.history.unchanged(count(long)), facts: [] };
   return { word: 'NOT SURE', meaning: text.history.tooFew(count(series)), facts: [text.history.compareTwo] };
+}
+
+/** No significant step does not mean no change: noise can hide a large one. Null if both halves of the runs are alike. */
+function hiddenChange({ workload, target, figure: metric, runs }: RunSeries): Pick<Answer, 'meaning' | 'facts'> | null {
+  const values = runs.map(({ value }) => value);
+  const later = Math.floor(values.length / 2);
+  const ratio = ratioOfSamples(values.slice(-later), values.slice(0, -later))!;
+  if (effectOf(ratio, smallFactor) === 'small') return null;
+  const halves = { later, earlier: values.length - later, low: ratio.low!, high: ratio.high! };
+  const more = 2 * roundsNeeded(ratio, later) - values.length;
+  return {
+    meaning: text.history.noisy({ workload, target, metric, ...halves }),
+    facts: [more === Infinity ? text.history.tooNoisy : text.history.moreRuns({ runs: more })],
+  };
 }

@@ -6,6 +6,7 @@ import { carriedOf, valueOf } from '../../bench/result/carried.ts';
 import type { RateSearch, RunResult } from '../../bench/result/result.ts';
 import type { Outcome, Recommendation, Regression, TargetVerdict } from '../verdict.ts';
 import { beganToFail, changesOf, type Compared, describeSeparation, remedyFor, roundsForOrder } from './differences.ts';
+import { effectOf, minutesFor, roundsNeeded, smallFactor } from './effect.ts';
 import { type Loaded, type Subject, subjectOf } from './subject.ts';
 import { text } from '../../troubles/text/comparison.gen.ts';
 
@@ -159,11 +160,18 @@ function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer 
   const [result, ratio] = [`${after.info.name}: ${describeChange(subject, was, is)}`, formatRatio(is / was)];
   const roundsOf = (side: Side) => ({ name: side.info.name, values: subject.ofRounds(side) });
   const separated = describeSeparation(roundsOf(before), roundsOf(after), subject.moreIsBetter);
-  const isChance = spread !== null && spread.low <= 1 && spread.high >= 1;
+  const effect = effectOf(spread);
+  const distortion = undecided(comparison) ?? doubted.map(disturbed).find((each) => each !== null) ?? null;
+  if (distortion === null && (effect === 'small' || effect === 'unclear') && beganToFail(before, after)) {
+    const headline = text.saved.moreErrors({ result, errorShare: after.summary.errorFraction! });
+    return { headline, outcome: 'worse', better: before, details: changes, remedy: remedyFor(before, after, 'worse') };
+  }
   const doubt =
-    undecided(comparison) ??
-    doubted.map(disturbed).find((each) => each !== null) ??
-    (isChance ? tooWide(comparison, spread, separated !== null) : contrary(comparison));
+    distortion ?? (spread === null ? oneRound(comparison) : doubtOf(comparison, spread, separated !== null));
+  if (doubt === null && effect === 'small') {
+    const details = [text.saved.sameRange({ spread: formatSpread(spread!, subject), rounds }), ...changes];
+    return { headline: text.saved.same({ result }), outcome: 'same', better: null, details, remedy: text.remedy.alike };
+  }
   if (doubt === null) {
     const significant = before.search === undefined ? text.saved.significant : text.saved.significantSearch;
     return {
@@ -172,8 +180,7 @@ function differenceOf(comparison: Comparison, doubted: readonly Side[]): Answer 
       remedy: remedyFor(before, after, outcome),
     };
   }
-  const overlap = isChance && separated === null && withoutLimit(comparison) === undefined;
-  const headline = overlap ? text.saved.noDifference({ result }) : text.saved.uncertain({ result, ratio });
+  const headline = text.saved.uncertain({ result, ratio });
   const why = separated === null ? doubt.words : text.saved.separated({ separated, doubt: doubt.words });
   return { headline, outcome: 'unclear', better: null, details: [why, ...changes], remedy: doubt.remedy };
 }
@@ -204,13 +211,14 @@ function regressionOf(comparison: Comparison, limit: number): Gated {
   const stopped = undecided(comparison);
   if (stopped !== null) return gated('unclear', stopped);
   if (was === null || is === null) return gated('unclear', unmeasured(comparison));
-  if (spread === null) return gated('unclear', oneRound);
+  if (spread === null) return gated('unclear', oneRound(comparison));
   const edge = subject.moreIsBetter ? 1 - limit : 1 + limit;
-  const [isWorse, isHeld] = subject.moreIsBetter
-    ? [spread.high < edge, spread.low >= edge]
-    : [spread.low > edge, spread.high <= edge];
+  const sidesOf = ({ low, high }: Spread): readonly [isWorse: boolean, isHeld: boolean] =>
+    subject.moreIsBetter ? [high < edge, low >= edge] : [low > edge, high <= edge];
+  const [isWorse, isHeld] = sidesOf(spread);
   const words = `${describeChange(subject, was, is)}, ${formatSpread(spread, subject)}`;
-  if (!isWorse && !isHeld) return gated('unclear', { words, remedy: moreRounds(comparison) });
+  if (!isWorse && !isHeld)
+    return gated('unclear', { words, remedy: moreRounds(comparison, (each) => sidesOf(each).includes(true)) });
   // A disturbance makes a run slower, never faster. So it is no excuse for the other one.
   const noise = disturbed(isWorse ? after : before);
   if (noise) return gated('unclear', { ...noise, words: doubts.disturbed({ result: words, doubt: noise.words }) });
@@ -219,11 +227,18 @@ function regressionOf(comparison: Comparison, limit: number): Gated {
 }
 
 const { doubt: doubts, remedy: remedies } = text.saved;
-const oneRound: Doubt = { words: doubts.oneRound, remedy: remedies.moreRounds({ rounds: 5 }) };
 
-function moreRounds(comparison: Comparison): string {
-  if (comparison.before.search === undefined)
-    return remedies.moreRounds({ rounds: Math.max(5, 2 * comparison.rounds) });
+function oneRound(comparison: Comparison): Doubt {
+  return { words: doubts.oneRound, remedy: moreRounds(comparison) };
+}
+
+function moreRounds(comparison: Comparison, isClear?: (spread: Spread) => boolean): string {
+  const { before, after, spread } = comparison;
+  if (before.search === undefined) {
+    const rounds = roundsNeeded(spread, comparison.rounds, isClear);
+    if (rounds === Infinity) return text.remedy.tooNoisy;
+    return remedies.moreRounds({ rounds, minutes: minutesFor(rounds, after.rounds) });
+  }
   const open = withoutLimit(comparison);
   return open === undefined ? remedies.fullRun : remedies.repeatSearch(open.info);
 }
@@ -264,13 +279,16 @@ function tooWide(comparison: Comparison, spread: Spread, areSeparated: boolean):
   return { words: doubts[why]({ rounds, spread: formatSpread(spread, subject) }), remedy };
 }
 
-/** What speaks against a difference that chance does not explain; null if nothing does. */
-function contrary(comparison: Comparison): Doubt | null {
-  const { before, after, subject, was, is, spread } = comparison;
-  if (spread === null) return oneRound;
-  if (is! > was! !== spread.low > 1)
+/** What speaks against the result that the interval shows; null if nothing does. */
+function doubtOf(comparison: Comparison, spread: Spread, areSeparated: boolean): Doubt | null {
+  const { before, after, subject, was, is } = comparison;
+  const effect = effectOf(spread);
+  if (effect === 'unclear') return tooWide(comparison, spread, areSeparated);
+  const overall = is! / was!;
+  const agrees = effect === 'small' ? Math.max(overall, 1 / overall) <= smallFactor : overall > 1 === spread.low > 1;
+  if (!agrees)
     return { words: doubts.outlier({ spread: formatSpread(spread, subject) }), remedy: moreRounds(comparison) };
-  if (is! > was! !== subject.moreIsBetter || !beganToFail(before, after)) return null;
+  if (overall > 1 !== subject.moreIsBetter || !beganToFail(before, after)) return null;
   const words = doubts.errors({ name: after.info.name, errorShare: after.summary.errorFraction! });
   return { words, remedy: remedyFor(before, after, 'worse') };
 }

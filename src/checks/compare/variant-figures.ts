@@ -5,6 +5,8 @@ import { pairedRatio, type RatioInterval } from '../../bench/measure/statistics.
 import { latencyOf, type Measured, rateOf, type TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Variant } from '../../bench/workload/workload.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
+import { describeSeparation, doubtSeparation } from './differences.ts';
+import { type Effect, effectOf, roundsNeeded } from './effect.ts';
 import { text } from '../../troubles/text/variants.gen.ts';
 
 export interface VariantFigures {
@@ -32,25 +34,63 @@ export function figuresOfVariants(result: Measured, summaries: readonly TargetSu
 }
 
 /** The ratio of the first to the second, over the rounds that both have; null without any. */
-export function ratioOf(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number>): RatioInterval | null {
+function ratioOf(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number>): RatioInterval | null {
   const pairs = [...a].flatMap(([round, value]) => (b.has(round) ? [[value, b.get(round)!] as const] : []));
   return pairedRatio(pairs);
 }
 
-/** Whether the interval excludes 1. For equal variants that happens by chance in one of twenty. */
-export function differs({ low, high }: RatioInterval): boolean {
-  return low !== null && high !== null && (low > 1 || high < 1);
+/** At a fixed rate all variants serve the same requests, so only their latency can differ. */
+function isFixedRate({ summary }: VariantFigures): boolean {
+  return summary.model === 'open';
 }
 
-/** A wider interval, as the ratio of its ends, may hide an important difference. */
-const conclusiveSpreadMax = 1.5;
+export function fastestFirst(a: VariantFigures, b: VariantFigures): number {
+  const p99 = ({ summary }: VariantFigures): number => summary.latency.summary.p99 ?? Infinity;
+  return isFixedRate(a) ? p99(a) - p99(b) : (b.summary.achievedPerSec ?? 0) - (a.summary.achievedPerSec ?? 0);
+}
 
-export function isTooWide(low: number, high: number): boolean {
-  return high / low > conclusiveSpreadMax;
+export interface Speedup {
+  /** `higher`: the first variant is faster. */
+  readonly effect: Effect;
+  /** The rounds that would settle an unclear effect; else 0. */
+  readonly roundsNeeded: number;
+}
+
+/** With fewer requests, rounds tie because they count whole requests. */
+const requestsPerRoundMin = 100;
+
+export function isTooShort({ summary }: VariantFigures): boolean {
+  return summary.completed < requestsPerRoundMin * summary.rounds;
+}
+
+/** Whether `a` is faster than `b` by more than the factor `margin`. */
+export function speedupOf(a: VariantFigures, b: VariantFigures, margin = 1): Speedup {
+  const ratio = isFixedRate(a) ? ratioOf(b.p99s, a.p99s) : ratioOf(a.rates, b.rates);
+  const found = effectOf(ratio, margin);
+  const effect = found === 'small' && [a, b].some(isTooShort) ? 'unclear' : found;
+  if (effect !== 'unclear') return { effect, roundsNeeded: 0 };
+  const rounds = Math.min(a.rates.size, b.rates.size);
+  return { effect, roundsNeeded: roundsNeeded(ratio, rounds, (each) => effectOf(each, margin) !== 'unclear') };
+}
+
+/** `1.8 times the throughput of b (95 % interval 1.6 to 2.1)`, or the same for the p99 at a fixed rate. */
+export function describeRatio(a: VariantFigures, b: VariantFigures, other: string | null): string {
+  const ratio = isFixedRate(a) ? ratioOf(a.p99s, b.p99s) : ratioOf(a.rates, b.rates);
+  if (ratio === null) return text.ratio.noLatency;
+  const values = { ...ratioValues(ratio), other, isPerRound: a.p99s.size > 1 };
+  return text.ratio[isFixedRate(a) ? 'p99' : 'throughput'](values);
+}
+
+/** Whether every round of `a` beats every round of `b`, although that is not significant. */
+export function describeOrder(a: VariantFigures, b: VariantFigures): readonly string[] {
+  const roundsOf = (each: VariantFigures) => {
+    return { name: each.variant.name, values: [...(isFixedRate(a) ? each.p99s : each.rates).values()] };
+  };
+  return doubtSeparation(describeSeparation(roundsOf(b), roundsOf(a), !isFixedRate(a)), a.rates.size);
 }
 
 /** For the templates of `text.ratio`. */
-export function ratioValues(ratio: RatioInterval): { value: number; interval: string; hasInterval: boolean } {
+function ratioValues(ratio: RatioInterval): { value: number; interval: string; hasInterval: boolean } {
   const range = formatRange(ratio);
   return { value: ratio.value, interval: range ?? text.ratio.noInterval, hasInterval: range !== null };
 }
@@ -67,8 +107,7 @@ export function compareP99(a: VariantFigures, b: VariantFigures): string {
 
 /** `1.8 times the throughput (1.6 to 2.1), p99 4 ms instead of 12 ms` */
 export function compared(a: VariantFigures, b: VariantFigures): string {
-  const ratio = ratioOf(a.rates, b.rates);
-  return ratio === null ? compareP99(a, b) : `${text.ratio.throughput(ratioValues(ratio))}, ${compareP99(a, b)}`;
+  return `${describeRatio(a, b, null)}, ${compareP99(a, b)}`;
 }
 
 /** A line for each disk of the variants. */

@@ -1,8 +1,9 @@
 /** Suggests the next command, based on the one that ran. Null if there is nothing useful to try. */
 import { shellLine, withFlag, withoutFlag } from '../../base/shell-line.ts';
 import { etcdctlCommand, removalCommand } from '../../bench/guards/cleanup.ts';
+import type { RunResult } from '../../bench/result/result.ts';
 import type { Phase, Workload } from '../../bench/workload/workload.ts';
-import type { RunCause, VerdictWord } from '../verdict.ts';
+import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
 import { brokenOffBy, isUnclean, tokenExpired, type TargetEvidence } from './decision.ts';
 import { isLoadOfCheckPerf } from './meaning.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
@@ -16,16 +17,32 @@ const secondsMax = 3_600;
 /** The next rate after a failure, as a share of the achieved one. */
 const backOff = 0.8;
 
-/** The command as one line for a shell. Without `--name`, which is that of the run before. `rounds` would settle a comparison. */
-export function nextCommand(
-  verdict: VerdictWord,
-  named: TargetEvidence,
-  causes: readonly RunCause[],
-  rounds: number | null,
-): string | null {
-  const command = withoutFlag(named.result.command, '--name');
-  const evidence = { ...named, result: { ...named.result, command } };
-  const isOurs = named.result.targets.every(({ kind }) => kind !== 'endpoints'); // never more load for a user's cluster
+/** The command as one line for a shell. Never the same command again, unless the user interrupted it. */
+export function nextCommand(verdict: VerdictWord, named: TargetEvidence, causes: readonly RunCause[]): string | null {
+  const command = withoutName(named.result);
+  const next = suggest(verdict, { ...named, result: { ...named.result, command } }, causes);
+  return verdict !== 'INTERRUPTED' && next !== null && haveSameWords(next, shellLine(command)) ? null : next;
+}
+
+/** The run that should settle a comparison. Not for a user's own cluster, where bench does not suggest more load. */
+export function rerunCommand(result: RunResult, { flag, value }: NonNullable<Recommendation['rerun']>): string | null {
+  const canRepeat = result.targets.every(({ kind }) => kind !== 'endpoints') && result.workloadFile !== '-';
+  return canRepeat ? shellLine(withFlag(withoutName(result), flag, value)) : null;
+}
+
+/** `--name` belongs to the run that has ended. */
+function withoutName({ command }: RunResult): readonly string[] {
+  return withoutFlag(command, '--name');
+}
+
+/** Setting a flag to the value that it has only moves it to the end. */
+function haveSameWords(a: string, b: string): boolean {
+  const sorted = (line: string): string => line.split(/[ =]/).sort().join(' ');
+  return sorted(a) === sorted(b);
+}
+
+function suggest(verdict: VerdictWord, evidence: TargetEvidence, causes: readonly RunCause[]): string | null {
+  const { command } = evidence.result;
   const unclean = verdict === 'INTERRUPTED' || verdict === 'CLEANUP FAILED';
   if (evidence.result.failure !== null && !unclean) return null; // another load would fail for the same reason
   if (evidence.result.workloadFile === '-') return removeKeys(evidence); // the workload came from standard input, and is gone
@@ -35,7 +52,6 @@ export function nextCommand(
   switch (verdict) {
     case 'PASS':
     case 'MEASURED':
-      if (rounds !== null) return isOurs ? shellLine(withFlag(command, '--rounds', String(rounds))) : null;
       return searchCommand(evidence) ?? otherWorkload(evidence, heavier[shippedLoad(evidence) ?? '']);
     case 'FAIL':
       return afterFail(evidence, causes[0]?.id ?? null);
@@ -86,17 +102,20 @@ function afterFail(evidence: TargetEvidence, cause: string | null): string | nul
     case 'space-quota':
     case 'corrupt':
       return shellLine(etcdctlCommand(target.endpoints, result.command, ['alarm', 'list']));
-    case 'host-cpu':
-    case 'other-writers':
-    case 'cpu-steal':
-    case 'generator-stopped':
     case null:
-      return shellLine(result.command);
+      return lighterLoad(evidence);
     default:
       if (cause !== 'quorum-lost' && cause !== 'leader-changes' && !cause.startsWith('member-')) return null;
-      if (target.kind !== 'endpoints') return shellLine(result.command); // the cluster ended with its round
+      if (target.kind !== 'endpoints') return null; // the cluster ended with its round
       return shellLine(etcdctlCommand(target.endpoints, result.command, ['endpoint', 'status', '--write-out=table']));
   }
+}
+
+/** Shows whether an unexplained failure depends on the load. That of a drill depends on its events. */
+function lighterLoad(evidence: TargetEvidence): string | null {
+  const { workload, result, target } = evidence;
+  if (workload.events.length > 0 || result.search !== undefined || target.variant !== undefined) return null;
+  return workload.parameters === undefined ? lowerRate(evidence) : searchCommand(evidence);
 }
 
 function lowerRate(evidence: TargetEvidence): string | null {
@@ -108,8 +127,8 @@ function lowerRate(evidence: TargetEvidence): string | null {
 }
 
 function afterInvalid(evidence: TargetEvidence): string | null {
-  const { summary, result } = evidence;
-  if (!(fellBehind(summary) || ranLate(summary)) || summary.offeredPerSec === null) return shellLine(result.command);
+  const { summary } = evidence;
+  if (!(fellBehind(summary) || ranLate(summary)) || summary.offeredPerSec === null) return null;
   const released = summary.offeredPerSec * (1 - (summary.generator.behindFraction ?? 0));
   const managed = Math.min(released, summary.achievedPerSec ?? released);
   return withOption(evidence, '--rate', roundDown(managed * backOff));
@@ -120,8 +139,7 @@ function longer(evidence: TargetEvidence): string | null {
   const { thresholds, summary, result, rounds, workload } = evidence;
   if (tokenExpired(evidence) || rounds.some(({ earlyEnd }) => earlyEnd !== null)) return null;
   const missing = Math.max(0, ...thresholds.map((threshold) => threshold.samplesMissing));
-  if (result.search?.endedBy !== undefined || missing === 0 || summary.completed === 0)
-    return shellLine(result.command);
+  if (result.search?.endedBy !== undefined || missing === 0 || summary.completed === 0) return null;
   const factor = (1.2 * (summary.completed + missing)) / summary.completed;
   const counted = phasesThatCount(workload).some(({ phase }) => phase.count !== null);
   return counted ? moreRequests(evidence, factor) : moreSeconds(evidence, factor);

@@ -20,7 +20,8 @@ import {
   testedWords,
   whereOf,
 } from '../decision/meaning.ts';
-import { nextCommand } from '../decision/next-command.ts';
+import { failureRemedy } from '../decision/failure-remedy.ts';
+import { nextCommand, rerunCommand } from '../decision/next-command.ts';
 import {
   describeRepeat,
   decidingLoad,
@@ -95,10 +96,14 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const paired = again || recommendation !== null ? null : comparePairedRounds(result, sides);
   const comparison = again ? describeRepeat(evidence[0]!, targets) : (paired?.facts ?? []);
   const meaning = targets.length === 1 || again ? serving[0]!.meaning : meaningOfAll(word, targets);
-  // Of a run that says nothing about its targets, the difference says nothing either.
-  const { remedy = null, rounds = null } = (hasHeld(word) || word === 'FAIL' ? paired : null) ?? {};
-  const advice = recommendation?.remedy ?? remedy;
-  const hasNext = decisive !== -1 && result.tookTurns !== false && result.pairs === undefined;
+  // Saved runs and a gate ask only for the difference. Otherwise a run that did not pass needs advice about that first.
+  const isDifference = result.tookTurns === false || result.pairs !== undefined;
+  const explainsFailure = recommendation?.noneHolds === true || (word === 'FAIL' && paired?.outcome === 'worse');
+  const isCompared = isDifference || hasHeld(word) || explainsFailure;
+  const { remedy, rerun } = (isCompared ? (recommendation ?? paired) : null) ?? {};
+  const [deciding, seen] = isDifference ? [] : [targets[decisive], evidence[decisive]];
+  const advice = remedy ?? (deciding && remedyOfFailure(deciding, seen!, recommendation)) ?? null;
+  const next = rerun ? rerunCommand(result, rerun) : deciding && nextCommand(word, seen!, deciding.causes);
   return {
     ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets }),
     ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },
@@ -108,8 +113,15 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
     dots: pictureOf(result, sides),
     narrowing: narrowingOf(result),
     ...(advice !== null && { remedy: advice }),
-    next: hasNext ? nextCommand(word, evidence[decisive]!, targets[decisive]!.causes, rounds) : null,
+    next: next ?? null,
   };
+}
+
+/** Null if the report has advice elsewhere: a search has its own, and causes are shown unless a recommendation replaces them. */
+function remedyOfFailure(target: TargetVerdict, seen: TargetEvidence, advice: Recommendation | null): string | null {
+  if (hasHeld(target.verdict) || advice?.sizing?.help) return null;
+  const [cause] = target.causes;
+  return cause === undefined ? failureRemedy(target, seen) : advice && cause.remedy;
 }
 
 /** Of a load that was sent once more, only the time that decides. Everything that compares it with other runs takes that one. */

@@ -52,9 +52,14 @@ describe('beside virtual machines that take a third of the CPU', () => {
   });
 });
 
+it('says when a candidate that is not worse may be much better', () => {
+  expect(judgeRun(gateOf(1.08, 0.08, 20)).meaning).toContain('is not worse by more than 10 %, and may be better');
+});
+
 describe('is not sure', () => {
   it('and says how much longer it would take', () => {
-    expect(answerOf(gateOf(0.8, 0.3, 20)).text).toMatch(/needs about \d+ more minutes; use --within \d+m/);
+    const { text } = answerOf(gateOf(0.8, 0.3, 20));
+    expect(text).toMatch(/needs about \d+ more minutes; use --within (\d+m).*\nnext: bench run .* --within \1\n/s);
   });
 
   it('and names no --within that would be refused', () => {

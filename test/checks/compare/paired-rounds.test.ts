@@ -71,9 +71,9 @@ it.each([
 
 it('says why rounds that lie apart do not settle it, and how to go on', () => {
   const { meaning, facts, next } = judgeRun(inTurns(usual, roundsAt([0.9, 0.3, 0.6])));
-  expect(meaning).toMatch(/times the throughput of etcd 3.7.1, which is not significant/);
+  expect(meaning).toMatch(/^not sure yet whether etcd 3.6.4 and etcd 3.7.1 differ: /);
   expect(facts[0]).toBe(
     'every round of etcd 3.7.1 is worse than every round of etcd 3.6.4, but with only 3 rounds each, this may be chance',
   );
-  expect(next).toMatch(/^bench run put-max --target .* --rounds 6$/);
+  expect(next).toMatch(/^bench run put-max --target .* --rounds 9$/);
 });

@@ -71,7 +71,7 @@ describe('the recommendation', () => {
       .filter(({ target }) => target === a)
       .flatMap((round) => [round, { ...round, target: b! }]);
     const { advice, rows } = recommended({ ...same, rounds });
-    expect(advice).toMatch(/^No significant difference between /);
+    expect(advice).toMatch(/^There is little difference between /);
     expect(rows.some(({ chosen }) => chosen)).toBe(false);
   });
 
@@ -87,9 +87,7 @@ describe('the recommendation', () => {
     expect(recommended(compared(apart, { data: disk('a') })).advice).toMatch(/^Keep the WAL with the data: /);
     const few = compared({ data: disk('a') }, apart);
     const rounds = few.rounds.filter(({ round }) => round === few.rounds[0]!.round);
-    expect(recommended({ ...few, rounds }).advice).toMatch(
-      /^The effect of a WAL on disk b is unclear: .* Use more --rounds/,
-    );
+    expect(recommended({ ...few, rounds }).advice).toMatch(/^Not sure yet whether a WAL on disk b is worthwhile: /);
     const beside = { data: disk('a'), neighbour: { bytesPerSec: 1, sync: true } };
     expect(recommended(compared(beside, { data: disk('a') })).advice).toMatch(/^Give etcd a dedicated disk: /);
   });

@@ -42,6 +42,7 @@ it.each([
   { what: 'one run', factors: [1], tone: 'unsure', says: 'too few runs' },
   { what: 'two runs', factors: [1, 0.5], tone: 'unsure', says: 'too few runs' },
   { what: 'ten steady runs', factors: Array<number>(10).fill(1), tone: 'pass', says: 'no significant change' },
+  { what: 'ten noisy runs', factors: [1, 2, 1, 2, 1, 2, 1, 2, 1, 2], tone: 'unsure', says: 'not sure yet whether' },
   {
     what: 'a drop in the last of ten',
     factors: [...Array<number>(9).fill(1), 0.5],

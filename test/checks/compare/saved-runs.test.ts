@@ -62,7 +62,7 @@ describe('saved runs', () => {
     const wild = judgeRun(compared(faster([1, 3, 0.4]), faster([2, 0.5, 6]))).recommendation;
     expect(wild).toMatchObject({
       outcome: 'unclear',
-      advice: expect.stringMatching(/no significant difference$/) as unknown,
+      advice: expect.stringMatching(/which is not conclusive$/) as unknown,
     });
     const stolen = disturbed(faster([1, 1.01, 0.99]));
     const { details, outcome } = judgeRun(compared(stolen, faster([2, 2.02, 1.98]))).recommendation!;
@@ -123,7 +123,7 @@ describe('rounds that all lie beyond those of the other run', () => {
     expect(verdict.facts[0]).toMatch(
       /^every round of after is worse than every round of before, but .* 3 rounds each are too few/,
     );
-    expect(verdict.remedy).toMatch(/^repeat both with --rounds 6/);
+    expect(verdict.remedy).toMatch(/^repeat both with --rounds 8 \(about \d+ minutes? each\)/);
   });
 
   it.each([5, 10])('make equal runs of %i rounds differ in less than 1 of 20 comparisons', (rounds) => {

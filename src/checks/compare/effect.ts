@@ -1,0 +1,70 @@
+/**
+ * What the confidence interval of a ratio shows, and how many rounds it would take if it shows nothing yet.
+ *
+ * An interval that includes 1 does not show that two things are equal. Only a narrow interval does.
+ */
+import { sum } from '../../base/sum.ts';
+import { type RatioInterval, studentT95 } from '../../bench/measure/statistics.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
+import type { Recommendation } from '../verdict.ts';
+import { text } from '../../troubles/text/comparison.gen.ts';
+
+export type Effect = 'higher' | 'lower' | 'small' | 'unclear';
+
+/** Its ends are null with a single round. */
+export type Interval = Pick<RatioInterval, 'low' | 'high'>;
+
+/** A difference within this factor is small. */
+export const smallFactor = 1.1;
+
+/** `higher` and `lower` need the whole interval beyond `margin`. A narrow interval across the margin is `small`. */
+export function effectOf(interval: Interval | null, margin = 1): Effect {
+  const { low = null, high = null } = interval ?? {};
+  if (low === null || high === null) return 'unclear';
+  if (low > margin) return 'higher';
+  if (high < 1 / margin) return 'lower';
+  const isSmall = (low >= 1 / smallFactor && high <= smallFactor) || high / low <= smallFactor;
+  return isSmall ? 'small' : 'unclear';
+}
+
+const roundsMin = 5;
+const roundsMax = 100;
+/** Half of all runs would need more rounds than the projection. */
+const reserve = 1.5;
+
+/**
+ * How many rounds a new run needs until `isClear` holds, if the ratio and its noise stay the same. Infinity if that is more
+ * than anybody would wait for.
+ */
+export function roundsNeeded(
+  interval: Interval | null,
+  rounds: number,
+  isClear = (projected: { readonly low: number; readonly high: number }): boolean => effectOf(projected) !== 'unclear',
+): number {
+  const { low = null, high = null } = interval ?? {};
+  if (low === null || high === null) return Math.max(roundsMin, 2 * rounds);
+  const halfWidth = (count: number): number => studentT95(count - 1) / Math.sqrt(count);
+  const [middle, noise] = [Math.sqrt(low * high), Math.log(high / low) / 2 / halfWidth(rounds)];
+  for (let count = rounds + 1; reserve * count <= roundsMax; count++) {
+    const factor = Math.exp(noise * halfWidth(count));
+    if (isClear({ low: middle / factor, high: middle * factor }))
+      return Math.max(roundsMin, Math.ceil(reserve * count));
+  }
+  return Infinity;
+}
+
+/** How to settle a comparison within one run. `done` are its rounds, of all targets. */
+export function rerunAdvice(rounds: number, done: readonly RoundResult[]): Pick<Recommendation, 'remedy' | 'rerun'> {
+  if (rounds === Infinity) return { remedy: text.remedy.tooNoisy };
+  const remedy = text.remedy.moreRounds({ rounds, minutes: minutesFor(rounds, done) });
+  return { remedy, rerun: { flag: '--rounds', value: String(rounds) } };
+}
+
+/** How long so many rounds take, including the time to start servers between the rounds that are `done`. */
+export function minutesFor(rounds: number, done: readonly RoundResult[]): number {
+  const lengthOf = ({ phases }: RoundResult): number => sum(phases, ({ elapsedMs }) => elapsedMs);
+  const [first, last] = [done[0]!, done.at(-1)!];
+  const elapsedMs = Date.parse(last.startedAt) - Date.parse(first.startedAt) + lengthOf(last);
+  const totalMs = Math.max(elapsedMs || 0, sum(done, lengthOf));
+  return Math.max(1, Math.ceil((rounds * totalMs) / new Set(done.map(({ round }) => round)).size / 60_000));
+}

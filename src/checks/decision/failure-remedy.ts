@@ -1,0 +1,46 @@
+/** What to do about a run that did not pass, when the diagnosis has found no cause with a remedy of its own. */
+import { runRules } from '../../troubles/rules.gen.ts';
+import { disorderWords, failedEvent, lostWords } from '../run/drill-checks.ts';
+import { lacksParts } from '../run/parts-check.ts';
+import { outstandingWords } from '../run/watch-checks.ts';
+import type { TargetVerdict } from '../verdict.ts';
+import { brokenOffBy, type TargetEvidence, tokenExpired } from './decision.ts';
+import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
+
+const text = verdictText.remedy;
+
+/** Null unless the verdict is FAIL, INVALID or INCONCLUSIVE. */
+export function failureRemedy({ verdict, findings }: TargetVerdict, evidence: TargetEvidence): string | null {
+  if (verdict !== 'FAIL' && verdict !== 'INVALID' && verdict !== 'INCONCLUSIVE') return null;
+  const { rounds, target, result } = evidence;
+  const isStarted = target.kind !== 'endpoints';
+  if ((lostWords(rounds) ?? disorderWords(rounds)) !== null) return text.wrongData;
+  const end = brokenOffBy(rounds)?.reason;
+  if (end === 'generator-broke') return text.generatorCrashed;
+  if (end === 'quota-used-up') return text.quota;
+  if (end === 'failure' || result.failure !== null) return text.fixError;
+  if (end !== undefined) return text.serverLost({ isStarted });
+  if (tokenExpired(evidence)) return text.token;
+  const isContended = findings.some(({ id, status }) => id === 'other-programs' && status === 'warn');
+  if (verdict === 'INCONCLUSIVE') return missingEvidence(evidence, isContended);
+  if (isContended) return runRules['other-programs'].remedy;
+  return verdict === 'INVALID' ? text.generatorLate : unknownCause(evidence);
+}
+
+function missingEvidence(evidence: TargetEvidence, isContended: boolean): string {
+  const { rounds, thresholds, summary, result } = evidence;
+  if (failedEvent(rounds) !== null) return text.eventFailed;
+  if (lacksParts(rounds)) return text.missingParts;
+  if (rounds.some(({ upgrade }) => upgrade?.data === 'one-copy')) return text.allCopies;
+  if (rounds.some(({ earlyEnd }) => earlyEnd?.reason === 'bound-used-up')) return text.writeLimit;
+  if (summary.rounds < summary.roundsAsked) return text.missingRounds;
+  const isExcused = thresholds.some(({ holds }) => holds === false) || outstandingWords(rounds) !== null;
+  return isExcused || (isContended && result.search !== undefined) ? text.idleHost : text.longer;
+}
+
+/** Names the measurement that is still missing. */
+function unknownCause({ workload, summary, target }: TargetEvidence): string {
+  if (workload.events.length > 0) return text.drill;
+  if (summary.server.unavailable !== null) return text.unknown.noMetrics;
+  return target.kind === 'endpoints' ? text.unknown.cluster : text.unknown.started;
+}
