@@ -7,7 +7,7 @@
 #   bench run slow-member --set 'events[1].by=200ms'
 #
 name: slow-member
-description: Adds 50 ms of network delay to a follower, then to the leader,, while clients send 300 puts per second.
+description: Adds 50 ms of network delay to a follower, then to the leader, while clients send 300 puts per second.
 
 clients: 100
 connections: 30

@@ -3,7 +3,7 @@ import type { EChartsCoreOption } from 'echarts/core';
 import type { TradeOff, TradeOffAxis } from '../../checks/verdict.ts';
 import type { Markup } from '../markup.ts';
 import { countLabel, grid, latencyLabel, linearAxis, niceStep, text } from './axes.ts';
-import { type Limit, limitLine, markSeries } from './line.ts';
+import { limitLine, markSeries } from './line.ts';
 import { chart, layoutsFor, type Layout, textWidth } from './svg.ts';
 
 const heightPx = 250;
@@ -20,8 +20,8 @@ const labelOf: Readonly<Record<TradeOffAxis['unit'], (value: number) => string>>
 };
 
 /** `low` and `high` of a point are drawn as a bar along x. */
-export function tradeOffChart(tradeOff: TradeOff, limit: Limit | undefined = tradeOff.limit): Markup {
-  const { x, y, points } = tradeOff;
+export function tradeOffChart(tradeOff: TradeOff): Markup {
+  const { x, y, points, limit } = tradeOff;
   const said = points.map((point) => `${point.name}: ${labelOf[x.unit](point.x)}, ${labelOf[y.unit](point.y)}`);
   const right = Math.max(...points.map((point) => point.high ?? point.x), 0) || 1;
   const top = Math.max(...points.map((point) => point.y), limit?.value ?? 0) || 1;

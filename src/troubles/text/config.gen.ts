@@ -378,6 +378,8 @@ export const text = {
   "flags": {
     "pass": "etcd recognizes every setting",
     "removed": template<'flag' | 'lastIn', 'successor'>("--{flag} is removed after etcd {lastIn}[: use {successor}]"),
+    "scheduledForRemoval": template<'flag' | 'newest', never>("--{flag} is scheduled for removal after etcd {newest}, and etcd does not start with a removed flag"),
+    "possiblyNew": template<'settings', never>("not checked, because the name or value may be new in this version: {settings}"),
     "ignored": template<'name', 'meant'>("{name} is ignored[: did you mean {meant}?]"),
     "notInVersion": template<'name' | 'version', never>("{name} is ignored: etcd {version} has no such setting"),
     "ignoredFix": "Correct or remove the ignored settings.",

@@ -5,15 +5,17 @@ export const text = {
   "noWriteLost": "no acknowledged write was lost",
   "caughtUp": template<'time', never>("all members caught up within {time}"),
   "writesStopped": template<'stoppedMs', 'hungMs'>("writes stopped for up to {stoppedMs}[, and requests hung for up to {hungMs}]"),
+  "neverResumed": "writes had not resumed when the load ended",
   "requestsHung": template<'hungMs', never>("requests hung for up to {hungMs}"),
   "event": {
-    "stoppedWrites": template<'doing' | 'stoppedMs' | 'failures', 'hungMs'>("{doing} stopped writes for {stoppedMs}[, requests hung for up to {hungMs}], and {failures}"),
+    "stoppedWrites": template<'doing' | 'neverResumed' | 'stoppedMs' | 'failures', 'hungMs'>("{doing} stopped writes for {neverResumed|at least |}{stoppedMs}[, requests hung for up to {hungMs}], and {failures}"),
     "noFailures": "no request failed",
     "failures": template<'failed', never>("{failed} {failed|request|requests} failed"),
     "raisedLatency": template<'doing' | 'quietMs' | 'p50Ms', 'impact'>("{doing} raised the median latency from {quietMs} to {p50Ms}[, and {impact}]"),
     "impact": template<'doing' | 'impact', never>("after {doing}, {impact}"),
     "writesContinued": template<'doing', never>("{doing} did not stop writes"),
-    "harmless": template<'events', never>("{events} had no measurable impact"),
+    "unmeasured": template<'doing', never>("the impact of {doing} was not measured"),
+    "harmless": template<'events', never>("{events} caused no errors, no write outage and no large rise in median latency"),
   },
   "rollingRestart": {
     "errors": template<'maxMs', 'stoppedMs'>("clients are affected: requests fail[, writes stop for up to {stoppedMs}], and the slowest request takes {maxMs}"),
@@ -59,7 +61,7 @@ export const text = {
       "throughput": template<'beforePerSec' | 'afterPerSec', never>("throughput {beforePerSec} before, {afterPerSec} after"),
       "latency": template<'beforeMs' | 'afterMs', never>("median latency {beforeMs} before, {afterMs} after"),
       "busyHost": template<'metrics', never>("the host was too busy to show whether the upgrade changes performance: {metrics}"),
-      "same": template<'metrics', never>("the cluster is about as fast after the upgrade: {metrics}"),
+      "same": template<'metrics', never>("this short test shows no clear change in performance: {metrics}"),
       "changed": template<'isSlower' | 'metrics', never>("the cluster is {isSlower|slower|faster} after the upgrade: {metrics}"),
     },
     "rollback": {

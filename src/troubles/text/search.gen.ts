@@ -33,6 +33,7 @@ export const text = {
     "noRate": "No rate was sustained",
     "noResult": template<'reason', never>("No result: {reason}"),
     "withHeadroom": template<'asked' | 'times' | 'length', never>("{asked}: yes, with headroom: {times} times as much was sustained for {length}"),
+    "littleHeadroom": template<'asked' | 'length' | 'most', never>("{asked}: yes, with little headroom shown: the highest load sustained for {length} was {most}"),
     "noHeadroom": template<'asked' | 'length', never>("{asked}: yes, sustained for {length}, but the search did not show that a higher load passes"),
     "lessThanAsked": template<'asked' | 'isNo' | 'reason', never>("{asked}: {isNo|no|not sure}; {reason}"),
     "lower": template<'length' | 'value', never>("the highest load sustained for {length} was {value}"),
@@ -68,7 +69,7 @@ export const text = {
     "disk": template<never, 'metrics'>("the disk[: {metrics}]"),
     "network": template<'roundTripMs', never>("the peer network: round trip {roundTripMs}"),
     "singleCore": "the single core that the built-in server uses",
-    "unknown": template<never, 'metrics'>("inside the cluster: no resource was saturated[ ({metrics})]"),
+    "unknown": template<never, 'metrics'>("unknown: none of the measured resources was saturated[ ({metrics})]"),
   },
   "help": {
     "generator": "send the load from a separate host, with --endpoints",
@@ -77,6 +78,8 @@ export const text = {
     "disk": "give each member a dedicated disk with lower fsync latency",
     "network": "reduce the network latency between the members",
     "singleCore": "use a faster core, or --target etcd, which uses several cores",
-    "unknown": "these metrics do not show which hardware would help: run the failing load without --search to see when requests are slow",
+    "unknown": "the cause was not found: run the failing load at a fixed rate, without a search, and see in its HTML report when requests are slow",
+    "notTried": "the server may sustain more: to find out, resolve what prevented the test of higher loads",
+    "unfinished": "the search stopped before it found a limit: resolve the reported problem before you search again",
   },
 };

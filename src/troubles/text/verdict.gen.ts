@@ -13,7 +13,7 @@ export const text = {
     "label": template<'label' | 'target', never>("{label} is --target {target}"),
   },
   "load": {
-    "PASS": template<'server' | 'workload' | 'isLocal' | 'isClose', never>("{server} sustains workload {workload}{isLocal| on this host|}{isClose|, with little headroom|}"),
+    "PASS": template<'server' | 'workload' | 'isLocal' | 'isClose', 'shortMs'>("{server} sustains workload {workload}{isLocal| on this host|}{isClose|, with little headroom|}[, in a test of only {shortMs}]"),
     "MEASURED": template<'tested' | 'workload', never>("{tested} was measured; workload {workload} has no thresholds to pass or fail"),
     "FAIL": template<'server' | 'workload' | 'isLocal', never>("{server} does not sustain workload {workload}{isLocal| on this host|}"),
     "INVALID": template<'tested', never>("the load generator or its host distorted this run, so the result says nothing about {tested}"),
@@ -23,9 +23,10 @@ export const text = {
   },
   "drill": {
     "PASS": template<'tested' | 'isClose', never>("{tested} survives this drill{isClose|, with little headroom|}"),
-    "FAIL": template<'tested', never>("{tested} does not survive this drill"),
+    "FAIL": template<'tested', never>("{tested} fails this drill"),
     "INCONCLUSIVE": template<'tested', never>("this run does not show whether {tested} survives the drill"),
   },
+  "notRecovered": template<'tested', never>("{tested} meets the thresholds of this drill, but bench could not confirm that the cluster recovered"),
   "passedWithErrors": template<'tested', never>("{tested} meets the thresholds, but some requests failed"),
   "several": {
     "PASS": "every target sustains this workload",
@@ -63,6 +64,8 @@ export const text = {
     "roundsEnded": template<'count' | 'rounds' | 'reason', never>("{count} of {rounds} rounds stopped early: {reason}"),
     "roundsRan": template<'rounds' | 'roundsAsked', 'reason'>("{rounds} of {roundsAsked} rounds ran[: {reason}]"),
     "drillError": template<'doing' | 'error', never>("the drill hit an error while {doing}: {error}"),
+    "lateEvent": template<'doing', never>("the load ended before {doing}"),
+    "noEvent": "none of the planned events took place",
     "tokenExpired": "the auth token of --user expired during the load, or a server restart invalidated it",
   },
   "search": {
@@ -100,5 +103,27 @@ export const text = {
     "undisturbed": "the load was repeated without disturbance",
     "notPassed": "the load was repeated, and did not pass either",
     "transientCause": "No action is needed, because the problem did not recur when the load was repeated.",
+  },
+  "remedy": {
+    "wrongData": "Keep the run directory, which has the server logs, and report this result to the maintainers of the server.",
+    "generatorCrashed": "Check that this host has free memory for bench. If the error recurs, report it with the run directory.",
+    "quota": "Use a shorter --duration or a lower --rate, or raise the server's --quota-backend-bytes.",
+    "fixError": "Resolve the error that stopped the run before you repeat it.",
+    "serverLost": template<'isStarted', never>("Find out why the server stopped serving: {isStarted|read the end of its log in the run directory|run bench check against the same endpoints}."),
+    "token": "Authenticate with a client certificate, or set the server's --auth-token-ttl to more than the length of the run.",
+    "generatorLate": "Run bench on a host with idle cores, or lower the rate.",
+    "eventFailed": "Find out why the event failed: read the server logs in the run directory.",
+    "missingParts": "Read the output of the load generators that did not report, and check that they can reach the cluster.",
+    "allCopies": "Pass --data once for each member of the cluster.",
+    "writeLimit": "Raise --max-bytes, or write smaller values, so that the load can finish.",
+    "missingRounds": "Find out from the output of the run why rounds are missing.",
+    "idleHost": "Repeat the run on an otherwise idle host with dedicated CPUs.",
+    "longer": "Use a longer --duration.",
+    "drill": "See in the HTML report which event the failed or slow requests followed. If writes stopped for too long, compare election timeouts with bench run timeouts.",
+    "unknown": {
+      "noMetrics": "The cause was not found, because the server metrics could not be read. Make /metrics reachable from this host, so that bench can measure fsync latency and leader changes.",
+      "cluster": "The cause was not found. Next, measure the members' hosts: run bench check on each member while this workload runs.",
+      "started": "The cause was not found. Next, check whether a lighter load fails too, and search the server logs in the run directory for \"took too long\".",
+    },
   },
 };
