@@ -109,20 +109,20 @@ phases:
       - { op: update, prefix: pods, rate: =podsPerSec * 8 }
       - { op: delete-oldest, prefix: pods, rate: =podsPerSec, inTxn: true }
       - { op: range, prefix: pods, rate: =podsPerSec * 7 }
-      - { op: update, prefix: deployments, rate: =podsPerSec * 2.4 }
-      - { op: update, prefix: replicasets, rate: =podsPerSec * 4.5 }
+      - { op: update, prefix: deployments, rate: =podsPerSec * 2.7 }
+      - { op: update, prefix: replicasets, rate: =podsPerSec * 4.7 }
       - { op: range, prefix: replicasets, rate: =podsPerSec * 2.3 } # with the reads of deployments
       - { op: range, prefix: endpoints, rate: =podsPerSec } # with the reads of endpointslices and events
-      - { op: update, prefix: endpointslices, rate: =podsPerSec * 3.1 }
-      - { op: update, prefix: endpoints, rate: =podsPerSec * 2.6 }
+      - { op: update, prefix: endpointslices, rate: =podsPerSec * 3.7 }
+      - { op: update, prefix: endpoints, rate: =podsPerSec * 2.9 }
       # Up to 1,000 events share a lease (apiserver/storage/etcd3/lease_manager.go). The TTL is one hour in Kubernetes but
       # one minute here, so that events expire as fast as they are created, as in a long-running cluster.
-      - { op: put, prefix: events, rate: =podsPerSec * 8, inTxn: true, lease: { ttl: 60s, keys: 1000 } }
+      - { op: put, prefix: events, rate: =podsPerSec * 7.5, inTxn: true, lease: { ttl: 60s, keys: 1000 } }
 
       # Measured in each API server, whatever the size of the cluster: the reads of leader election; the reads without a
       # result that check health or fetch the current revision; and the etcd lease that announces the API server.
       - { op: range, prefix: leases, rate: =apiServers * 0.6 }
-      - { op: range, prefix: configmaps, rate: =apiServers * 2.5, span: prefix, only: count }
+      - { op: range, prefix: configmaps, rate: =apiServers * 3.4, span: prefix, only: count }
       - { op: grant, rate: =apiServers / 10, ttl: 15s }
       # Each API server counts the events once a minute (CountMetricPollPeriod in apiserver/server/options/etcd.go).
       - { op: range, prefix: events, rate: =apiServers / 60, span: prefix, only: count }
