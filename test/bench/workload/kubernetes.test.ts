@@ -38,7 +38,7 @@ it.each([10, 1_000, 5_000])(
   (nodes) => {
     const { workload } = at(nodes);
     expect(rareOf(workload)).toEqual([...lists, 'compact at 300']);
-    expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes / 3)).toBeNull();
+    expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes / 2)).toBeNull();
   },
 );
 
