@@ -17,6 +17,7 @@ import {
   ratioInterval,
   unique,
 } from './words.ts';
+import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
 import { text } from '../troubles/text/variants.gen.ts';
 
 /** For the terminal: with the remedies, the setting and the figures, which the page shows in parts of their own. */
@@ -62,8 +63,9 @@ export function hadLoad({ verdict }: ReportInput): boolean {
 }
 
 const { interval, heartbeat, range } = text.column;
+const { gap, elections } = timeoutsText.column;
 /** What a narrow table leaves out, the first one first. */
-const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, range, 'offered', 'p50', 'slowest'];
+const minor = [interval, 'server CPU/op', 'p99.9', heartbeat, range, 'offered', 'p50', 'slowest', gap, elections];
 
 /** The variants, rates or runs that are compared, side by side. */
 export function variantTable({ title, of, outcome, columns, rows }: Recommendation): Table {

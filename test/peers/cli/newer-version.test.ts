@@ -57,7 +57,7 @@ it.concurrent('rehearses the upgrade from 3.7, and the downgrade', async () => {
   try {
     const rehearsed = await rehearse({ from: etcd37, to: etcd38, out });
     expect(stagesDone(rehearsed)).toEqual(expect.arrayContaining(['upgrade', 'downgrade']));
-    expectOneNote((await bench('report', rehearsed.directory!)).stdout);
+    expectOneNote((await bench('report', rehearsed.directory)).stdout);
   } finally {
     rmSync(out, { recursive: true });
   }
