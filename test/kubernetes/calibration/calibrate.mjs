@@ -1,20 +1,24 @@
-// `npm run bench:calibrate`: compares workloads/kubernetes.yaml, and the replay of `bench record`, with a real control plane.
+// `npm run bench:calibrate [-- NODES…]`: compares workloads/kubernetes.yaml, and the replay of `bench record`, with a real
+// control plane. NODES selects some of the sizes.
 // It takes about 35 minutes, needs what the Kubernetes test suite needs, and prints the tables of docs/benchmarks.md.
 //
 // First the lab's API servers, scheduler and controllers run a simulated cluster of each size, while `bench record` watches.
 // Then they are stopped, and the workload and the replays run against the same three etcd members.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { on, onAll, startOnLaptop, until, useLab } from './machines.mjs';
+import { keepCoresAwake, on, onAll, startOnLaptop, until, useLab } from './machines.mjs';
 import { table } from './table.mjs';
 import { measureTraffic, scrape } from './traffic.mjs';
 
 /** The workload is fitted to the first two sizes. The third is the check, and nearly fills two cores. */
-const sizes = [
+const allSizes = [
   { nodes: 100, podsPerNode: 3, podsPerSec: 1.5 },
   { nodes: 300, podsPerNode: 3, podsPerSec: 0.5 },
   { nodes: 600, podsPerNode: 3, podsPerSec: 1 },
 ];
+const wanted = process.argv.slice(2).map(Number);
+const sizes = allSizes.filter(({ nodes }) => wanted.length === 0 || wanted.includes(nodes));
+if (sizes.length < wanted.length) throw new Error(`the sizes are ${allSizes.map(({ nodes }) => nodes).join(', ')}`);
 /** The interval of node status reports and of compactions. */
 const realSeconds = 300;
 /** The interval at which the workload lists all pods and nodes. */
@@ -101,6 +105,7 @@ async function measureLoad(workload) {
 }
 
 await useLab();
+keepCoresAwake();
 await listenOnOneUrl();
 const real = await measureControlPlane();
 await stopControlPlane();
