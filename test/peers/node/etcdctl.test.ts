@@ -69,7 +69,8 @@ async function etcdctl(url: string, { line, input = '', until, drawsIds = false 
   const errors = stderr.split('\n').filter((each) => !each.startsWith('{')); // the Go client's log, with times
   const blot = (text: string): string => {
     const same = masked(text, url, file);
-    return drawsIds ? same.replace(/\b([0-9a-f]{15,16}|\d{17,19})\b/g, 'ID') : same;
+    // A lease ID begins with 16 bits of the member ID, and etcdctl omits leading zeros.
+    return drawsIds ? same.replace(/\b([0-9a-f]{12,16}|\d{17,19})\b/g, 'ID') : same;
   };
   return { status, stdout: blot(stdout), stderr: blot(errors.join('\n')) };
 }
