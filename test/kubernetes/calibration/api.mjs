@@ -8,12 +8,15 @@ const { clusters, users } = JSON.parse(execFileSync('kubectl', ['config', 'view'
 const decoded = (base64) => Buffer.from(base64, 'base64');
 const agent = new Agent({
   keepAlive: true,
-  scheduling: 'fifo', // uses every connection, and therefore every API server behind the load balancer
-  maxSockets: 48,
+  maxSockets: 16,
   ca: decoded(clusters[0].cluster['certificate-authority-data']),
   cert: decoded(users[0].user['client-certificate-data']),
   key: decoded(users[0].user['client-key-data']),
 });
+
+/** Not through the load balancer, which drops its connections when a busy API server misses a few health checks. */
+const servers = [11, 12, 13].map((host) => `https://192.0.2.${host}:6443`);
+let turn = 0;
 
 async function send(method, path, body) {
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
@@ -21,7 +24,7 @@ async function send(method, path, body) {
   // The API server derives the name of the field manager from the user agent.
   const headers = { 'content-type': type, 'content-length': Buffer.byteLength(text), 'user-agent': 'kubelet' };
   const [response] = await once(
-    request(clusters[0].cluster.server + path, { method, agent, headers }).end(text),
+    request(servers[turn++ % servers.length] + path, { method, agent, headers }).end(text),
     'response',
   );
   return response.setEncoding('utf8');
