@@ -6,7 +6,7 @@
 // Then they are stopped, and the workload and the replays run against the same three etcd members.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { keepCoresAwake, on, onAll, startOnLaptop, until, useLab } from './machines.mjs';
+import { on, onAll, startOnLaptop, until, useLab } from './machines.mjs';
 import { table } from './table.mjs';
 import { measureTraffic, scrape } from './traffic.mjs';
 
@@ -105,7 +105,6 @@ async function measureLoad(workload) {
 }
 
 await useLab();
-keepCoresAwake();
 await listenOnOneUrl();
 const real = await measureControlPlane();
 await stopControlPlane();

@@ -1,7 +1,6 @@
 // Runs commands on the nodes of the lab (../lab.sh), for the calibration.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -18,15 +17,6 @@ export async function useLab() {
   const supervisor = spawn(labScript, ['supervise'], { detached: true, stdio: ['pipe', 'pipe', 'inherit'] });
   const [status] = await Promise.race([once(supervisor.stdout, 'data'), once(supervisor, 'exit')]);
   if (String(status).trim() !== 'ready') throw new Error('the lab did not start');
-}
-
-/**
- * Spins on every core at the lowest priority until this process exits. Waking an idle core costs CPU time, above all in a
- * virtual machine. The control plane leaves no core idle, so a load must not either, or etcd's CPU time is not comparable.
- */
-export function keepCoresAwake() {
-  const spin = ['--pdeathsig', 'KILL', 'chrt', '--idle', '0', 'sh', '-c', 'while :; do :; done'];
-  for (let core = 0; core < availableParallelism(); core++) spawn('setpriv', spin, { stdio: 'ignore' });
 }
 
 /** Runs a bash script as root on a node. Resolves with its stdout, and rejects unless it exits with 0. */
