@@ -10,10 +10,9 @@ const statusIntervalMs = 300_000;
 /** The time between two steps in the life of a pod. Controllers merge the changes that come faster than they work. */
 const stepMs = 1_000;
 
-export const counts = { renewals: 0, podsStarted: 0, errors: 0 };
+export const counts = { renewals: 0, podsStarted: 0 };
 
 export function report(error) {
-  counts.errors++;
   console.error(error.message);
 }
 
