@@ -62,7 +62,7 @@ prefixes:
   serviceaccounts: {}
   services: {}
 
-# An API server has one etcd client for each of 56 resources (measured), and watches all of them except events.
+# An API server keeps 56 watch streams open (measured), one per cached resource. It does not cache or watch events.
 watchers:
   prefixes:
     - leases
