@@ -73,10 +73,12 @@ export class Unwrapper {
     if (line.includes('\u001b')) layers.text = line.replace(colours, '');
     if (layers.text.endsWith('\r')) layers.text = layers.text.slice(0, -1);
     for (let taken = 0; taken < layersMax; taken++) {
+      if (!layers.text.startsWith('{')) truncate(layers); // a JSON record is parsed whole
       const isWhole = this.#take(layers);
       if (isWhole === null) break;
       if (!isWhole) return null;
     }
+    truncate(layers);
     return layers;
   }
 
@@ -182,8 +184,15 @@ export class Unwrapper {
   }
 }
 
-/** Longer ones are cut: etcd writes whole requests into a line, of up to 1.5 MB. */
-export const lineCharsMax = 4_194_304;
+/**
+ * etcd logs whole requests, of up to 1.5 MB. The limit also protects regular expressions: once a process has compiled many, V8
+ * stops optimizing them, and a loop over about 4 million characters then overflows its stack.
+ */
+const lineCharsMax = 2_097_152;
+
+function truncate(layers: Layers): void {
+  if (layers.text.length > lineCharsMax) layers.text = layers.text.slice(0, lineCharsMax);
+}
 
 function strip(layers: Layers, wrapping: string, stamp: Stamp | null, origin?: string, program?: string): void {
   layers.text = layers.text.slice(wrapping.length);

@@ -1,4 +1,5 @@
 /** Logs as people save them: files, folders, packed, from Windows, and what is no log. */
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -52,6 +53,20 @@ describe('reads', () => {
     expect([story.members.length, story.lines, story.otherLines]).toEqual([1, 5, 0]);
     expect(toldOf(story).answer).toEqual(full);
   });
+});
+
+it('reads long lines when V8 has stopped optimizing regular expressions', () => {
+  const long = 'x'.repeat(6e6);
+  const starts = [
+    '',
+    'Jan 12 10:00:00 ',
+    'time="2026-12-20T15:21:00Z" level=info msg="',
+    '{"level":"warn","request":"',
+  ];
+  const path = saved('unoptimized.log', [text, ...starts.map((start) => start + long)].join('\n'));
+  const args = ['--no-regexp-optimization', 'dist/cli/main.js', 'check', path];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stdout + stderr).toContain('the database reached its quota');
 });
 
 it('reads only the beginning of a line that is far too long, says so, and needs little memory', async () => {
