@@ -1,12 +1,12 @@
 // `npm run bench:calibrate [-- NODES…]`: compares workloads/kubernetes.yaml, and the replay of `bench record`, with a real
 // control plane. NODES selects some of the sizes.
-// It takes about 35 minutes, needs what the Kubernetes test suite needs, and prints the tables of docs/benchmarks.md.
+// It takes about 50 minutes, needs what the Kubernetes test suite needs, and prints the tables of docs/benchmarks.md.
 //
 // First the lab's API servers, scheduler and controllers run a simulated cluster of each size, while `bench record` watches.
 // Then they are stopped, and the workload and the replays run against the same three etcd members.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { on, onAll, startOnLaptop, until, useLab } from './machines.mjs';
+import { on, onAll, onBusyHost, startOnLaptop, until, useLab } from './machines.mjs';
 import { table } from './table.mjs';
 import { measureTraffic, scrape } from './traffic.mjs';
 
@@ -92,14 +92,19 @@ function stopControlPlane() {
     done`);
 }
 
-/** `bench run` opens its watches when the preload is done. The verdict (FAIL is 1, INVALID is 3) is about latency, which is not compared. */
+/**
+ * Measures the load first on an idle host, and then on one that is as busy as the control plane made it.
+ * `bench run` opens its watches when the preload is done. Its verdict (exit code 1, 3 or 4) is about latency, which is not compared.
+ */
 async function measureLoad(workload) {
   await until('the last client has left', async () => (await watchStreams()) === 0);
-  const flags = `${etcd} --duration ${loadSeconds + 2 * marginSeconds}s --max-bytes 1GiB`;
-  const run = on('cp1', `bench run ${workload} ${flags} || [[ $? = [13] ]]`);
+  const flags = `${etcd} --duration ${2 * (loadSeconds + marginSeconds)}s --max-bytes 1GiB`;
+  const run = on('cp1', `bench run ${workload} ${flags} || [[ $? = [134] ]]`);
   await Promise.race([run, until('the load has begun', watchStreams)]);
   await sleep(marginSeconds * 1e3);
-  const [traffic] = await Promise.all([measureTraffic(loadSeconds), run]);
+  const measure = () => measureTraffic(loadSeconds);
+  const measureBoth = async () => ({ idle: await measure(), busy: await onBusyHost(measure) });
+  const [traffic] = await Promise.all([measureBoth(), run]);
   log(`${workload}: ${JSON.stringify(traffic)}`);
   return traffic;
 }

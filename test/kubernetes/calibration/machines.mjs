@@ -1,9 +1,11 @@
 // Runs commands on the nodes of the lab (../lab.sh), for the calibration.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { Worker } from 'node:worker_threads';
 
 const labScript = fileURLToPath(new URL('../lab.sh', import.meta.url));
 const patienceMs = 600_000;
@@ -32,6 +34,16 @@ export function startOnLaptop(file) {
   const mounts = `/var/cache/quorumbench/labs/${process.env.KUBERNETES_LAB}/laptop/bench`;
   const command = [`${mounts}/node`, `${mounts}/checkout/test/kubernetes/calibration/${file}`];
   return spawn(labScript, ['on', 'laptop', ...command], { stdio: ['pipe', 'pipe', 'inherit'] });
+}
+
+/** Keeps every core of this host busy while `measure` runs. */
+export async function onBusyHost(measure) {
+  const spinners = Array.from({ length: availableParallelism() }, () => new Worker('for (;;);', { eval: true }));
+  try {
+    return await measure();
+  } finally {
+    await Promise.all(spinners.map((spinner) => spinner.terminate()));
+  }
 }
 
 /** Waits until `holds` resolves with a truthy value. A rejection means "not yet". */

@@ -9,6 +9,8 @@ const requests = (grpc_method) => ({
   labels: { grpc_method },
 });
 
+export const cpu = { name: 'etcd CPU, millicores', metric: 'process_cpu_seconds_total', scale: 1e3, tolerance: 0.3 };
+
 /** Each is summed over the members. `tolerance` is the deviation from the control plane that the calibration accepts. */
 export const measures = [
   ...['Txn', 'Range', 'Put', 'DeleteRange', 'LeaseGrant'].map(requests),
@@ -26,7 +28,7 @@ export const measures = [
   },
   { name: 'Watch requests/s', metric: 'grpc_server_msg_received_total', labels: { grpc_method: 'Watch' } },
   { name: 'Watch streams', metric: 'etcd_debugging_mvcc_watch_stream_total', isGauge: true },
-  { name: 'etcd CPU, millicores', metric: 'process_cpu_seconds_total', scale: 1e3, tolerance: 0.3 },
+  cpu,
 ].map((measure) => ({ scale: 1, tolerance: 0.2, ...measure }));
 
 export async function scrape() {
