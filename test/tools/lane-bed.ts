@@ -47,7 +47,11 @@ export class LaneBed {
   report: LaneReport | null = null;
   readonly run: LaneRun;
 
-  constructor(phase: Partial<Phase>, setup: Partial<LaneSetup> = {}, changes: Partial<Workload> = {}) {
+  constructor(
+    phase: Partial<Phase> & { isPreload?: true },
+    setup: Partial<LaneSetup> = {},
+    changes: Partial<Workload> = {},
+  ) {
     const whole: Phase = {
       name: 'p',
       warmUp: false,
@@ -95,6 +99,7 @@ export class LaneBed {
         schedules: whole.arrival.model === 'closed' ? null : { due: schedule(), sent: schedule() },
         durationUs: whole.durationMs === null ? null : whole.durationMs * ms,
         count: whole.count,
+        isPreload: phase.isPreload === true,
         startUs,
         meters: new PhaseMeters(this.meters, whole.arrival.model === 'closed' ? null : schedule(), lane),
       },

@@ -35,6 +35,11 @@ const drainUs = 2_000_000;
 const replyGraceUs = 1_000_000;
 /** How long a preload waits for the quota guard to see a backend commit. */
 const quotaWaitUs = 3_000_000;
+/**
+ * A preload waits for all responses after this many puts. Otherwise the faster members leave a slow follower behind by more than
+ * the 5,000 entries that etcd keeps for it. It then needs a snapshot, and the puts that were sent to it time out.
+ */
+const preloadBatchPuts = 4_000;
 /** How many requests one turn of the event loop sends before it reads replies. */
 const sendsPerTurnMax = 4_096;
 
@@ -54,7 +59,7 @@ export interface LanePhase {
   /** Records the acknowledged puts. */
   readonly isDrill?: boolean;
   readonly repeatsWrites?: boolean;
-  /** A closed loop that is not measured, so it can pause at the quota guard's limit. */
+  /** A closed loop that is not measured, so it can pause between batches and at the quota guard's limit. */
   readonly isPreload?: boolean;
   readonly watchers?: Watchers | undefined;
   /** Null in a warm-up, and if `/metrics` is not served. */
@@ -254,11 +259,16 @@ export class LaneRun {
       if (nowUs >= this.#scheduleEndUs() || this.#sendIndex >= (this.#phase.count ?? Infinity)) {
         return this.#endSchedule(nowUs);
       }
-      if (!this.#send(this.#clients.take(nowUs), nowUs, nowUs)) return;
+      if (this.#awaitsBatch() || !this.#send(this.#clients.take(nowUs), nowUs, nowUs)) return;
       this.#recorder.timeline.offered(nowUs - this.#phase.startUs);
       this.#released++;
       this.#lastIntendedUs = nowUs - this.#phase.startUs;
     }
+  }
+
+  #awaitsBatch(): boolean {
+    if (this.#phase.isPreload !== true || this.#clients.busy === 0) return false;
+    return this.#sent % Math.ceil(preloadBatchPuts / this.#setup.lanes) === 0;
   }
 
   /** Returns false if the lane has reached its limit of bytes. */

@@ -408,3 +408,15 @@ it('a list is read page after page, in one latency', () => {
   expect(bed.done).toMatchObject({ sent: 1, completed: 1 });
   expect(bed.done.operations[0]!.latency.summary.max).toBe(5);
 });
+
+describe('a preload', () => {
+  it('gets no further than 4,000 puts ahead of a member that does not respond', () => {
+    const bed = new LaneBed({ count: 10_000, isPreload: true }).at(0);
+    for (let call = 1; call < bed.calls.length; call++) bed.reply(call);
+    expect(bed.calls).toHaveLength(4_000);
+
+    bed.reply(0);
+    for (let call = 4_000; call < bed.calls.length; call++) bed.reply(call);
+    expect(bed.at(1).done.completed).toBe(10_000);
+  });
+});
