@@ -165,6 +165,11 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     cause: 'defragmentation',
   },
   {
+    what: 'a compaction',
+    scene: { late, member: (second) => ({ compactionPauseMsTotal: 900 * Math.min(2, Math.max(0, second - 7)) }) },
+    cause: 'compaction',
+  },
+  {
     what: 'too few clients',
     scene: { late: [0, 20], workload: { clients: 1 }, replyMs: 10 },
     cause: 'clients',

@@ -24,6 +24,9 @@ quorumLost:
   remedy: Start {members} again. A cluster accepts writes only while more than half of its members are running.
 election: the leader changed {when}
 defragmentation: '{member} was defragmented {when}, which blocked its requests for {tookMs}'
+compaction:
+  cause: a compaction blocked writes for most of the time {when}
+  remedy: The duration of a compaction grows with the data written since the last one. Lower the write rate, or use a faster disk and CPU.
 networkStall:
   cause: all traffic between the members was blocked for {mostMs} {when}
   remedy: No action is needed. The workload injects these stalls (network.stall).

@@ -57,6 +57,7 @@ bottleneck:
   generator: 'the load generator, which sent requests late: the server may sustain more'
   cpu: 'the CPU: {cpuShare} busy'
   disk: 'the disk[: {metrics}]'
+  compaction: 'compaction, which stalled writes during {runShare} of the run'
   network: 'the peer network: round trip {roundTripMs}'
   singleCore: the single core that the built-in server uses
   unknown: 'unknown: none of the measured resources was saturated[ ({metrics})]'
@@ -65,6 +66,7 @@ help:
   generatorCpu: 'the saturated CPU is on the host that runs bench: send the load from a larger host'
   cpu: 'add cores, or give each member its own host: in this run, the members and bench share one host'
   disk: give each member a dedicated disk with lower fsync latency
+  compaction: 'lower the write rate, or use a faster disk and CPU: the duration of a compaction grows with the data written since the last one'
   network: reduce the network latency between the members
   singleCore: use a faster core, or --target etcd, which uses several cores
   unknown: 'the cause was not found: run the failing load at a fixed rate, without a search, and see in its HTML report when requests are slow'

@@ -122,6 +122,7 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
     hasLeader: flag(now, 'etcd_server_has_leader'),
     isLeader: flag(now, 'etcd_server_is_leader'),
     defragSecondsTotal: now.value('etcd_disk_backend_defrag_duration_seconds_sum'),
+    compactionPauseMsTotal: now.value('etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds_sum'),
     dbSizeBytes: now.value('etcd_mvcc_db_total_size_in_bytes'),
     rssBytes: now.value('process_resident_memory_bytes'),
     cpuSecondsTotal: now.value('process_cpu_seconds_total'),

@@ -322,6 +322,8 @@ const serverSample = z.object({
   isLeader: flag.nullable(),
   /** Counted at the end of a defragmentation, during which the member serves no requests. */
   defragSecondsTotal: numberOrNull,
+  /** For how long the batches of compactions have blocked writes. */
+  compactionPauseMsTotal: numberOrNull.optional(),
   ...each(numberOrNull, 'dbSizeBytes', 'rssBytes', 'cpuSecondsTotal'),
   /** When the process started, in Unix time of the server's clock. It changes with a restart. */
   startedAtSeconds: numberOrNull,
@@ -618,6 +620,8 @@ const busyParts = z.object({
   walFsyncP99Ms: numberOrNull,
   backendCommitP99Ms: numberOrNull,
   peerRoundTripMs: numberOrNull,
+  /** The share of the measured time in which a compaction stalled a member. */
+  compactionFraction: numberOrNull.optional(),
 });
 export type BusyParts = Frozen<typeof busyParts>;
 

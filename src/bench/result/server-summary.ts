@@ -92,7 +92,7 @@ function appliedAt(samples: readonly ServerSample[], atMs: number): number | nul
 }
 
 type Numeric = 'walFsyncP99Ms' | 'backendCommitP99Ms' | 'proposalsPending';
-type Counter = 'leaderChangesTotal' | 'proposalsFailedTotal' | 'cpuSecondsTotal';
+type Counter = 'leaderChangesTotal' | 'proposalsFailedTotal' | 'cpuSecondsTotal' | 'compactionPauseMsTotal';
 
 /** `rounds` are the rounds of one target. */
 export function summarizeServer(rounds: readonly RoundResult[]): ServerSummary {
@@ -124,6 +124,26 @@ interface CounterStep {
   readonly by: number;
 }
 
+export interface CompactionStalls {
+  readonly spans: readonly CounterStep[];
+  readonly totalMs: number;
+  /** Of the measured time. */
+  readonly fraction: number;
+}
+
+/** The measured seconds in which a compaction blocked writes at least half of the time, on the member that has the most of them. */
+export function compactionStalls(round: RoundResult): CompactionStalls {
+  const lengthOf = (steps: readonly CounterStep[]): number =>
+    steps.reduce((ms, step) => ms + step.toMs - step.fromMs, 0);
+  const members = round.server.series.map(({ samples }) => {
+    const steps = counterSteps(samples, 'compactionPauseMsTotal');
+    const measured = steps.filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
+    const spans = measured.filter(({ fromMs, toMs, by }) => by >= (toMs - fromMs) / 2);
+    return { spans, totalMs: lengthOf(spans), fraction: lengthOf(spans) / Math.max(1, lengthOf(measured)) };
+  });
+  return members.toSorted((a, b) => b.totalMs - a.totalMs)[0] ?? { spans: [], totalMs: 0, fraction: 0 };
+}
+
 /** All increases of a counter. If it falls, the server was restarted and it counts from 0. */
 export function increments(samples: readonly ServerSample[], counter: Counter): readonly CounterStep[] {
   return counterSteps(samples, counter).filter((step) => step.by > 0);
@@ -133,7 +153,7 @@ export function increments(samples: readonly ServerSample[], counter: Counter): 
 export function counterSteps(samples: readonly ServerSample[], counter: Counter): readonly CounterStep[] {
   const found: CounterStep[] = [];
   let last: { readonly atMs: number; readonly value: number } | null = null;
-  for (const { atMs, [counter]: value } of samples) {
+  for (const { atMs, [counter]: value = null } of samples) {
     if (value === null) continue;
     if (last !== null) found.push({ fromMs: last.atMs, toMs: atMs, by: Math.max(0, value - last.value) });
     last = { atMs, value };

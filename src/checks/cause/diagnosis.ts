@@ -16,6 +16,7 @@ import type { Abnormal } from '../diagnosis/observation.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { diskFigures } from '../run/server-checks.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
+import { slowCompaction } from './compaction-suspect.ts';
 import { heldUpBy } from './excuse.ts';
 import { faultSuspects } from './fault-suspects.ts';
 import { generatorStops } from './hindrances.ts';
@@ -51,6 +52,7 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
   networkStalls,
   memberSuspects,
+  slowCompaction,
   slowNetwork,
   (context) => fullHost(context),
   slowDisk,
@@ -68,6 +70,7 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
 const eventSuspectsOf: typeof suspectsOf = [
   faultSuspects,
   memberSuspects,
+  slowCompaction,
   (context) => fullHost(context, Infinity),
   slowDisk,
   slowWatchers,

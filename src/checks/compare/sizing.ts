@@ -7,7 +7,10 @@ import type { Recommendation, Sizing, TargetVerdict } from '../verdict.ts';
 import { type Carried, carriedOf, valueOf } from '../../bench/result/carried.ts';
 import { text } from '../../troubles/text/search.gen.ts';
 
-export type SearchedTarget = Pick<TargetInfo, 'kind'> & Pick<TargetVerdict, 'verdict' | 'tested'>;
+export interface SearchedTarget extends Pick<TargetInfo, 'kind'>, Pick<TargetVerdict, 'verdict' | 'tested'> {
+  /** No real or simulated network lies between the members, so a long round trip only shows that they were busy. */
+  readonly isOnLoopback?: boolean;
+}
 
 interface Seen {
   /** Of the load that decides. */
@@ -124,7 +127,7 @@ function limitOf(search: RateSearch, carried: Carried, { target, nameOf }: Seen)
     return { limit: null, help: helpWithoutBottleneck(search, carried, target) };
   const [bottleneck, help] = tooMuch.wasOnlyLate
     ? [text.bottleneck.generator, text.help.generator]
-    : bottleneckOf(tooMuch.busy, search.goal.p99Ms, target.kind);
+    : bottleneckOf(tooMuch.busy, search.goal.p99Ms, target);
   return { limit: text.limit({ value: nameOf(valueOf(tooMuch)), broken: tooMuch.broken, bottleneck }), help };
 }
 
@@ -144,10 +147,17 @@ function helpWithoutBottleneck(
 const fullFraction = 0.9;
 /** A wait that is a larger share of the goal decides whether the goal is met. */
 const shareOfGoal = 0.2;
+/** A stall during more of the run than this decides its p99. */
+const tailShare = 0.01;
 
-function bottleneckOf(busy: BusyParts, goalMs: number, kind: TargetInfo['kind']): [bottleneck: string, help: string] {
+function bottleneckOf(
+  busy: BusyParts,
+  goalMs: number,
+  { kind, isOnLoopback = false }: SearchedTarget,
+): [bottleneck: string, help: string] {
   const { cpuFraction: cpuShare, walFsyncP99Ms: fsyncMs, backendCommitP99Ms: commitMs } = busy;
-  const { peerRoundTripMs: roundTripMs, diskBusyFraction, memberCpuCores } = busy;
+  const { diskBusyFraction, memberCpuCores, compactionFraction } = busy;
+  const roundTripMs = isOnLoopback ? null : busy.peerRoundTripMs;
   const { bottleneck, help, usage } = text;
   if (cpuShare !== null && cpuShare >= fullFraction)
     return [bottleneck.cpu({ cpuShare }), kind === 'endpoints' ? help.generatorCpu : help.cpu];
@@ -156,6 +166,8 @@ function bottleneckOf(busy: BusyParts, goalMs: number, kind: TargetInfo['kind'])
     const commit = commitMs === null ? [] : [usage.commit({ commitMs })];
     return [bottleneck.disk({ metrics: [...fsync, ...commit].join(', ') }), help.disk];
   }
+  const runShare = compactionFraction ?? 0;
+  if (runShare > tailShare) return [bottleneck.compaction({ runShare }), help.compaction];
   if (roundTripMs !== null && roundTripMs >= shareOfGoal * goalMs)
     return [bottleneck.network({ roundTripMs }), help.network];
   // bench node runs in one thread.

@@ -142,7 +142,8 @@ function recommendationOf(result: RunResult, sides: readonly Side[]): Recommenda
   const [summaries, targets] = [sides.map(({ summary }) => summary), sides.map(({ judged }) => judged)];
   if (result.search !== undefined) {
     const { parameter, ...search } = result.search;
-    const target = { ...result.targets[0]!, ...targets[0]! };
+    const isOnLoopback = result.targets[0]!.kind !== 'endpoints' && result.workload.network === undefined;
+    const target = { ...result.targets[0]!, ...targets[0]!, isOnLoopback };
     if (parameter !== undefined) return parameterAdvice({ ...search, parameter }, summaries[0]!, target);
     const answer = capacityAdvice(search, summaries[0]!, target);
     // By its nature, the highest rate that meets a goal has little headroom.

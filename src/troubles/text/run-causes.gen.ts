@@ -30,6 +30,10 @@ export const text = {
   },
   "election": template<'when', never>("the leader changed {when}"),
   "defragmentation": template<'member' | 'when' | 'tookMs', never>("{member} was defragmented {when}, which blocked its requests for {tookMs}"),
+  "compaction": {
+    "cause": template<'when', never>("a compaction blocked writes for most of the time {when}"),
+    "remedy": "The duration of a compaction grows with the data written since the last one. Lower the write rate, or use a faster disk and CPU.",
+  },
   "networkStall": {
     "cause": template<'mostMs' | 'when', never>("all traffic between the members was blocked for {mostMs} {when}"),
     "remedy": "No action is needed. The workload injects these stalls (network.stall).",

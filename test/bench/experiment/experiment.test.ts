@@ -166,6 +166,7 @@ describe("etcd's metrics", () => {
       hasLeader: true,
       isLeader: null,
       defragSecondsTotal: null,
+      compactionPauseMsTotal: null,
       dbSizeBytes: null,
       rssBytes: null,
       cpuSecondsTotal: 12.5,

@@ -26,15 +26,22 @@ function searched(search: Partial<RunResult['search']> & { readonly probes: read
 it.each([
   { busy: { cpuFraction: 0.97 }, limit: 'the CPU: 97 % busy' },
   { busy: { walFsyncP99Ms: 38 }, limit: 'the disk: WAL fsync p99 38 ms, backend commit p99 3 ms' },
-  { busy: { peerRoundTripMs: 30 }, limit: 'the peer network: round trip 30 ms' },
+  { busy: { compactionFraction: 0.08 }, limit: 'compaction, which stalled writes during 8 % of the run' },
   {
-    busy: {},
-    limit: 'unknown: none of the measured resources was saturated (CPU 40 % busy, WAL fsync p99 2 ms, round trip 1 ms)',
+    busy: { peerRoundTripMs: 30 }, // on loopback
+    limit: 'unknown: none of the measured resources was saturated (CPU 40 % busy, WAL fsync p99 2 ms)',
   },
 ])('the next higher rate is limited by $limit', ({ busy, limit }) => {
   const probes = [probe(4_000, false, { cpuFraction: 1 }), probe(1_000, true), probe(2_000, false, busy)];
   const { recommendation } = documentOf(searched({ probes }));
   expect(recommendation?.details[0]).toBe(`the load fails at 2,000/s; the bottleneck is ${limit}`);
+});
+
+it('names the network between the members of a live cluster', () => {
+  const probes = [probe(1_000, true), probe(2_000, false, { peerRoundTripMs: 30 })];
+  const result = searched({ probes });
+  const { recommendation } = documentOf({ ...result, targets: [{ ...result.targets[0]!, kind: 'endpoints' }] });
+  expect(recommendation?.details[0]).toContain('the bottleneck is the peer network: round trip 30 ms');
 });
 
 it('gives no rate when other programs decided it, and says who', () => {
