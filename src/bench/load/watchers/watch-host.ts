@@ -155,7 +155,7 @@ export class WatchHost implements StreamHost {
   /** Waits for the last events. `acknowledged` are the puts that the load knows to be done, for each prefix. */
   async finish(acknowledged: Settled['acknowledged']): Promise<WatchReport> {
     const startMs = nowMs();
-    const delayedFraction = Math.min(1, this.#delayedUs / Math.max(1, this.nowUs() - this.#starts.us[0]!));
+    const delayedFraction = this.#delayedUs / Math.max(1, this.nowUs() - this.#starts.us[0]!);
     const signal = AbortSignal.timeout(settleMsMax);
     const fences = await Promise.all((this.#plan.prefixes ?? ['']).map((prefix) => this.#fence(prefix, signal)));
     const hasAll = (): boolean =>
@@ -219,7 +219,9 @@ export class WatchHost implements StreamHost {
   #noticeDelay(nowUs: number): void {
     this.#idle.tick();
     const lateUs = this.#tickedUs === 0 ? 0 : nowUs - this.#tickedUs - tickUs;
-    if (lateUs > tickUs || nowUs < this.#delayedUntilUs) this.#delayedUs += nowUs - this.#tickedUs;
+    const loadStartUs = this.#starts.us[0] || Infinity; // opening the watches does not count
+    const underLoadUs = Math.max(0, nowUs - Math.max(this.#tickedUs, loadStartUs));
+    if (lateUs > tickUs || nowUs < this.#delayedUntilUs) this.#delayedUs += underLoadUs;
     if (lateUs > tickUs) this.#delayedUntilUs = nowUs + lateUs;
     if (this.#idle.exhausted) this.#delayedUntilUs = Math.max(this.#delayedUntilUs, nowUs + 2 * tickUs);
     this.#tickedUs = nowUs;
