@@ -10,6 +10,7 @@
 import { PutRequestReader } from '../../build/api/hot/request-readers.js';
 import { nowMs } from '../../build/base/clock.js';
 import { ByteBudget } from '../../build/wire/byte-budget.js';
+import { flushSockets } from '../../build/wire/socket.js';
 import { listen } from '../../build/wire/server-socket.js';
 
 const behaviour = JSON.parse(process.argv[2]);
@@ -55,7 +56,10 @@ function put(call, request) {
     return answer(call, number);
   }
   const delayMs = behaviour.kind === 'delay' ? behaviour.ms : behaviour.ms[number % behaviour.ms.length];
-  setTimeout(() => answer(call, number), delayMs);
+  setTimeout(() => {
+    answer(call, number);
+    flushSockets(); // at the end of the turn, the reply would leave later than the log says
+  }, delayMs);
 }
 
 const server = await listen({

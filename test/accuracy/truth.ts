@@ -6,7 +6,7 @@ import { createSchedule } from '../../src/bench/plan/arrival.ts';
 import { runLoad } from '../../src/bench/load/load.ts';
 import { arrivalSeed } from '../../src/bench/plan/plan.ts';
 import type { PhaseResult } from '../../src/bench/result/result.ts';
-import { numberDigits, type Arrival, type Workload } from '../../src/bench/workload/workload.ts';
+import { numberDigits, type Arrival, type Phase, type Workload } from '../../src/bench/workload/workload.ts';
 import type { TransportName } from '../../src/client/channel.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 
@@ -86,7 +86,7 @@ async function loadAndReplay(trial: Trial, port: number, server: ChildProcess): 
   );
   server.send('log');
   const [log] = (await once(server, 'message')) as [ServerLog];
-  const phase = outcome.phases[0]!;
+  const phase = outcome.phases.at(-1)!;
   // Such a run would be INVALID.
   if (phase.released < phase.planned) return null;
   return { phase, ...replay(workload, startMs, log, phase.planned) };
@@ -94,9 +94,13 @@ async function loadAndReplay(trial: Trial, port: number, server: ChildProcess): 
 
 /** Departure minus intended time, request by request: no histogram is involved. */
 function replay(workload: Workload, startMs: number, log: ServerLog, requests: number): Omit<Measured, 'phase'> {
-  const { arrival, durationMs, count } = workload.phases[0]!;
+  const { arrival, durationMs, count } = workload.phases.at(-1)!;
   if (arrival.model === 'closed') throw new Error('a closed loop has no intended times');
-  const schedule = createSchedule(arrival, { durationMs, count, seed: arrivalSeed(workload, 0) });
+  const schedule = createSchedule(arrival, {
+    durationMs,
+    count,
+    seed: arrivalSeed(workload, workload.phases.length - 1),
+  });
   const truthMs: number[] = [];
   const writtenMs: number[] = [];
   for (let i = 0; i < requests; i++) {
@@ -123,7 +127,19 @@ export function toleranceMs(truthMs: number): number {
   return Math.max(truthMs * 0.02, 0.2);
 }
 
-function workloadOf({ arrival, durationMs, clients }: Trial): Workload {
+const mix = [{ op: 'put', weight: 1 }] as const;
+/** While V8 compiles the generator and the server, its threads take both cores of a small host for milliseconds. */
+const warmUp: Phase = {
+  name: 'warm-up',
+  warmUp: true,
+  arrival: { model: 'closed' },
+  durationMs: 1_500,
+  count: null,
+  mix,
+};
+
+function workloadOf({ behaviour, arrival, durationMs, clients }: Trial): Workload {
+  const load = { name: 'p', warmUp: false, arrival, durationMs, count: null, mix };
   return {
     name: 'truth',
     description: '',
@@ -135,7 +151,7 @@ function workloadOf({ arrival, durationMs, clients }: Trial): Workload {
     keys,
     values: { kind: 'fixed', bytes: 64 },
     preload: 0,
-    phases: [{ name: 'p', warmUp: false, arrival, durationMs, count: null, mix: [{ op: 'put', weight: 1 }] }],
+    phases: behaviour.kind === 'stall' ? [load] : [warmUp, load],
     events: [],
     thresholds: {},
   };
