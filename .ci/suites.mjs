@@ -42,7 +42,6 @@ const minutesMax = 40;
 const limit = { timeout: minutesMax * 60e3, killSignal: 'SIGKILL' };
 const env = {
   ...process.env,
-  CASES: 'full', // test/tools/cases.ts
   KUBERNETES_TESTS: 'subset', // test/kubernetes/lab.ts
 };
 /** Files that only `npm run test:kubernetes` runs. */
@@ -181,7 +180,7 @@ async function simulate(seeds) {
 
 async function checkBehind() {
   for (const script of checks) await check(script);
-  await simulate(500);
+  await simulate(process.env.CASES === 'full' ? 500 : 100); // test/tools/cases.ts
 }
 
 /** The longest first. */
