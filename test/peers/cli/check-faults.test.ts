@@ -168,10 +168,11 @@ it.skipIf(refusal !== '')(`a quota holds a process back${refusal}`, async () => 
   const group = mkdtempSync('/sys/fs/cgroup/cpu/qb-');
   const busy = spawn('sh', ['-c', 'while :; do :; done']);
   try {
-    writeFileSync(`${group}/cpu.cfs_quota_us`, '50000');
+    // Small enough that the process reaches it however busy the host is.
+    writeFileSync(`${group}/cpu.cfs_quota_us`, '2000');
     writeFileSync(`${group}/cgroup.procs`, String(busy.pid));
     await expect.poll(async () => (await cpuQuotaOf(busy.pid!))?.heldBack).toBeGreaterThan(1);
-    expect((await cpuQuotaOf(busy.pid!))?.cores).toBe(0.5);
+    expect((await cpuQuotaOf(busy.pid!))?.cores).toBe(0.02);
   } finally {
     busy.kill('SIGKILL');
     await once(busy, 'close');

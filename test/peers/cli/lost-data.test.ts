@@ -81,7 +81,9 @@ async function withLostDisks(
     for (const words of users ? login : []) await site.etcdctl(words);
     await Promise.all(members.map((member) => member.kill()));
     for (const { dataDir } of others) rmSync(dataDir, { recursive: true });
-    for (const again of await Promise.all(others.map((member) => member.restart())))
+    // Only one of the two campaigns. After a split vote their term would be higher than the keeper's, which then never catches up.
+    const patient = ['--election-timeout=6000', '--initial-election-tick-advance=false'];
+    for (const again of await Promise.all(others.map((member, i) => member.restart(i === 0 ? [] : patient))))
       site.members.set(again.name, again);
     const urls = members.map(({ url }) => url).join();
     const access = ['--endpoints', urls, ...(users ? ['--user', 'root:secret'] : [])];
