@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
-import { TcpProxy } from './tcp-proxy.ts';
+import { TcpProxy } from '../tools/tcp-proxy.ts';
 
 table('three members', () => Cluster.open(3), [
   {
@@ -87,9 +87,9 @@ table('three members', () => Cluster.open(3), [
     cause: ['member-silent', 'members'],
     run: (cluster) =>
       proxied(cluster, async ([proxy]) => {
-        proxy!.swallow(true);
+        proxy!.pause();
         await sleep(1_800);
-        proxy!.swallow(false);
+        proxy!.resume();
       }),
   },
   {

@@ -9,7 +9,7 @@ import { createRandom, type Random } from '../../src/base/random.ts';
 import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
-import { cleanEnvironment } from './etcd.ts';
+import { cleanEnvironment } from './server-process.ts';
 import { startNode, type BenchNode } from './node.ts';
 
 /** The state of the member when it was killed, from the last lines of its log. */

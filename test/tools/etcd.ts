@@ -2,12 +2,12 @@
  * Starts a real etcd in a fresh directory, on free loopback ports below the ephemeral range, without ETCD_* variables. It
  * tries other ports when one was taken meanwhile. Stopping removes the data.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PeerPorts } from '../../src/bench/targets/peer-proxies.ts';
 import { isFree } from '../../src/bench/targets/ports.ts';
+import { ServerProcess } from './server-process.ts';
 
 export interface EtcdOptions {
   /** More flags, after ours. */
@@ -62,7 +62,8 @@ interface Member {
 }
 
 const startAttempts = 3;
-const stopTimeoutMs = 5_000;
+/** Every release logs one of these when it serves, with and without TLS. */
+const etcdServes = /ready to serve( insecure)? client requests|serving (insecure )?client (requests|traffic)/;
 
 /** One member. */
 export async function startEtcd(options: EtcdOptions = {}): Promise<Etcd> {
@@ -111,30 +112,21 @@ async function planMembers(size: number): Promise<Member[]> {
 }
 
 async function launch(member: Member, options: EtcdOptions, args: readonly string[] = []): Promise<Etcd> {
-  // setpriv (util-linux) has the kernel kill etcd when the test process dies, however it dies.
-  const command = ['--pdeathsig', 'KILL', options.binary ?? 'etcd', ...flagsOf(member, options), ...args];
-  const child = spawn('setpriv', command, {
-    env: cleanEnvironment(),
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const text = { value: '' };
-  child.stdout.on('data', (chunk: Buffer) => (text.value += chunk.toString()));
-  child.stderr.on('data', (chunk: Buffer) => (text.value += chunk.toString()));
+  const server = new ServerProcess([options.binary ?? 'etcd', ...flagsOf(member, options), ...args]);
   try {
-    await ready(child, text, options.startTimeoutMs ?? 30_000);
+    await server.ready(etcdServes, options.startTimeoutMs);
   } catch (thrown) {
-    await end(child, 'SIGKILL');
     await rm(member.dataDir, { recursive: true, force: true });
     throw thrown;
   }
-  return handle(child, member, options, text);
+  return handle(server, member, options);
 }
 
 function walDirOf({ dataDir }: Member, { ownWal = false }: EtcdOptions): string | null {
   return ownWal ? `${dataDir}-wal` : null;
 }
 
-function handle(child: ChildProcess, member: Member, options: EtcdOptions, text: { value: string }): Etcd {
+function handle(server: ServerProcess, member: Member, options: EtcdOptions): Etcd {
   return {
     name: member.name,
     peerUrl: `http://127.0.0.1:${member.ports.peer}`,
@@ -142,15 +134,15 @@ function handle(child: ChildProcess, member: Member, options: EtcdOptions, text:
     clientPort: member.ports.client,
     dataDir: member.dataDir,
     walDir: walDirOf(member, options),
-    pid: child.pid!,
-    log: () => text.value,
+    pid: server.pid,
+    log: () => server.log,
     stop: async (keepData = false) => {
-      await end(child, 'SIGTERM');
+      await server.stop();
       if (keepData) return;
       for (const path of [member.dataDir, walDirOf(member, options) ?? ''])
         if (path !== '') await rm(path, { recursive: true, force: true });
     },
-    kill: () => end(child, 'SIGKILL'),
+    kill: async () => void (await server.stop('SIGKILL')),
     restart: (args = []) => launch(member, options, args),
   };
 }
@@ -173,35 +165,4 @@ function flagsOf(member: Member, options: EtcdOptions): string[] {
     ...(tls?.caFile === undefined ? {} : { 'trusted-ca-file': tls.caFile, 'client-cert-auth': 'true' }),
   };
   return [...Object.entries(flags).map(([name, value]) => `--${name}=${value}`), ...(options.args ?? [])];
-}
-
-/** Our environment without ETCD_* variables. */
-export function cleanEnvironment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_')));
-}
-
-/** Resolves when the log says that it serves, which works in every release and with TLS. Rejects if etcd has ended. */
-async function ready(child: ChildProcess, text: { value: string }, startTimeoutMs: number): Promise<void> {
-  const endMs = Date.now() + startTimeoutMs;
-  const failure = { text: '' };
-  child.once('error', (error) => (failure.text = error.message));
-  while (!/ready to serve( insecure)? client requests|serving (insecure )?client (requests|traffic)/.test(text.value)) {
-    if (failure.text !== '') throw new Error(failure.text);
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`it ended: ${text.value.slice(-1_500)}`);
-    if (Date.now() > endMs) throw new Error(`it is not ready after ${startTimeoutMs} ms: ${text.value.slice(-1_500)}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
-
-/** Resolves once it is gone; SIGKILL follows after 5 s. */
-function end(child: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null || child.pid === undefined) return Promise.resolve();
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => child.kill('SIGKILL'), stopTimeoutMs);
-    child.once('exit', () => {
-      clearTimeout(timer);
-      resolve();
-    });
-    child.kill(signal);
-  });
 }

@@ -4,12 +4,12 @@ import { rm } from 'node:fs/promises';
 import { Cluster, KV, Maintenance } from '../../src/api/methods.ts';
 import { sleep } from '../../src/base/clock.ts';
 import type { Random } from '../../src/base/random.ts';
+import { type Disturbance, PeerProxies } from '../../src/bench/targets/peer-proxies.ts';
 import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import type { BenchNode } from './node.ts';
 import { eventually, startNodeCluster } from './node-cluster.ts';
-import { PeerProxies } from './peer-proxy.ts';
 import { WatchedClients } from './watched-clients.ts';
 
 export const faults = ['kill', 'killAll', 'pause', 'isolate', 'cutOneWay', 'wipe'] as const;
@@ -46,8 +46,11 @@ export class FaultCluster {
   }
 
   static async start(random: Random): Promise<FaultCluster> {
-    const proxies = new PeerProxies();
-    const members = await startNodeCluster(3, { args, advertise: (port) => proxies.add(port) });
+    let proxies!: PeerProxies;
+    const members = await startNodeCluster(3, {
+      args,
+      openNetwork: async (ports) => void (proxies = await PeerProxies.open(ports, { rttMs: 0, jitterMs: 0 }, () => 0)),
+    });
     return new FaultCluster(random, proxies, members);
   }
 
@@ -73,7 +76,7 @@ export class FaultCluster {
   async stop(): Promise<void> {
     await this.#client.close();
     await Promise.all(this.#members.map((member) => member.stop()));
-    await this.#proxies.close();
+    this.#proxies.close();
   }
 
   log(): string {
@@ -90,9 +93,9 @@ export class FaultCluster {
       case 'pause':
         return this.#pause(place);
       case 'isolate':
-        return this.#cut(place, (one, from, to) => from === one || to === one);
+        return this.#cut(place);
       case 'cutOneWay':
-        return this.#cut(place, (one, from) => from === one);
+        return this.#cut(place, 'outgoing');
       case 'wipe':
         return this.#wipe(place);
     }
@@ -116,11 +119,11 @@ export class FaultCluster {
     kill(pid, 'SIGCONT');
   }
 
-  async #cut(place: number, isCut: (one: string, from: string, to: string) => boolean): Promise<void> {
-    const one = (await this.#idOf(place)).toString(16);
-    this.#proxies.cut((from, to) => isCut(one, from, to));
+  async #cut(place: number, direction?: Disturbance['direction']): Promise<void> {
+    const others = [...this.#members.keys()].filter((other) => other !== place);
+    this.#proxies.disturb([{ between: [place, others], direction, cut: 'silent' }]);
     await this.#wait();
-    this.#proxies.cut(() => false);
+    this.#proxies.disturb([]);
   }
 
   /** Its data are lost, so it is replaced by a new member at the same address. */

@@ -3,7 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
-import { cleanEnvironment } from './etcd.ts';
+import { cleanEnvironment } from './server-process.ts';
 
 const running: ChildProcessWithoutNullStreams[] = [];
 

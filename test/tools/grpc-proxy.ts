@@ -3,8 +3,9 @@ import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { Client } from '../../src/client/client.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import type { User } from '../../src/client/token-source.ts';
-import { start } from './bench.ts';
+import { main } from './bench.ts';
 import { freePort } from './etcd.ts';
+import { ServerProcess } from './server-process.ts';
 
 export interface StartedProxy {
   readonly address: string;
@@ -19,24 +20,13 @@ export async function startProxy(
   const address = `127.0.0.1:${await freePort()}`;
   const endpoints = members.map(({ url }) => url).join();
   const own = [`--listen-addr=${address}`, `--advertise-client-url=${address}`, `--endpoints=${endpoints}`];
-  const { child, ended } = start(['grpc-proxy', 'start', ...own, ...args]);
-  process.once('exit', () => child.kill()); // a test may fail before it stops the proxy
-  let log = '';
-  const ready = new Promise<void>((resolve) =>
-    child.stderr!.on('data', (chunk: Buffer) => {
-      log += chunk.toString();
-      if (log.includes('started gRPC proxy')) resolve();
-    }),
-  );
-  const early = ended.then(({ stderr }) => Promise.reject(new Error(`the proxy has ended: ${stderr}`)));
-  await Promise.race([ready, early]);
-  early.catch(() => {});
+  const server = new ServerProcess([process.execPath, main, 'grpc-proxy', 'start', ...own, ...args]);
+  await server.ready(/started gRPC proxy/);
   const stop = async (): Promise<void> => {
-    child.kill();
-    const { code, stderr } = await ended;
-    if (code !== 0) throw new Error(`the proxy ended with ${code}: ${stderr}`);
+    const { code } = await server.stop();
+    if (code !== 0) throw new Error(`the proxy exited with ${code}: ${server.log}`);
   };
-  return { address, log: () => log, stop };
+  return { address, log: () => server.log, stop };
 }
 
 export function clientTo(address: string, user: User | null = null): Client {

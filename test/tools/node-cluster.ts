@@ -1,7 +1,8 @@
 /** Starts several `bench node` that form one cluster, on free loopback ports, each in a fresh directory. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Maintenance } from '../../src/api/methods.ts';
-import { cleanEnvironment, freePort } from './etcd.ts';
+import { type EtcdOptions, freePort } from './etcd.ts';
+import { cleanEnvironment } from './server-process.ts';
 import { clientOf } from './foreign-program.ts';
 import { startNode, type BenchNode } from './node.ts';
 
@@ -13,6 +14,8 @@ export interface NodeClusterOptions {
   readonly onOutput?: (text: string) => void;
   /** The peer URL that the others are told, for a member that listens at `port`, with https if this has it. Default: that port itself. */
   readonly advertise?: (port: number, place: number) => Promise<string>;
+  /** As in EtcdOptions. */
+  readonly openNetwork?: EtcdOptions['openNetwork'];
   /** As in NodeOptions, for the member in that place. */
   readonly under?: (place: number) => readonly string[];
 }
@@ -28,11 +31,13 @@ export async function startNodeCluster(size: number, options: NodeClusterOptions
     env = cleanEnvironment(),
     under = () => [],
   } = options;
-  const planned: { name: string; port: number; peerUrl: string }[] = [];
+  const planned: { name: string; port: number; advertised: number; peerUrl: string }[] = [];
   for (let i = 0; i < size; i++) {
     const port = await freePort();
-    planned.push({ name: `infra${i}`, port, peerUrl: await advertise(port, i) });
+    const advertised = options.openNetwork === undefined ? port : await freePort();
+    planned.push({ name: `infra${i}`, port, advertised, peerUrl: await advertise(advertised, i) });
   }
+  await options.openNetwork?.(planned.map(({ port, advertised }) => ({ advertised, own: port })));
   const cluster = planned.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
   const flagsOf = ({ name, port, peerUrl }: (typeof planned)[number]): string[] => [
     `--name=${name}`,

@@ -2,13 +2,13 @@
  * Starts a real `bench node` from `dist`, in a fresh directory, on a free loopback port, without ETCD_* variables. It ends
  * with the test process.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cleanEnvironment, freePort } from './etcd.ts';
+import { freePort } from './etcd.ts';
+import { type Exit, ServerProcess } from './server-process.ts';
 
 export interface NodeOptions {
   /** More flags, after ours; the last of a kind wins. */
@@ -20,11 +20,6 @@ export interface NodeOptions {
   readonly under?: readonly string[];
   /** Called with what it writes to stderr. */
   readonly onOutput?: (text: string) => void;
-}
-
-export interface Exit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
 }
 
 export interface BenchNode {
@@ -46,8 +41,6 @@ export interface BenchNode {
   restart(args?: readonly string[]): Promise<BenchNode>;
 }
 
-const startTimeoutMs = 30_000;
-const stopTimeoutMs = 5_000;
 export const mainFile = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
 export async function startNode(options: NodeOptions = {}): Promise<BenchNode> {
@@ -60,55 +53,21 @@ async function launch(dataDir: string, port: number, options: NodeOptions): Prom
   const url = `http://127.0.0.1:${port}`;
   const flags = [`--data-dir=${dataDir}`, `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`];
   const node = [process.execPath, mainFile, 'node', ...flags, ...(options.args ?? [])];
-  const [command, ...words] = [...(options.under ?? []), ...node];
-  const env = options.env ?? cleanEnvironment();
-  const child = spawn(command!, words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
-  const killed = (): void => void child.kill('SIGKILL');
-  process.once('exit', killed);
-  let text = '';
-  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-    text += chunk;
-    options.onOutput?.(chunk);
-  });
-  const ended = new Promise<Exit>((resolve) => {
-    child.once('close', (code, signal) => {
-      process.removeListener('exit', killed);
-      resolve({ code, signal });
-    });
-  });
-  const handle: BenchNode = {
+  const server = new ServerProcess([...(options.under ?? []), ...node], options);
+  await server.ready(/ready to serve client requests/);
+  return {
     url,
     clientPort: port,
     dataDir,
     args: options.args ?? [],
-    pid: child.pid!,
-    log: () => text,
-    ended,
+    pid: server.pid,
+    log: () => server.log,
+    ended: server.ended,
     stop: async (keepData = options.dataDir !== undefined) => {
-      await end(child, 'SIGTERM', ended);
+      await server.stop();
       if (!keepData) await rm(dataDir, { recursive: true, force: true });
     },
-    kill: () => end(child, 'SIGKILL', ended),
+    kill: async () => void (await server.stop('SIGKILL')),
     restart: (args) => launch(dataDir, port, args === undefined ? options : { ...options, args }),
   };
-  await ready(handle, child);
-  return handle;
-}
-
-async function ready(node: BenchNode, child: ChildProcess): Promise<void> {
-  const endMs = Date.now() + startTimeoutMs;
-  while (!node.log().includes('ready to serve client requests')) {
-    if (child.exitCode !== null || child.signalCode !== null || Date.now() > endMs) {
-      await node.kill();
-      throw new Error(`bench node did not start: ${node.log().slice(-1_500)}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
-
-async function end(child: ChildProcess, signal: NodeJS.Signals, ended: Promise<Exit>): Promise<void> {
-  if (child.exitCode === null && child.signalCode === null) child.kill(signal);
-  const timer = setTimeout(() => child.kill('SIGKILL'), stopTimeoutMs);
-  await ended;
-  clearTimeout(timer);
 }

@@ -1,9 +1,10 @@
 /** A real Prometheus for tests, on a free loopback port; stopped by pid. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './etcd.ts';
+import { ServerProcess } from './server-process.ts';
 
 export interface Prometheus {
   readonly url: string;
@@ -11,8 +12,6 @@ export interface Prometheus {
   query(expression: string): Promise<number | null>;
   stop(): Promise<void>;
 }
-
-const startTimeoutMs = 20_000;
 
 /** Scrapes one target, which is host:port, every second. */
 export function startPrometheus(target: string): Promise<Prometheus> {
@@ -52,10 +51,9 @@ export async function startPrometheusWith(
     `--web.listen-address=${url}`,
     ...moreFlags,
   ];
-  const child = spawn('setpriv', ['--pdeathsig', 'KILL', 'prometheus', ...flags], { stdio: 'ignore' });
-  const ended = new Promise((resolve) => child.once('close', resolve));
+  const server = new ServerProcess(['prometheus', ...flags]);
+  await server.ready(/Server is ready to receive web requests/);
   const get = async (path: string): Promise<unknown> => (await fetch(`http://${url}${path}`)).json();
-  await ready(`http://${url}/-/ready`);
   return {
     url: `http://${url}`,
     query: async (expression) => {
@@ -64,8 +62,7 @@ export async function startPrometheusWith(
       return value === undefined ? null : Number(value);
     },
     stop: async () => {
-      child.kill('SIGTERM');
-      await ended;
+      await server.stop();
       await rm(folder, { recursive: true, force: true });
     },
   };
@@ -73,17 +70,4 @@ export async function startPrometheusWith(
 
 interface QueryAnswer {
   readonly data?: { readonly result: readonly { readonly value: readonly [number, string] }[] };
-}
-
-async function ready(url: string): Promise<void> {
-  const endMs = Date.now() + startTimeoutMs;
-  for (;;) {
-    const status = await fetch(url).then(
-      (response) => response.status,
-      () => 0,
-    );
-    if (status === 200) return;
-    if (Date.now() > endMs) throw new Error(`prometheus is not ready after ${startTimeoutMs} ms`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
 }

@@ -2,15 +2,15 @@
  * Three real etcds whose programs, flags and addresses change while their data stays. Nothing here asks for /health, which leaves a
  * request of API v2 in the log of 3.4.
  */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { cleanEnvironment, freePort } from './etcd.ts';
+import { freePort } from './etcd.ts';
 import type { Release } from './releases.ts';
+import { ServerProcess } from './server-process.ts';
 
 export interface RollingMember {
   readonly name: string;
@@ -18,9 +18,8 @@ export interface RollingMember {
   readonly dataDir: string;
   peerUrl: string;
   release: Release;
-  /** What it has written since its last start. */
-  log: string;
-  child: ChildProcess | null;
+  /** Null before the first start. */
+  server: ServerProcess | null;
 }
 
 const patienceMs = 60_000;
@@ -54,7 +53,7 @@ export class RollingCluster {
     const members: RollingMember[] = [];
     for (const name of ['infra1', 'infra2', 'infra3']) {
       const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-      members.push({ name, url, peerUrl, dataDir: join(folder, name), release, log: '', child: null });
+      members.push({ name, url, peerUrl, dataDir: join(folder, name), release, server: null });
     }
     return new RollingCluster(folder, members);
   }
@@ -89,18 +88,9 @@ export class RollingCluster {
       'initial-cluster': this.initialCluster(),
       'strict-reconfig-check': false, // or each change of the members waits for 5 s
     }).map(([name, value]) => `--${name}=${value}`);
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', release.etcd, ...flags, ...args], {
-      env: cleanEnvironment(),
-      stdio: ['ignore', 'ignore', 'pipe'],
-    });
-    Object.assign(member, { child, release, log: '' });
-    child.stderr.on('data', (chunk: Buffer) => (member.log += chunk.toString()));
-    child.once('close', () => (member.child = null));
-    for (const endMs = Date.now() + patienceMs; !/serving (insecure )?client (requests|traffic)/.test(member.log);) {
-      if (member.child === null) throw new Error(`${member.name} has ended: ${member.log.slice(-6_000)}`);
-      if (Date.now() > endMs) throw new Error(`${member.name} does not serve: ${member.log.slice(-6_000)}`);
-      await pause(20);
-    }
+    const server = new ServerProcess([release.etcd, ...flags, ...args]);
+    Object.assign(member, { server, release });
+    await server.ready(/serving (insecure )?client (requests|traffic)/, patienceMs);
   }
 
   async startAll(release?: Release, args: readonly string[] = []): Promise<void> {
@@ -108,12 +98,8 @@ export class RollingCluster {
   }
 
   /** Its data stays. */
-  async stop({ child }: RollingMember, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
-    if (child === null) return;
-    const timer = setTimeout(() => child.kill('SIGKILL'), 10_000);
-    child.kill(signal);
-    await once(child, 'close');
-    clearTimeout(timer);
+  async stop({ server }: RollingMember, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
+    await server?.stop(signal, 10_000);
   }
 
   async restart(member: RollingMember, release = member.release, args: readonly string[] = []): Promise<void> {
@@ -139,7 +125,7 @@ export class RollingCluster {
   /** Stops all, and returns their data directories by name. They are of the same moment, since nothing writes. */
   async stopAll(): Promise<Readonly<Record<string, string>>> {
     // The leader last: with a follower that is just stopping, it tries for seconds to hand over.
-    const leader = this.members.every(({ child }) => child !== null) ? await this.leader() : null;
+    const leader = this.members.every(({ server }) => server?.isRunning) ? await this.leader() : null;
     await Promise.all(this.members.filter((each) => each !== leader).map((member) => this.stop(member)));
     if (leader !== null) await this.stop(leader);
     return Object.fromEntries(this.members.map(({ name, dataDir }) => [name, dataDir]));

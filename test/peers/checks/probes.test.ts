@@ -1,29 +1,20 @@
 /** `bench check --config` must fail exactly those HTTP probes that a real etcd rejects. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { verdictOn } from '../../checks/config-cases.ts';
+import { freePort } from '../../tools/etcd.ts';
 import { etcd34, etcd36 } from '../../tools/releases.ts';
+import { ServerProcess } from '../../tools/server-process.ts';
 
 const paths = ['/health', '/healthz', '/livez', '/readyz', '/metrics', '/version', '/'];
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
-}
 
 it.each([
   ['3.4.23', etcd34.etcd],
   ['3.6.4', etcd36.etcd],
 ])('predicts which paths etcd %s serves on each listener', async (version, program) => {
-  const ports = await freePorts(3);
+  const ports = [await freePort(), await freePort(), await freePort()];
   const [client, metrics, peer] = ports.map((port) => `http://127.0.0.1:${port}`);
   const directory = await mkdtemp(join(tmpdir(), 'qb-probes-'));
   const args = [
@@ -31,11 +22,9 @@ it.each([
     ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
     ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`],
   ];
-  const etcd = spawn(program, args, { stdio: 'ignore' });
-  const closed = once(etcd, 'close');
+  const etcd = new ServerProcess([program, ...args]);
   onTestFinished(async () => {
-    etcd.kill('SIGKILL');
-    await closed;
+    await etcd.stop('SIGKILL');
     await rm(directory, { recursive: true });
   });
   await vi.waitUntil(

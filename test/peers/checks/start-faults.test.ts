@@ -1,5 +1,4 @@
 /** Real etcds start with drawn configurations, or do not: `startFaults` must have told it, for their release. */
-import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +9,7 @@ import { settingsOf } from '../../../src/checks/config/settings.ts';
 import { startFaults } from '../../../src/checks/config/start-faults.ts';
 import { cases } from '../../tools/cases.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
+import { ServerProcess } from '../../tools/server-process.ts';
 import { type DrawnLaunch, drawLaunch } from './drawn-launches.ts';
 
 const servers = [
@@ -38,20 +38,10 @@ async function outcomeOf(
   const folder = await mkdtemp(join(tmpdir(), 'qb-start-'));
   if (configFile !== null) await writeFile(join(folder, 'etcd.yaml'), configFile);
   const env = { PATH: process.env['PATH'], ...variables };
-  const child = spawn(program, words, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
-  let log = '';
-  let starts = false;
-  const stop = (): void => {
-    starts = true;
-    child.kill('SIGKILL');
-  };
-  const timer = setTimeout(stop, patienceMs);
-  child.stderr.on('data', (chunk: Buffer) => {
-    log += chunk.toString();
-    if (serving.test(log)) stop();
-  });
-  await new Promise((resolve) => child.once('close', resolve));
-  clearTimeout(timer);
+  const server = new ServerProcess([program, ...words], { cwd: folder, env });
+  const starts = (await server.waitForLog(serving, patienceMs)) !== 'exited';
+  await server.stop('SIGKILL');
+  const { log } = server;
   await rm(folder, { recursive: true });
   const warnings = [...log.matchAll(/unrecognized environment variable\W+(?:environment-variable\W+)?(ETCD_\w+)/g)];
   return { starts, warnings: warnings.map((match) => match[1]!).sort(), log };

@@ -23,7 +23,8 @@ import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { Client } from '../../../src/client/client.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, main, root, serversBelow, start, type Started } from '../../tools/bench.ts';
-import { cleanEnvironment, type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-try-'));
 const temporary = join(folder, 'tmp');

@@ -13,7 +13,7 @@ import { defaultTls } from '../../../src/client/tls.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { GrpcRecorder } from '../../tools/grpc-recorder.ts';
-import { LoadBalancer } from '../../tools/load-balancer.ts';
+import { type Connection, TcpProxy } from '../../tools/tcp-proxy.ts';
 
 function gather(endpoints: readonly string[], more: Partial<GatherOptions> = {}): Promise<ClusterEvidence> {
   return gatherCluster({
@@ -36,19 +36,27 @@ function statesIn(evidence: ClusterEvidence): string[] {
 }
 
 /** Three members. Each has the URL of a door of its own in the list of members. */
-let doors: LoadBalancer[];
-let balancer: LoadBalancer;
+let doors: TcpProxy[];
+let balancer: TcpProxy;
 let members: Etcd[];
 beforeAll(async () => {
-  doors = await Promise.all([LoadBalancer.before(), LoadBalancer.before(), LoadBalancer.before()]);
+  doors = await Promise.all([TcpProxy.to(), TcpProxy.to(), TcpProxy.to()]);
   members = await startEtcdCluster(3, { advertised: doors.map(({ url }) => url) });
-  balancer = await LoadBalancer.before(...members.map(({ clientPort }) => clientPort));
+  balancer = await TcpProxy.to(...members.map(({ clientPort }) => clientPort));
+  balancer.idleMs = 1_000;
   open();
 });
 afterAll(async () => {
   for (const each of [...doors, balancer]) each.close();
   await Promise.all(members.map((member) => member.stop()));
 });
+
+/** Closes connections that do not begin with HTTP/2, like a client port without metrics. */
+function onlyGrpc(packet: Buffer, connection: Connection): boolean {
+  const passes = connection.packets > 0 || packet.toString('latin1').startsWith('PRI ');
+  if (!passes) connection.close();
+  return passes;
+}
 
 function open(): void {
   doors.forEach((door, i) => (door.ports = [members[i]!.clientPort]));
@@ -61,7 +69,7 @@ describe('a healthy cluster has no finding', () => {
     {
       at: 'ports without metrics',
       times: 4,
-      prepare: () => doors.forEach((door) => (door.grpcOnly = true)),
+      prepare: () => doors.forEach((door) => (door.filter = onlyGrpc)),
       endpoints: () => [doors[0]!.url],
     },
     {
@@ -92,10 +100,10 @@ it('a dead member behind a load balancer is the only one that is down', async ()
 });
 
 describe('members that all have the same URL of localhost', () => {
-  let door: LoadBalancer;
+  let door: TcpProxy;
   let local: Etcd[];
   beforeAll(async () => {
-    door = await LoadBalancer.before();
+    door = await TcpProxy.to();
     const url = door.url.replace('127.0.0.1', 'localhost');
     local = await startEtcdCluster(3, { advertised: [url, url, url] });
     door.ports = [local[0]!.clientPort];

@@ -1,6 +1,4 @@
 /** The network probes against real etcd: they are harmless, and find a path that drops large packets. */
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
@@ -9,6 +7,7 @@ import { probePeer } from '../../../src/collect/network/peer-probe.ts';
 import { ServerCalls } from '../../../src/collect/server-calls.ts';
 import { type Etcd, freePort, startEtcd } from '../../tools/etcd.ts';
 import { etcd34, etcd37 } from '../../tools/releases.ts';
+import { TcpProxy } from '../../tools/tcp-proxy.ts';
 
 const routeTo = (url: string) => ({ endpoint: parseEndpoint(url), tls: null, host: localHost });
 
@@ -48,13 +47,9 @@ describe.each([
   if (release === etcd37)
     it('is behind a path that drops large packets', async () => {
       const payloadBytesMax = 1_420 - 52;
-      const path = createServer((client) => {
-        const server = connect(parseEndpoint(etcd.peerUrl).port, '127.0.0.1').on('error', () => {});
-        server.pipe(client.on('error', () => {}).on('close', () => server.destroy()));
-        client.on('data', (packet) => packet.length <= payloadBytesMax && server.write(packet));
-      }).listen(0, '127.0.0.1');
-      await once(path, 'listening');
-      const { transfer } = await probePeer(routeTo(`http://127.0.0.1:${(path.address() as AddressInfo).port}`));
+      const path = await TcpProxy.to(parseEndpoint(etcd.peerUrl).port);
+      path.filter = (packet) => packet.length <= payloadBytesMax;
+      const { transfer } = await probePeer(routeTo(path.url));
       path.close();
       expect(transfer!.sizeLimit).toEqual({ deliveredBytes: 1_420, lostBytes: 1_450 });
     });

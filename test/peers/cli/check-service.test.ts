@@ -2,7 +2,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -20,6 +19,7 @@ import { bench } from '../../tools/bench.ts';
 import { type Etcd, freePort, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
+import { type Connection, TcpProxy } from '../../tools/tcp-proxy.ts';
 
 async function check(...args: readonly string[]): Promise<CheckVerdict> {
   const { stdout, stderr } = await bench('check', '--json', ...args);
@@ -148,7 +148,7 @@ describe.concurrent.each([etcd34, etcd35])('etcd $version', (release) => {
       await expect.poll(() => troubles(...endpoints), { timeout: 60_000 }).toEqual({});
     } finally {
       await stopAll(members);
-      await gate.close();
+      gate.close();
     }
   });
 
@@ -303,33 +303,36 @@ function run(lines: readonly string[]): void {
 
 /** In front of the peer port of a new member: holds or cuts the connections that bring a snapshot. */
 class SnapshotGate {
-  readonly own: number;
-  readonly port: number;
-  readonly #server: Server;
-  readonly #held = new Set<Socket>();
-  readonly #all = new Set<Socket>();
+  readonly #proxy: TcpProxy;
+  readonly #held = new Set<Connection>();
   #mode: 'hold' | 'cut' | 'open' = 'hold';
   cut = 0;
 
   static async open(): Promise<SnapshotGate> {
-    const [own, target] = [await freePort(), await freePort()];
-    const gate = new SnapshotGate(own, target);
-    await new Promise<void>((resolve) => gate.#server.listen(own, '127.0.0.1', resolve));
-    return gate;
+    return new SnapshotGate(await TcpProxy.to(await freePort()));
   }
 
-  private constructor(own: number, port: number) {
-    this.own = own;
-    this.port = port;
-    this.#server = createServer((from) => this.#join(from));
+  private constructor(proxy: TcpProxy) {
+    this.#proxy = proxy;
+    proxy.filter = (packet, connection) => {
+      if (this.#mode === 'open' || !packet.includes('POST /raft/snapshot')) return true;
+      if (this.#mode === 'hold') {
+        connection.mute();
+        this.#held.add(connection);
+      } else {
+        connection.close();
+        this.cut++;
+      }
+      return false;
+    };
   }
 
   get url(): string {
-    return `http://127.0.0.1:${this.own}`;
+    return this.#proxy.url;
   }
 
   get target(): string {
-    return `http://127.0.0.1:${this.port}`;
+    return `http://127.0.0.1:${this.#proxy.ports[0]}`;
   }
 
   get held(): number {
@@ -338,36 +341,10 @@ class SnapshotGate {
 
   set(mode: 'cut' | 'open'): void {
     this.#mode = mode;
-    for (const socket of this.#held) socket.destroy();
+    for (const connection of this.#held) connection.close();
   }
 
-  async close(): Promise<void> {
-    for (const socket of this.#all) socket.destroy();
-    await new Promise((resolve) => this.#server.close(resolve));
-  }
-
-  #join(from: Socket): void {
-    const to = connect(this.port, '127.0.0.1');
-    from.on('data', (bytes) => {
-      const isSnapshot = bytes.includes('POST /raft/snapshot');
-      if (this.#held.has(from)) return;
-      if (!isSnapshot || this.#mode === 'open') to.write(bytes);
-      else if (this.#mode === 'hold') this.#held.add(from);
-      else {
-        this.cut++;
-        from.destroy();
-      }
-    });
-    to.on('data', (bytes) => void from.write(bytes));
-    for (const socket of [from, to]) {
-      this.#all.add(socket);
-      socket.on('error', () => {});
-      socket.on('close', () => {
-        this.#held.delete(socket);
-        this.#all.delete(socket);
-        from.destroy();
-        to.destroy();
-      });
-    }
+  close(): void {
+    this.#proxy.close();
   }
 }

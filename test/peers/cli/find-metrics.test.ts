@@ -15,7 +15,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, onlyRun, resultsFolder } from '../../tools/bench.ts';
 import { type Etcd, freePort, startEtcd } from '../../tools/etcd.ts';
-import { LoadBalancer } from '../../tools/load-balancer.ts';
+import { TcpProxy } from '../../tools/tcp-proxy.ts';
 import { etcd36, etcd37 } from '../../tools/releases.ts';
 
 async function check(...args: readonly string[]): Promise<CheckVerdict> {
@@ -71,7 +71,7 @@ describe('with --listen-client-http-urls', () => {
 });
 
 it('behind a tunnel the check asks for --metrics-url, and uses it', async () => {
-  const tunnel = await LoadBalancer.before();
+  const tunnel = await TcpProxy.to();
   const [url, httpUrl] = [tunnel.url, `http://127.0.0.1:${await freePort()}`];
   const args = [`--listen-client-http-urls=${httpUrl}`];
   const etcd = await startEtcd({ binary: etcd37.etcd, args, advertised: [url] });

@@ -2,7 +2,6 @@
  * What `bench check` and `bench fix` advise about space and alarms, done to the letter on each release on which it matters.
  * Clusters stand side by side, and each goes through one trouble after the other.
  */
-import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +14,9 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
-import { cleanEnvironment } from '../../tools/etcd.ts';
 import { Patient, patientOf, settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
+import { ServerProcess } from '../../tools/server-process.ts';
 
 const megabyte = 'x'.repeat(1_000_000);
 
@@ -202,8 +201,12 @@ describe.concurrent.each([etcd34, etcd35, etcd36, etcd37])('one member of etcd $
     );
     const set = ['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'];
     const flags = [`--data-dir=${folder}/flags`, ...set, ...ownPorts.map(([name, url]) => `--${name}=${url}`)];
-    expect(await startsWith(release, [...flags, ...flagWords(settings).split(' ')])).toBe('it serves');
-    expect(await startsWith(release, [`--config-file=${file}`])).toBe('it serves');
+    for (const args of [[...flags, ...flagWords(settings).split(' ')], [`--config-file=${file}`]]) {
+      const server = new ServerProcess([release.etcd, ...args]);
+      const outcome = await server.waitForLog(/ready to serve client requests/);
+      await server.stop('SIGKILL');
+      expect(outcome, server.log.slice(-3_000)).toBe('matched');
+    }
   });
 });
 
@@ -213,18 +216,3 @@ const ownPorts = [
   ['advertise-client-urls', 'http://127.0.0.1:0'],
   ['listen-peer-urls', 'http://127.0.0.1:0'],
 ] as const;
-
-/** `it serves`, or the end of its log. */
-async function startsWith(release: Release, args: readonly string[]): Promise<string> {
-  const child = spawn('setpriv', ['--pdeathsig', 'KILL', release.etcd, ...args], {
-    env: cleanEnvironment(),
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  let log = '';
-  child.stderr.on('data', (chunk: Buffer) => {
-    log += chunk.toString();
-    if (/ready to serve client requests/.test(log)) child.kill('SIGKILL');
-  });
-  await new Promise((resolve) => child.once('close', resolve));
-  return /ready to serve client requests/.test(log) ? 'it serves' : log.slice(-500);
-}

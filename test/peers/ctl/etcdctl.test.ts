@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { main, start } from '../../tools/bench.ts';
-import { cleanEnvironment, startEtcd } from '../../tools/etcd.ts';
+import { startEtcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { etcd35, etcd37 } from '../../tools/releases.ts';
 import { keysAndLeases, locksAndMirrors, newerFlags, usersAndRoles } from './lines.ts';
 

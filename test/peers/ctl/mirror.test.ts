@@ -1,7 +1,8 @@
 /** What etcdctl's own make-mirror does wrong: it drops the prefix with --rev, and needs more rights than those for the keys. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { main, start } from '../../tools/bench.ts';
-import { cleanEnvironment, type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { etcd35 } from '../../tools/releases.ts';
 
 let from: Etcd;

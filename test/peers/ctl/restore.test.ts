@@ -7,7 +7,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import { main } from '../../tools/bench.ts';
-import { cleanEnvironment, freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-restored-'));

@@ -143,7 +143,7 @@ it('brings a member back by snapshot, also if it is killed meanwhile, but not on
   onOutput = (text) => {
     if (text.includes('"applying snapshot"')) for (const pid of serversBelow(dataDir)) kill(pid, 'SIGKILL');
   };
-  await expect(members[away]!.restart()).rejects.toThrow('did not start');
+  await expect(members[away]!.restart()).rejects.toThrow('has exited');
   onOutput = () => {};
   const back = (members[away] = await members[away]!.restart());
   expect(etcdctl([back], 'get', 'key999', '--print-value-only')).toBe('v');

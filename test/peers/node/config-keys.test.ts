@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { cleanEnvironment } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { mainFile } from '../../tools/node.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
 

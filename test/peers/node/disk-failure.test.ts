@@ -12,8 +12,8 @@ import { utf8 } from '../../../src/base/bytes.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import { cleanEnvironment } from '../../tools/etcd.ts';
-import { startNode, type BenchNode, type Exit } from '../../tools/node.ts';
+import { cleanEnvironment, type Exit } from '../../tools/server-process.ts';
+import { startNode, type BenchNode } from '../../tools/node.ts';
 
 const writers = 64;
 const valueBytes = 1_024;

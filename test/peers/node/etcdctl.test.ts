@@ -13,7 +13,7 @@ import { Lease } from '../../../src/api/methods.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import { cleanEnvironment } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { type Pair, startPair } from '../../tools/etcd-and-node.ts';
 
 let pair: Pair;

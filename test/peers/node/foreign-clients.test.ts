@@ -12,7 +12,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import type { StatusError } from '../../../src/wire/status.ts';
-import { TcpProxy } from '../../causes/tcp-proxy.ts';
+import { TcpProxy } from '../../tools/tcp-proxy.ts';
 import { type Pair, startPair } from '../../tools/etcd-and-node.ts';
 
 let pair: Pair;

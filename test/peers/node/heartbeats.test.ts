@@ -13,7 +13,7 @@ import { Client, leaderEndpoint } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { resultsFolder } from '../../tools/bench.ts';
-import { cleanEnvironment } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
 
 const lateMsMax = 10;

@@ -5,7 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cleanEnvironment, startEtcd } from '../../tools/etcd.ts';
+import { startEtcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { startNode } from '../../tools/node.ts';
 import { etcd37 } from '../../tools/releases.ts';
 

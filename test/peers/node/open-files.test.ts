@@ -10,7 +10,8 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { cleanEnvironment, freePort, startEtcd } from '../../tools/etcd.ts';
+import { freePort, startEtcd } from '../../tools/etcd.ts';
+import { cleanEnvironment } from '../../tools/server-process.ts';
 import { clientOf } from '../../tools/foreign-program.ts';
 import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
 
