@@ -60,6 +60,9 @@ export default defineConfig({
           include: folder('peers'),
           exclude: machine,
           ...common,
+          // CI runs three files at once. With five clusters in each, two cores are so overloaded that tests time out.
+          maxConcurrency: 2,
+          testTimeout: 300_000,
         },
       },
       // Faults done to real etcds, and the cause that the verdict names.
