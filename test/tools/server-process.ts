@@ -40,7 +40,7 @@ export class ServerProcess {
 
   constructor(command: readonly string[], { env = cleanEnvironment(), cwd, onOutput }: ServerOptions = {}) {
     const [program, ...args] = [...prefix, ...command];
-    const child = spawn(program!, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#program = command[0]!;
     this.#child = child;
     running.add(child);

@@ -101,9 +101,8 @@ async function respondingMembers(site: Site): Promise<number> {
   return (await Promise.allSettled(reads)).filter(({ status }) => status === 'fulfilled').length;
 }
 
-// Filling a quota takes CPU time, so more clusters at once only push each test towards its time limit.
 describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (release) => {
-  it.sequential('is not defragmented if live keys fill it', () =>
+  it('is not defragmented if live keys fill it', () =>
     withCluster(release, 3, async (site, client) => {
       await fill(client, 10_000);
       const { text } = await bench(site, 'check');
@@ -117,10 +116,9 @@ describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (rel
       const again = await bench(site, 'fix space --yes');
       expect(again, again.text).toMatchObject({ code: 0 });
       await site.etcdctl('put a b');
-    }),
-  );
+    }));
 
-  it.sequential('is not defragmented while a snapshot is being streamed', () =>
+  it('is not defragmented while a snapshot is being streamed', () =>
     withCluster(release, 3, async (site, client) => {
       await fill(client, 100);
       // A reader that is stopped in the middle of the transfer. The FIFO is where etcdctl writes its partial file.
@@ -141,10 +139,9 @@ describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (rel
       }
       await paste(site, (await bench(site, 'check')).text);
       await site.etcdctl('put a b');
-    }),
-  );
+    }));
 
-  it.sequential.skipIf(refusal !== '')(`is not defragmented on a disk that has no space for the copy ${refusal}`, () =>
+  it.skipIf(refusal !== '')(`is not defragmented on a disk that has no space for the copy ${refusal}`, () =>
     withCluster(release, 3, async (site, client) => {
       await fill(client, 1_200);
       const leave = await confine(site, 4 * mib);
@@ -164,25 +161,23 @@ describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (rel
 });
 
 describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${refusal}`, () => {
-  it.sequential.each(['bench fix', 'the pasted commands'])(
-    'costs one follower of 3.5.1 with %s, and never the quorum',
-    (how) =>
-      withCluster(etcd35, 3, async (site, client) => {
-        await fill(client, 1_200);
-        await confine(site, 4 * mib);
-        const repair = async (): Promise<string> => {
-          const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check', true);
-          return how === 'bench fix' ? text : text + (await paste(site, text));
-        };
-        // The test reaches the cluster at this member, and the leader is defragmented last.
-        const { header } = await client.unary(Maintenance.Status, {});
-        for (const { url } of site.members.values())
-          await site.shell(`etcdctl --endpoints=${url} move-leader ${header!.member_id.toString(16)} || true`);
-        expect(oneLine(await repair())).toMatch(/df -h DATA-DIR .* restart that member/);
-        expect(await respondingMembers(site)).toBe(2);
-        expect(oneLine(await repair())).toMatch(/disk-space if the disk has enough free space/);
-        expect(await respondingMembers(site)).toBe(2);
-      }),
+  it.each(['bench fix', 'the pasted commands'])('costs one follower of 3.5.1 with %s, and never the quorum', (how) =>
+    withCluster(etcd35, 3, async (site, client) => {
+      await fill(client, 1_200);
+      await confine(site, 4 * mib);
+      const repair = async (): Promise<string> => {
+        const { text } = await bench(site, how === 'bench fix' ? 'fix space --yes' : 'check', true);
+        return how === 'bench fix' ? text : text + (await paste(site, text));
+      };
+      // The test reaches the cluster at this member, and the leader is defragmented last.
+      const { header } = await client.unary(Maintenance.Status, {});
+      for (const { url } of site.members.values())
+        await site.shell(`etcdctl --endpoints=${url} move-leader ${header!.member_id.toString(16)} || true`);
+      expect(oneLine(await repair())).toMatch(/df -h DATA-DIR .* restart that member/);
+      expect(await respondingMembers(site)).toBe(2);
+      expect(oneLine(await repair())).toMatch(/disk-space if the disk has enough free space/);
+      expect(await respondingMembers(site)).toBe(2);
+    }),
   );
 
   it.each([etcd35Late, etcd36, etcd37])(
