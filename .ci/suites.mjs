@@ -37,7 +37,7 @@ const times = [];
 const fileTimes = [];
 const filesSeen = new Set();
 
-/** The longest part takes up to 35 on two slow cores. A test has a limit too, but one that never yields does not see it. */
+/** For each part of the run. A test has a limit too, but one that never yields does not see it. */
 const minutesMax = 50;
 const limit = { timeout: minutesMax * 60e3, killSignal: 'SIGKILL' };
 const env = {
