@@ -31,7 +31,7 @@ export interface WriterError {
   readonly message: string;
 }
 
-/** Chunks kept for the next transactions. A flush of 10,000 records of 1.3 KB needs 13. */
+/** Chunks kept for the next transactions. Under full load a flush has up to 10,000 records; at 1.3 KB each, they need 13. */
 const spareChunksMax = 16;
 /** The thread needs little memory. A larger heap would only collect garbage later. */
 const threadHeap = { maxYoungGenerationSizeMb: 4, maxOldGenerationSizeMb: 64 };

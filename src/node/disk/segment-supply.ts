@@ -1,7 +1,7 @@
 /**
  * Makes the next segment ahead of time: a file `0.tmp` or `1.tmp` that the next cut takes and renames.
  *
- *   prepare -> open -> whenever the log rests: write 1 MiB of zeros, or sync the last four -> a cut takes it as it is
+ *   prepare -> open -> whenever the log rests: write a piece of zeros, or sync that piece -> a cut takes it as it is
  *
  * The zeros are written, not just reserved by a size. Then a sync of the log finds its blocks allocated and does not
  * wait for the file system's journal, and a full disk shows here instead of under an acknowledged write. Measured for
@@ -16,10 +16,11 @@ import { join } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import type { Done, Files, OpenFile } from '../ports.ts';
 
-/** Zeros in one write. Larger than `inlineWriteBytesMax`, so that the thread pool writes them. */
-const pieceBytes = 1024 * 1024;
-/** Syncing often keeps each sync short, so that the log's own syncs do not wait behind them. */
-const piecesPerSync = 4;
+/**
+ * Zeros per write and sync. A put that arrives meanwhile waits for that sync: 2 ms on a disk that writes 250 MB/s.
+ * Larger than `inlineWriteBytesMax`, so that the thread pool writes them.
+ */
+const pieceBytes = 512 * 1024;
 
 /** Gets the file, still under its temporary name. */
 export type Taker = (error: Error | null, file: OpenFile | null) => void;
@@ -33,7 +34,7 @@ export class SegmentSupply {
   #file: OpenFile | null = null;
   /** Up to here the file has zeros, written or promised by its size. */
   #filledBytes = 0;
-  #unsyncedPieces = 0;
+  #isSynced = true;
   /** An operation on the file is in progress. */
   #isBusy = false;
   #error: Error | null = null;
@@ -55,7 +56,7 @@ export class SegmentSupply {
     if (this.#file !== null || this.#isBusy || this.#error !== null) return;
     this.#isBusy = true;
     this.#filledBytes = 0;
-    this.#unsyncedPieces = 0;
+    this.#isSynced = true;
     const path = join(this.#directory, `${this.#count++ % 2}.tmp`);
     this.#files.open(path, 'create', (error, file) => {
       this.#file = file;
@@ -67,9 +68,9 @@ export class SegmentSupply {
   onRest(): void {
     if (this.#file === null || this.#isBusy || this.#error !== null) return;
     const left = this.#segmentBytes - this.#filledBytes;
-    if (this.#unsyncedPieces === piecesPerSync || (left === 0 && this.#unsyncedPieces > 0)) {
+    if (!this.#isSynced) {
       this.#isBusy = true;
-      this.#unsyncedPieces = 0;
+      this.#isSynced = true;
       this.#file.sync(this.#onStep);
     } else if (left > 0) this.#fill(this.#file, left);
   }
@@ -105,7 +106,7 @@ export class SegmentSupply {
     const piece = left < this.#zeros.length ? this.#zeros.subarray(0, left) : this.#zeros;
     const position = this.#filledBytes;
     this.#filledBytes += piece.length;
-    this.#unsyncedPieces++;
+    this.#isSynced = false;
     file.write(piece, position, this.#onStep);
   }
 
