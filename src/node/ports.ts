@@ -51,7 +51,10 @@ export type Timed = (error: Error | null, seconds: number) => void;
 /** One open file, with at most one `write` or `sync` in progress. */
 export interface OpenFile {
   readonly path: string;
-  /** Writes all of `bytes` at `position`, however many system calls that takes. */
+  /**
+   * Writes all of `bytes` at `position`, however many system calls that takes. Success may be reported before `write` returns,
+   * so that the sync starts at once. An error is always reported later.
+   */
   write(bytes: Uint8Array, position: number, done: Done): void;
   /** Calls fdatasync, for the data and the size. Do not call it again after it has failed. */
   sync(done: Timed): void;

@@ -1,8 +1,8 @@
 /**
  * The port `Files` over node:fs. Directories have mode 0700 and files 0600, or less if the umask says so.
  *
- * Promises: errors are node's own; callbacks come in a later turn; a write that the system cut short continues until
- * everything is written. Relies on its caller for at most one write or sync in progress per file.
+ * Promises: errors are node's own; callbacks come in a later turn, except after a successful inline write; a write that the system
+ * cut short continues until everything is written. Relies on its caller for at most one write or sync in progress per file.
  */
 import * as fs from 'node:fs';
 import { assert } from '../../base/assert.ts';
@@ -39,7 +39,6 @@ class RealFile implements OpenFile {
     if (this.#written < this.#bytes!.length) this.#writeInPool();
     else this.#finish(null);
   };
-  readonly #onInline = (error: Error | null): void => this.#finish(error);
 
   constructor(path: string, descriptor: number, syncs: boolean) {
     this.path = path;
@@ -54,7 +53,6 @@ class RealFile implements OpenFile {
     this.#position = position;
     this.#done = done;
     if (bytes.length > inlineWriteBytesMax) return this.#writeInPool();
-    let failure: Error | null = null;
     try {
       while (this.#written < bytes.length) {
         const rest = bytes.length - this.#written;
@@ -62,9 +60,9 @@ class RealFile implements OpenFile {
         this.#advance(fs.writeSync(this.#descriptor, bytes, this.#written, rest, at));
       }
     } catch (error) {
-      failure = error as Error;
+      return process.nextTick(() => this.#finish(error as Error));
     }
-    process.nextTick(this.#onInline, failure);
+    this.#finish(null);
   }
 
   sync(done: Timed): void {

@@ -7,7 +7,7 @@
  *
  * Promises: what it reports as persisted is synced, in a file whose name is synced. Records that need no sync (a commit
  * index alone) wait in memory for the next batch that does. After a failure it writes, syncs and reports nothing any
- * more. Relies on `Files` to call back in a later turn.
+ * more. Relies on `Files` to report syncs and errors in a later turn.
  */
 import { join } from 'node:path';
 import { assert } from '../../base/assert.ts';
@@ -163,7 +163,7 @@ export class WalWriter {
     this.#encoder.onPersisted();
     this.#isBusy = false;
     if (this.#position > this.#firstSegmentBytes / 2) this.#options.supply.prepare();
-    // Writes the next batch before the callbacks, so that the disk is not idle.
+    // Starts the next batch before the callbacks, so that the disk syncs it while this batch is applied.
     if (this.#filling.mustSync) this.#writeBatch();
     else this.#options.supply.onRest();
     if (persist > 0) this.#options.observer.onPersisted(persist);

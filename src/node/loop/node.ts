@@ -72,7 +72,7 @@ export interface NodeOptions {
   readonly gate: Gate;
   readonly backendCommitSeconds: Meter;
   readonly applySeconds: ApplyMeter;
-  /** Called at the end of every turn, to send the answers. */
+  /** Sends the responses. Called at the end of every turn, and after a WAL sync so that they do not wait for the turn. */
   readonly onTurnEnd: () => void;
   /** Called after entries were applied, and before anything compacted is removed. */
   readonly onApplied: () => void;
@@ -481,6 +481,7 @@ export class Node implements Requests, LogObserver, PeerObserver {
     if (this.#life === 'starting') return this.#begin();
     this.#step({ kind: 'persisted', number });
     this.#updateBackpressure();
+    this.#options.onTurnEnd();
   }
 
   onFailed(error: Error): void {

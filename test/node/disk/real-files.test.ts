@@ -18,14 +18,14 @@ const path = (name: string) => join(directory, name);
 
 describe('an open file', () => {
   it.each([1, inlineWriteBytesMax, inlineWriteBytesMax + 1, 3_000_000])(
-    'writes %i bytes, in a later turn',
+    'writes %i bytes, at once unless they need the thread pool',
     async (size) => {
       const bytes = new Uint8Array(size).map((_, i) => i * 7);
       const file = await opened(realFiles, path('a'), 'create');
       let hasReturned = false;
       await settled((done) => {
         file.write(bytes, 5, (error) => {
-          expect(hasReturned).toBe(true);
+          expect(hasReturned).toBe(size > inlineWriteBytesMax);
           done(error);
         });
         hasReturned = true;
