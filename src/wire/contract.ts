@@ -158,7 +158,8 @@ export type UnaryHandler = (call: ServerCall, request: Uint8Array) => void;
 export type StreamingHandler = (call: ServerCall) => ServerStreamHandler;
 
 export interface ServerStreamHandler {
-  onMessage(payload: Uint8Array): void;
+  /** The handler may keep a payload that it owns. Any other payload is valid only during the call. */
+  onMessage(payload: Uint8Array, isOwned?: boolean): void;
   /** The client has sent its last message. */
   onHalfClose(): void;
   /** The client has ended the call. */

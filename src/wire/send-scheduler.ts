@@ -73,16 +73,16 @@ export class SendScheduler {
     );
   }
 
-  /** Writes one message as one frame. Call `fits` and `reserve` first. */
-  writeMessage(stream: Http2Stream, payload: Uint8Array, flags: number): void {
+  /** Writes one frame: a whole message, or the start of one of `messageBytes`. Call `fits` and `reserve` first. */
+  writeMessage(stream: Http2Stream, payload: Uint8Array, flags: number, messageBytes = payload.length): void {
     const out = this.#out;
     const length = prefixBytes + payload.length;
     out.header(length, FrameType.Data, flags, stream.id);
     out.bytes[out.at++] = 0;
-    out.bytes[out.at++] = payload.length >>> 24;
-    out.bytes[out.at++] = payload.length >>> 16;
-    out.bytes[out.at++] = payload.length >>> 8;
-    out.bytes[out.at++] = payload.length;
+    out.bytes[out.at++] = messageBytes >>> 24;
+    out.bytes[out.at++] = messageBytes >>> 16;
+    out.bytes[out.at++] = messageBytes >>> 8;
+    out.bytes[out.at++] = messageBytes;
     out.put(payload);
     this.#sent(stream, length);
   }
@@ -90,13 +90,21 @@ export class SendScheduler {
   /** Sends or queues one message. Returns false if too much is queued in the stream. */
   sendMessage(stream: Http2Stream, payload: Uint8Array): boolean {
     const length = prefixBytes + payload.length;
-    if (stream.id > 0 && this.fits(stream, length)) {
-      this.#out.reserve(frameHeaderBytes + length);
+    const frameBytes = Math.min(length, this.frameBytesMax);
+    if (stream.id === 0 || !this.fits(stream, frameBytes)) {
+      this.#queueOf(stream).putMessage(payload);
+      return this.#queued(stream, length);
+    }
+    this.#out.reserve(frameHeaderBytes + frameBytes);
+    if (length === frameBytes) {
       this.writeMessage(stream, payload, 0);
       return true;
     }
-    this.#queueOf(stream).putMessage(payload);
-    return this.#queued(stream, length);
+    // Several frames, as for a Raft append. Only the part that cannot leave now is copied to the queue.
+    const first = frameBytes - prefixBytes;
+    this.writeMessage(stream, payload.subarray(0, first), 0, payload.length);
+    const sent = first + this.#sendAtOnce(stream, payload.subarray(first));
+    return sent === payload.length || this.sendBytes(stream, payload.subarray(sent));
   }
 
   /** Sends the prefix of a message whose bytes follow in parts. */

@@ -365,7 +365,7 @@ export class Http2ServerConnection extends Http2Connection<ServerStream> impleme
   }
 
   #onMessage(call: GrpcCall, message: Uint8Array, owned: boolean, last: boolean): void {
-    if (call.stream !== null) return call.stream.onMessage(message);
+    if (call.stream !== null) return call.stream.onMessage(message, owned);
     if (call.hasMessage) return this.endOn(call, Code.Internal, 'a unary method takes one message', []);
     if (last) {
       call.message = message; // used before the memory of the chunk is

@@ -108,7 +108,7 @@ const messages: Kind<Message> = {
   name: 'Message',
   bytes: messageBytes,
   write: writeMessage,
-  read: readMessage,
+  read: (bytes, start, end) => readMessage(bytes.subarray(start, end)),
   any: anyMessage,
 };
 
@@ -249,6 +249,12 @@ describe('a message between members', () => {
     expect(read).toEqual(sent);
     expect(read[0]!.data.buffer).not.toBe(bytes.buffer);
     expect(read[1]!.data.buffer).toBe(read[0]!.data.buffer);
+  });
+
+  it('is not copied if the caller owns the bytes', () => {
+    const bytes = encoded({ ...append, entries: append.entries.map((entry) => ({ ...entry, data: utf8('put') })) });
+    expect(readMessage(bytes, true)).toEqual(readMessage(bytes));
+    expect(readMessage(bytes, true)!.entries[0]!.data.buffer).toBe(bytes.buffer);
   });
 
   it.each<{ name: string; change: Partial<Message> }>([

@@ -98,9 +98,9 @@ export class PeerStreams {
     };
     this.#open.set(call, from);
     return {
-      onMessage: (payload) => {
+      onMessage: (payload, isOwned) => {
         memberMeters.receivedBytes += payload.length;
-        const message = readMessage(payload);
+        const message = readMessage(payload, isOwned);
         if (message !== null && message.from === from && message.to === self.from) return onMessage(message);
         const reason = message === null ? 'it is malformed' : 'it is from or for another member';
         refuse(reason);

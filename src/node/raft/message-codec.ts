@@ -83,19 +83,19 @@ function writeContext(context: number, into: Uint8Array, at: number): number {
 
 /**
  * Null also for kinds that we do not send, and for an append whose entries do not follow `index` without a gap. The
- * entries own their data: all of them share one copy of `bytes`.
+ * entries own their data. They share one copy of `bytes`, or `bytes` itself if the caller will not reuse it (`isOwned`).
  */
-export function readMessage(bytes: Uint8Array, start = 0, end: number = bytes.length): Message | null {
-  const reader = new FieldReader(bytes, start, end);
+export function readMessage(bytes: Uint8Array, isOwned = false): Message | null {
+  const reader = new FieldReader(bytes, 0, bytes.length);
   const entries: Entry[] = [];
   let owned = emptyBytes;
   let [type, term, logTerm, index, commit, reject, rejectHint, context] = [0, 0, 0, 0, 0, 0, 0, 0];
   let [to, from] = [0n, 0n];
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === tags.entries) {
-      if (entries.length === 0) owned = copyBytes(bytes.subarray(start, end));
+      if (entries.length === 0) owned = isOwned ? bytes : copyBytes(bytes);
       const entryStart = reader.passBytes();
-      const entry = reader.failed ? null : viewEntry(owned, entryStart - start, reader.pos - start);
+      const entry = reader.failed ? null : viewEntry(owned, entryStart, reader.pos);
       if (entry === null || entries.length === messageEntriesMax) return null;
       entries.push(entry);
     } else if (tag === tags.type) type = reader.number();
