@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
 /** Scripts of package.json that pass or fail as a whole. They compute at the lowest priority while others wait. */
-const checks = ['format:check', 'lint', 'typecheck', 'arch'];
+const checks = ['format:check', 'lint', 'arch']; // lint also checks the types
 /** Projects of vitest.config.ts. What times a machine, takes all of it, or says who does, has it for itself. */
 const alone = ['accuracy', 'machine', 'causes', 'kubernetes'];
 /** They wait for timers, elections, signals and slow disks. */

@@ -8,7 +8,7 @@ const own = /(^|\/)src\/(?:.*\/)?([^/]+\/[^/]+)$/;
 
 /** `chunks/start-x.js:12` -> `node/start.ts:34`, for every line of ours that calls a log. `output` is rolldown's. */
 export function logCallers(output) {
-  return Object.fromEntries(output.filter(({ map }) => map != null).flatMap(callersIn));
+  return Object.fromEntries(output.filter(({ map }) => map).flatMap(callersIn));
 }
 
 function callersIn({ fileName, code, map }) {

@@ -52,7 +52,7 @@ const root = join(staging, name);
 const start = `#!/bin/sh
 here=\${0%/*}
 [ "$here" = "$0" ] && here=.
-[ -d "$here/node_modules/${name}" ] && [ -x "$here/node" ] || { here=\$(readlink -f "$0"); here=\${here%/*}; } # a link elsewhere
+[ -d "$here/node_modules/${name}" ] && [ -x "$here/node" ] || { here=$(readlink -f "$0"); here=\${here%/*}; } # a link elsewhere
 BENCH_PROGRAM=\${0##*/}
 export BENCH_PROGRAM
 BENCH_USER_LD_LIBRARY_PATH=\${LD_LIBRARY_PATH-}

@@ -214,7 +214,7 @@ function takeCarried(layers: Layers, fields: Readonly<Record<string, unknown>>):
   const time = carriedTimes.map((name) => fields[name]).find((value) => typeof value === 'string');
   layers.stamp = (typeof time === 'string' ? stampIn(time) : null) ?? layers.stamp;
   const { kubernetes, hostname } = fields;
-  const pod = typeof kubernetes === 'object' ? (kubernetes as { readonly pod_name?: unknown } | null)?.pod_name : null;
+  const pod = typeof kubernetes === 'object' ? (kubernetes as Record<string, unknown> | null)?.['pod_name'] : null;
   layers.origin = textOr(pod ?? hostname, layers.origin);
   return true;
 }

@@ -27,7 +27,7 @@ describe('source', () => {
 
   it.each([
     { what: 'a to-do', pattern: /\b(TODO|FIXME|XXX)\b/ },
-    { what: 'a lint exception', pattern: /eslint-disable|@ts-ignore|@ts-expect-error|@ts-nocheck/ },
+    { what: 'a lint exception', pattern: /(es|ox)lint-disable|@ts-ignore|@ts-expect-error|@ts-nocheck/ },
     { what: 'a cast to any', pattern: /\bas any\b|as unknown as/ },
     { what: 'a console call', pattern: /\bconsole\.(log|error|warn)\(/ },
     { what: 'a default export', pattern: /^export default/m },
@@ -35,6 +35,14 @@ describe('source', () => {
     { what: 'a citation of what only its writer has', pattern: /\(reference[:/]/ },
   ])('holds no $what', ({ pattern }) => {
     expect(names(sources.filter((path) => pattern.test(text(path))))).toEqual([]);
+  });
+
+  it('takes time and randomness as arguments in the modules that do no I/O', () => {
+    const pure = /^src\/(wire|api|report|checks|node\/raft|node\/state)\/(?!.*socket\.ts$)/;
+    const impure = /\bMath\.random\(|\bDate\.now\b|\bnew Date\(\)|(?<![.\w])set(Timeout|Interval|Immediate)\(/;
+    const checked = sources.filter((path) => pure.test(relative(root, path)));
+    expect(checked.length).toBeGreaterThan(100);
+    expect(names(checked.filter((path) => impure.test(text(path))))).toEqual([]);
   });
 
   it('opens every file with what it is for', () => {

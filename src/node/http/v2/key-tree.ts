@@ -171,7 +171,7 @@ function nodesIn(kvs: readonly KeyValue[]): ReadonlyMap<string, TreeNode> {
 }
 
 function eventIn({ value }: Pick<KeyValue, 'value'>): readonly KeyEvent[] {
-  const event = objectIn(value) as Partial<KeyEvent> | null;
+  const event: Partial<KeyEvent> | null = objectIn(value);
   return isNode(event?.node ?? null) && typeof event?.path === 'string' ? [event as KeyEvent] : [];
 }
 
