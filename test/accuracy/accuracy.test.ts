@@ -10,6 +10,7 @@
 import { describe, expect, it, type TestContext } from 'vitest';
 import { createRandom } from '../../src/base/random.ts';
 import type { LatencySummary } from '../../src/bench/result/result.ts';
+import { skipAsTooBusy } from '../tools/too-busy.ts';
 import {
   measure,
   percentileOf,
@@ -20,12 +21,6 @@ import {
   type Percentile,
   type Trial,
 } from './truth.ts';
-
-declare module 'vitest' {
-  interface TaskMeta {
-    whySkipped?: string;
-  }
-}
 
 /** HDR's own: three significant digits. */
 const resolution = 0.001;
@@ -99,8 +94,7 @@ async function nearTrial(
     else unexplained = JSON.stringify(late);
   }
   expect(excuse, unexplained).not.toBeNull();
-  context.task.meta.whySkipped = `too busy to tell: ${excuse}`; // .ci/suites.mjs shows it
-  return context.skip(context.task.meta.whySkipped);
+  return skipAsTooBusy(context, `${excuse}`);
 }
 
 async function expectTruth(context: TestContext, trial: Trial, judged = percentiles): Promise<LatencySummary> {

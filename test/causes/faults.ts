@@ -2,8 +2,11 @@
  * Faults of many kinds, done to real servers while a real load runs, and the cause that the verdict must name. A busy machine
  * adds faults of its own, so each may be tried again.
  */
+import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
+import { parseCpuTimes } from '../../src/metrics/proc-texts.ts';
+import { skipAsTooBusy } from '../tools/too-busy.ts';
 
 /** What is broken, and can be mended again. */
 interface Broken {
@@ -26,6 +29,11 @@ export const later = 700;
 
 const retry = 2;
 
+/** With more CPU steal over a whole run, the hypervisor is a true cause of delays, whatever the test has injected. */
+const stealShareMax = 0.05;
+
+const cpuTimes = () => parseCpuTimes(readFileSync('/proc/stat', 'utf8'))!;
+
 /** One fault after the other, each of which finds all mended. What a failed one leaves behind is closed. */
 export function table<Subject extends Broken>(
   name: string,
@@ -40,12 +48,17 @@ export function table<Subject extends Broken>(
     };
     afterEach(({ task }) => (task.result?.state === 'fail' ? close() : undefined));
     afterAll(close);
-    it.each(faults)('$what: $cause', { retry }, async ({ what, cause, run }) => {
+    it.for(faults)('$what: $cause', { retry }, async ({ what, cause, run }, context) => {
       await subject?.mend();
       subject ??= await open();
       if (process.env['KEEP_ALL'] !== undefined)
         process.env['KEEP'] = `${process.env['KEEP_ALL']}/${what.replaceAll(' ', '-')}`;
+      const before = cpuTimes();
       const { named, said } = namedBy(await run(subject));
+      const after = cpuTimes();
+      const stealShare = (after.steal - before.steal) / (after.total - before.total);
+      if (named === 'cpu-steal' && stealShare > stealShareMax)
+        skipAsTooBusy(context, `${Math.round(stealShare * 100)} % CPU steal`);
       expect(cause, said).toContain(named);
     });
   });

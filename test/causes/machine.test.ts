@@ -119,16 +119,22 @@ describe.skipIf(disks.refusal !== '')(`a disk of its own${disks.refusal === '' ?
   table('the machine of one member', () => Machine.open(), faults);
 });
 
-table('three members', () => Cluster.open(3), [
+// Without fsync, because a disk that stalls during the fault would be a second cause, and the verdict rightly names the larger one.
+table('three members that do not use the disk', () => Cluster.open(3, ['--unsafe-no-fsync']), [
   {
     what: 'other programs take the CPU',
     cause: ['host-cpu', 'other-programs'],
     run: (cluster) =>
-      cluster.run(['--set', 'thresholds.maxLatency=20ms'], async () => {
+      cluster.run(['--duration', '4s', '--set', 'thresholds.maxLatency=20ms'], async () => {
         await sleep(later);
-        for (let i = 0; i < 8; i++) cluster.harm('sh', '-c', 'while :; do :; done');
+        // The fault has to fill several of the host's one-second samples. One shell starts all loops, because each spawn from
+        // this process would compete with the loops that already run.
+        cluster.harm('timeout', '4', 'sh', '-c', 'for loop in $(seq 8); do while :; do :; done & done; wait');
       }),
   },
+]);
+
+table('three members', () => Cluster.open(3), [
   {
     what: 'the rate is too high',
     cause: ['overload', 'host-cpu'],
