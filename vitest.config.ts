@@ -1,6 +1,12 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
+// Tests connect only to their own servers. Node 20 parses these certificates whenever it starts: 0.2 s for a system's bundle.
+if (process.env['NODE_EXTRA_CA_CERTS']) {
+  process.env['npm_config_cafile'] ??= process.env['NODE_EXTRA_CA_CERTS']; // the package test installs from a registry
+  delete process.env['NODE_EXTRA_CA_CERTS'];
+}
+
 /** Bounds that only keep a test from hanging: a machine may stand still for seconds, and a child start slowly. */
 const patience = { testTimeout: 120_000, hookTimeout: 60_000, expect: { poll: { timeout: 10_000 } } };
 /** What a test has received is told whole: the log is all that CI leaves. */
