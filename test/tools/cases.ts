@@ -1,7 +1,7 @@
 /**
- * The number of cases for a test that finds more with more of them: `few` by default, and `all` with
+ * The cases of a test that finds more with more of them, as a count or a list: `few` by default, and `all` with
  * `CASES=full npm run verify`.
  */
-export function cases(few: number, all: number): number {
+export function cases<Cases>(few: Cases, all: Cases): Cases {
   return process.env['CASES'] === 'full' ? all : few;
 }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bench } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { etcd34, etcd37 } from '../../tools/releases.ts';
 
@@ -52,7 +53,7 @@ function listing(path: string): string {
   return execFileSync('find', [path, '-printf', '%p %u %m\n', '-type', 'f', '-exec', 'cksum', '{}', '+']).toString();
 }
 
-describe.each([etcd34, etcd37])('etcd $version', ({ etcd: binary }) => {
+describe.each(cases([etcd37], [etcd34, etcd37]))('etcd $version', ({ etcd: binary }) => {
   it('the only member keeps the writes that only its WAL has', async () => {
     let member = await startEtcd({ binary, args: ['--backend-batch-interval=1h'] });
     onTestFinished(() => member.stop());

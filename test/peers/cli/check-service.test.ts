@@ -16,6 +16,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import type { User } from '../../../src/client/token-source.ts';
 import { bench } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { type Etcd, freePort, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
@@ -62,7 +63,7 @@ async function byRole(members: readonly Etcd[]): Promise<{ readonly leader: Etcd
 const stopAll = (members: readonly Etcd[]): Promise<unknown> => Promise.all(members.map((member) => member.stop()));
 
 // `expect.poll` needs the `expect` of its own test, because several run at a time.
-describe.concurrent.each([etcd34, etcd35])('etcd $version', (release) => {
+describe.concurrent.each(cases([etcd35], [etcd34, etcd35]))('etcd $version', (release) => {
   it('linearizable reads hang at a follower, because nobody takes its log', async ({ expect }) => {
     const members = await startEtcdCluster(3, { binary: release.etcd, args: ['--logger=zap'] });
     const folder = await mkdtemp(join(tmpdir(), 'qb-log-'));
@@ -218,7 +219,7 @@ describe.concurrent.each([etcd34, etcd35])('etcd $version', (release) => {
   );
 });
 
-describe.concurrent.each([etcd35, etcd36, etcd37])('etcd $version', (release) => {
+describe.concurrent.each(cases([etcd35, etcd37], [etcd35, etcd36, etcd37]))('etcd $version', (release) => {
   it('a downgrade is switched on and forgotten', async ({ expect }) => {
     const etcd = await startEtcd({ binary: release.etcd });
     try {

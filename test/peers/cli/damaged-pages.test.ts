@@ -13,6 +13,7 @@ import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import { PageFlag } from '../../../src/bolt/format.ts';
 import { partsOf, readSnapshot } from '../../../src/bolt/snapshot.ts';
 import { bench } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { makeSnapshots } from '../../tools/databases.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { startNode } from '../../tools/node.ts';
@@ -58,18 +59,21 @@ async function tryDatabase(saved: Buffer, seed: number): Promise<number> {
 }
 
 describe.concurrent('a lost page is noticed, and a whole database is called so', () => {
-  it.each([etcd34, etcd35, etcd36, etcd37])('etcd $version', async ({ version, etcd: binary }) => {
-    const seed = Number(version.slice(2));
-    const server = await startEtcd({ binary });
-    const files = await makeSnapshots(server.url, { folder, seed, count: perRelease });
-    await server.stop(true);
-    let noticed = 0;
-    for (const file of [...files, join(server.dataDir, 'member/snap/db')]) {
-      noticed += await tryDatabase(readFileSync(file), seed);
-    }
-    await server.stop();
-    expect(noticed).toBeGreaterThan(0);
-  });
+  it.each(cases([etcd34, etcd37], [etcd34, etcd35, etcd36, etcd37]))(
+    'etcd $version',
+    async ({ version, etcd: binary }) => {
+      const seed = Number(version.slice(2));
+      const server = await startEtcd({ binary });
+      const files = await makeSnapshots(server.url, { folder, seed, count: perRelease });
+      await server.stop(true);
+      let noticed = 0;
+      for (const file of [...files, join(server.dataDir, 'member/snap/db')]) {
+        noticed += await tryDatabase(readFileSync(file), seed);
+      }
+      await server.stop();
+      expect(noticed).toBeGreaterThan(0);
+    },
+  );
 
   it('bench node', async () => {
     const server = await startNode();

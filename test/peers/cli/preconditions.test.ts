@@ -13,6 +13,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { benchFunction } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { etcd34, etcd35, etcd35Late, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 import { Site } from '../../tools/site.ts';
 
@@ -101,7 +102,7 @@ async function respondingMembers(site: Site): Promise<number> {
   return (await Promise.allSettled(reads)).filter(({ status }) => status === 'fulfilled').length;
 }
 
-describe.concurrent.each([etcd35, etcd37])('a full quota on etcd $version', (release) => {
+describe.concurrent.each(cases([etcd37], [etcd35, etcd37]))('a full quota on etcd $version', (release) => {
   it('is not defragmented if live keys fill it', () =>
     withCluster(release, 3, async (site, client) => {
       await fill(client, 10_000);
@@ -180,7 +181,7 @@ describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${
     }),
   );
 
-  it.each([etcd35Late, etcd36, etcd37])(
+  it.each(cases([etcd35Late], [etcd35Late, etcd36, etcd37]))(
     'does not stop an only member of $etcd, which needs no confirmation',
     (release) =>
       withCluster(release, 1, async (site, client) => {

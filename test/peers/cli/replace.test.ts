@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, type Ended, start } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { Patient, patientOf } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
@@ -17,11 +18,11 @@ function cluster(
   name: string,
   release: Release,
   size: number,
-  cases: (of: () => Patient) => void,
+  tests: (of: () => Patient) => void,
   ownWal = false,
 ): void {
   describe.concurrent(name, () => {
-    cases(
+    tests(
       patientOf(async () => {
         const patient = await Patient.start(release, [], size, ownWal);
         await patient.put('planted-key', 'planted-value');
@@ -89,11 +90,8 @@ cluster('five members of 3.4', etcd34, 5, (of) => {
   );
 });
 
-describe.concurrent.each([
-  { name: '3.6', release: etcd36 },
-  { name: '3.7', release: etcd37 },
-])('users of $name', ({ name, release }) => {
-  cluster(`who have a password on ${name}`, release, 3, (of) => {
+describe.concurrent.each(cases([etcd37], [etcd36, etcd37]))('users of $version', (release) => {
+  cluster(`who have a password on ${release.version}`, release, 3, (of) => {
     it.sequential('see the cluster, and only root changes it', async () => {
       const patient = of();
       const urls = ['infra0', 'infra1', 'infra2'].map((each) => patient.member(each).url).join();
@@ -171,7 +169,7 @@ cluster('members of 3.5', etcd35, 3, (of) => {
   });
 });
 
-describe.concurrent.each([etcd34, etcd37])('members of $version', (release) => {
+describe.concurrent.each(cases([etcd37], [etcd34, etcd37]))('members of $version', (release) => {
   cluster(
     `that have a --wal-dir on ${release.version}`,
     release,

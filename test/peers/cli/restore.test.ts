@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, start } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
 import { RestoreSteps } from '../../tools/restore-steps.ts';
@@ -69,28 +70,31 @@ describe.concurrent('what is printed for a restore', () => {
     });
   });
 
-  it.each([etcd34, etcd37])('brings an only member of $version back whose log is damaged', async (release) => {
-    await withSite(await Site.start(release, 1), async (site) => {
-      for (const key of saved) await site.etcdctl(`put ${key} x`);
-      await setTimeout(1_000); // it writes its database ten times a second
-      await site.first.kill();
-      const log = join(site.first.dataDir, 'member/wal');
-      const file = join(
-        log,
-        readdirSync(log).find((name) => name.endsWith('.wal'))!,
-      );
-      writeFileSync(file, readFileSync(file, 'latin1').replaceAll('saved-3', 'other-3'), 'latin1');
-      const copy = `${site.first.dataDir}.copy`;
-      cpSync(site.first.dataDir, copy, { recursive: true });
-      await expect(site.restart()).rejects.toThrow(/crc mismatch|CRC/i);
-      cpSync(copy, site.first.dataDir, { recursive: true }); // the tool for tests removes what does not start
-      rmSync(copy, { recursive: true });
-      const printed = await restoring(site.first.dataDir);
-      expect(printed).toContain('lacks the writes that only the WAL');
-      await site.follow(printed);
-      expect(await site.keys()).toEqual(saved);
-    });
-  });
+  it.each(cases([etcd34], [etcd34, etcd37]))(
+    'brings an only member of $version back whose log is damaged',
+    async (release) => {
+      await withSite(await Site.start(release, 1), async (site) => {
+        for (const key of saved) await site.etcdctl(`put ${key} x`);
+        await setTimeout(1_000); // it writes its database ten times a second
+        await site.first.kill();
+        const log = join(site.first.dataDir, 'member/wal');
+        const file = join(
+          log,
+          readdirSync(log).find((name) => name.endsWith('.wal'))!,
+        );
+        writeFileSync(file, readFileSync(file, 'latin1').replaceAll('saved-3', 'other-3'), 'latin1');
+        const copy = `${site.first.dataDir}.copy`;
+        cpSync(site.first.dataDir, copy, { recursive: true });
+        await expect(site.restart()).rejects.toThrow(/crc mismatch|CRC/i);
+        cpSync(copy, site.first.dataDir, { recursive: true }); // the tool for tests removes what does not start
+        rmSync(copy, { recursive: true });
+        const printed = await restoring(site.first.dataDir);
+        expect(printed).toContain('lacks the writes that only the WAL');
+        await site.follow(printed);
+        expect(await site.keys()).toEqual(saved);
+      });
+    },
+  );
 });
 
 it('a restore changes nothing while etcd runs, or after its first step has failed', async () => {

@@ -14,6 +14,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { Patient, patientOf, settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 import { ServerProcess } from '../../tools/server-process.ts';
@@ -75,140 +76,146 @@ async function benchOn(patient: Patient, ...words: readonly string[]): Promise<s
 
 const quota = ['--quota-backend-bytes=16000000'];
 
-describe.concurrent.each([etcd34, etcd35, etcd37])('three members of etcd $version', (release: Release) => {
-  const admitted = patientOf(async () => {
-    const patient = await Patient.start(release, quota);
-    await patient.put('kept', 'yes');
-    return patient;
-  });
+describe.concurrent.each(cases([etcd35, etcd37], [etcd34, etcd35, etcd37]))(
+  'three members of etcd $version',
+  (release: Release) => {
+    const admitted = patientOf(async () => {
+      const patient = await Patient.start(release, quota);
+      await patient.put('kept', 'yes');
+      return patient;
+    });
 
-  it.sequential(
-    'are pointed to a repair that helps, while no figure shows unused space, and made whole by it',
-    async () => {
+    it.sequential(
+      'are pointed to a repair that helps, while no figure shows unused space, and made whole by it',
+      async () => {
+        const patient = admitted();
+        await fillWithHistory(patient);
+        await compactAll(patient);
+        const defrag = await benchOn(patient, 'fix', 'defrag');
+        // 3.6 and later count at once what a compaction has freed.
+        expect(defrag).toMatch(release === etcd37 ? /^Unused space in/ : /^No member reports .* "bench fix space"/);
+        const { troubles } = await patient.check();
+        expect(troubles['alarms']!.commands.join('\n')).not.toContain('compact'); // etcd would answer with an error
+
+        // All but one are defragmented.
+        const forgotten = await largestOf(patient);
+        const [leader] = await patient.roles();
+        // It leads, and so it has to hand over.
+        if (leader !== forgotten) await patient.etcdctl(leader, `move-leader ${await patient.idOf(forgotten)}`);
+        const others = ['infra0', 'infra1', 'infra2'].filter((name) => name !== forgotten);
+        await patient.etcdctl(others.join(), 'defrag');
+        await patient.etcdctl('infra0', 'alarm disarm');
+        // The member that is asked answers by its own quota, so another one would take it.
+        const refused = patient.put('overwritten', 'x'.repeat(1_400_000), forgotten);
+        await expect(refused).rejects.toThrow('database space exceeded');
+        const { first, troubles: left } = await patient.check();
+        expect(first).toMatch(new RegExp(`${forgotten} is full: \\d+ % of its database file`));
+        const { commands } = left['alarms']!;
+        expect(commands.map((command) => / (move-leader|defrag|alarm disarm)/.exec(command)?.[1])).toEqual([
+          'move-leader',
+          'defrag',
+          'alarm disarm',
+        ]);
+        await patient.run(commands);
+        await expectRepaired(patient);
+      },
+    );
+
+    if (release === etcd37) return; // the rest is the same in all releases
+    it.sequential('are told to change nothing while a majority is away', async () => {
       const patient = admitted();
       await fillWithHistory(patient);
-      await compactAll(patient);
-      const defrag = await benchOn(patient, 'fix', 'defrag');
-      // 3.6 and later count at once what a compaction has freed.
-      expect(defrag).toMatch(release === etcd37 ? /^Unused space in/ : /^No member reports .* "bench fix space"/);
-      const { troubles } = await patient.check();
-      expect(troubles['alarms']!.commands.join('\n')).not.toContain('compact'); // etcd would answer with an error
-
-      // All but one are defragmented.
-      const forgotten = await largestOf(patient);
-      const [leader] = await patient.roles();
-      // It leads, and so it has to hand over.
-      if (leader !== forgotten) await patient.etcdctl(leader, `move-leader ${await patient.idOf(forgotten)}`);
-      const others = ['infra0', 'infra1', 'infra2'].filter((name) => name !== forgotten);
-      await patient.etcdctl(others.join(), 'defrag');
-      await patient.etcdctl('infra0', 'alarm disarm');
-      // The member that is asked answers by its own quota, so another one would take it.
-      const refused = patient.put('overwritten', 'x'.repeat(1_400_000), forgotten);
-      await expect(refused).rejects.toThrow('database space exceeded');
-      const { first, troubles: left } = await patient.check();
-      expect(first).toMatch(new RegExp(`${forgotten} is full: \\d+ % of its database file`));
-      const { commands } = left['alarms']!;
-      expect(commands.map((command) => / (move-leader|defrag|alarm disarm)/.exec(command)?.[1])).toEqual([
-        'move-leader',
-        'defrag',
-        'alarm disarm',
-      ]);
-      await patient.run(commands);
+      await Promise.all(['infra1', 'infra2'].map((name) => patient.member(name).kill()));
+      const alone = await settled(
+        () => patient.check(),
+        ({ troubles }) => troubles['leader'] !== undefined,
+      );
+      expect(alone.troubles['quota-used']!.remedy).toMatch(/^Restore quorum first/);
+      const commands = Object.values(alone.troubles).flatMap((finding) => finding.commands);
+      expect(commands.filter((command) => / (compact|defrag|disarm)/.test(command))).toEqual([]);
+      await Promise.all(['infra1', 'infra2'].map((name) => patient.restart(name)));
+      const returned = await settled(
+        () => patient.check(),
+        ({ troubles }) => troubles['leader'] === undefined,
+      );
+      await patient.follow(returned.troubles['alarms']);
       await expectRepaired(patient);
-    },
-  );
+    });
 
-  if (release === etcd37) return; // the rest is the same in all releases
-  it.sequential('are told to change nothing while a majority is away', async () => {
-    const patient = admitted();
-    await fillWithHistory(patient);
-    await Promise.all(['infra1', 'infra2'].map((name) => patient.member(name).kill()));
-    const alone = await settled(
-      () => patient.check(),
-      ({ troubles }) => troubles['leader'] !== undefined,
-    );
-    expect(alone.troubles['quota-used']!.remedy).toMatch(/^Restore quorum first/);
-    const commands = Object.values(alone.troubles).flatMap((finding) => finding.commands);
-    expect(commands.filter((command) => / (compact|defrag|disarm)/.test(command))).toEqual([]);
-    await Promise.all(['infra1', 'infra2'].map((name) => patient.restart(name)));
-    const returned = await settled(
-      () => patient.check(),
-      ({ troubles }) => troubles['leader'] === undefined,
-    );
-    await patient.follow(returned.troubles['alarms']);
-    await expectRepaired(patient);
-  });
+    it.sequential('are told which keys fill the quota before anything is changed', async () => {
+      const patient = admitted();
+      await compactAll(patient); // the last repair has left an hour of history
+      await patient.etcdctl('infra0,infra1,infra2', 'defrag');
+      await fillWithKeys(patient);
+      const alarmsIn = (json: string) => (JSON.parse(json) as CheckVerdict).findings.find(({ id }) => id === 'alarms')!;
+      const { commands } = alarmsIn(await benchOn(patient, 'check', '--json', '--no-follow-up'));
+      const hint = commands.find((command) => command.endsWith(' --contents'))!;
+      const finding = alarmsIn((await bench(...wordsAfter('bench ', hint))).stdout);
+      expect(finding.remedy).toMatch(/^Live data uses .* of the quota, so delete some keys first/);
+      await patient.etcdctl('infra0', 'del --prefix /heap/');
+      const [guided] = finding.commands; // a comment, with the command after its colon
+      const { code, stdout } = await bench(...wordsAfter('bench ', guided!), '--yes');
+      expect(code, stdout).toBe(0);
+      await expectRepaired(patient);
+    });
+  },
+);
 
-  it.sequential('are told which keys fill the quota before anything is changed', async () => {
-    const patient = admitted();
-    await compactAll(patient); // the last repair has left an hour of history
-    await patient.etcdctl('infra0,infra1,infra2', 'defrag');
-    await fillWithKeys(patient);
-    const alarmsIn = (json: string) => (JSON.parse(json) as CheckVerdict).findings.find(({ id }) => id === 'alarms')!;
-    const { commands } = alarmsIn(await benchOn(patient, 'check', '--json', '--no-follow-up'));
-    const hint = commands.find((command) => command.endsWith(' --contents'))!;
-    const finding = alarmsIn((await bench(...wordsAfter('bench ', hint))).stdout);
-    expect(finding.remedy).toMatch(/^Live data uses .* of the quota, so delete some keys first/);
-    await patient.etcdctl('infra0', 'del --prefix /heap/');
-    const [guided] = finding.commands; // a comment, with the command after its colon
-    const { code, stdout } = await bench(...wordsAfter('bench ', guided!), '--yes');
-    expect(code, stdout).toBe(0);
-    await expectRepaired(patient);
-  });
-});
+describe.concurrent.each(cases([etcd34, etcd37], [etcd34, etcd35, etcd36, etcd37]))(
+  'one member of etcd $version',
+  (release: Release) => {
+    const admitted = patientOf(() => Patient.start(release, [], 1));
+    let folder = '';
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'qb-settings-'));
+    });
+    afterAll(() => rm(folder, { recursive: true }));
 
-describe.concurrent.each([etcd34, etcd35, etcd36, etcd37])('one member of etcd $version', (release: Release) => {
-  const admitted = patientOf(() => Patient.start(release, [], 1));
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'qb-settings-'));
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+    it.sequential('has nobody to be compared with, and answers reads while CORRUPT is raised', async () => {
+      const patient = admitted();
+      await patient.put('a', 'value-of-a');
+      await patient.accuse('0');
+      for (const consistency of ['l', 's']) {
+        expect(await patient.etcdctl('infra0', `get a --consistency=${consistency}`)).toContain('value-of-a');
+      }
+      for (const refused of ['del a', 'compact 2', 'lease grant 60']) {
+        await expect(patient.etcdctl('infra0', refused)).rejects.toThrow('corrupt cluster');
+      }
+      const { troubles } = await patient.check();
+      expect(troubles['alarms']!.evidence).toBe(
+        'the CORRUPT alarm names no member, and there is nothing to compare: infra0 is the only member',
+      );
+      expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the CORRUPT alarm is raised/);
+      const [save, , disarm] = troubles['alarms']!.commands;
+      await patient.run([save!.replace('infra0.db', join(folder, 'infra0.db')), disarm!]);
+      await patient.put('b', 'x');
+    });
 
-  it.sequential('has nobody to be compared with, and answers reads while CORRUPT is raised', async () => {
-    const patient = admitted();
-    await patient.put('a', 'value-of-a');
-    await patient.accuse('0');
-    for (const consistency of ['l', 's']) {
-      expect(await patient.etcdctl('infra0', `get a --consistency=${consistency}`)).toContain('value-of-a');
-    }
-    for (const refused of ['del a', 'compact 2', 'lease grant 60']) {
-      await expect(patient.etcdctl('infra0', refused)).rejects.toThrow('corrupt cluster');
-    }
-    const { troubles } = await patient.check();
-    expect(troubles['alarms']!.evidence).toBe(
-      'the CORRUPT alarm names no member, and there is nothing to compare: infra0 is the only member',
-    );
-    expect(await benchOn(patient, 'fix', 'space')).toMatch(/^bench: the CORRUPT alarm is raised/);
-    const [save, , disarm] = troubles['alarms']!.commands;
-    await patient.run([save!.replace('infra0.db', join(folder, 'infra0.db')), disarm!]);
-    await patient.put('b', 'x');
-  });
+    /** What remedies name, beside what somebody has set already. */
+    const settings = {
+      ...hourlyCompaction,
+      ...{ 'quota-backend-bytes': 8_589_934_592, 'snapshot-count': 10_000, 'max-request-bytes': 3_000_000 },
+      ...{ 'heartbeat-interval': 300, 'election-timeout': 3_000 },
+    };
 
-  /** What remedies name, beside what somebody has set already. */
-  const settings = {
-    ...hourlyCompaction,
-    ...{ 'quota-backend-bytes': 8_589_934_592, 'snapshot-count': 10_000, 'max-request-bytes': 3_000_000 },
-    ...{ 'heartbeat-interval': 300, 'election-timeout': 3_000 },
-  };
-
-  it.sequential('starts with the settings that remedies name, as flags and in a file', async () => {
-    const file = join(folder, 'etcd.yaml');
-    const lines = fileLines(settings).split(/, | and /);
-    await writeFile(
-      file,
-      [`data-dir: ${folder}/file`, ...lines, ...ownPorts.map((line) => line.join(': '))].join('\n'),
-    );
-    const set = ['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'];
-    const flags = [`--data-dir=${folder}/flags`, ...set, ...ownPorts.map(([name, url]) => `--${name}=${url}`)];
-    for (const args of [[...flags, ...flagWords(settings).split(' ')], [`--config-file=${file}`]]) {
-      const server = new ServerProcess([release.etcd, ...args]);
-      const outcome = await server.waitForLog(/ready to serve client requests/);
-      await server.stop('SIGKILL');
-      expect(outcome, server.log.slice(-3_000)).toBe('matched');
-    }
-  });
-});
+    it.sequential('starts with the settings that remedies name, as flags and in a file', async () => {
+      const file = join(folder, 'etcd.yaml');
+      const lines = fileLines(settings).split(/, | and /);
+      await writeFile(
+        file,
+        [`data-dir: ${folder}/file`, ...lines, ...ownPorts.map((line) => line.join(': '))].join('\n'),
+      );
+      const set = ['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'];
+      const flags = [`--data-dir=${folder}/flags`, ...set, ...ownPorts.map(([name, url]) => `--${name}=${url}`)];
+      for (const args of [[...flags, ...flagWords(settings).split(' ')], [`--config-file=${file}`]]) {
+        const server = new ServerProcess([release.etcd, ...args]);
+        const outcome = await server.waitForLog(/ready to serve client requests/);
+        await server.stop('SIGKILL');
+        expect(outcome, server.log.slice(-3_000)).toBe('matched');
+      }
+    });
+  },
+);
 
 /** Port 0 is any that is free. */
 const ownPorts = [

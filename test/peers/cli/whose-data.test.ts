@@ -15,6 +15,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, start } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import type { Etcd } from '../../tools/etcd.ts';
 import { etcd34, etcd35, etcd35Late, etcd36, etcd36Late, etcd37, type Release } from '../../tools/releases.ts';
 import { Site } from '../../tools/site.ts';
@@ -112,7 +113,7 @@ async function withSite(release: Release, args: readonly string[], use: (site: S
   await use(site).finally(() => site.end());
 }
 
-it.concurrent.for([etcd34, etcd35, etcd37])(
+it.concurrent.for(cases([etcd34, etcd37], [etcd34, etcd35, etcd37]))(
   'the best of three members of $version starts alone with every write',
   (release) =>
     withSite(release, lagging, async (site) => {

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import { main } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
@@ -97,7 +98,7 @@ describe.concurrent('a restored member', () => {
     await again.stop();
   });
 
-  it.each([etcd34, etcd37])('is one of three in etcd $version', async (release) => {
+  it.each(cases([etcd37], [etcd34, etcd37]))('is one of three in etcd $version', async (release) => {
     const members = await startRestored(release, snapshots.get(release)!, 3);
     expect((await ctl(members[0]!, 'member', 'list')).match(/started, m\d/g)).toHaveLength(3);
     await ctl(members[0]!, 'put', 'more', 'x');

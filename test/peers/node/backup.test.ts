@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
+import { cases } from '../../tools/cases.ts';
 import { freePort, startEtcd } from '../../tools/etcd.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { mainFile, startNode } from '../../tools/node.ts';
@@ -65,7 +66,7 @@ function restored(release: Release, backup: string): string {
   return join(directory, 'data');
 }
 
-describe.each([etcd34, etcd35])('etcd $version', (release) => {
+describe.each(cases([etcd35], [etcd34, etcd35]))('etcd $version', (release) => {
   it('restores a backup of bench node, and has the same keys, history and leases', async () => {
     const node = running(await startNode());
     const lease = fill(node);
