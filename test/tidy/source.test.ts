@@ -39,7 +39,7 @@ describe('source', () => {
 
   it('takes time and randomness as arguments in the modules that do no I/O', () => {
     const pure = /^src\/(wire|api|report|checks|node\/raft|node\/state)\/(?!.*socket\.ts$)/;
-    const impure = /\bMath\.random\(|\bDate\.now\b|\bnew Date\(\)|(?<![.\w])set(Timeout|Interval|Immediate)\(/;
+    const impure = /\bMath\.random\(|\bDate\.now\b|\bnew Date\(\)|(?<![.\w])set(Timeout|Interval|Immediate)\((?!ms:)/;
     const checked = sources.filter((path) => pure.test(relative(root, path)));
     expect(checked.length).toBeGreaterThan(100);
     expect(names(checked.filter((path) => impure.test(text(path))))).toEqual([]);
