@@ -101,6 +101,7 @@ it('restores a deleted namespace from a snapshot, and the controllers keep its o
   expect(await objects(...names, oldReplicaSet)).toEqual(before);
   await inNamespace('rollout', 'status', 'deployment/web');
 
-  await kubectl('cp1', ['delete', 'namespace', namespace, '--wait=false']);
+  // Waits, or the next test would take the keys that disappear meanwhile for lost data.
+  await kubectl('cp1', ['delete', 'namespace', namespace]);
   await waitUntilHealthy();
 });

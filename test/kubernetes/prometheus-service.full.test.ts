@@ -43,7 +43,7 @@ it('queries a Prometheus through the service proxy', async () => {
   onTestFinished(async () => {
     prometheus.kill();
     await mustRun('cp1', `rm -rf ${folder}`);
-    await kubectl('laptop', ['delete', 'namespace', namespace, '--wait=false']);
+    await kubectl('laptop', ['delete', 'namespace', namespace]);
   });
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects });
   await kubectl('laptop', ['apply', '--filename=-'], { input });
