@@ -10,7 +10,7 @@ if (process.env['NODE_EXTRA_CA_CERTS']) {
 /** Bounds that only keep a test from hanging: a machine may stand still for seconds, and a child start slowly. */
 const patience = { testTimeout: 120_000, hookTimeout: 60_000, expect: { poll: { timeout: 10_000 } } };
 /** What a test has received is told whole: the log is all that CI leaves. */
-const common = { ...patience, chaiConfig: { truncateThreshold: 0 } };
+const common = { ...patience, chaiConfig: { truncateThreshold: 0 }, setupFiles: ['test/tools/equal-bytes.ts'] };
 const folder = (name: string): string[] => [`test/${name}/**/*.test.ts`];
 const machine = [
   'test/causes/machine.test.ts',
@@ -97,12 +97,12 @@ export default defineConfig({
         test: {
           name: 'kubernetes',
           globalSetup: ['test/kubernetes/setup.ts'],
-          setupFiles: ['test/kubernetes/hooks.ts'],
           include: folder('kubernetes'),
           exclude: process.env['KUBERNETES_TESTS'] === 'subset' ? ['**/*.full.test.ts'] : [],
           fileParallelism: false,
           sequence: { groupOrder: 2 },
           ...common,
+          setupFiles: ['test/kubernetes/hooks.ts'],
           testTimeout: 600_000,
           hookTimeout: 300_000,
         },
