@@ -177,6 +177,15 @@ export const clientCases: readonly ClientCase[] = [
     facts: /^infra4 is receiving .* one more failure/,
   },
   {
+    what: 'a new voter loads its first snapshot, and only the leader reaches another member',
+    says: { members: 'warn', 'first-snapshot': 'warn' },
+    evidence: {
+      ...healthy,
+      members: joining(1, 0).members.map((each, i) => (i === 1 ? { ...each, ...away } : each)),
+    },
+    facts: /^infra4 is receiving .* one more failure/,
+  },
+  {
     what: 'the first snapshot never arrives',
     says: { 'first-snapshot': 'fail' },
     evidence: joining(0, 198),

@@ -8,7 +8,7 @@ import { clusterRules } from '../../troubles/rules.gen.ts';
 import { sum } from '../../base/sum.ts';
 import { text } from '../../troubles/text/members.gen.ts';
 import { check } from '../check.ts';
-import { memberState, quorumStateOf, runs } from '../state/member-state.ts';
+import { quorumStateOf, runs } from '../state/member-state.ts';
 import { whoWords } from './member-words.ts';
 import { asked, type ClusterCheck, withLeader } from './needs.ts';
 
@@ -44,12 +44,10 @@ export function waitsForSnapshot(member: MemberEvidence, evidence: ClusterEviden
   return firstSnapshot(member, evidence) !== null;
 }
 
-/** Leaves out members that wait for a snapshot, if all others are up, so that no other check reports them. */
+/** Leaves out members that wait for a snapshot, if all others are running, so that no other check reports them. */
 export function withoutWaiting(evidence: ClusterEvidence): ClusterEvidence {
   const settled = evidence.members.filter((member) => !waitsForSnapshot(member, evidence));
-  return settled.every((member) => memberState(member, evidence) === 'up')
-    ? { ...evidence, members: settled }
-    : evidence;
+  return settled.every((member) => runs(member, evidence)) ? { ...evidence, members: settled } : evidence;
 }
 
 export const firstSnapshots: ClusterCheck = check({
