@@ -29,19 +29,31 @@ export async function tcpSockets(host: Host, pid: number | 'self' = 'self'): Pro
 }
 
 export function parseSockets(text: string): readonly TcpSocket[] {
+  // A busy host has tens of thousands of sockets, but few addresses.
+  const addresses = new Map<string, string>();
+  const endIn = (end: string): SocketEnd => {
+    const [hex = '', port = ''] = end.split(':');
+    const address = addresses.get(hex) ?? addressIn(hex);
+    addresses.set(hex, address);
+    return { address, port: parseInt(port, 16) };
+  };
   return text.split('\n').flatMap((line) => {
     const fields = line.trim().split(/\s+/);
     const [, local = '', remote = '', state = '', queues = '', , , user = '', , inode = ''] = fields;
     if (!remote.includes(':')) return []; // the title, or the end
     const [sendQueue = 0, receiveQueue = 0] = queues.split(':').map((each) => parseInt(each, 16));
-    const ends = { local: endIn(local), remote: endIn(remote) };
-    return [{ ...ends, state: states[state] ?? 'other', sendQueue, receiveQueue, user, inode }];
+    return [
+      {
+        local: endIn(local),
+        remote: endIn(remote),
+        state: states[state] ?? 'other',
+        sendQueue,
+        receiveQueue,
+        user,
+        inode,
+      },
+    ];
   });
-}
-
-function endIn(text: string): SocketEnd {
-  const [address = '', port = ''] = text.split(':');
-  return { address: addressIn(address), port: parseInt(port, 16) };
 }
 
 /** The kernel prints each 32 bits in the byte order of the machine. */
