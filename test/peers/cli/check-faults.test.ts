@@ -137,7 +137,10 @@ function badDays(instance: string): string {
 }
 
 it('one of three clocks is an hour ahead', async () => {
-  const nodes = await startNodeCluster(3, { under: (place) => (place === 1 ? ['faketime', '-f', '+1h'] : []) });
+  // faketime itself forks and does not pass signals on, so the member could not be stopped.
+  const library = execFileSync('faketime', ['-f', '+0', 'printenv', 'LD_PRELOAD'], { encoding: 'utf8' }).trim();
+  const ahead = ['env', `LD_PRELOAD=${library}`, 'FAKETIME=+1h'];
+  const nodes = await startNodeCluster(3, { under: (place) => (place === 1 ? ahead : []) });
   try {
     const { clocks } = await troubles('--endpoints', nodes[0]!.url);
     expect(clocks).toMatch(/^infra1 is (60m 0s|59m 59s) ahead of infra[02]$/);

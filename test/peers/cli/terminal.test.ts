@@ -37,7 +37,8 @@ it.each([
 it('that is closed interrupts the run, which leaves with its own exit code', async () => {
   const run = [process.execPath, main, 'run', join(root, 'workloads/s.yaml'), '--duration', '60s', '--out', out.path];
   const status = `${out.path}.status`; // of the run, from a shell that outlives the terminal
-  const shell = `trap : HUP; ${shellLine(run)}; echo $? > ${status}`;
+  // Like an interactive shell, it passes SIGHUP on. The signal ends the first `wait`.
+  const shell = `trap 'kill -HUP $!' HUP; ${shellLine(run)} </dev/tty & wait; wait $!; echo $? > ${status}`;
   const terminal = start(['-qec', shell, '/dev/null'], { program: ['script'], env: { ...nameless, TERM: 'xterm' } });
   await new Promise<void>((resolve) => {
     terminal.child.stdout!.on('data', (chunk: Buffer) => chunk.includes(' % ') && resolve());

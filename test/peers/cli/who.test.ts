@@ -58,7 +58,10 @@ describe('clients of an etcd on this machine', () => {
     expect(await readFile(join(folder, 'page.html'), 'utf8')).toContain('<h2>Clients</h2>');
     const again = await start(['check', '--json', join(folder, 'b.tgz')]).ended;
     const { clients } = JSON.parse(again.stdout) as CheckVerdict;
-    expect(clients!.clients.map(({ address }) => address)).toEqual(['client 1']);
+    expect(
+      clients!.clients.map(({ address }) => address),
+      JSON.stringify(clients),
+    ).toEqual(['client 1']);
     await rm(folder, { recursive: true });
   });
 

@@ -265,7 +265,10 @@ describe.each(['etcd', 'bench node'])("a copy of %s's own database", (program) =
       /^cannot restore the backup: \d newer writes exist only in the WAL/,
     );
 
-    await (await start(dataDir)).stop();
+    // etcd logs that it is ready before it handles SIGTERM, which until then kills it without a commit.
+    const restarted = running(await start(dataDir));
+    run('etcdctl', `--endpoints=${restarted.url}`, 'get', 'second');
+    await restarted.stop();
     const node = running(await startNode({ args: [`--restore=${database}`] }));
     expect(run('etcdctl', `--endpoints=${node.url}`, 'get', 'second', '--print-value-only')).toBe('x');
   });
