@@ -1,6 +1,4 @@
 /** One etcd on a host of its own: a network namespace, a disk in memory, and a log file. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import {
   closeSync,
   mkdirSync,
@@ -14,8 +12,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { sleep } from '../../src/base/clock.ts';
 import type { KeyPair } from '../tools/certificates.ts';
+import { ServerProcess } from '../tools/server-process.ts';
 import type { Undo } from './fault.ts';
 import { run } from './tools.ts';
 
@@ -23,6 +21,9 @@ import { run } from './tools.ts';
 export const top = '/run/incident';
 /** Of RFC 5737, for documentation. No route leads out of the incident's namespaces. */
 export const subnet = '192.0.2';
+
+/** The time between SIGTERM and SIGKILL. */
+const graceMs = 12_000;
 
 export interface Start {
   readonly program: string;
@@ -46,7 +47,8 @@ export class Member {
   readonly ends: ('killed' | 'stopped' | 'by itself')[] = [];
   /** Whether something has happened to its data. */
   isSpoiled = false;
-  #child: ChildProcess | null = null;
+  #server: ServerProcess | null = null;
+  #isStopping = false;
 
   constructor(number: number, name: string, hasHostName: boolean) {
     this.name = name;
@@ -72,11 +74,11 @@ export class Member {
   }
 
   get pid(): number {
-    return this.#child!.pid!;
+    return this.#server!.pid;
   }
 
   get process(): 'runs' | 'paused' | 'ended' {
-    if (this.#child === null) return 'ended';
+    if (this.#server === null) return 'ended';
     try {
       return /\) T /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8')) ? 'paused' : 'runs';
     } catch {
@@ -102,8 +104,8 @@ export class Member {
 
   /** Starts another program on its host. */
   runBeside(...words: readonly string[]): Undo {
-    const child = spawn('nsenter', [...this.#enter, ...words], { stdio: 'ignore' });
-    return () => ended(child, 'SIGTERM');
+    const program = new ServerProcess(['nsenter', ...this.#enter, ...words], { logFile: '/dev/null' });
+    return () => program.stop('SIGTERM', graceMs);
   }
 
   get #enter(): readonly string[] {
@@ -112,28 +114,29 @@ export class Member {
 
   /** Without root's rights, so that those of files count. It does not wait until etcd serves. */
   start(change: Partial<Start> = {}): void {
-    if (this.#child !== null) return;
+    if (this.#server !== null) return;
     const { program, variables = {} } = { ...this.way, ...change };
     const flags = Object.entries({ ...this.way.flags, ...change.flags }).map(([name, value]) => `--${name}=${value}`);
-    const log = openSync(this.logFile, 'a');
-    const words = [...this.#enter, 'setpriv', '--bounding-set=-all', program, ...flags];
-    const env = { PATH: process.env['PATH'], ...variables };
-    const child = spawn('nsenter', words, { env, stdio: ['ignore', log, log] });
-    closeSync(log);
-    this.#child = child;
-    child.once('exit', () => {
-      if (!child.killed) this.ends.push('by itself');
-      this.#child = null;
+    const command = ['nsenter', ...this.#enter, 'setpriv', '--bounding-set=-all', program, ...flags];
+    this.#server = new ServerProcess(command, {
+      env: { PATH: process.env['PATH'], ...variables },
+      logFile: this.logFile,
+    });
+    this.#isStopping = false;
+    void this.#server.ended.then(() => {
+      if (!this.#isStopping) this.ends.push('by itself');
+      this.#server = null;
     });
   }
 
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
-    if (this.#child === null) return;
+    if (this.#server === null) return;
     if (this.process === 'paused') process.kill(this.pid, 'SIGCONT');
-    const [child, logBytes] = [this.#child, statSync(this.logFile).size];
-    await ended(child, signal);
+    const logBytes = statSync(this.logFile).size;
+    this.#isStopping = true;
+    const exit = await this.#server.stop(signal, graceMs);
     const hasHeard = /received \w* ?signal/.test(readFileSync(this.logFile).toString('utf8', logBytes));
-    this.ends.push(hasHeard && child.signalCode !== 'SIGKILL' ? 'stopped' : 'killed');
+    this.ends.push(hasHeard && exit.signal !== 'SIGKILL' ? 'stopped' : 'killed');
   }
 
   async restart(change: Partial<Start> = {}): Promise<void> {
@@ -186,10 +189,9 @@ export class Member {
   /** Changes its system calls, in the words of strace's `--inject`. */
   async tamper(calls: string, how: string): Promise<Undo> {
     const words = ['-f', '-o', '/dev/null', `--trace=${calls}`, `--inject=${calls}:${how}`, '-p', `${this.pid}`];
-    const strace = spawn('strace', words, { stdio: ['ignore', 'ignore', 'pipe'] });
-    await Promise.race([once(strace.stderr, 'data'), once(strace, 'exit')]); // "Process 12 attached"
-    strace.stderr.resume();
-    return () => ended(strace, 'SIGTERM');
+    const strace = new ServerProcess(['strace', ...words]);
+    await strace.waitForLog(/attached/);
+    return () => strace.stop('SIGTERM', graceMs);
   }
 }
 
@@ -200,15 +202,4 @@ export function flipBit(path: string, at: number): void {
   readSync(file, byte, 0, 1, at);
   writeSync(file, Buffer.of(byte[0]! ^ 0x10), 0, 1, at);
   closeSync(file);
-}
-
-/** As systemd does it: who does not end in time is killed. */
-async function ended(child: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  const exit = once(child, 'exit');
-  child.kill(signal);
-  const patience = new AbortController();
-  void sleep(12_000, patience.signal).then(() => child.kill('SIGKILL'));
-  await exit;
-  patience.abort();
 }

@@ -2,16 +2,13 @@
 // do to puts. A fresh `bench node`, or the etcd of PATH, in a directory here, so that the disk is the checkout's; as many leases
 // with a key each, all of which end within a second; and 500 puts a second, measured from the time at which each was due.
 // Figures, not tests.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { KV, Lease } from '../../build/api/methods.js';
 import { utf8 } from '../../build/base/bytes.js';
 import { nowMs, sleep } from '../../build/base/clock.js';
-import { Http2ClientConnection } from '../../build/wire/client-connection.js';
-import { dial } from '../../build/wire/socket.js';
+import * as client from './node-client.mjs';
+import { startEtcd, startNode } from './server.mjs';
 
 const leases = Number(process.argv[2] ?? 100_000);
 const isEtcd = process.argv[3] === 'etcd';
@@ -20,69 +17,16 @@ const besideMs = 10_000;
 /** Leases are granted meanwhile, which a busy machine has to do at this rate. */
 const preparationSeconds = Math.ceil(leases / (isEtcd ? 200 : 3_000)) + 5;
 const value = new Uint8Array(1_024).fill(7);
-const [port, peerPort] = [await freePort(), await freePort()];
 const results = join(import.meta.dirname, '../../results');
 mkdirSync(results, { recursive: true });
 const dir = mkdtempSync(join(results, 'leases-'));
-const url = `http://127.0.0.1:${port}`;
-const flags = [
-  `--data-dir=${dir}`,
-  `--listen-client-urls=${url}`,
-  `--advertise-client-urls=${url}`,
-  '--log-level=error',
-];
-const main = join(import.meta.dirname, '../../dist/cli/main.js');
-const [command, ...args] = isEtcd
-  ? ['etcd', ...flags, `--listen-peer-urls=http://127.0.0.1:${peerPort}`]
-  : [process.execPath, main, 'node', ...flags];
-const server = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
-const limits = { messageBytesMax: 2 ** 31, connectionBytesMax: 2 ** 31, streamWindowBytes: 2 ** 20 };
-let connection = null;
-
-async function freePort() {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port: free } = probe.address();
-  probe.close();
-  return free;
-}
-
-async function connect() {
-  const target = { host: '127.0.0.1', port };
-  const makeConnection = (atMs, onOutput) =>
-    new Http2ClientConnection({ nowMs: atMs, onOutput, authority: 'localhost', secure: false, limits });
-  const signal = new AbortController().signal;
-  const dialled = await dial({
-    target,
-    tls: null,
-    timeoutMs: 5_000,
-    signal,
-    makeConnection,
-    onGoingAway() {},
-    onClosed() {},
-  });
-  connection = dialled.connection;
-}
+const server = await (isEtcd ? startEtcd : startNode)(dir);
+const connection = await client.connect(server.port);
 
 function call(method, request) {
-  return new Promise((done, fail) => {
-    const onReply = (_token, code, message, bytes) =>
-      code === 0 ? done(method.response.decode(bytes.slice())) : fail(new Error(message));
-    const settings = { timeoutMs: 0, metadata: [] };
-    connection.unary(method.path, method.request.encode(request), settings, 0, { onReply }, nowMs());
-  });
-}
-
-async function started() {
-  while (server.exitCode === null) {
-    try {
-      await connect();
-      return await call(KV.Range, { key: utf8('a') });
-    } catch {
-      await sleep(50);
-    }
-  }
-  throw new Error(`${command} ended with ${server.exitCode}`);
+  return client.call(connection, method, method.request.encode(request), (bytes) =>
+    method.response.decode(bytes.slice()),
+  );
 }
 
 async function grantAll(endMs) {
@@ -127,7 +71,6 @@ async function puts(isOver) {
 
 try {
   const endMs = nowMs() + preparationSeconds * 1e3 + besideMs;
-  await started();
   await grantAll(endMs);
   process.stdout.write(`granted  ${leases} leases, ${((endMs - nowMs()) / 1e3).toFixed(1)} s before they end\n`);
   const before = await puts((ms) => Promise.resolve(ms >= besideMs || nowMs() > endMs - 2_000));
@@ -136,7 +79,6 @@ try {
   process.stdout.write(`during   ${await puts(async () => (await leasesLeft()) === 0)}\n`);
   process.stdout.write(`after    ${await puts((ms) => Promise.resolve(ms >= besideMs))}\n`);
 } finally {
-  server.kill('SIGTERM');
-  await new Promise((resolve) => server.once('exit', resolve));
+  await server.stop();
   rmSync(dir, { recursive: true });
 }

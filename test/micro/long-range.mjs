@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { KV } from '../../build/api/methods.js';
 import { utf8 } from '../../build/base/bytes.js';
 import { nowMs, sleep } from '../../build/base/clock.js';
-import { call, connect, startNode } from './node-client.mjs';
+import { call, connect } from './node-client.mjs';
+import { startNode } from './server.mjs';
 
 const pairs = 80_000;
 const clients = 20;

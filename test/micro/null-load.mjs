@@ -1,23 +1,19 @@
 // `npm run bench:null [CLIENTS CONNECTIONS SECONDS]`: the load generator against a server of ours that answers a put with
 // nothing but a header, in a process of its own: what the generator and the wire engine cost, and how far they go.
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { runLoad } from '../../build/bench/load/load.js';
+import { freePorts } from '../../build/bench/targets/ports.js';
 import { parseEndpoint } from '../../build/client/endpoint.js';
+import { parseProcessCpuSeconds } from '../../build/metrics/proc-texts.js';
+import { startServer } from './server.mjs';
 
 const [clients = 1000, connections = 100, seconds = 6] = process.argv.slice(2).map(Number);
-const server = spawn(process.execPath, [fileURLToPath(new URL('../tools/null-server-process.mjs', import.meta.url))], {
-  stdio: ['pipe', 'pipe', 'inherit'],
-});
-const lines = createInterface({ input: server.stdout })[Symbol.asyncIterator]();
-const answer = async () => JSON.parse((await lines.next()).value);
-const usage = () => {
-  server.stdin.write('\n');
-  return answer();
-};
+const [port] = await freePorts(1, Math.random);
+const program = join(import.meta.dirname, '../tools/null-server-process.mjs');
+const server = await startServer([process.execPath, program, `${port}`], /listening/);
+const cpuSeconds = () => parseProcessCpuSeconds(readFileSync(`/proc/${server.pid}/stat`, 'latin1'));
 
-const { port } = await answer();
 const phase = { arrival: { model: 'closed' }, count: null, mix: [{ op: 'put', weight: 1 }] };
 const workload = {
   name: 'null',
@@ -53,14 +49,13 @@ let before = null;
 let after = null;
 const events = {
   onProgress: () => {},
-  onPhaseStart: (index) => void (index === 1 && (before = usage())),
-  onPhaseEnd: (index) => void (index === 1 && (after = usage())),
+  onPhaseStart: (index) => void (index === 1 && (before = cpuSeconds())),
+  onPhaseEnd: (index) => void (index === 1 && (after = cpuSeconds())),
 };
 const { phases } = await runLoad(spec, events, new AbortController().signal);
-server.stdin.end();
+await server.stop();
 const { completed, elapsedMs, errors, generator } = phases[1];
-const [from, to] = [await before, await after];
-const serverUs = (to.cpuUs - from.cpuUs) / (to.requests - from.requests);
+const serverUs = ((after - before) * 1e6) / completed;
 const rate = Math.round(completed / (elapsedMs / 1e3)).toLocaleString('en-US');
 process.stdout.write(
   `${clients} clients on ${connections} connections: ${rate} puts/s, CPU per put: generator ` +

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { KV } from '../../build/api/methods.js';
 import { utf8 } from '../../build/base/bytes.js';
-import { call, connect, startNode } from './node-client.mjs';
+import { call, connect } from './node-client.mjs';
+import { startNode } from './server.mjs';
 import { wallMs, watchEventLoop } from './stall-probe.mjs';
 
 const [clients = 20, seconds = 20] = process.argv.slice(2, 4).map(Number);

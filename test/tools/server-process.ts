@@ -1,5 +1,6 @@
 /** The one way in which tests run a server: etcd, `bench node`, a proxy or Prometheus. No server outlives the test process. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
 
 export interface ServerOptions {
   /** Default: `cleanEnvironment()`. */
@@ -7,6 +8,8 @@ export interface ServerOptions {
   readonly cwd?: string;
   /** Called with everything that the server prints. */
   readonly onOutput?: ((text: string) => void) | undefined;
+  /** The server appends its output to this file itself. `log`, `ready` and `onOutput` then see none of it. */
+  readonly logFile?: string;
 }
 
 export interface Exit {
@@ -36,17 +39,23 @@ export class ServerProcess {
   readonly #program: string;
   readonly #child: ChildProcess;
   readonly #listeners = new Set<(text: string) => void>();
+  readonly #printed = { stdout: '', stderr: '' };
   #log = '';
 
-  constructor(command: readonly string[], { env = cleanEnvironment(), cwd, onOutput }: ServerOptions = {}) {
+  constructor(command: readonly string[], { env = cleanEnvironment(), cwd, onOutput, logFile }: ServerOptions = {}) {
     const [program, ...args] = [...prefix, ...command];
-    const child = spawn(program, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+    const output = logFile === undefined ? 'pipe' : openSync(logFile, 'a');
+    const child = spawn(program, args, { env, cwd, stdio: ['pipe', output, output] });
+    if (output !== 'pipe') closeSync(output);
     this.#program = command[0]!;
     this.#child = child;
     running.add(child);
     if (onOutput !== undefined) this.#listeners.add(onOutput);
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text: string) => this.#append(text));
+    for (const name of ['stdout', 'stderr'] as const)
+      child[name]?.setEncoding('utf8').on('data', (text: string) => {
+        this.#printed[name] += text;
+        this.#append(text);
+      });
     child.once('error', ({ message }) => this.#append(message));
     this.ended = new Promise((resolve) => {
       child.once('close', (code, signal) => {
@@ -67,6 +76,20 @@ export class ServerProcess {
   /** Its stdout and stderr so far. */
   get log(): string {
     return this.#log;
+  }
+
+  /** The two parts of `log`. */
+  get printed(): { readonly stdout: string; readonly stderr: string } {
+    return this.#printed;
+  }
+
+  /** Does not wait. `stop` does. */
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  closeStdin(): void {
+    this.#child.stdin!.end();
   }
 
   /** Resolves once the log matches. If the server exits first or takes too long, kills it and rejects with the end of its log. */

@@ -1,6 +1,4 @@
 /** Runs a cluster through a series of incidents while Prometheus scrapes it. Call it inside new namespaces. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { KV, Maintenance } from '../../../src/api/methods.ts';
@@ -12,6 +10,7 @@ import { findCluster } from '../../../src/collect/prometheus/targets.ts';
 import type { Member } from '../../incidents/member.ts';
 import { Scene, until } from '../../incidents/scene.ts';
 import type { Release } from '../../tools/releases.ts';
+import { ServerProcess } from '../../tools/server-process.ts';
 import { periodFaults, quotaBytes } from './faults.ts';
 
 /** What really happened. Times are Unix seconds, and members are addresses. */
@@ -60,8 +59,7 @@ export async function record(
   }
   const truth = { start, end: now(), incidents };
   const evidence = await Promise.all(scrapeIntervals.map((seconds) => gather(truth, seconds)));
-  prometheus.kill();
-  await once(prometheus, 'exit');
+  await prometheus.stop('SIGTERM', 60_000); // it writes the TSDB
   return { truth, evidence };
 }
 
@@ -89,7 +87,7 @@ async function startCluster(release: Release['version']): Promise<Scene> {
   return scene;
 }
 
-function startPrometheus(folder: string, members: readonly Member[]): ReturnType<typeof spawn> {
+function startPrometheus(folder: string, members: readonly Member[]): ServerProcess {
   const job = (name: string, seconds: number, port: number): object => ({
     job_name: name,
     scrape_interval: `${seconds}s`,
@@ -99,7 +97,7 @@ function startPrometheus(folder: string, members: readonly Member[]): ReturnType
   const config = join(folder, 'prometheus.yml');
   writeFileSync(config, JSON.stringify({ scrape_configs: jobs }));
   const flags = [`--config.file=${config}`, `--storage.tsdb.path=${join(folder, 'tsdb')}`];
-  return spawn('prometheus', [...flags, '--web.listen-address=127.0.0.1:9090'], { stdio: 'ignore' });
+  return new ServerProcess(['prometheus', ...flags, '--web.listen-address=127.0.0.1:9090']);
 }
 
 async function findLeader(scene: Scene): Promise<Member> {

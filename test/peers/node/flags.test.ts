@@ -1,5 +1,4 @@
 /** The same mistakes, made with Debian's etcd and with `bench node`: the same first complaint and the same exit code. */
-import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -7,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../../tools/etcd.ts';
 import { mainFile } from '../../tools/node.ts';
+import { cleanEnvironment, ServerProcess } from '../../tools/server-process.ts';
 
 let folder: string;
 beforeAll(async () => {
@@ -28,19 +28,11 @@ async function complaintOf(
   words: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<Complaint> {
-  const clean = Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_'));
-  const [file, ...first] = program;
-  const child = spawn(file!, [...first, ...words], {
-    cwd: folder,
-    env: Object.fromEntries([...clean, ...Object.entries(env)]),
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  let stderr = '';
-  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const timer = setTimeout(() => child.kill('SIGKILL'), patienceMs);
-  const code = await new Promise<number | null>((resolve) => child.once('close', resolve));
+  const server = new ServerProcess([...program, ...words], { cwd: folder, env: { ...cleanEnvironment(), ...env } });
+  const timer = setTimeout(() => server.signal('SIGKILL'), patienceMs);
+  const { code } = await server.ended;
   clearTimeout(timer);
-  return { reason: reasonIn(stderr), code };
+  return { reason: reasonIn(server.printed.stderr), code };
 }
 
 /** 3.4 says it in one of two kinds of log line, or in plain text. */

@@ -1,5 +1,4 @@
 /** `bench node` as a process: what it is started with wrongly, and every way in which it ends. */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
@@ -13,6 +12,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { freePort } from '../../tools/etcd.ts';
 import { mainFile, startNode, type BenchNode } from '../../tools/node.ts';
+import { cleanEnvironment, ServerProcess } from '../../tools/server-process.ts';
 
 /** Promised are 1.5 s from the signal to the end; the rest is for a busy machine. The watchdog would show in the signal. */
 const endMsMax = 2_500;
@@ -25,28 +25,14 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-const children = new Set<ChildProcess>();
+const children = new Set<ServerProcess>();
 const nodes = new Set<BenchNode>();
 afterEach(async () => {
-  for (const child of children) child.kill('SIGKILL');
+  for (const child of children) child.signal('SIGKILL');
   for (const node of nodes) await node.stop();
   children.clear();
   nodes.clear();
 });
-
-interface Ended {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-interface Started {
-  readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
-  stdout(): string;
-  stderr(): string;
-}
 
 interface StartOptions {
   readonly env?: NodeJS.ProcessEnv;
@@ -54,24 +40,21 @@ interface StartOptions {
   readonly prefix?: readonly string[];
 }
 
-function start(words: readonly string[], { env = {}, prefix = [] }: StartOptions = {}): Started {
-  const clean = Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_'));
-  const [program, ...first] = [...prefix, process.execPath, mainFile, 'node'];
-  const child = spawn(program, [...first, ...words], {
+function start(words: readonly string[], { env = {}, prefix = [] }: StartOptions = {}): ServerProcess {
+  const child = new ServerProcess([...prefix, process.execPath, mainFile, 'node', ...words], {
     cwd: folder,
-    env: { ...Object.fromEntries(clean), npm_command: undefined, ...env },
-    stdio: ['pipe', 'pipe', 'pipe'],
+    env: { ...cleanEnvironment(), npm_command: undefined, ...env },
   });
   children.add(child);
-  let stdout = '';
-  let stderr = '';
-  child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const ended = new Promise<Ended>((resolve) =>
-    child.once('close', (code, signal) => resolve({ code, signal, stdout, stderr })),
-  );
-  return { child, ended, stdout: () => stdout, stderr: () => stderr };
+  return child;
 }
+
+async function run(words: readonly string[], options?: StartOptions) {
+  const child = start(words, options);
+  return { ...(await child.ended), ...child.printed };
+}
+
+const serves = /ready to serve client requests/;
 
 async function place(): Promise<{ readonly dataDir: string; readonly port: number; readonly words: string[] }> {
   const [dataDir, port] = [join(folder, `data-${Math.random()}`), await freePort()];
@@ -122,13 +105,13 @@ function startFailure(stderr: string): string {
 
 describe('a start that fails', () => {
   it('for a flag that does not exist: its line, how to see them all, exit 2', async () => {
-    const { code, stdout, stderr } = await start(['--data-dri=x']).ended;
+    const { code, stdout, stderr } = await run(['--data-dri=x']);
     expect([code, stdout]).toEqual([2, '']);
     expect(stderr).toMatch(/^flag provided but not defined: -data-dri\ndid you mean --data-dir\?\nUsage:\n/);
   });
 
   it('for flags that contradict each other: log lines, exit 1, and nothing on the disk', async () => {
-    const { code, stderr } = await start(['--listen-client-urls=http://127.0.0.1:1', '--name=untouched']).ended;
+    const { code, stderr } = await run(['--listen-client-urls=http://127.0.0.1:1', '--name=untouched']);
     const error = '--advertise-client-urls is required when --listen-client-urls is set explicitly';
     expect(code).toBe(1);
     expect(linesOf(stderr)).toEqual([
@@ -139,18 +122,18 @@ describe('a start that fails', () => {
   });
 
   it('for what a Go program would panic at: without a stack, exit 2', async () => {
-    const { code, stderr } = await start(['--log-level=foo']).ended;
+    const { code, stderr } = await run(['--log-level=foo']);
     expect([code, stderr]).toEqual([2, 'panic: unrecognized level: "foo"\n']);
   });
 
   it('for a variable beside its flag: one fatal line, exit 1', async () => {
-    const { code, stderr } = await start(['--name=x'], { env: { ETCD_NAME: 'x', ETCD_FOO: '1' } }).ended;
+    const { code, stderr } = await run(['--name=x'], { env: { ETCD_NAME: 'x', ETCD_FOO: '1' } });
     expect(code).toBe(1);
     expect(linesOf(stderr).at(-1)).toMatchObject({ level: 'fatal', 'environment-variable': 'ETCD_NAME' });
   });
 
   it('for a log file that cannot be opened', async () => {
-    const { code, stderr } = await start(['--log-outputs=/no-such-folder/x']).ended;
+    const { code, stderr } = await run(['--log-outputs=/no-such-folder/x']);
     const error = 'open sink "/no-such-folder/x": open /no-such-folder/x: no such file or directory';
     expect(code).toBe(1);
     expect(linesOf(stderr).at(-1)).toMatchObject({ msg: 'failed to verify flags', error });
@@ -158,7 +141,7 @@ describe('a start that fails', () => {
 
   it('is told on stderr where the log file has no room', async () => {
     const { words } = await place();
-    const { code, stderr } = await start([...words, '--log-outputs=/dev/full', '--initial-cluster=y=http://a:1']).ended;
+    const { code, stderr } = await run([...words, '--log-outputs=/dev/full', '--initial-cluster=y=http://a:1']);
     expect(code).toBe(1);
     expect(linesOf(stderr)).toMatchObject([{ level: 'fatal', msg: 'discovery failed' }]);
   });
@@ -169,7 +152,7 @@ describe('a start that fails', () => {
       const { words, dataDir } = await place();
       const { port, close } = await takenPort();
       const url = `http://127.0.0.1:${port}`;
-      const { code, stderr } = await start([...words, `--${flag}=${url}`, `--wal-dir=${dataDir}-wal`]).ended;
+      const { code, stderr } = await run([...words, `--${flag}=${url}`, `--wal-dir=${dataDir}-wal`]);
       await close();
       expect(code).toBe(1);
       expect(startFailure(stderr)).toBe(`listen tcp 127.0.0.1:${port}: bind: address already in use`);
@@ -180,23 +163,22 @@ describe('a start that fails', () => {
   it('for a unix socket that another one listens on, but not for one that a crash has left', async () => {
     const words = (name: string): string[] => [`--data-dir=${name}`, ...listenAt('unix://socket:1')];
     const first = start(words('first'));
-    await until(() => first.stderr().includes('ready to serve client requests'));
-    const { code, stderr } = await start(words('second')).ended;
+    await first.ready(serves);
+    const { code, stderr } = await run(words('second'));
     expect(code).toBe(1);
     expect(startFailure(stderr)).toBe('listen unix socket:1: bind: address already in use');
-    first.child.kill('SIGKILL');
-    await first.ended;
+    await first.stop('SIGKILL');
     const next = start(words('second'));
-    await until(() => next.stderr().includes('ready to serve client requests'));
+    await next.ready(serves);
   });
 
   it('for a directory that another one uses, which goes on', async () => {
     const node = await startNode();
     nodes.add(node);
-    const { code, stderr } = await start([
+    const { code, stderr } = await run([
       `--data-dir=${node.dataDir}`,
       ...listenAt(`http://127.0.0.1:${await freePort()}`),
-    ]).ended;
+    ]);
     expect(code).toBe(1);
     expect(startFailure(stderr)).toMatch(new RegExp(`${node.dataDir}.*${node.pid}`));
     expect((await fetch(`${node.url}/health`)).status).toBe(200);
@@ -206,14 +188,14 @@ describe('a start that fails', () => {
     const { words, dataDir } = await place();
     await mkdir(join(dataDir, 'member'), { recursive: true });
     await writeFile(join(dataDir, 'member/format'), 'quorumbench 999\n');
-    const { code, stderr } = await start(words).ended;
+    const { code, stderr } = await run(words);
     expect(code).toBe(1);
     expect(startFailure(stderr)).toMatch(/was written by another version \(format "quorumbench 999"/);
   });
 
   it.each(['file', 'file/below'])('for a data directory that is %s', async (path) => {
     await writeFile(join(folder, 'file'), 'x');
-    const { code, stderr } = await start([`--data-dir=${path}`]).ended;
+    const { code, stderr } = await run([`--data-dir=${path}`]);
     const error = `${path === 'file' ? 'readdirent' : 'open'} ${path}: not a directory`;
     expect(code).toBe(1);
     expect(linesOf(stderr).at(-1)).toMatchObject({
@@ -229,7 +211,7 @@ describe('a start that fails', () => {
     await mkdir(locked, { mode: 0o555, recursive: true }); // a second try finds it
     await chmod(folder, 0o755);
     const nobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
-    const { code, stderr } = await start([`--data-dir=${locked}/data`], { prefix: nobody }).ended;
+    const { code, stderr } = await run([`--data-dir=${locked}/data`], { prefix: nobody });
     expect(code).toBe(1);
     expect(startFailure(stderr)).toBe(`cannot access data directory: mkdir ${locked}/data: permission denied`);
   });
@@ -237,16 +219,15 @@ describe('a start that fails', () => {
   it('for an initial cluster that does not match, which data make forgotten', async () => {
     const { words } = await place();
     const wrong = [...words, '--name=x', '--initial-cluster=y=http://localhost:2380'];
-    const { code, stderr } = await start(wrong).ended;
+    const { code, stderr } = await run(wrong);
     expect(code).toBe(1);
     expect(startFailure(stderr)).toBe(`couldn't find local name "x" in the initial cluster configuration`);
 
     const first = start(words);
-    await until(() => first.stderr().includes('ready to serve client requests'));
-    first.child.kill('SIGTERM');
-    await first.ended;
+    await first.ready(serves);
+    await first.stop('SIGTERM');
     const again = start(wrong);
-    await until(() => again.stderr().includes('ready to serve client requests'));
+    await again.ready(serves);
   });
 });
 
@@ -255,7 +236,7 @@ describe('what is only asked', () => {
     ['--help', /^Usage:[^]*--name 'default'/],
     ['--version', /^etcd Version: 3\.7\.1\nGit SHA: .*\nGo Version: .*\nGo OS\/Arch: .*\n$/],
   ])('%s is answered on stdout with exit 0', async (word, text) => {
-    const { code, stdout, stderr } = await start([word]).ended;
+    const { code, stdout, stderr } = await run([word]);
     expect([code, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(text);
   });
@@ -309,18 +290,18 @@ describe('an end', () => {
   it('comes while it is still starting', async () => {
     const { words } = await place();
     const starting = start(words);
-    await until(() => starting.stderr().includes('"msg"'));
-    starting.child.kill('SIGTERM');
+    await starting.ready(/"msg"/);
+    starting.signal('SIGTERM');
     expect(await starting.ended).toMatchObject({ code: null, signal: 'SIGTERM' });
   });
 
   it('comes with the end of stdin, for a parent that asked for it', async () => {
     const { words } = await place();
     const node = start(words, { env: { BENCH_EXIT_WITH_STDIN: '1' } });
-    await until(() => node.stderr().includes('ready to serve client requests'));
-    node.child.stdin!.end();
+    await node.ready(serves);
+    node.closeStdin();
     expect(await node.ended).toMatchObject({ code: null, signal: 'SIGTERM' });
-    expect(node.stderr()).toContain('closed etcd server');
+    expect(node.printed.stderr).toContain('closed etcd server');
   });
 
   it.each([
@@ -336,16 +317,16 @@ describe('an end', () => {
     // A fifo that its reader may write to never ends.
     const script = 'mkfifo "$0"; "$@" <>"$0" & echo $!; wait';
     const shell = start(words, { env, prefix: ['sh', '-c', script, `${dataDir}.stdin`] });
-    await until(() => shell.stderr().includes('ready to serve client requests'));
-    const pid = Number(shell.stdout());
-    shell.child.kill('SIGKILL');
+    await shell.ready(serves);
+    const pid = Number(shell.printed.stdout);
+    shell.signal('SIGKILL');
     if (!ends) {
       // Long enough for a parent's death to be noticed, many times over.
       await new Promise((resolve) => setTimeout(resolve, 500));
       expect((await fetch(`http://127.0.0.1:${port}/health`)).status).toBe(200);
       process.kill(pid, 'SIGTERM');
     }
-    await until(() => shell.stderr().includes('closed etcd server'));
+    await until(() => shell.printed.stderr.includes('closed etcd server'));
   });
 });
 
