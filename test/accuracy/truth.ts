@@ -128,13 +128,16 @@ export function toleranceMs(truthMs: number): number {
 }
 
 const mix = [{ op: 'put', weight: 1 }] as const;
-/** While V8 compiles the generator and the server, its threads take both cores of a small host for milliseconds. */
+/**
+ * While V8 compiles the generator and the server, its threads take both cores of a small host for milliseconds. V8 optimizes
+ * a function after a number of calls, so the warm-up counts requests: a slow host or transport needs more time for them.
+ */
 const warmUp: Phase = {
   name: 'warm-up',
   warmUp: true,
   arrival: { model: 'closed' },
-  durationMs: 1_500,
-  count: null,
+  durationMs: 10_000,
+  count: 15_000,
   mix,
 };
 
