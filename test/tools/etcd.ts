@@ -5,6 +5,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerPorts } from '../../src/bench/targets/peer-proxies.ts';
 import { isFree } from '../../src/bench/targets/ports.ts';
 import { ServerProcess } from './server-process.ts';
@@ -83,6 +84,20 @@ export async function startEtcdCluster(size: number, options: EtcdOptions = {}):
     const failure = started.find((each) => each.status === 'rejected');
     if (attempt === startAttempts) throw new Error(`etcd did not start: ${String(failure?.reason)}`);
   }
+}
+
+/**
+ * Resumes an etcd that SIGSTOP paused, and waits until its revision has not changed for a second. It still applies the writes
+ * that were queued in its sockets, even if their client has exited, and they would race with the test's next request.
+ */
+export async function resumeAndDrain(etcd: Etcd, revision: () => number | Promise<number>): Promise<void> {
+  process.kill(etcd.pid, 'SIGCONT');
+  for (let attempt = 0; attempt < 30; attempt++) {
+    const before = await revision();
+    await sleep(1_000);
+    if ((await revision()) === before) return;
+  }
+  throw new Error(`${etcd.name} still applies writes 30 s after it resumed`);
 }
 
 /** Ports that were returned before. Their owner may not listen yet. */

@@ -15,7 +15,7 @@ import { createRandom } from '../../../src/base/random.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import { startEtcd, startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
+import { resumeAndDrain, startEtcd, startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
 import { linesOf, start, type Ended, type Started } from '../../tools/bench.ts';
 
 const seed = 20_260_101;
@@ -109,6 +109,10 @@ async function keysBelow(prefix: string): Promise<number> {
   return (await client.unary(KV.Range, { key: utf8(prefix), range_end: end, count_only: true })).count;
 }
 
+async function revision(): Promise<number> {
+  return (await client.unary(KV.Range, { key: utf8('/canary') })).header!.revision;
+}
+
 async function firstPut(): Promise<void> {
   await expect.poll(() => keysBelow('/quorumbench/'), { timeout: 30_000, interval: 10 }).toBeGreaterThan(0);
 }
@@ -118,7 +122,7 @@ describe('at any moment', () => {
   let stopped = 0;
 
   it.each(moments())('$signal to $to $afterMs ms after $since leaves no key', async (moment) => {
-    const before = (await client.unary(KV.Range, { key: utf8('/canary') })).header!.revision;
+    const before = await revision();
     const run = startMoment(moment);
     if (moment.since === 'the first put') await firstPut();
     await new Promise((resolve) => setTimeout(resolve, moment.afterMs));
@@ -126,7 +130,7 @@ describe('at any moment', () => {
     const ended: Ended = await run.ended; // its pipes are closed only when the last process that holds them is gone
     expect(await keysBelow('/quorumbench/')).toBe(0);
     expect(ended.stderr).not.toMatch(/left under|internal error/);
-    if ((await client.unary(KV.Range, { key: utf8('/canary') })).header!.revision > before) put++;
+    if ((await revision()) > before) put++;
     if (ended.code === 130 || ended.stdout.startsWith('INTERRUPTED')) stopped++;
   });
 
@@ -173,8 +177,8 @@ describe('a second interrupt', () => {
       expect(line).toMatch(
         /^bench: keys may be left under "\/quorumbench\/[0-9a-f]{16}\/" \(interrupted\); remove them with: env .* etcdctl /,
       );
-      process.kill(etcd.pid, 'SIGCONT');
-      await expect.poll(() => keysBelow('/quorumbench/'), { timeout: 10_000 }).toBeGreaterThan(0);
+      await resumeAndDrain(etcd, revision);
+      expect(await keysBelow('/quorumbench/')).toBeGreaterThan(0);
       const [, command] = /remove them with: (.*)$/.exec(line)!;
       execFileSync('sh', ['-c', command!], { env: { ...process.env, ETCDCTL_API: '3' } });
       expect(await keysBelow('/quorumbench/')).toBe(0);

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellLine } from '../../../src/base/shell-line.ts';
 import { readResult } from '../../../src/bench/result/result-file.ts';
 import { TestCa, type KeyPair } from '../../tools/certificates.ts';
-import { startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { resumeAndDrain, startEtcd, type Etcd } from '../../tools/etcd.ts';
 import { bench, judged, linesOf, main, onlyRun, root, start } from '../../tools/bench.ts';
 
 const s = join(root, 'workloads/s.yaml');
@@ -74,10 +74,13 @@ describe('TLS', () => {
     const out = await mkdtemp(place('out-'));
     const flags = [...ca(), ...pair('client')];
     const env = { ...process.env, ETCDCTL_API: '3' };
-    const aKey = (): string => {
-      const get = ['--command-timeout=30s', 'get', '--prefix', '/quorumbench/', '--limit=1', '--keys-only'];
-      return execFileSync('etcdctl', [`--endpoints=${etcd.url}`, ...flags, ...get], { encoding: 'utf8', env });
+    const get = (...args: string[]): string => {
+      const connection = [`--endpoints=${etcd.url}`, ...flags, '--command-timeout=30s'];
+      return execFileSync('etcdctl', [...connection, 'get', ...args], { encoding: 'utf8', env });
     };
+    const aKey = (): string => get('--prefix', '/quorumbench/', '--limit=1', '--keys-only');
+    const revision = (): number =>
+      (JSON.parse(get('any', '-w', 'json')) as { header: { revision: number } }).header.revision;
     const putMax = [join(root, 'workloads/put-max.yaml'), '--max-bytes', '200MB'];
     const run = start(['run', ...putMax, '--endpoints', etcd.url, ...flags, '--out', out]);
     await expect.poll(aKey, { timeout: 30_000 }).not.toBe('');
@@ -89,7 +92,7 @@ describe('TLS', () => {
       const { stderr } = await run.ended;
       const verdict = JSON.parse(await readFile(join(await onlyRun(out), 'verdict.json'), 'utf8')) as { next: string };
       expect(stderr).toContain(`; remove them with: ${verdict.next}\n`);
-      process.kill(etcd.pid, 'SIGCONT');
+      await resumeAndDrain(etcd, revision);
       expect(aKey()).not.toBe('');
       execFileSync('sh', ['-c', verdict.next], { env });
       expect(aKey()).toBe('');
