@@ -43,9 +43,20 @@ export interface BenchNode {
 
 export const mainFile = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
+const startAttempts = 3;
+
+/** Tries another port if the first was taken meanwhile: a `bench run` in another test picks ports from the same range. */
 export async function startNode(options: NodeOptions = {}): Promise<BenchNode> {
   const dataDir = options.dataDir ?? (await mkdtemp(join(tmpdir(), 'qb-node-')));
-  return launch(dataDir, await freePort(), options);
+  for (let attempt = 1; ; attempt++) {
+    const port = await freePort();
+    try {
+      return await launch(dataDir, port, options);
+    } catch (error) {
+      const isTaken = String(error).includes(`:${port}: bind: address already in use`);
+      if (!isTaken || attempt === startAttempts) throw error;
+    }
+  }
 }
 
 async function launch(dataDir: string, port: number, options: NodeOptions): Promise<BenchNode> {
