@@ -13,6 +13,12 @@ export interface PortRange {
   readonly high: number;
 }
 
+/**
+ * The default NodePort range of Kubernetes. kube-proxy redirects these ports to pods, even on 127.0.0.1, without listening on
+ * them. Such a port looks free, but the load would go to someone's Service.
+ */
+export const nodePortRange: PortRange = { low: 30_000, high: 32_767 };
+
 /** The range from which the kernel takes ports for outgoing connections. Linux's default if it cannot be read. */
 export async function ephemeralRange(): Promise<PortRange> {
   const text = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => '32768 60999');
@@ -20,20 +26,21 @@ export async function ephemeralRange(): Promise<PortRange> {
   return { low: low ?? 32_768, high: high ?? 60_999 };
 }
 
-/**
- * Finds `count` free ports, in ascending order. They are outside the ephemeral range, because an outgoing connection
- * could take the port before the server listens. `random` returns a number in [0, 1).
- */
+/** Finds `count` free ports, in ascending order. `random` returns a number in [0, 1). */
 export async function freePorts(count: number, random: () => number): Promise<number[]> {
-  const ephemeral = await ephemeralRange();
+  const candidates = candidatePorts(await ephemeralRange());
   const ports: number[] = [];
-  while (ports.length < count) ports.push(await freePort(ephemeral, random, ports));
+  while (ports.length < count) ports.push(await freePort(candidates, random, ports));
   return ports.sort((a, b) => a - b);
 }
 
-async function freePort(ephemeral: PortRange, random: () => number, taken: readonly number[]): Promise<number> {
+async function freePort(
+  candidates: readonly number[],
+  random: () => number,
+  taken: readonly number[],
+): Promise<number> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const port = candidatePort(ephemeral, random());
+    const port = candidates[Math.floor(random() * candidates.length)]!;
     if (!taken.includes(port) && (await isFree(port))) return port;
   }
   throw new Failure('NO_PORT', `no free port on 127.0.0.1 after ${attemptsMax} attempts`, {
@@ -41,15 +48,16 @@ async function freePort(ephemeral: PortRange, random: () => number, taken: reado
   });
 }
 
-/**
- * Maps [0, 1) to the ports from 10000 on that are not in the ephemeral range, or to all of them if no others are left.
- */
-export function candidatePort(ephemeral: PortRange, at: number): number {
-  const below = Math.max(0, Math.min(ephemeral.low, highest + 1) - lowest);
-  const above = Math.max(0, highest - Math.max(ephemeral.high, lowest - 1));
-  if (below + above === 0) return lowest + Math.floor(at * (highest - lowest + 1));
-  const nth = Math.floor(at * (below + above));
-  return nth < below ? lowest + nth : Math.max(ephemeral.high + 1, lowest) + (nth - below);
+/** Avoids the ephemeral range if other ports exist: an outgoing connection could take the port before the server listens. */
+export function candidatePorts(ephemeral: PortRange): readonly number[] {
+  const all = Array.from({ length: highest - lowest + 1 }, (_, i) => lowest + i);
+  const usable = all.filter((port) => !contains(nodePortRange, port));
+  const preferred = usable.filter((port) => !contains(ephemeral, port));
+  return preferred.length > 0 ? preferred : usable;
+}
+
+function contains({ low, high }: PortRange, port: number): boolean {
+  return port >= low && port <= high;
 }
 
 /** Whether the port is free now. */

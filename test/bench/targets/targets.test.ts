@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Failure } from '../../../src/base/failure.ts';
 import { ChildServer, cleanEnvironment, findProgram } from '../../../src/bench/targets/child-server.ts';
-import { candidatePort, ephemeralRange, freePorts, type PortRange } from '../../../src/bench/targets/ports.ts';
+import { candidatePorts, ephemeralRange, freePorts } from '../../../src/bench/targets/ports.ts';
 import { memberArguments, memberNames } from '../../../src/bench/targets/started-cluster.ts';
 import { chooseTargets, isOnThisHost } from '../../../src/bench/targets/targets.ts';
 import { fileNameOf } from '../../../src/bench/result/run-directory.ts';
@@ -22,49 +22,43 @@ afterEach(async () => {
 
 describe('ports', () => {
   it.each([
-    { range: { low: 32_768, high: 60_999 }, at: 0, port: 10_000 },
-    { range: { low: 32_768, high: 60_999 }, at: 0.999999, port: 65_535 },
-    { range: { low: 32_768, high: 60_999 }, at: 22_768 / (22_768 + 4_536), port: 61_000 },
-    { range: { low: 1_024, high: 60_999 }, at: 0, port: 61_000 },
-    { range: { low: 20_000, high: 65_535 }, at: 0.99999, port: 19_999 },
-    { range: { low: 1_024, high: 65_535 }, at: 0, port: 10_000 },
-  ])('at $at beside $range is $port', ({ range, at, port }) => expect(candidatePort(range, at)).toBe(port));
-
-  it('never lie where outgoing connections get theirs', () => {
-    const range = { low: 32_768, high: 60_999 };
-    for (let i = 0; i < 10_000; i++) {
-      const port = candidatePort(range, i / 10_000);
-      expect(port < range.low || port > range.high, String(port)).toBe(true);
-    }
+    { ephemeral: { low: 32_768, high: 60_999 }, ranges: '10000-29999 61000-65535' },
+    { ephemeral: { low: 49_152, high: 65_535 }, ranges: '10000-29999 32768-49151' },
+    { ephemeral: { low: 1_024, high: 60_999 }, ranges: '61000-65535' },
+    { ephemeral: { low: 20_000, high: 65_535 }, ranges: '10000-19999' },
+    { ephemeral: { low: 1_024, high: 65_535 }, ranges: '10000-29999 32768-65535' },
+  ])('avoid NodePorts and, if possible, the ephemeral range $ephemeral', ({ ephemeral, ranges }) => {
+    const ports = candidatePorts(ephemeral);
+    const starts = ports.filter((port, i) => ports[i - 1] !== port - 1);
+    const ends = ports.filter((port, i) => ports[i + 1] !== port + 1);
+    expect(starts.map((start, i) => `${start}-${ends[i]}`).join(' ')).toBe(ranges);
   });
 
-  it('are free, different, and another one when one is taken', async () => {
-    const range = await ephemeralRange();
-    const [taken, one, other] = [await listening(range), await listening(range), await listening(range)];
+  it('are free and distinct', async () => {
+    const [taken, one, other] = [await listening(), await listening(), await listening()];
     await Promise.all([one.close(), other.close()]);
     const draws = [taken.draw, one.draw, one.draw, other.draw];
-    const [client, peer] = await freePorts(2, () => draws.shift()!);
-    const ports = [candidatePort(range, one.draw), candidatePort(range, other.draw)];
-    expect([client, peer]).toEqual(ports.sort((a, b) => a - b));
+    expect(await freePorts(2, () => draws.shift()!)).toEqual([one.port, other.port].sort((a, b) => a - b));
     await taken.close();
   });
 
-  it('that are all taken are told', async () => {
-    const range = await ephemeralRange();
-    const taken = await listening(range);
+  it('cannot be found if all are taken', async () => {
+    const taken = await listening();
     await expect(freePorts(1, () => taken.draw)).rejects.toThrow(Failure);
     await taken.close();
   });
 
-  /** Somebody who listens on the port of a draw; on which one is left to chance, as others run such tests here too. */
-  async function listening(range: PortRange): Promise<{ readonly draw: number; close(): Promise<unknown> }> {
+  /** Listens on a random candidate, because other tests use these ports too. `draw` makes `freePorts` try that port. */
+  async function listening() {
+    const candidates = candidatePorts(await ephemeralRange());
     for (;;) {
       const draw = Math.random();
-      const server = createServer().listen(candidatePort(range, draw), '127.0.0.1');
+      const port = candidates[Math.floor(draw * candidates.length)]!;
+      const server = createServer().listen(port, '127.0.0.1');
       const isOurs = await new Promise((resolve) => {
         server.once('listening', () => resolve(true)).once('error', () => resolve(false));
       });
-      if (isOurs) return { draw, close: () => new Promise((resolve) => server.close(resolve)) };
+      if (isOurs) return { draw, port, close: () => new Promise((resolve) => server.close(resolve)) };
     }
   }
 });
