@@ -12,7 +12,8 @@ import { etcdKind } from '../../src/bench/targets/server-kind.ts';
 import { StartedCluster } from '../../src/bench/targets/started-cluster.ts';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { bench } from '../tools/bench.ts';
-import { type Etcd, freePort, startEtcd, startEtcdCluster } from '../tools/etcd.ts';
+import { type Etcd, startEtcd, startEtcdCluster } from '../tools/etcd.ts';
+import { freePort } from '../tools/ports.ts';
 import { signal } from './cluster.ts';
 
 interface Server {

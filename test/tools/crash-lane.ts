@@ -91,15 +91,13 @@ export class CrashLane {
       await client.close();
       if (count !== this.#keys) throw new Error(`${count} keys, ${this.#keys} were there before`);
     } finally {
-      await node.stop(false);
+      await node.stop();
     }
   }
 
-  /** On a new port each time, because another test may have taken the old one while the member was down. */
   async #start(): Promise<BenchNode> {
     const onOutput = (text: string): void => this.#waiting?.(text);
-    const data = this.#node === null ? {} : { dataDir: this.#node.dataDir };
-    this.#node = await startNode({ args, env, onOutput, ...data });
+    this.#node = this.#node === null ? await startNode({ args, env, onOutput }) : await this.#node.restart();
     return this.#node;
   }
 

@@ -1,13 +1,13 @@
 /**
- * Starts a real etcd in a fresh directory, on free loopback ports below the ephemeral range, without ETCD_* variables. It
- * tries other ports when one was taken meanwhile. Stopping removes the data.
+ * Starts a real etcd in a fresh directory, on free loopback ports, without ETCD_* variables. It tries other ports when one was
+ * taken meanwhile. Stopping removes the data.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerPorts } from '../../src/bench/targets/peer-proxies.ts';
-import { isFree } from '../../src/bench/targets/ports.ts';
+import { freePort } from './ports.ts';
 import { ServerProcess } from './server-process.ts';
 
 export interface EtcdOptions {
@@ -98,22 +98,6 @@ export async function resumeAndDrain(etcd: Etcd, revision: () => number | Promis
     if ((await revision()) === before) return;
   }
   throw new Error(`${etcd.name} still applies writes 30 s after it resumed`);
-}
-
-/** Ports that were returned before. Their owner may not listen yet. */
-const portsGiven = new Set<number>();
-/** Each worker has its own range, for the same reason; .ci/suites.mjs starts three. */
-const portsPerWorker = 4_000;
-const lowestPort = 20_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 3) * portsPerWorker;
-
-/** A loopback port that was free a moment ago, outside the range that outgoing connections take theirs from. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = lowestPort + Math.floor(Math.random() * portsPerWorker);
-    if (portsGiven.has(port) || !(await isFree(port))) continue;
-    portsGiven.add(port);
-    return port;
-  }
 }
 
 async function planMembers(size: number): Promise<Member[]> {

@@ -4,7 +4,7 @@ import { Client } from '../../src/client/client.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import type { User } from '../../src/client/token-source.ts';
 import { main } from './bench.ts';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { ServerProcess } from './server-process.ts';
 
 export interface StartedProxy {

@@ -1,7 +1,8 @@
 /** Starts several `bench node` that form one cluster, on free loopback ports, each in a fresh directory. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Maintenance } from '../../src/api/methods.ts';
-import { type EtcdOptions, freePort } from './etcd.ts';
+import type { EtcdOptions } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { cleanEnvironment } from './server-process.ts';
 import { clientOf } from './foreign-program.ts';
 import { startNode, type BenchNode } from './node.ts';

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { type Exit, ServerProcess } from './server-process.ts';
 
 export interface NodeOptions {
@@ -43,20 +43,9 @@ export interface BenchNode {
 
 export const mainFile = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
-const startAttempts = 3;
-
-/** Tries another port if the first was taken meanwhile: a `bench run` in another test picks ports from the same range. */
 export async function startNode(options: NodeOptions = {}): Promise<BenchNode> {
   const dataDir = options.dataDir ?? (await mkdtemp(join(tmpdir(), 'qb-node-')));
-  for (let attempt = 1; ; attempt++) {
-    const port = await freePort();
-    try {
-      return await launch(dataDir, port, options);
-    } catch (error) {
-      const isTaken = String(error).includes(`:${port}: bind: address already in use`);
-      if (!isTaken || attempt === startAttempts) throw error;
-    }
-  }
+  return launch(dataDir, await freePort(), options);
 }
 
 async function launch(dataDir: string, port: number, options: NodeOptions): Promise<BenchNode> {

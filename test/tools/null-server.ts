@@ -1,6 +1,6 @@
 /** Starts null-server-process.mjs, to measure a client. It runs from `build` (npm run build:modules). */
 import { fileURLToPath } from 'node:url';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { ServerProcess } from './server-process.ts';
 
 export interface NullServer {

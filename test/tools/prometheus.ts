@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { ServerProcess } from './server-process.ts';
 
 export interface Prometheus {

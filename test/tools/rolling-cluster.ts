@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import type { Release } from './releases.ts';
 import { ServerProcess } from './server-process.ts';
 

@@ -9,7 +9,7 @@
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePort } from './etcd.ts';
+import { freePort } from './ports.ts';
 import { etcd34, etcd35, etcd35Late, etcd36Late, etcd37, type Release } from './releases.ts';
 import { eventually, RollingCluster } from './rolling-cluster.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { verdictOn } from '../../checks/config-cases.ts';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { etcd34, etcd36 } from '../../tools/releases.ts';
 import { ServerProcess } from '../../tools/server-process.ts';
 

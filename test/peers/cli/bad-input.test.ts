@@ -4,7 +4,8 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { linesOf, main, root, start } from '../../tools/bench.ts';
 
 const s = join(root, 'workloads/s.yaml');

@@ -20,7 +20,7 @@ import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { cpuQuotaOf } from '../../../src/metrics/cpu-quota.ts';
 import { bench } from '../../tools/bench.ts';
 import { mountDisks } from '../../tools/disks.ts';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { startNodeCluster } from '../../tools/node-cluster.ts';
 import { startPrometheusWith } from '../../tools/prometheus.ts';
 

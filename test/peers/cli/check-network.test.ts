@@ -5,7 +5,8 @@ import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
 import { localHost } from '../../../src/collect/host.ts';
 import { probePeer } from '../../../src/collect/network/peer-probe.ts';
 import { ServerCalls } from '../../../src/collect/server-calls.ts';
-import { type Etcd, freePort, startEtcd } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { etcd34, etcd37 } from '../../tools/releases.ts';
 import { TcpProxy } from '../../tools/tcp-proxy.ts';
 

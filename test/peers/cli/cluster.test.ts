@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { resultsFolder, serversBelow, start } from '../../tools/bench.ts';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 
 /** Starts one, and waits until it says where its members are. */
 async function startCluster(tmp: string, ...flags: readonly string[]) {

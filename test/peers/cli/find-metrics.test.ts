@@ -14,7 +14,8 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, onlyRun, resultsFolder } from '../../tools/bench.ts';
-import { type Etcd, freePort, startEtcd } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { TcpProxy } from '../../tools/tcp-proxy.ts';
 import { etcd36, etcd37 } from '../../tools/releases.ts';
 

@@ -9,7 +9,8 @@ import { Prometheus as Client } from '../../../src/collect/prometheus/client.ts'
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { healthy } from '../../checks/cluster-cases.ts';
 import { bench } from '../../tools/bench.ts';
-import { type Etcd, freePort, startEtcd } from '../../tools/etcd.ts';
+import { type Etcd, startEtcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { type Prometheus, startPrometheusWith } from '../../tools/prometheus.ts';
 
 const [stepSeconds, steps] = [1_800, 7 * 24 * 2];

@@ -7,7 +7,7 @@ import { readResult } from '../../../src/bench/result/result-file.ts';
 import type { JsonSummary } from '../../../src/checks/verdicts/json-summary.ts';
 import { observations, parseExposition } from '../../../src/metrics/exposition.ts';
 import { bench, onlyRun, resultsFolder, start } from '../../tools/bench.ts';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { startPrometheus, type Prometheus } from '../../tools/prometheus.ts';
 
 const workload = `

@@ -13,7 +13,8 @@ import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { parseProcessCpuSeconds } from '../../../src/metrics/proc-texts.ts';
 import { bench, linesOf, root, start, type Started } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
-import { freePort, startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
+import { startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { type Prometheus, startPrometheusWith } from '../../tools/prometheus.ts';
 
 const patient = { timeout: 60_000, interval: 100 };

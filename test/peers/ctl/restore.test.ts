@@ -8,7 +8,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import { main } from '../../tools/bench.ts';
 import { cases } from '../../tools/cases.ts';
-import { freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 

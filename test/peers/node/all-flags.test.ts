@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { etcdFlags } from '../../../src/flags/flag-table.ts';
-import { freePort, startEtcd } from '../../tools/etcd.ts';
+import { startEtcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { startNode, type BenchNode } from '../../tools/node.ts';
 import { etcd37 } from '../../tools/releases.ts';
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { mainFile } from '../../tools/node.ts';
 import { cleanEnvironment, ServerProcess } from '../../tools/server-process.ts';
 

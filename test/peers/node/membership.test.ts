@@ -1,7 +1,7 @@
 /** A cluster grows from one member to two and shrinks again, with the commands that etcd's documentation gives. */
 import { execFileSync } from 'node:child_process';
 import { afterEach, expect, it } from 'vitest';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
 import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
 

@@ -1,7 +1,8 @@
 /** Plain HTTP: the same questions to Debian's etcd and to `bench node`, status, headers and body side by side. */
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort, startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { startEtcd, type Etcd } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { startNode, type BenchNode } from '../../tools/node.ts';
 
 let etcd: Etcd;

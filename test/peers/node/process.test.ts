@@ -10,7 +10,7 @@ import { utf8 } from '../../../src/base/bytes.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import { freePort } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { mainFile, startNode, type BenchNode } from '../../tools/node.ts';
 import { cleanEnvironment, ServerProcess } from '../../tools/server-process.ts';
 

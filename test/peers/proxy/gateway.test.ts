@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { bench, start, type Started } from '../../tools/bench.ts';
-import { type Etcd, freePort, startEtcdCluster } from '../../tools/etcd.ts';
+import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
+import { freePort } from '../../tools/ports.ts';
 import { etcd37 } from '../../tools/releases.ts';
 
 const execute = promisify(execFile);
