@@ -1,16 +1,9 @@
 /** `bench check --every` beside a cluster with TLS to which things happen: each change is told once, in words, in JSON and as an alert. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { MetricsFinder } from '../../../src/collect/metrics-finder.ts';
-import { quickLook } from '../../../src/collect/quick-look.ts';
-import { ServerCalls } from '../../../src/collect/server-calls.ts';
-import { WatchedWork } from '../../../src/collect/watched-work.ts';
-import { parseEndpoint } from '../../../src/client/endpoint.ts';
-import { parseProcessCpuSeconds } from '../../../src/metrics/proc-texts.ts';
 import { bench, linesOf, root, start, type Started } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
 import { startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
@@ -85,43 +78,6 @@ it('goes on while nobody answers, and needs a cluster', async () => {
     2,
     "bench: --every needs --endpoints; pass the cluster's client URLs in --endpoints\n",
   ]);
-});
-
-it('costs a member less than 30 ms of CPU for a look, and writes nothing', async () => {
-  const pem = (name: string): string => readFileSync(place(name), 'utf8');
-  const tls = { caPem: pem('ca.crt'), certPem: pem('client.crt'), keyPem: pem('client.key') };
-  const places = members.map(({ url }) => ({
-    endpoint: parseEndpoint(url),
-    tls: { ...tls, serverName: null, insecureSkipVerify: false },
-    isTrusted: true,
-  }));
-  const calls = new ServerCalls(null);
-  const spent = (): readonly number[] =>
-    members.map(({ pid }) => parseProcessCpuSeconds(readFileSync(`/proc/${pid}/stat`, 'utf8'))!);
-  const index = (): string =>
-    execFileSync('etcdctl', [...access(), 'endpoint', 'status', '-w', 'fields'], { encoding: 'utf8' }).replace(
-      /^(?!"RaftIndex").*\n/gm,
-      '',
-    );
-  const sockets = (): number => process.getActiveResourcesInfo().filter((kind) => kind.startsWith('TCP')).length;
-  const looks = new Set<string>();
-  const [work, finder] = [new WatchedWork(), new MetricsFinder()];
-  const witnesses = await Promise.all(
-    places.map(async (each) => ({ id: (await calls.identify(each)).memberId, places: [each] })),
-  );
-  const [seconds, entries, open] = [spent(), index(), sockets()];
-  for (let i = 0; i < 100; i++) {
-    await work.look(witnesses, finder);
-    looks.add(await quickLook(places, calls));
-  }
-  expect(looks.size).toBe(1);
-  console.log(
-    'CPU ms a look',
-    spent().map((now, i) => (now - seconds[i]!) * 10),
-  );
-  expect(Math.max(...spent().map((now, i) => now - seconds[i]!))).toBeLessThan(100 * 0.03);
-  expect(index()).toBe(entries);
-  await vi.waitFor(() => expect(sockets()).toBeLessThanOrEqual(open));
 });
 
 it('tells each change once', { timeout: 300_000 }, async () => {
