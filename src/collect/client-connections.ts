@@ -64,7 +64,13 @@ export async function connectionsTo(
   const sockets = all.filter(({ local, state }) => state === 'open' && ports.has(local.port));
   const pairs = new Set(sockets.map(({ local, remote }) => pairOf(remote, local)));
   const others = await otherEnds(host, pid, pairs, deadlineMs);
-  const connections = sockets.map((socket): Connection => {
+  // A local connection that closed during the search has no owner. It would count as another client, even if it was bench's own.
+  const unowned = sockets.filter(
+    (socket) => isFromThisHost(socket) && !others.has(pairOf(socket.remote, socket.local)),
+  );
+  const closed = await closedAmong(host, pid, unowned);
+  const remaining = sockets.filter((socket) => !closed.has(socket));
+  const connections = remaining.map((socket): Connection => {
     const pair = pairOf(socket.remote, socket.local);
     const { program = null, unreadBytes = 0 } = others.get(pair) ?? {};
     return {
@@ -74,6 +80,21 @@ export async function connectionsTo(
     };
   });
   return { connections, withoutBytes: bytes.missing };
+}
+
+function isLoopback(address: string): boolean {
+  return /^(127\.|::1$)/.test(address);
+}
+
+function isFromThisHost({ local, remote }: TcpSocket): boolean {
+  return isLoopback(remote.address) || remote.address === local.address;
+}
+
+async function closedAmong(host: Host, pid: number, sockets: readonly TcpSocket[]): Promise<ReadonlySet<TcpSocket>> {
+  if (sockets.length === 0) return new Set();
+  const open = (await tcpSockets(host, pid)).filter(({ state }) => state === 'open');
+  const pairs = new Set(open.map(({ local, remote }) => pairOf(local, remote)));
+  return new Set(sockets.filter(({ local, remote }) => !pairs.has(pairOf(local, remote))));
 }
 
 /** A machine with more containers than this has those of its Kubernetes' host among the first. */
@@ -104,7 +125,7 @@ async function otherEnds(
     if (nowMs() > deadlineMs) break;
     for (const socket of await tcpSockets(host, member)) {
       // Each namespace has a loopback address of its own.
-      const isReachable = space === own || !/^(127\.|::1$)/.test(socket.local.address);
+      const isReachable = space === own || !isLoopback(socket.local.address);
       if (isReachable && pairs.has(pairOf(socket.local, socket.remote))) sockets.set(socket.inode, socket);
     }
   }
