@@ -18,7 +18,7 @@ it.runIf(process.platform === 'linux')(
     });
     await Promise.all([once(lasting, 'connect'), once(brief, 'connect')]);
     // The search for owners begins with a listing of the processes.
-    const list = async (path: string): Promise<string[]> => {
+    const list = async (path: string): Promise<readonly string[]> => {
       if (!brief.destroyed) await once(brief.end(), 'close');
       return localHost.files.list(path);
     };
