@@ -51,6 +51,26 @@ describe('the cause', () => {
     ]);
   });
 
+  describe('of a silence of half a second, during which a scrape is late', () => {
+    const silence = { endpoint: 'http://a:2379', connections: 2, words: '', fromMs: 8_700, toMs: 9_250 };
+    const causesWith = (fsyncMsIn: (second: number) => number) =>
+      judged({
+        late: [8, 9],
+        waitMs: 550,
+        phase: { connections: [{ ...silence, kind: 'silent' }] },
+        member: (second, url) =>
+          url === silence.endpoint ? { walFsyncP99Ms: fsyncMsIn(second), ...(second === 8 && { atMs: 9_200 }) } : {},
+      }).causes.map(({ id }) => id);
+
+    it.each([7, 8])('is the disk, if WAL fsyncs are slow from second %i on', (first) => {
+      expect(causesWith((second) => (second >= first && second < 10 ? 300 : 2))).toEqual(['wal-fsync-latency']);
+    });
+
+    it('is the member, if it was paused during a single fsync', () => {
+      expect(causesWith((second) => (second === 8 ? 550 : 2))).toEqual(['member-silent']);
+    });
+  });
+
   it('differs for failed and for late requests', () => {
     const failures = [{ message: 'etcdserver: request is too large', code: 'InvalidArgument' }];
     const { causes } = judged({ failures, late, member: during(7, 10)({ walFsyncP99Ms: 600 }) });

@@ -2,7 +2,7 @@
  * Finds out when members were down, from the connections of the load and from failed scrapes. A member that answers
  * scrapes but no requests is not down: it waits for a leader, a quorum or its disk.
  */
-import type { RoundResult, ServerSeries } from '../../bench/result/result.ts';
+import type { RoundResult, ServerSample, ServerSeries } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import { samplesOf, type Span, whenWords } from './span.ts';
 
@@ -103,7 +103,7 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
   const isWithin = ({ atMs }: Timed): boolean => atMs > fromMs + scrapeMarginMs && atMs < toMs - scrapeMarginMs;
   const noneDue = samples.some(isWithin) || !round.host.samples.some(isWithin);
-  const isMissed = !noneDue || skippedScrape(samples, round.host.samples, seen);
+  const isMissed = (!noneDue && !waitedForDisk(samples, seen)) || skippedScrape(samples, round.host.samples, seen);
   if (isMissed || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
   return signs.some(({ kind }) => kind === 'lost') ? { ...seen, kind: 'cut' } : null;
 }
@@ -112,6 +112,23 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
 function isSilence(signs: readonly Sign[]): boolean {
   const silentMs = signs.find(({ kind }) => kind === 'silent')?.fromMs ?? Infinity;
   return signs.every(({ kind, fromMs }) => kind === 'silent' || fromMs - silentMs >= givenUpAfterMs);
+}
+
+/** The fsync in progress, the request's own, and one more for scheduling delays. */
+const syncsPerSilence = 3;
+/** Covers at least two scrapes on each side. */
+const nearbyMs = 2_200;
+
+/**
+ * Whether slow WAL fsyncs account for the silence, so that a late scrape proves nothing. A pause also prolongs an fsync, but only
+ * the one that it interrupts, so the slowest sample is left out.
+ */
+function waitedForDisk(samples: readonly ServerSample[], { fromMs, toMs }: Span): boolean {
+  const [, fsyncMs = 0] = samples
+    .filter(({ atMs }) => atMs > fromMs - nearbyMs && atMs < toMs + nearbyMs)
+    .map(({ walFsyncP99Ms }) => walFsyncP99Ms ?? 0)
+    .sort((a, b) => b - a);
+  return toMs - fromMs <= syncsPerSilence * fsyncMs;
 }
 
 /** Two intervals of one second, less the jitter of the timer. */
