@@ -1,7 +1,9 @@
 /** Disks, limits and loads that keep a cluster from answering in time, while all members are there. */
 import { execFileSync } from 'node:child_process';
-import { KV } from '../../src/api/methods.ts';
+import { expect } from 'vitest';
+import { KV, Maintenance } from '../../src/api/methods.ts';
 import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
+import { eventually } from '../tools/node-cluster.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 
@@ -90,17 +92,25 @@ table('one member with users', () => Cluster.open(1), [
   },
 ]);
 
-table('one member with a small quota', () => Cluster.open(1, ['--quota-backend-bytes=16777216']), [
+const smallQuota = ['--quota-backend-bytes=16777216', '--max-request-bytes=10485760'];
+
+table('one member with a small quota', () => Cluster.open(1, smallQuota), [
   {
-    what: 'somebody else fills the database',
+    what: 'somebody else exceeds the quota',
     cause: ['space-quota'],
     run: (cluster) =>
       cluster.run([], () =>
         cluster.call(async (client) => {
-          const value = Buffer.alloc(1_000_000);
-          for (let i = 0; i < 20; i++) {
-            await client.unary(KV.Put, { key: Buffer.from(`fill${i}`), value }).catch(() => null);
-          }
+          // Two large values: with many small ones, bench may see the database fill up and stop before the alarm.
+          const value = Buffer.alloc(9_000_000);
+          await client.unary(KV.Put, { key: Buffer.from('first'), value });
+          // etcd checks the quota against the size at the last backend commit.
+          await eventually('the commit', async () => {
+            const { dbSize } = await client.unary(Maintenance.Status, {});
+            return dbSize > value.length || null;
+          });
+          const second = client.unary(KV.Put, { key: Buffer.from('second'), value });
+          await expect(second).rejects.toThrow('database space exceeded');
         }),
       ),
   },
