@@ -88,8 +88,8 @@ it('a refused client is in the log in the words of etcd', async () => {
   const real = await eventually('the lines of etcd', () =>
     linesOf(etcd.log()).length < 2 ? null : linesOf(etcd.log()),
   );
-  await eventually('our lines', () => linesOf(node.log()).length >= 2 || null);
-  expect(linesOf(node.log())).toEqual(expect.arrayContaining([...real]));
+  // The log already has the refusals of earlier tests, so counting its lines would not wait for these two.
+  await expect.poll(() => linesOf(node.log()), { timeout: 10_000 }).toEqual(expect.arrayContaining([...real]));
   await etcd.stop();
 });
 
