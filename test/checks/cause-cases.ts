@@ -147,6 +147,16 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     cause: 'host-cpu',
   },
   { what: 'a full host', scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }) }, cause: 'host-cpu' },
+  {
+    what: 'a full host, and fsyncs that take longer than CPU waits explain',
+    scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }), member: during(7, 10)({ walFsyncP99Ms: 250 }) },
+    cause: 'wal-fsync-latency',
+  },
+  {
+    what: 'a full host, and fsyncs that wait for a core',
+    scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }), member: during(7, 10)({ walFsyncP99Ms: 60 }) },
+    cause: 'host-cpu',
+  },
   { what: 'a full host, but far too long', scene: { late, host: during(7, 10)({ cpuFraction: 1 }) }, cause: null },
   { what: 'a host that is always full', scene: { ...short, host: () => ({ cpuFraction: 1 }) }, cause: null },
   {

@@ -85,6 +85,23 @@ const blames = [
   { who: 'program', verdict: 'INCONCLUSIVE', cause: 'other-programs' },
 ] as const;
 
+it.each([
+  { stallMs: 40, crowdedSecond: 8, cause: 'other-programs' },
+  { stallMs: 40, crowdedSecond: 15, cause: 'generator-stopped' },
+  { stallMs: 600, crowdedSecond: 8, cause: 'generator-stopped' },
+])(
+  'a stall of $stallMs ms in second 8, with other programs on all CPUs in second $crowdedSecond: $cause',
+  ({ stallMs, crowdedSecond, cause }) => {
+    const result = loadOn({ pauses: [['generator', 8_400, stallMs]] }, { maxLatencyMs: 20 });
+    const [round] = result.rounds;
+    const samples = round!.host.samples.map((sample, second) =>
+      second === crowdedSecond ? { ...sample, cpuFraction: 1, otherCores: 1.8, fullFraction: 1 } : sample,
+    );
+    const rounds = [{ ...round!, host: { ...round!.host, samples } }];
+    expect(judgeRun({ ...result, rounds }).targets[0]).toMatchObject({ verdict: 'INVALID', causes: [{ id: cause }] });
+  },
+);
+
 describe.each(blames)('a pause of $who', ({ who, verdict, cause }) => {
   const pause: Pause = [who, 8_400, 1_500];
 

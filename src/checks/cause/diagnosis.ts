@@ -32,7 +32,7 @@ import {
 } from './load-suspects.ts';
 import { memberSuspects, networkStalls } from './member-suspects.ts';
 import { refusalSuspects } from './refusals.ts';
-import { fullHost, slowDisk, standstill, stolenCpu } from './resource-suspects.ts';
+import { fullHost, slowDisk, slowLocalWal, standstill, stolenCpu } from './resource-suspects.ts';
 import { joined, sharedMs, whenWords } from '../run/span.ts';
 import type { CauseContext, Suspect } from './suspect.ts';
 import { type Breach, clientsWereBusy, countOf, lateSeconds, type Trouble, troubleOf } from './trouble.ts';
@@ -54,6 +54,7 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   memberSuspects,
   slowCompaction,
   slowNetwork,
+  slowLocalWal,
   (context) => fullHost(context),
   slowDisk,
   slowMember,

@@ -10,7 +10,17 @@ import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { describePeriod, joined, phasesOf, secondMs, slotOf, type Span, whenWords, withSpans } from '../run/span.ts';
+import {
+  describePeriod,
+  joined,
+  overlaps,
+  phasesOf,
+  secondMs,
+  slotOf,
+  type Span,
+  whenWords,
+  withSpans,
+} from '../run/span.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
 import type { Load } from './trouble.ts';
 
@@ -45,6 +55,16 @@ export function neighbours({ rounds, target, environment }: LoadOnHost): readonl
       return { ...time, round: round.round, id: 'other-programs' };
     }),
   ]);
+}
+
+/** On a saturated host each step of a request waits for a core. In total that takes tens of milliseconds, not seconds. */
+export const fullHostWaitMs = 150;
+
+/** The times at which other processes filled the CPUs, if they account for most of these stalls of the generator. */
+export function crowdingBehind(stops: readonly Hindrance[], load: LoadOnHost): readonly Hindrance[] {
+  const crowded = neighbours(load).filter(({ id }) => id === 'other-programs');
+  const explained = stops.filter((stop) => stop.share * secondMs <= fullHostWaitMs && overlaps(stop, crowded));
+  return totalMs(explained) > totalMs(stops) / 2 ? crowded : [];
 }
 
 /** A server with a fifth of its time to spare catches up by so much in a second. */

@@ -9,7 +9,7 @@ import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
 import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { describePeriod, overlaps, samplesOf, secondMs, sharedMs, type Span, withSpans } from '../run/span.ts';
-import { stoppedRemedy } from './hindrances.ts';
+import { fullHostWaitMs, stoppedRemedy } from './hindrances.ts';
 import { type CauseContext, shortage, type Shortage, type Suspect } from './suspect.ts';
 import { generatorDelays } from './trouble.ts';
 
@@ -31,9 +31,6 @@ export function standstill(context: CauseContext): readonly Suspect[] {
 function generatorStalls({ rounds }: CauseContext): readonly Shortage[] {
   return generatorDelays(rounds).map(([{ stoodStillMs }, span]) => ({ ...span, waitMs: stoodStillMs }));
 }
-
-/** On a saturated host each step of a request waits for a core. In total that takes tens of milliseconds, not seconds. */
-const fullHostWaitMs = 150;
 
 export function stolenCpu(context: CauseContext): readonly Suspect[] {
   const { cpuCount } = context.environment;
@@ -86,6 +83,11 @@ export function slowDisk(context: CauseContext): readonly Suspect[] {
   return context.target.endpoints.flatMap((endpoint) =>
     diskFigures.flatMap((figure) => slowWrites(context, endpoint, figure)),
   );
+}
+
+/** On the server's own host, slow WAL fsyncs outrank saturated CPUs, because `slowWrites` leaves out those that CPU waits explain. */
+export function slowLocalWal(context: CauseContext): readonly Suspect[] {
+  return context.target.sharesHost ? slowDisk(context).filter(({ id }) => id === 'wal-fsync-latency') : [];
 }
 
 function slowWrites(context: CauseContext, endpoint: string, { rule, what, field }: DiskFigure): readonly Suspect[] {

@@ -4,7 +4,7 @@
  */
 import { diagnose, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { isExcused } from '../cause/excuse.ts';
-import { generatorStops, type Hindrance, hindranceCause, neighbours } from '../cause/hindrances.ts';
+import { crowdingBehind, generatorStops, type Hindrance, hindranceCause, neighbours } from '../cause/hindrances.ts';
 import { lateWords, ranLate } from '../run/generator-checks.ts';
 import { areShortages, spoiltByOthers } from '../run/other-programs.ts';
 import type { RunEvidence } from '../run/run-check.ts';
@@ -30,7 +30,7 @@ export function blameFor(failed: readonly Broken[], evidence: RunEvidence): Blam
   if (unexcused.length === 0) return generatorStalled(failed, evidence, stops);
   if (ranLate(summary) && rejected.length === 0) {
     const before = text.blame.sentLate({ lateness: lateWords(summary) });
-    return { verdict: 'INVALID', blamed: [], before, ...diagnoseGenerator(evidence) };
+    return { verdict: 'INVALID', blamed: [], before, ...tracedToOthers(diagnoseGenerator(evidence), evidence) };
   }
   const blamed = ranLate(summary) ? rejected : unexcused;
   // In a drill the events are the cause.
@@ -43,13 +43,20 @@ function sentLate(failed: readonly Broken[], evidence: RunEvidence): Blame {
   const words = failed.every(({ id }) => id.startsWith('event-'))
     ? { before: text.blame.eventsReadLate }
     : { after: text.blame.onlySentLate({ failed: failed.length }) };
-  return { verdict: 'INVALID', blamed: [], ...words, ...diagnoseGenerator(evidence) };
+  return { verdict: 'INVALID', blamed: [], ...words, ...tracedToOthers(diagnoseGenerator(evidence), evidence) };
 }
 
 function generatorStalled(failed: readonly Broken[], evidence: RunEvidence, stops: readonly Hindrance[]): Blame {
   const found = diagnoseGenerator(evidence);
-  const diagnosis = found.causes.length > 0 ? found : because(stops, evidence);
+  const diagnosis = tracedToOthers(found.causes.length > 0 ? found : because(stops, evidence), evidence);
   return { verdict: 'INVALID', blamed: [], after: text.blame.mayBeMet({ failed: failed.length }), ...diagnosis };
+}
+
+/** Short stalls of the generator are only a symptom if other processes had its core. */
+function tracedToOthers(diagnosis: Diagnosis, evidence: RunEvidence): Diagnosis {
+  if (diagnosis.causes[0]?.id !== 'generator-stopped') return diagnosis;
+  const crowding = crowdingBehind(generatorStops(evidence), evidence);
+  return crowding.length === 0 ? diagnosis : because(crowding, evidence);
 }
 
 function blameUnderContention(failed: readonly Broken[], evidence: RunEvidence, stops: readonly Hindrance[]): Blame {
