@@ -157,6 +157,16 @@ export const lateCases: readonly { what: string; scene: Scene; cause: string | n
     scene: { ...short, host: during(7, 10)({ cpuFraction: 1 }), member: during(7, 10)({ walFsyncP99Ms: 60 }) },
     cause: 'host-cpu',
   },
+  {
+    what: 'a full host, and moderately slow fsyncs in the second before',
+    scene: {
+      ...short,
+      late: [8, 9],
+      host: during(8, 9)({ cpuFraction: 1 }),
+      member: during(7, 8)({ walFsyncP99Ms: 53 }),
+    },
+    cause: 'host-cpu',
+  },
   { what: 'a full host, but far too long', scene: { late, host: during(7, 10)({ cpuFraction: 1 }) }, cause: null },
   { what: 'a host that is always full', scene: { ...short, host: () => ({ cpuFraction: 1 }) }, cause: null },
   {

@@ -78,19 +78,22 @@ function measuredSamples<T extends { readonly atMs: number }>(round: RoundResult
 /** A write waits for the current fsync and then for its own, and the same again on a follower. */
 const syncsPerWrite = 4;
 
-export function slowDisk(context: CauseContext): readonly Suspect[] {
+/** `minMs`: shorter fsyncs and commits are ignored, even if they are above etcd's recommendation. */
+export function slowDisk(context: CauseContext, minMs = 0): readonly Suspect[] {
   if (volatileStorage(context.target) !== null) return [];
   return context.target.endpoints.flatMap((endpoint) =>
-    diskFigures.flatMap((figure) => slowWrites(context, endpoint, figure)),
+    diskFigures.flatMap((figure) => slowWrites(context, endpoint, figure, minMs)),
   );
 }
 
-/** On the server's own host, slow WAL fsyncs outrank saturated CPUs, because `slowWrites` leaves out those that CPU waits explain. */
+/** WAL fsyncs on the server's own host that took longer than any wait for a core. Only these outrank saturated CPUs. */
 export function slowLocalWal(context: CauseContext): readonly Suspect[] {
-  return context.target.sharesHost ? slowDisk(context).filter(({ id }) => id === 'wal-fsync-latency') : [];
+  if (!context.target.sharesHost) return [];
+  return slowDisk(context, fullHostWaitMs).filter(({ id }) => id === 'wal-fsync-latency');
 }
 
-function slowWrites(context: CauseContext, endpoint: string, { rule, what, field }: DiskFigure): readonly Suspect[] {
+function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure, minMs: number): readonly Suspect[] {
+  const { rule, what, field } = figure;
   const { rounds, target } = context;
   const limitMs = rule.limits.ms;
   // On a saturated host an fsync also waits for a core.
@@ -100,7 +103,7 @@ function slowWrites(context: CauseContext, endpoint: string, { rule, what, field
     return measuredSamples(round, samplesOf(round, endpoint)).flatMap(([sample, since]) => {
       ms = sample[field] ?? ms; // no new value: the last fsync may still be in progress
       const span = { ...since, fromMs: since.fromMs - ms / 2, waitMs: syncsPerWrite * ms }; // it is counted when it ends
-      return ms <= limitMs || (ms < fullHostWaitMs && overlaps(span, saturated)) ? [] : span;
+      return ms <= limitMs || ms < (overlaps(span, saturated) ? fullHostWaitMs : minMs) ? [] : span;
     });
   });
   const member = target.endpoints.length === 1 ? null : endpoint;
