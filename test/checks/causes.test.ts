@@ -52,22 +52,38 @@ describe('the cause', () => {
   });
 
   describe('of a silence of half a second, during which a scrape is late', () => {
-    const silence = { endpoint: 'http://a:2379', connections: 2, words: '', fromMs: 8_700, toMs: 9_250 };
-    const causesWith = (fsyncMsIn: (second: number) => number) =>
+    const [leader, follower, otherFollower] = ['http://a:2379', 'http://b:2379', 'http://c:2379'];
+    const silence = { connections: 2, words: '', fromMs: 8_700, toMs: 9_250 };
+    const causesWith = (disk: (second: number) => object, { silent = leader, slow = leader } = {}) =>
       judged({
         late: [8, 9],
         waitMs: 550,
-        phase: { connections: [{ ...silence, kind: 'silent' }] },
-        member: (second, url) =>
-          url === silence.endpoint ? { walFsyncP99Ms: fsyncMsIn(second), ...(second === 8 && { atMs: 9_200 }) } : {},
+        phase: { connections: [{ ...silence, endpoint: silent, kind: 'silent' }] },
+        member: (second, url) => ({
+          ...(url === slow && disk(second)),
+          ...(url === silent && second === 8 && { atMs: 9_200 }),
+        }),
       }).causes.map(({ id }) => id);
+    const slowFsyncs = during(7, 10)({ walFsyncP99Ms: 300 });
 
     it.each([7, 8])('is the disk, if WAL fsyncs are slow from second %i on', (first) => {
-      expect(causesWith((second) => (second >= first && second < 10 ? 300 : 2))).toEqual(['wal-fsync-latency']);
+      expect(causesWith(during(first, 10)({ walFsyncP99Ms: 300 }))).toEqual(['wal-fsync-latency']);
     });
 
-    it('is the member, if it was paused during a single fsync', () => {
-      expect(causesWith((second) => (second === 8 ? 550 : 2))).toEqual(['member-silent']);
+    it('is the disk, if backend commits are slow', () => {
+      expect(causesWith(during(7, 10)({ backendCommitP99Ms: 600 }))).toEqual(['backend-commit-latency']);
+    });
+
+    it("is the leader's disk, if a follower waits for it", () => {
+      expect(causesWith(slowFsyncs, { silent: follower })).toEqual(['wal-fsync-latency']);
+    });
+
+    it('is the member, if only another follower has a slow disk', () => {
+      expect(causesWith(slowFsyncs, { slow: otherFollower })).toEqual(['member-silent']);
+    });
+
+    it('is the member, if it was paused during a single fsync and a single commit', () => {
+      expect(causesWith(during(8, 9)({ walFsyncP99Ms: 550, backendCommitP99Ms: 550 }))).toEqual(['member-silent']);
     });
   });
 

@@ -103,7 +103,7 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
   const isWithin = ({ atMs }: Timed): boolean => atMs > fromMs + scrapeMarginMs && atMs < toMs - scrapeMarginMs;
   const noneDue = samples.some(isWithin) || !round.host.samples.some(isWithin);
-  const isMissed = (!noneDue && !waitedForDisk(samples, seen)) || skippedScrape(samples, round.host.samples, seen);
+  const isMissed = (!noneDue && !waitedForDisk(round, seen)) || skippedScrape(samples, round.host.samples, seen);
   if (isMissed || signs.some((sign) => sign.of === 'scrape')) return { ...seen, kind: 'silent' };
   return signs.some(({ kind }) => kind === 'lost') ? { ...seen, kind: 'cut' } : null;
 }
@@ -114,21 +114,26 @@ function isSilence(signs: readonly Sign[]): boolean {
   return signs.every(({ kind, fromMs }) => kind === 'silent' || fromMs - silentMs >= givenUpAfterMs);
 }
 
-/** The fsync in progress, the request's own, and one more for scheduling delays. */
-const syncsPerSilence = 3;
+/** The write in progress, the request's own, and one more for scheduling delays. */
+const writesPerSilence = 3;
 /** Covers at least two scrapes on each side. */
 const nearbyMs = 2_200;
 
-/**
- * Whether slow WAL fsyncs account for the silence, so that a late scrape proves nothing. A pause also prolongs an fsync, but only
- * the one that it interrupts, so the slowest sample is left out.
- */
-function waitedForDisk(samples: readonly ServerSample[], { fromMs, toMs }: Span): boolean {
-  const [, fsyncMs = 0] = samples
-    .filter(({ atMs }) => atMs > fromMs - nearbyMs && atMs < toMs + nearbyMs)
-    .map(({ walFsyncP99Ms }) => walFsyncP99Ms ?? 0)
+/** Whether a slow disk accounts for the silence, so that a late scrape proves nothing. A follower also waits for the leader's disk. */
+function waitedForDisk({ server }: RoundResult, { endpoint, fromMs, toMs }: Omit<Outage, 'kind'>): boolean {
+  return server.series.some((series) => {
+    const nearby = series.samples.filter(({ atMs }) => atMs > fromMs - nearbyMs && atMs < toMs + nearbyMs);
+    const isAwaited = series.endpoint === endpoint || nearby.some(({ isLeader }) => isLeader === true);
+    return isAwaited && toMs - fromMs <= writesPerSilence * typicalWriteMs(nearby);
+  });
+}
+
+/** A pause also prolongs an fsync or a commit, but only the one that it interrupts, so the slowest sample is left out. */
+function typicalWriteMs(samples: readonly ServerSample[]): number {
+  const [, secondSlowestMs = 0] = samples
+    .map(({ walFsyncP99Ms, backendCommitP99Ms }) => Math.max(walFsyncP99Ms ?? 0, backendCommitP99Ms ?? 0))
     .sort((a, b) => b - a);
-  return toMs - fromMs <= syncsPerSilence * fsyncMs;
+  return secondSlowestMs;
 }
 
 /** Two intervals of one second, less the jitter of the timer. */
