@@ -114,6 +114,20 @@ describe('the cause', () => {
     expect(documentOf({ ...result, rounds }).targets[0]!.causes).toMatchObject([{ id: 'member-silent' }]);
   });
 
+  it.each([
+    { what: 'the next scrape finds a new process', newFromSecond: 10, cause: 'member-restarted' },
+    { what: 'the old process answers one more scrape', newFromSecond: 11, cause: 'member-restarted' },
+    { what: 'the process is replaced much later', newFromSecond: 18, cause: 'member-cut' },
+  ])('of closed connections is $cause if $what', ({ newFromSecond, cause }) => {
+    const endpoint = 'http://b:2379';
+    const { causes } = judged({
+      failures: [{ message: 'connection closed by the peer', count: 2 }],
+      phase: { connections: [{ endpoint, kind: 'lost', words: '', connections: 2, fromMs: 10_950, toMs: 10_955 }] },
+      member: (second, url) => ({ startedAtSeconds: url === endpoint && second >= newFromSecond ? 2_000 : 1_000 }),
+    });
+    expect(causes).toMatchObject([{ id: cause, member: endpoint }]);
+  });
+
   it('is unknown when nothing explains it, and says what was ruled out', () => {
     const { parts, causes } = judged({ late });
     expect(causes).toEqual([]);

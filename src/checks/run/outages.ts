@@ -97,8 +97,10 @@ function outageOf(signs: readonly Sign[], round: RoundResult, endpoint: string):
     const refused = signs.some(({ kind }) => kind === 'refused');
     return { ...seen, kind: silent ? 'silent' : samples.length > 0 || refused ? 'down' : 'cut' };
   }
-  if (before !== undefined && before.startedAtSeconds !== after.startedAtSeconds)
-    return { ...seen, toMs: after.atMs, kind: 'restarted' };
+  // etcd closes its client connections first when it shuts down, so the old process can still answer the next scrape.
+  const later = [after, ...samples.filter(({ atMs }) => atMs > after.atMs && atMs <= toMs + signGapMs)];
+  const restarted = before && later.find(({ startedAtSeconds }) => startedAtSeconds !== before.startedAtSeconds);
+  if (restarted !== undefined) return { ...seen, toMs: restarted.atMs, kind: 'restarted' };
   if (!silent) return { ...seen, kind: 'cut' };
   // A short outage may have no failed scrape. The host samples of bench show whether a scrape was due in this time.
   const isWithin = ({ atMs }: Timed): boolean => atMs > fromMs + scrapeMarginMs && atMs < toMs - scrapeMarginMs;
