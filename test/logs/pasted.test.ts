@@ -367,6 +367,25 @@ it('keeps full quotas apart, with their sum', async () => {
   expect(exitCode).toBe(0);
 });
 
+describe('a leader that is deposed in the millisecond of its election', () => {
+  const other = '2a0965170762fd09';
+  const deposed = [
+    zap(10, `raft.node: ${peer} elected leader ${peer} at term 9`),
+    zap(10, `raft.node: ${peer} lost leader ${peer} at term 11`),
+    zap(14, `raft.node: ${peer} elected leader ${other} at term 14`),
+  ];
+
+  it('leaves the cluster without a leader until the next election', async () => {
+    const { outages } = await judged([zap(1, `raft.node: ${peer} elected leader ${other} at term 8`), ...deposed]);
+    expect(outages.at(-1)).toMatchObject({ from: '2025-03-04T10:00:10.000Z', seconds: 4, isAtLeast: false });
+  });
+
+  it('does not show when the outage began, if it is the first leader in the log', async () => {
+    const { outages } = await judged([zap(1, 'starting an etcd server', { name: 'infra1' }), ...deposed]);
+    expect(outages).toMatchObject([{ seconds: 4, isAtLeast: true }]);
+  });
+});
+
 it('says that an only member is restored from its own database, after a copy, and one of several is replaced', async () => {
   const leads = `raft.node: ${peer} elected leader ${peer} at term 2`;
   const voters = (ids: string): string => zap(1, `${peer} switched to configuration voters=(${ids})`);

@@ -31,6 +31,8 @@ interface Departure {
   readonly fromMs: number;
   /** The next leader that it hears of after this ends the absence. */
   readonly toldMs: number;
+  /** Leaders of earlier terms do not end it, even if their election has the same timestamp. */
+  readonly term?: number | undefined;
   readonly isPlanned: boolean;
   readonly isCut: boolean;
   /** It ran, and heard nothing of the leader. */
@@ -47,7 +49,7 @@ export function absencesOf(member: MemberLog, votes: Votes): readonly Absence[] 
   const absences: Absence[] = [];
   let lastMs = -Infinity;
   for (const departure of departuresOf(member, own, votes)) {
-    const next = heard[indexFrom(heard, departure.toldMs)];
+    const next = nextLeaderHeard(heard, departure);
     const heirMs = isRemoved ? (votes.reigns[indexFrom(votes.reigns, departure.fromMs)]?.fromMs ?? 0) : votes.toMs;
     const toMs = next?.fromMs ?? heirMs;
     const fromMs = Math.max(departure.fromMs, lastMs);
@@ -60,12 +62,20 @@ export function absencesOf(member: MemberLog, votes: Votes): readonly Absence[] 
   return [...absences, ...stallsOf(member, own, votes)];
 }
 
+function nextLeaderHeard(heard: readonly Told[], { toldMs, term = 0 }: Departure): Told | undefined {
+  const isEarlier = ({ fromMs, facts }: Told): boolean => fromMs === toldMs && (facts.term ?? term) < term;
+  let at = indexFrom(heard, toldMs);
+  while (at < heard.length && isEarlier(heard[at]!)) at++;
+  return heard[at];
+}
+
 function departuresOf(member: MemberLog, own: readonly Told[], votes: Votes): readonly Departure[] {
   const losses = own
     .filter(({ kind }) => kind === 'lost-leader')
     .map((loss) => ({
       fromMs: lossMs(loss, own, votes),
       toldMs: loss.fromMs,
+      term: loss.facts.term,
       isPlanned: false,
       isCut: false,
       isLoss: true,
@@ -89,7 +99,9 @@ function lossMs({ by, fromMs, facts }: Told, own: readonly Told[], { electionMs,
     if ((kind === 'peer-lost' || kind === 'peer-inactive') && !broken.has(other.peer)) broken.set(other.peer, atMs);
   }
   const lostMs = facts.peer === by.id ? [...broken.values()][votersLost(voters) - 1] : broken.get(facts.peer);
-  const reign = reigns[indexFrom(reigns, fromMs) - 1];
+  // A member with a higher term can depose a leader in the same millisecond in which it was elected.
+  const deposed = between(reigns, fromMs, fromMs + 1).findLast(({ term }) => term < (facts.term ?? 0));
+  const reign = deposed ?? reigns[indexFrom(reigns, fromMs) - 1];
   const ledMs = reign !== undefined && reign.leader === facts.peer ? reign.fromMs : -Infinity;
   return Math.max(ledMs, lostMs ?? fromMs - 1.5 * electionMs);
 }

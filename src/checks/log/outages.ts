@@ -33,12 +33,13 @@ export function outagesOf(votes: Votes): readonly Outage[] {
   );
   const lastMs = votes.reigns.at(-1)?.fromMs ?? -Infinity;
   const isOpen = (toMs: number): boolean => toMs >= votes.toMs && lastMs < toMs;
-  const beginMs = Math.min(...begins);
+  // Up to this time, nothing shows that writes succeeded. That includes a first leader that was lost at once.
+  const unprovenMs = Math.max(Math.min(...begins) + votes.electionMs, firstMs);
   return [...known, ...unseenLosses(known, votes)]
     .sort((a, b) => a.fromMs - b.fromMs)
     .map(({ fromMs, toMs, isPlanned, isCut }) => ({
       ...{ fromMs, toMs: isOpen(toMs) ? null : toMs, isPlanned },
-      isAtLeast: isCut || isOpen(toMs) || fromMs <= beginMs + votes.electionMs,
+      isAtLeast: isCut || isOpen(toMs) || fromMs <= unprovenMs,
       lost: leaderAt(votes.reigns, fromMs),
     }));
 }
