@@ -73,15 +73,15 @@ export class Cluster {
     this.#user = ['--user=root:secret'];
   }
 
-  idOf({ url }: Etcd): string {
-    return this.ctl('member', 'list')
-      .split('\n')
-      .find((line) => line.includes(url))!
-      .split(',')[0]!;
+  /** Uses the API, because starting etcdctl takes much longer than the transfer. */
+  async moveLeader(): Promise<void> {
+    const [leader, follower] = await this.byRole();
+    const { header } = await this.call((client) => client.unary(Maintenance.Status, {}), [follower!.url]);
+    await this.call((client) => client.unary(Maintenance.MoveLeader, { targetID: header!.member_id }), [leader.url]);
   }
 
-  async call<T>(use: (client: Client) => Promise<T>): Promise<T> {
-    const endpoints = this.urls.map((url) => parseEndpoint(url));
+  async call<T>(use: (client: Client) => Promise<T>, urls = this.urls): Promise<T> {
+    const endpoints = urls.map((url) => parseEndpoint(url));
     const client = new Client({ endpoints, channel: defaultChannelSettings, user: null, timeoutMs: 5_000 });
     return use(client).finally(() => client.close());
   }

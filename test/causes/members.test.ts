@@ -1,5 +1,4 @@
 /** Members of a cluster that fail, and networks that do. */
-import { execFileSync } from 'node:child_process';
 import { expect } from 'vitest';
 import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
@@ -66,11 +65,8 @@ table('three members', () => Cluster.open(3), [
     cause: ['leader-changes'],
     run: (cluster) =>
       cluster.run(['--set', 'thresholds.maxLatency=50ms'], async () => {
-        // On a quick machine one move passes between two puts.
-        for (let moves = 0; moves < 8; moves++) {
-          const [leader, follower] = await cluster.byRole();
-          execFileSync('etcdctl', [`--endpoints=${leader.url}`, 'move-leader', cluster.idOf(follower!)]);
-        }
+        // A transfer harms only the puts that arrive during its few milliseconds, and eight in a row can miss them all.
+        for (let transfers = 0; transfers < 30; transfers++) await cluster.moveLeader();
       }),
   },
   {
