@@ -17,7 +17,7 @@ checkout=$(realpath "$here/../..")
 export KUBERNETES_LAB=${KUBERNETES_LAB:-dev}
 # Not in /tmp or the checkout: the nodes must see this directory.
 lab=/var/cache/quorumbench/labs/$KUBERNETES_LAB
-etcd_bin=$checkout/node_modules/.etcd-3.6
+etcd_bin=${QUORUMBENCH_TEST_CACHE:-/var/cache/quorumbench}/etcd-3.6.4
 controllers=(cpu cpuacct cpuset memory devices freezer blkio pids systemd)
 node_path=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 pause_image=registry.k8s.io/pause:3.10.1
@@ -349,7 +349,7 @@ check_host() {
   [ -e /sys/fs/cgroup/memory/cgroup.procs ] || fail 'this host has no cgroup v1 controllers, which the lab needs'
   for program in ip nft pgrep openssl node sshd sudo; do command -v $program >/dev/null || fail "$program is not in PATH"; done
   [ -e "$prefix/installed" ] || fail 'Kubernetes is not installed: run test/kubernetes/install.sh'
-  [ -x "$etcd_bin/etcd" ] || fail 'etcd 3.6 is not installed: run test/peers/install-etcd.sh'
+  [ -x "$etcd_bin/etcd" ] || fail 'etcd 3.6 is not installed: run test/peers/install-etcd.sh 3.6.4'
   [ -e "$checkout/dist/cli/main.js" ] || fail 'dist is missing: run npm run build'
   [ ! -e "$lab" ] || fail "lab $KUBERNETES_LAB already exists: run test/kubernetes/lab.sh down"
 }

@@ -33,9 +33,10 @@ prepare_scene() {
 prepare_host() {
   mkdir -p "$scratch"/{opt/{bin,old,new},srv,var/lib/etcd,var/log}
   chmod 700 "$scratch/var/lib/etcd"
-  cp "$repository"/node_modules/.etcd-3.6/etcd "$scratch/opt/old"
-  cp "$repository"/node_modules/.etcd-3.6-late/etcd "$scratch/opt/new"
-  cp "$repository"/node_modules/.etcd-3.7/{etcd,etcdctl,etcdutl} "$scratch/opt/bin"
+  local cache=${QUORUMBENCH_TEST_CACHE:-/var/cache/quorumbench}
+  cp "$cache"/etcd-3.6.4/etcd "$scratch/opt/old"
+  cp "$cache"/etcd-3.6.17/etcd "$scratch/opt/new"
+  cp "$cache"/etcd-3.7.4/{etcd,etcdctl,etcdutl} "$scratch/opt/bin"
   ln -s "$repository/dist/cli/main.js" "$scratch/opt/bin/bench"
   ln -s "$(command -v node)" "$scratch/opt/bin/node"
   sync

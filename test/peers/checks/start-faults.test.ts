@@ -16,7 +16,7 @@ const servers = [
   { program: etcd34.etcd, version: '3.4.23' },
   { program: etcd35.etcd, version: '3.5.1' },
   { program: etcd36.etcd, version: '3.6.4' },
-  { program: etcd37.etcd, version: '3.7.1' },
+  { program: etcd37.etcd, version: '3.7.4' },
 ];
 
 interface Outcome {

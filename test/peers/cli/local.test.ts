@@ -204,7 +204,7 @@ listen-client-urls: https://127.0.0.1:2379\nname: node-1\n`,
     const flags = secure(`${tls}/server-ca.crt`, `${tls}/server-client.crt`, `${tls}/server-client.key`);
     const text = await said('check --endpoints local', 'k3s-server', flags);
     expect(text).toMatch(/with client certificate \S+\/client\.crt \(source: the k3s etcd configuration\)\n/);
-    expect(text).toContain('1 member of etcd 3.7.1');
+    expect(text).toContain('1 member of etcd 3.7.4');
   });
 
   it('reads what OpenShift has for its own scripts', async () => {

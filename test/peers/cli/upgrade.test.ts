@@ -1,5 +1,5 @@
 /**
- * A healthy cluster goes from 3.5.33 to 3.6.14: the look, and then `bench fix upgrade`, with this test as the operator. `UPGRADE_WAYS=all`
+ * A healthy cluster goes from 3.5.36 to 3.6.17: the look, and then `bench fix upgrade`, with this test as the operator. `UPGRADE_WAYS=all`
  * adds other clusters, and operators who make mistakes.
  */
 import { spawnSync } from 'node:child_process';
@@ -100,7 +100,7 @@ class Guide {
   #text = '';
   #taken = 0;
 
-  constructor(endpoint: string, more: readonly string[] = [], of = cluster, to = '3.6.14') {
+  constructor(endpoint: string, more: readonly string[] = [], of = cluster, to = '3.6.17') {
     this.#cluster = of;
     const words = ['fix', 'upgrade', '--to', to, '--yes', '--endpoints', endpoint, ...more];
     this.started = start(words, { cwd: of.folder });
@@ -140,7 +140,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     await expect(cluster.restart(member, etcd36Late, ['--enable-v2'])).rejects.toThrow('not defined: -enable-v2');
     const { code, stdout, stderr } = await guide.started.ended;
     expect(stderr).toContain(`${member.name} does not respond`);
-    expect(stdout).toContain(`To roll back, on ${member.name}:\n   # stop etcd, and start etcd 3.5.33 again`);
+    expect(stdout).toContain(`To roll back, on ${member.name}:\n   # stop etcd, and start etcd 3.5.36 again`);
     expect([code, guide.named]).toEqual([1, [member.name]]);
 
     const again = await new Guide(cluster.endpoints).started.ended;
@@ -169,7 +169,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     await guide.next();
     guide.started.child.kill('SIGINT');
     const interrupted = await guide.started.ended;
-    expect(interrupted.stdout).toContain(`${first.name} runs 3.6.14, and has caught up`);
+    expect(interrupted.stdout).toContain(`${first.name} runs 3.6.17, and has caught up`);
     expect(interrupted.code).toBe(130);
 
     // The only endpoint is away in its turn.
@@ -188,7 +188,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
     }
     const [saved] = (await readdir(cluster.folder)).filter((name) => /^infra\d-\d+\.db$/.test(name));
     expect((await bench('check', '--backup', join(cluster.folder, saved!))).code).toBe(0);
-    expect((await new Guide(leader.url).started.ended).stdout).toBe('All members run 3.6.14.\n');
+    expect((await new Guide(leader.url).started.ended).stdout).toBe('All members run 3.6.17.\n');
   });
 });
 
@@ -237,12 +237,12 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
 
     it('stops with the way back if a member gets a third version', async () => {
       const other = await own(RollingCluster.start(etcd36Late));
-      const guide = new Guide(other.endpoints, [], other, '3.6.15');
+      const guide = new Guide(other.endpoints, [], other, '3.6.18');
       const member = await guide.next();
       await other.restart(member, etcd37);
       const { code, stdout, stderr } = await guide.started.ended;
-      expect(stderr).toContain(`${member.name} runs 3.7.1 instead of 3.6.15`);
-      expect([code, stdout]).toEqual([1, expect.stringContaining('start etcd 3.6.14 again')]);
+      expect(stderr).toContain(`${member.name} runs 3.7.4 instead of 3.6.18`);
+      expect([code, stdout]).toEqual([1, expect.stringContaining('start etcd 3.6.17 again')]);
       await other.restart(member, etcd36Late);
     });
 

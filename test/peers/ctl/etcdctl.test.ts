@@ -1,6 +1,6 @@
 /**
  * The same command lines by etcdctl on one fresh server and by `bench ctl`, called etcdctl, on another one. What they print and their
- * exit codes are equal, but for ids and times. The release is 3.5.1, and 3.7.1 for what that one does not have.
+ * exit codes are equal, but for ids and times. The release is 3.5.1, and 3.7.4 for what that one does not have.
  */
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
