@@ -2,6 +2,7 @@
  * What the path of a file in a support archive shows: whether to read it, and which node and member it belongs to. Each path is
  * classified by itself, because the entries of an archive come in any order.
  */
+import { isServerName } from '../../outputs/kubernetes/servers.ts';
 import type { Collector } from './saved-evidence.ts';
 
 export type Role =
@@ -48,7 +49,7 @@ const containerLogs = [
   /\/[^/_]+_(?<pod>[^/_]+)_[\da-f-]{32,36}\/(?<container>[^/]+)\/\d+\.log[^/]*$/,
   /\/pods\/logs\/[^/]+\/(?<pod>[^/]+)\/(?<container>[^/]+?)(?:-previous)?\.log$/,
   /\/podlogs\/(?:kube-system-)?(?<pod>[^/]+?)(?:-previous)?$/,
-  /\/containerlogs\/(?<pod>(?!kubelet$)[^/]+)$/,
+  /\/containerlogs\/(?<pod>(?<container>(?!kubelet$)[^/]+))$/,
   /\/kubernetes-logs\/[^/]+\/(?<pod>[^/]+?)(?:\/[^/]+)?\.log$/,
   /\/kube-system\/(?<pod>(?![^/]*etcd|kube-apiserver)[^/]+)\/logs\.txt$/,
 ];
@@ -58,7 +59,7 @@ const knownFiles: readonly (readonly [Role, RegExp])[] = [
   ['clock', /\/(?:timestamp|systeminfo\/date|sos_commands\/date\/date_--utc)$/],
   // must-gather
   ['output', /\/etcd_info\/(?:member_list|endpoint_status|endpoint_health|alarm_list)\.json$/],
-  ['context', /\/namespaces\/[^/]+\/pods\/etcd-(?![^/]*(?:guard|operator))[^/]+\/[^/]+\.yaml$/],
+  ['context', /\/namespaces\/[^/]+\/pods\/etcd-(?!(?:quorum-)?guard-|operator-)[^/]+\/[^/]+\.yaml$/],
   ['context', /\/namespaces\/openshift-etcd\/core\/events\.yaml$/],
   ['journal', /\/host_service_logs\/masters\/kubelet_service\.log$/],
   // Rancher
@@ -104,7 +105,7 @@ export function placeOf(path: string, input: string): Place {
   const node = nodeOf(whole);
   const { pod, container = null } = containerLogs.map((each) => each.exec(whole)?.groups).find(Boolean) ?? {};
   if (pod !== undefined) {
-    const place = containerPlace(pod, container);
+    const place = containerPlace(pod, container, node);
     return { ...place, node: place.node ?? node, origin: pod === 'etcd' ? (node ?? pod) : pod };
   }
   const known = knownFiles.find(([, pattern]) => pattern.test(whole))?.[0];
@@ -116,15 +117,25 @@ export function placeOf(path: string, input: string): Place {
 
 /** These pods and containers have etcd in their names, and some log in its format, but they are not members. */
 const helper = /guard|operator|metrics|monitor|backup|defrag|snapshot|installer|pruner|proxy|exporter|pre-upgrade/;
+const serverContainer = /(?:^|-)etcd(?:-member|-container|-server|-manager|\d*)$/;
+/** The random end of the name of a Deployment's, DaemonSet's or Job's pod (k8s.io/apimachinery/pkg/util/rand). */
+const generatedSuffix = /-[bcdfghjklmnpqrstvwxz24-9]{5}$/;
 
-/** `container` is null if the layout omits it. */
-export function containerPlace(pod: string, container: string | null): Place {
-  const name = container ?? pod;
-  const isEtcd = container === null ? /(?:^|-)etcd(?:-|$)/ : /(?:^|-)etcd(?:-member|-container|-server|-manager|\d*)$/;
-  const isApiServer = container === null ? name.startsWith('kube-apiserver') : name === 'kube-apiserver';
-  const role = helper.test(name) ? 'skip' : isEtcd.test(name) ? 'member' : isApiServer ? 'client' : 'skip';
+/** `container` and `node` are null if the layout omits them. */
+export function containerPlace(pod: string, container: string | null, node: string | null = null): Place {
+  const isEtcd =
+    container === null ? isMemberPod(pod, node) : serverContainer.test(container) && !helper.test(container);
+  const isApiServer = container === null ? pod.startsWith('kube-apiserver') : container === 'kube-apiserver';
+  const role = isEtcd ? 'member' : isApiServer ? 'client' : 'skip';
   // The kubelet appends the node's name to that of a static pod. A StatefulSet appends a number.
   return { role, node: /^(?:etcd|kube-apiserver)-(?!\d+$)(.+)/.exec(pod)?.[1] ?? null, origin: pod };
+}
+
+/** The rest of a static pod's name is that of its node, in which words such as "monitor" say nothing about the pod. */
+function isMemberPod(pod: string, node: string | null): boolean {
+  if (pod === `etcd-${node}`) return true;
+  if (generatedSuffix.test(pod)) return isServerName(pod) && !helper.test(pod);
+  return isServerName(pod) || /^etcd-(?!guard-)/.test(pod);
 }
 
 /** Of Talos, Rancher and sos. */

@@ -39,7 +39,8 @@ const podRow: RowReader = (row, defaultNamespace) => {
   if (match === null) return null;
   const [, namespace, name = '', ready, total, status = '', restarts, restartAge, age = '', ip, node] = match;
   const isFinishedJob = status === 'Completed' && statefulSetOf(name) === null;
-  if (!isServerName(name) || isFinishedJob) return [];
+  const isStaticPod = name === `etcd-${node}`;
+  if (!(isStaticPod || isServerName(name)) || isFinishedJob) return [];
   const isRunning = status === 'Running';
   // The table does not show which container of a partly ready pod has the problem.
   const isPartlyReady = ready !== '0' && ready !== total;

@@ -43,6 +43,21 @@ it.each([
   expect(placeOf(`a.tgz/${path}`, 'a.tgz').role).toBe('skip');
 });
 
+it.each(['lifeguard-cp1', 'monitoring-cp1', 'dc-backup-2', 'proxy-pool-x7k2b', 'prod-etcd-a1b2c'])(
+  'ignores the words in the name of the node %s',
+  (node) => {
+    const roleOf = (path: string): string => placeOf(`a.tgz/${path}`, 'a.tgz').role;
+    const pods = [`etcd-${node}`, `kube-apiserver-${node}`, `kube-scheduler-${node}`, 'etcd-defrag-29461920-x7k2b'];
+    const roles = pods.map((pod) => roleOf(`${node}-2026-01-05_10_00_00/rke2/podlogs/kube-system-${pod}`));
+    expect(roles).toEqual(['member', 'client', 'skip', 'skip']);
+    expect(roleOf(`${openshift}/etcd-${node}/etcd-${node}.yaml`)).toBe('context');
+  },
+);
+
+it.each(['kube-system-etcd-monitoring-cp1', 'monitoring-etcd-0'])('reads %s without knowing its node', (file) => {
+  expect(placeOf(`logs/rke2/podlogs/${file}`, 'logs').role).toBe('member');
+});
+
 it('ignores the names of the directories above the input', () => {
   expect(placeOf('/data/sys/namespaces/case/a.log', '/data/sys/namespaces/case').role).toBe('unknown');
 });
