@@ -6,7 +6,7 @@ import { formatCount, formatList } from '../base/figures.ts';
 import type { Answer, Cause } from '../checks/answer.ts';
 import { type Change, Changes, type DatedCause } from '../checks/changes.ts';
 import { capitalized } from '../report/answer-words.ts';
-import { printable } from '../report/text.ts';
+import { singleLine } from '../report/text.ts';
 import type { MetricLabels, MetricSet } from '../metrics/metric-set.ts';
 import { describeNewer } from '../checks/newer-version.ts';
 import type { TypedFlags } from './flags.ts';
@@ -98,10 +98,10 @@ export async function watchCluster(cluster: Watched, options: WatchOptions, inte
     addFindings(set, () => ({ findings: state.findings, causes: causes.causes, answeredMs })),
   );
   const newer = describeNewer(state.newerVersions ?? []);
-  if (newer !== null) progress.line(`note: ${printable(newer)}`);
+  if (newer !== null) progress.line(`note: ${singleLine(newer)}`);
   tell(state, first, isJson);
   while (!stop.aborted) {
-    progress.status(`${clock()}  ${printable(state.meaning)}`);
+    progress.status(`${clock()}  ${singleLine(state.meaning)}`);
     await sleep(Math.max(everyMs / 2, lookedMs + everyMs - nowMs()), stop);
     if (stop.aborted) break;
     lookedMs = nowMs();
@@ -183,7 +183,7 @@ function tell(state: State, change: Change, isJson: boolean): void {
     ...change.began.map((cause) => capitalized(beginWords(cause), names)),
     ...(state.causes.length === 0 ? [capitalized(meaning, names)] : []),
   ];
-  for (const line of lines) process.stdout.write(`${clock()}  ${printable(line)}\n`);
+  for (const line of lines) process.stdout.write(`${clock()}  ${singleLine(line)}\n`);
 }
 
 function beginWords({ words, sinceMs }: DatedCause): string {
@@ -242,7 +242,7 @@ function namesIn(members: readonly string[] = []): readonly string[] {
 }
 
 function summary(ms: number, changes: number, { meaning }: State): string {
-  return `${clock()}  watched for ${formatClock(ms)}: ${formatCount(changes, 'change')}; now ${printable(meaning)}`;
+  return `${clock()}  watched for ${formatClock(ms)}: ${formatCount(changes, 'change')}; now ${singleLine(meaning)}`;
 }
 
 function clock(at = new Date()): string {

@@ -15,11 +15,26 @@ interface TestCase {
   readonly details: readonly string[];
 }
 
-export function checkJunit({ findings, checkedAt }: Answer): string {
-  const cases = findings.map(({ id, title, status, evidence, why, remedy }) => {
+/**
+ * Logs have causes but no checks, and an inconclusive result may have only skipped ones. If the checks do not reflect the exit
+ * code, the case `verdict` does.
+ */
+export function checkJunit({ findings, causes, exitCode, meaning, checkedAt }: Answer): string {
+  const cases = findings.map(({ id, title, status, evidence, why, remedy }): TestCase => {
     return { name: `${id}: ${title}`, status, message: evidence, details: [why, ...(remedy === null ? [] : [remedy])] };
   });
+  const status = statusOf(exitCode);
+  const isReflected = cases.some((each) => status === 'pass' || each.status === status);
+  if (!isReflected) {
+    const details = causes.flatMap(({ words, remedy }) => (remedy === null ? [words] : [words, remedy]));
+    const isWarning = status === 'pass' && causes.length > 0;
+    cases.push({ name: 'verdict', status: isWarning ? 'warn' : status, message: meaning, details });
+  }
   return document('check', checkedAt ?? '', cases);
+}
+
+function statusOf(exitCode: number): FindingStatus {
+  return exitCode === ExitCode.pass ? 'pass' : exitCode === ExitCode.fail ? 'fail' : 'error';
 }
 
 /**
@@ -61,7 +76,7 @@ function verdictCase(load: string, verdict: RunVerdict, targets: readonly Target
   );
   return {
     name: `${load}: verdict`,
-    status: exitCode === ExitCode.pass ? 'pass' : exitCode === ExitCode.fail ? 'fail' : 'error',
+    status: statusOf(exitCode),
     message: `${verdict.verdict}: ${verdict.meaning}`,
     details: [...(recommendation?.details ?? []), ...comparison, ...facts],
   };

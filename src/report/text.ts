@@ -9,6 +9,11 @@ export function printable(text: string): string {
   return text.replace(/[^\P{Cc}\n]/gu, '?');
 }
 
+/** A line break in a name or a flag would start a line that looks like part of the report. */
+export function singleLine(text: string): string {
+  return text.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, '?');
+}
+
 interface Column {
   readonly title: string;
   readonly align: 'left' | 'right';
@@ -22,7 +27,7 @@ export function textTable(columns: readonly Column[], rows: readonly (readonly s
   );
   const cell = (text: string, i: number): string =>
     columns[i]?.align === 'right' ? text.padStart(widths[i]!) : text.padEnd(widths[i]!);
-  return lines.map((line) => line.map(cell).join('  ').trimEnd());
+  return lines.map((line) => singleLine(line.map(cell).join('  ').trimEnd()));
 }
 
 /** Wraps text to `width` characters. The first line begins with `prefix`, and the others are indented by its length. */
@@ -35,5 +40,5 @@ export function wrapText(prefix: string, text: string, width: number): string[] 
     if (!fits) lines.push(line);
     line = fits && line !== '' ? `${line} ${word}` : word;
   }
-  return [...lines, line].map((each, i) => (i === 0 ? prefix : ' '.repeat(prefix.length)) + each);
+  return [...lines, line].map((each, i) => singleLine((i === 0 ? prefix : ' '.repeat(prefix.length)) + each));
 }

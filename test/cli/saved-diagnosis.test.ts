@@ -1,5 +1,5 @@
 /** `bench check FILE…` from the file to the diagnosis: a small must-gather, and pastes that mix several kinds of evidence. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -10,7 +10,10 @@ import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { gatherSaved } from '../../src/cli/check-saved.ts';
 import { checkFlags } from '../../src/cli/command-flags.ts';
 import { parseWords } from '../../src/cli/flags.ts';
+import { renderAnswer } from '../../src/report/answer-text.ts';
+import { checkJunit } from '../../src/report/junit.ts';
 import { errorIn } from '../../src/troubles/find-trouble.ts';
+import { junitCases } from '../tools/junit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-diagnosis-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -183,4 +186,29 @@ it('asks for the log of a member that is down, if a dump has an error in its pla
       .flatMap(({ lines }) => lines)
       .join(),
   ).toContain("etcd's server log from cp3");
+});
+
+const goldenLogs = new URL('../golden/released/logs/', import.meta.url);
+const goldenLog = (name: string): string => readFileSync(new URL(name, goldenLogs), 'utf8');
+
+it.each(readdirSync(goldenLogs))('the JUnit report of %s agrees with the exit code', async (name) => {
+  const answer = await check(name, goldenLog(name));
+  const results = Object.values(junitCases(checkJunit(answer)));
+  expect(results).not.toEqual([]);
+  expect(results.includes('failure')).toBe(answer.exitCode === 1);
+});
+
+it('the JUnit report of an inconclusive check has an error', async () => {
+  const answer = await paste('Error from server: etcdserver: request timed out');
+  expect(answer.exitCode).toBe(4);
+  expect(Object.values(junitCases(checkJunit(answer)))).toContain('error');
+});
+
+it.each([
+  ['etcd.log', goldenLog('quota.log').replace('"name":"infra1"', '"name":"a\\nINJECTED"')],
+  ['etcd.yaml', 'name: "a\\nINJECTED"\ndata-dir: "/tmp/a\\nINJECTED"\ninitial-cluster: b=http://10.0.0.1:2380\n'],
+])('a newline in a name in %s does not start a line of the report', async (name, content) => {
+  const report = renderAnswer(await check(name, content), { width: 100, all: true });
+  expect(report).toContain('INJECTED');
+  expect(report).not.toMatch(/^INJECTED/m);
 });
