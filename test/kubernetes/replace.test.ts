@@ -7,13 +7,16 @@ import { advice, expectNothingLost, keysOn, manualStep, Operator, paste, withEtc
 const corrupt = (marker: string): string =>
   `dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4k count=4 conv=notrunc; touch /var/lib/etcd/member/${marker}`;
 
+const quota = '--quota-backend-bytes=4294967296';
+const addQuota = String.raw`sed -i 's/^    - etcd$/&\n    - ${quota}/' /etc/kubernetes/etcd.yaml`;
+
 const isKept = async (marker: string): Promise<boolean> =>
   (await on('cp3', `ls /var/lib/etcd-copy-2*/data/member/${marker}`)).code === 0;
 
 it('replaces a member by the steps of bench check', async () => {
   const keys = await keysOn('cp3');
   const marker = `first-${Date.now()}`;
-  await withEtcdStopped('cp3', corrupt(marker));
+  await withEtcdStopped('cp3', `${corrupt(marker)}\n${addQuota}`);
   const lines = await advice('cp1', 'members', /kubeadm reset/);
 
   const chains = lines.flatMap((line) => manualStep(line)?.text ?? []);
@@ -26,6 +29,7 @@ it('replaces a member by the steps of bench check', async () => {
   await mustRun('cp3', `umount /mnt/small; ls /var/lib/etcd/member/${marker}`);
 
   await new Operator().follow('cp1', lines, 'copy');
+  expect(await paste('cp3', chains.at(-1)!)).toBe(`- ${quota}\n`);
   await waitUntilHealthy();
   expect(await isKept(marker)).toBe(true);
   await expectNothingLost(keys);

@@ -26,6 +26,8 @@ settings:
   bitnami: extraEnvVars in the values of the chart
 
 kubeadm:
+  keepFlags: kubeadm join writes a new etcd.yaml without your manual edits. Before you continue, add flags such as quota-backend-bytes to etcd.local.extraArgs in the ConfigMap kube-system/kubeadm-config
+  lostFlags: list the flags that the new etcd.yaml lacks, then add those that you need and any other manual edits (on a new host, compare with another node)
   copy: stop the control plane and copy its data (skip this if the host is lost)
   deleteNode: delete the Node object and print a join command
   reset: reset the node, which deletes its etcd data (skip this on a new host)

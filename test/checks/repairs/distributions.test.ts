@@ -203,6 +203,11 @@ it.each(['a dead member', 'a member that a restore has left out'])(
   },
 );
 
+it('kubeadm warns about edited flags before it stops the member, and lists them after the join', () => {
+  const text = printed(known.find(({ id }) => id === 'kubeadm')!)['a dead member']!.join('\n');
+  expect(text).toMatch(/etcd\.local\.extraArgs[^]*cp -aL[^]*kubeadm join command[^]*awk .*stopped\/etcd\.yaml/);
+});
+
 it('has a source for each distribution', () => {
   expect(Object.values(about).filter(({ source }) => !source.startsWith('https://'))).toEqual([]);
 });

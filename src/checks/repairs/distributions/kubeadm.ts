@@ -72,12 +72,24 @@ export function isNode(name: string): string {
 
 const hasNoWalDirectory = orStop(`! ${manifestHas('--wal-dir')}`, 'these steps do not cover a separate --wal-dir');
 
+/** They are not copied, because an edit may be what broke the member. Flags that must not return are left out. */
+const listLostFlags = [
+  orStop(`test -e ${manifests}/etcd.yaml`, 'join the node first'),
+  shellLine([
+    'awk',
+    '{ $1 = $1 } NR == FNR { kept[$0]; next } /^- .?--/ && !($0 in kept) && !/--(initial-cluster|force-new-cluster|data-dir)/',
+    `${manifests}/etcd.yaml`,
+    `${stopped}/etcd.yaml`,
+  ]),
+];
+
 export const replaceKubeadm: Replace = (members, member) => {
   const { name } = namedMember(member);
   const others = members.filter((other) => other !== member && !other.isLearner);
   const helper = others.find(({ status }) => status.value !== null) ?? others[0] ?? member;
   return {
     preserve: [
+      byHand(on(namedMember(helper)), [comment(text.kubeadm.keepFlags)]),
       byHand(on(name), [
         comment(text.kubeadm.copy),
         ...[isNode(name), hasNoWalDirectory, ...stopControlPlane, ...copyAndVerify(['/etc/kubernetes'])],
@@ -101,6 +113,7 @@ export const replaceKubeadm: Replace = (members, member) => {
         'find "$DATA/" -mindepth 1 -delete',
       ]),
       byHand(on(name), [comment(text.kubeadm.join)], until(member, 'caught-up')),
+      byHand(on(name), [comment(text.kubeadm.lostFlags), ...listLostFlags]),
     ],
   };
 };
