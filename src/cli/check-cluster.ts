@@ -4,6 +4,7 @@ import { nowMs } from '../base/clock.ts';
 import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure } from '../base/failure.ts';
 import { formatShare } from '../base/figures.ts';
+import { withFlag } from '../base/shell-line.ts';
 import type { CertificateEvidence } from '../collect/cluster-evidence.ts';
 import { gatherCluster, type GatherOptions } from '../collect/gather-cluster.ts';
 import { type Host, localHost, timeOn } from '../collect/host.ts';
@@ -14,6 +15,7 @@ import { certificateAt, certificateEvidence } from '../collect/member-probe.ts';
 import type { ServerCalls } from '../collect/server-calls.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import type { Beside, SilenceEvidence } from '../checks/beside.ts';
+import { servesAt } from '../checks/state/whose.ts';
 import { ConnectFailure } from '../client/connect-failure.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import type { User } from '../client/token-source.ts';
@@ -43,7 +45,8 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
   const asked = await askCluster({ ...access, metrics }, typed, user).catch(async (thrown: unknown) => {
     const isSilent = thrown instanceof Failure && thrown.exitCode === ExitCode.unreachable;
     if (!isSilent || (local === undefined && Object.keys(given).length === 0)) throw thrown;
-    return { kind: 'silence', evidence: await silenceOf(thrown, access, localHost) } as const;
+    const ofPeers = await askLocalPeers({ ...access, metrics }, typed, user);
+    return ofPeers ?? ({ kind: 'silence', evidence: await silenceOf(thrown, access, localHost) } as const);
   });
   const zoneMinutes = -new Date().getTimezoneOffset();
   if (local === undefined) return { ...asked, ...given, ...(given.story && { zoneMinutes }) };
@@ -55,6 +58,22 @@ export async function examineCluster(typed: NamedCluster): Promise<Evidence> {
     readsLogs: given.story === undefined,
   });
   return { ...asked, ...found, ...given, zoneMinutes };
+}
+
+/** Printed commands get the peers' URLs too, because they would fail at the local one. */
+async function askLocalPeers(
+  access: ClusterAccess,
+  typed: NamedCluster,
+  user: User | null,
+): Promise<ClusterSubject | null> {
+  const { url, secure } = access.endpoints[0]!;
+  const etcd = typed.local?.find(({ settings }) => servesAt(settings, [url]));
+  if (etcd === undefined) return null;
+  const { askPeers } = await import('./ask-peers.ts');
+  return askPeers(etcd, { isSecure: secure, hasPassword: user !== null }, (endpoints) => {
+    const words = withFlag(typed.words, '--endpoints', endpoints.map((each) => each.url).join());
+    return askCluster({ ...access, endpoints }, { ...typed, words }, user);
+  });
 }
 
 async function readGiven(typed: Typed): Promise<Pick<Beside, 'config' | 'story'>> {

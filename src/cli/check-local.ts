@@ -82,7 +82,7 @@ export async function gatherLocal(host: Host, etcds: readonly LocalMember[], opt
 }
 
 /** In a crash loop, the process may exit during the check. Its manifest or unit, or its successor, then takes its place. */
-async function afterExit(etcd: LocalMember): Promise<LocalMember> {
+export async function afterExit(etcd: LocalMember): Promise<LocalMember> {
   if (etcd.pid === null || (await wordsOf(etcd.host, etcd.pid)).length > 0) return etcd;
   const isSame = (other: LocalMember): boolean =>
     valueOf(other.settings, 'data-dir') === valueOf(etcd.settings, 'data-dir');

@@ -11,6 +11,7 @@ import { urlsOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { joinHosts } from '../collect/member-hosts.ts';
 import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
+import { askPeers } from './ask-peers.ts';
 import { askCluster, type ClusterSubject, silenceOf } from './check-cluster.ts';
 import { gatherLocal } from './check-local.ts';
 import { readUser } from './connection-options.ts';
@@ -115,8 +116,15 @@ async function checkLive(sites: Sites, typed: Typed, user: User | null): Promise
       remedy: 'use --endpoints URL',
     });
   const live = await checkAt(urls, sites, typed, user);
-  if (live.kind === 'cluster' || live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first))
-    return live;
+  if (live.kind === 'cluster') return live;
+  const connection = { isSecure: urls[0]!.startsWith('https:'), hasPassword: user !== null };
+  const ofPeers = await askPeers(first.etcds[0], connection, async (endpoints) => {
+    const untried = endpoints.map(({ url }) => url).filter((url) => !urls.includes(url));
+    const check = untried.length === 0 ? live : await checkAt(untried, sites, typed, user);
+    return check.kind === 'cluster' ? check : null;
+  });
+  if (ofPeers !== null) return ofPeers;
+  if (live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
   const second = await checkAt([loopback], sites, typed, user);
   return second.kind === 'cluster' ? second : live;
 }

@@ -1,21 +1,25 @@
-/** Reads from the configuration of a running member what the probes of its peers need. */
+/** Reads from the configuration of a member what the probes of its peers need. */
 import { isOn, listOf, valueOf } from '../checks/config/settings.ts';
 import type { WaitingMember } from '../collect/network/gather-startup.ts';
 import { filesOn } from './config-files.ts';
 import type { LocalMember } from './local-members.ts';
 
-export async function waitingMember(
-  { host, settings, pathOf }: LocalMember,
-  pid: number,
-  clientUrl: string,
-): Promise<WaitingMember> {
+export async function waitingMember(etcd: LocalMember, pid: number, clientUrl: string): Promise<WaitingMember> {
+  return { pid, clientUrl, ...(await peerSettings(etcd)) };
+}
+
+export async function peerSettings({
+  host,
+  settings,
+  pathOf,
+}: LocalMember): Promise<Omit<WaitingMember, 'pid' | 'clientUrl'>> {
   const pemOf = async (...flags: readonly string[]): Promise<string | null> => {
     const path = flags.map((flag) => valueOf(settings, flag)).find((each) => each !== '');
     return path === undefined ? null : (await filesOn(host).read(pathOf(path), null)) || null;
   };
   const isUnverified = isOn(settings, 'peer-auto-tls') && valueOf(settings, 'peer-cert-file') === '';
   return {
-    ...{ pid, clientUrl, name: valueOf(settings, 'name') },
+    name: valueOf(settings, 'name'),
     listenPeerUrls: listOf(settings, 'listen-peer-urls'),
     advertisedPeerUrls: listOf(settings, 'initial-advertise-peer-urls'),
     initialCluster: listOf(settings, 'initial-cluster').flatMap((entry) => {

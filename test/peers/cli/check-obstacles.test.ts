@@ -79,3 +79,22 @@ it('fails a member that runs apart from its configured peers, but not one whose 
   expect(alone!.id).toBe('quorum-margin');
   expect(apart).toMatchObject({ id: 'separate-cluster', members: ['m1'] });
 });
+
+it('asks the peers of a member that is down, unless they do not list it', async () => {
+  const [configured, stored, unlisted, withoutQuorum] = await causesIn(`
+    cluster=m1=http://127.0.0.1:2380,m2=http://127.0.0.2:2380,m3=http://127.0.0.3:2380
+    member 1; first=$!; member 2; second=$!; member 3; ready 1; ready 2; ready 3; kill $first; wait $first
+    node() { unshare --pid --fork --mount-proc node "$@"; } # hides the peers' processes
+    stopped() {
+      unit ${etcd37.etcd} --name m1 --data-dir $PWD/$1 --initial-advertise-peer-urls http://127.0.0.1:$2 --initial-cluster $3 \\
+        --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
+    }
+    stopped empty 2380 $cluster; check
+    stopped m1 2380 m1=http://127.0.0.1:2380; check
+    stopped empty 2390 m1=http://127.0.0.1:2390,m2=http://127.0.0.2:2380; check
+    kill -9 $second; stopped m1 2380 $cluster; check`);
+  expect(configured).toMatchObject({ id: 'members', members: ['m1'] });
+  expect(stored).toMatchObject({ id: 'members', members: ['m1'] });
+  expect(unlisted!.id).toBe('unreachable');
+  expect(withoutQuorum).toMatchObject({ id: 'members', members: ['m1', 'm2'] });
+});
