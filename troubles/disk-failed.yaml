@@ -2,7 +2,7 @@ told: the disk failed
 says: '{who} exited because its disk failed'
 why: etcd exits when it cannot persist a write.
 check: '"dmesg" shows I/O errors for that disk.'
-remedy: Check "dmesg" for I/O errors on that disk. If the disk is faulty, use "bench fix replace" to rebuild the member on another one.
+remedy: '{repair-volume} If the disk is lost, run "bench check --endpoints ..." against any other members: a member can be replaced only while they have quorum.'
 effect: ends
 run:
   says: the disk of {who} is failing

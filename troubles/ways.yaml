@@ -10,13 +10,18 @@ replace-steps: '(1) Stop the member, and copy {its-data}. (2) Run "etcdctl membe
 # A member of a cluster with several members.
 replace: 'Check that the other members have a quorum, and that they still store the cluster''s data ("bench check --endpoints ..."). Only then replace this member: {replace-steps}'
 
+# A member that started on an empty directory can log that it is the only voter.
+only-member: 'The log shows a single-member cluster. If there are other members, do not continue: check them with "bench check --endpoints ...".'
+
+repair-volume: 'Check "dmesg" for I/O errors. Repair or reattach the volume, and start etcd with its existing data, which may be intact.'
+
 # The only member. An intact database lacks only the last seconds of writes, but the log cannot prove that it is intact.
-restore: 'Stop the member, and copy {its-data}. Delete nothing. {restore-if-intact}'
+restore: '{only-member} Stop the member, and copy {its-data}. Delete nothing. {restore-if-intact}'
 
 restore-if-intact: 'Verify the member''s database with "bench check --backup DATA-DIR/member/snap/db". If the database is intact and newer than your latest backup, run "bench fix restore DATA-DIR", which prints the steps to recover from it. Otherwise restore the backup ("bench fix restore FILE").'
 
 # The only member, when member/snap/db is known to be corrupt or missing.
-restore-backup: 'Stop the member, and copy {its-data}. Delete nothing. The member''s database is unusable, so restore your latest backup: "bench fix restore FILE".'
+restore-backup: '{only-member} Stop the member, and copy {its-data}. Delete nothing. The member''s database is unusable, so restore your latest backup: "bench fix restore FILE".'
 
 replace-if-quorum: 'Delete nothing yet. If the other members have a quorum ("bench check --endpoints ..."), replace this member: {replace-steps} If the quorum is permanently lost, run "bench fix restore" on a copy of each data directory, or on a backup.'
 

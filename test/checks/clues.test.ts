@@ -12,6 +12,7 @@ import { forOthers } from '../../src/checks/evidence/redaction.ts';
 import type { Beside, SilenceEvidence } from '../../src/checks/beside.ts';
 import { judgeLogs } from '../../src/checks/log/log-verdict.ts';
 import { type LogStory, LogStoryReader } from '../../src/logs/story.ts';
+import { troubles } from '../../src/troubles/table.gen.ts';
 import { away, healthy, newMetrics, withAll, withDown, withMember } from './cluster-cases.ts';
 
 const checkedMs = Date.parse(healthy.checkedAt);
@@ -145,6 +146,43 @@ it('without a majority the remedies of the cluster stay, whatever a log advises'
   const beside = { story: logOf(...endsWith(damaged, hour)) };
   expect(reasonsIn(cluster(without('a2', 'a3'), beside))).toEqual(['infra3 damaged-log']);
   expect(remedies(beside)).toEqual(remedies({}));
+});
+
+describe('the quorum decides between a repair, a replacement and a restore', () => {
+  const restore = /fix restore|(?<!not )restore (a|the|your)\b/;
+  const exitWith = (error: string): LogStory => logOf(...endsWith(error, hour));
+  const adviceFor = (evidence: ClusterEvidence, story: LogStory): string =>
+    judgeEvidence(cluster(evidence, { story }))
+      .findings.flatMap(({ remedy, commands }) => [remedy, ...commands])
+      .join('\n');
+  const fatalErrors = Object.values(troubles)
+    .filter(({ remedy, effect }) => effect === 'wrong-data' || /restore|replace/i.test(remedy))
+    .flatMap(({ log }) => log?.['last-words'] ?? []);
+  const ioError = 'write /var/lib/etcd/member/snap/db: input/output error';
+  const advising = (advice: RegExp, evidence: ClusterEvidence): readonly string[] =>
+    [...fatalErrors, ioError].filter((error) => advice.test(adviceFor(evidence, exitWith(error))));
+
+  it('no fatal error leads to a restore while the others have quorum', () => {
+    expect(advising(restore, without('a3'))).toEqual([]);
+  });
+
+  it('no fatal error leads to a replacement without quorum', () => {
+    expect(advising(/fix replace/, without('a2', 'a3'))).toEqual([]);
+  });
+
+  it('a member that a leader finds empty is not taken for a single-member cluster', () => {
+    const story = logOf(
+      [hour, 'info', '8211f1d0f64f3269 switched to configuration voters=(9372538179322589801)'],
+      [hour, 'panic', 'tocommit(1044) is out of range [lastIndex(1)]. Was the raft log corrupted, truncated, or lost?'],
+    );
+    expect(judgeLogs(story).causes[0]!.remedy).toContain('fix replace');
+  });
+
+  it('a failed volume is repaired first', () => {
+    expect(adviceFor(without('a3'), exitWith(ioError))).toMatch(/reattach.*fix replace/);
+    expect(adviceFor(without('a2', 'a3'), exitWith(ioError))).toMatch(/reattach/);
+    expect(judgeLogs(exitWith(ioError)).causes[0]!.remedy).not.toMatch(/fix replace/);
+  });
 });
 
 describe('beside a cluster that serves', () => {

@@ -203,3 +203,26 @@ describe('scrapes', () => {
     });
   });
 });
+
+describe('a corrupt member whose log says that it is the only voter', () => {
+  const log = [
+    { level: 'info', msg: `${ids[3]} switched to configuration voters=(${BigInt(`0x${ids[3]}`)})` },
+    { level: 'fatal', msg: 'discovery failed', error: 'walpb: crc mismatch' },
+  ]
+    .map((line) => JSON.stringify({ ...line, ts: '2026-11-30T23:59:00.000Z', caller: 'etcdmain/etcd.go:1' }))
+    .join('\n');
+
+  it.each([
+    ['statuses', [...list, status(1), status(2), failed(3)], true],
+    [
+      'health checks',
+      [...list, health(url(1), null), health(url(2), null), health(url(3), 'connection refused')],
+      true,
+    ],
+    ['statuses without quorum', [...list, status(1, leaderless), failed(2), failed(3)], false],
+  ])('gets its remedy from the saved %s', (_, records, hasQuorum) => {
+    const [reason] = judge(records, { log }).causes.flatMap(({ reasons = [] }) => reasons);
+    expect(reason!.remedy).not.toContain('fix restore');
+    expect(reason!.remedy!.includes('fix replace')).toBe(hasQuorum);
+  });
+});

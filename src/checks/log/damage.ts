@@ -49,14 +49,18 @@ function damageCause(story: ClusterStory, { member, last: told }: ProcessEnd, la
   );
   return {
     ...{ ...damage, members: [member.name], fromMs: told!.fromMs, toMs: back?.fromMs ?? story.toMs },
-    ...{ holds: back === undefined, ...(!hasOwnRemedy && recoveryOf(damage.trouble, story.votersOf(member))) },
+    ...{ holds: back === undefined, ...(!hasOwnRemedy && recoveryOf(damage.trouble, member, story)) },
   };
 }
 
 /** Narrows the remedy if the log shows how many members there are. */
-function recoveryOf(trouble: TroubleId, voters: number | null): Pick<Seen, 'way'> {
-  if (voters === null) return {};
-  if (voters > 1) return { way: 'replace-if-quorum' };
+function recoveryOf(trouble: TroubleId, member: MemberLog, story: ClusterStory): Pick<Seen, 'way'> {
+  if (story.votersOf(member) === null) return {};
+  // Without its data, a member takes the voters from --initial-cluster, which may name only itself.
+  // Only a message from a leader reveals lost writes, so that problem proves that there are peers.
+  if (trouble === 'lost-data' || story.members.some((each) => (story.votersOf(each) ?? 0) > 1))
+    return { way: 'replace-if-quorum' };
+  if (member.entries.some(({ kind, facts }) => kind === 'has-leader' && facts.peer !== member.id)) return {};
   return { way: trouble === 'damaged-database' ? 'restore-backup' : 'restore' };
 }
 

@@ -24,11 +24,11 @@ export function withOwnWay(seen: Seen, { members }: Pick<ClusterStory, 'members'
   const runner = members.find((member) => member.name === cause.member)?.runner ?? members[0]?.runner;
   const isManual =
     seen.way === undefined ? manualRemedies.has(seen.trouble) : seen.way === 'replace-if-quorum' || seen.way === 'join';
-  return runner === undefined || !isManual ? cause : { ...cause, remedy: remedyOf(runner, cause.remedy) };
+  return runner === undefined || !isManual ? cause : { ...cause, remedy: managedRemedy(runner, cause.remedy) };
 }
 
 /** We print commands only for kubeadm, because those are the only ones that we test. */
-function remedyOf(runner: Runner, standalone: string): string {
+export function managedRemedy(runner: Runner, standalone: string): string {
   const distributions = [about.kubeadm, about.rke2, about.openshift];
   if (runner === 'static-pod') return text.managed.staticPod({ distributions, standalone });
   return (runner === 'kubeadm' ? text.managed.withCommands : text.managed.byVendor)(about[runner]);

@@ -27,7 +27,7 @@ export function gatherClues(evidence: ClusterEvidence, beside: Beside): Gathered
   const { story, config, local } = beside;
   const { own, foreign } = sortLogs(story?.members ?? [], members);
   const named = own.map((log) => withRunner(log, evidence));
-  const logs = new Logs(named, beside, checkedAt);
+  const logs = new Logs(named, beside, checkedAt, evidence);
   const current = logs.currentClues(new Map(members.map(({ name, id }) => [name, id])));
   const known = members.map((member) => {
     const fitting = config?.configurations.filter((each) => memberWith(each, members) === member) ?? [];

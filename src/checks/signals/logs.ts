@@ -1,6 +1,7 @@
 /** Clues from the logs of members. A log says something about the present only if it is recent, and from that member. */
 import { maxOf, minOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
+import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import type { LogEntry } from '../../logs/process-log.ts';
 import type { MemberLog } from '../../logs/story.ts';
 import { errorIn } from '../../troubles/find-trouble.ts';
@@ -15,6 +16,7 @@ import { type Clue, fullShares } from '../diagnosis/causes.ts';
 import { effectOf } from '../log/cause.ts';
 import { describeWarning, errorCause, ongoingWarnings, provenBy } from '../log/errors.ts';
 import { judgeLogs } from '../log/log-verdict.ts';
+import { remedyInCluster } from './quorum-advice.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -42,13 +44,15 @@ export class Logs {
   readonly #logs: readonly MemberLog[];
   readonly #beside: Beside;
   readonly #checkedMs: number;
+  readonly #cluster: ClusterEvidence | null;
 
   /** `logs` have the names of their members, and no two the same. */
-  constructor(logs: readonly MemberLog[], beside: Beside, checkedAt: string) {
+  constructor(logs: readonly MemberLog[], beside: Beside, checkedAt: string, cluster: ClusterEvidence | null = null) {
     const lines = logs.reduce((sum, log) => sum + log.lines, 0);
     this.answer = judgeLogs({ otherLines: 0, ...beside.story, members: logs, lines });
-    this.causes = causesOf(this.answer);
     this.#logs = logs;
+    this.#cluster = cluster;
+    this.causes = this.#causesOf(this.answer);
     this.#beside = beside;
     this.#checkedMs = Date.parse(checkedAt);
   }
@@ -62,7 +66,10 @@ export class Logs {
     const log = this.#logs.find(({ name }) => name === member);
     if (log === undefined || !this.#isComplete(log)) return [];
     // After one fault is fixed, the next start may meet another. All starts together say more about the same one.
-    const last = stopIn(causesOf(judgeLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 })), member);
+    const last = stopIn(
+      this.#causesOf(judgeLogs({ members: [lastLifeOf(log)], lines: log.lines, otherLines: 0 })),
+      member,
+    );
     const whole = stopIn(this.causes, member);
     const cause = last === undefined || last.trouble === whole?.trouble ? whole : last;
     const reason = cause === undefined ? askedToStop(log) : reasonOf(cause, member);
@@ -108,7 +115,7 @@ export class Logs {
     const members = all.filter((each) => each.name === name);
     if (!log.entries.some(({ kind }) => kind === 'bootstrapped') || sum(members, ({ lives }) => lives.length) < 2)
       return [];
-    return causesOf(judgeLogs({ members, lines: log.lines, otherLines: 0 }))
+    return this.#causesOf(judgeLogs({ members, lines: log.lines, otherLines: 0 }))
       .filter(({ trouble, holds, from }) => trouble === 'restarted-empty' && holds && this.#ageOf(from) < dayMs)
       .map((cause) => this.#clueOf(cause, [log.name], findingFor({ ...cause, members: [log.name] }, 'fail')));
   }
@@ -139,6 +146,13 @@ export class Logs {
   /** Also true if the log has no times. */
   isOfLastDay({ to }: TimedCause): boolean {
     return !(this.#ageOf(to) > dayMs) || msOf(to) === 0;
+  }
+
+  #causesOf(answer: Answer): readonly TimedCause[] {
+    return (blockOf(answer, 'members')?.causes ?? []).map((cause) => {
+      const log = this.#logs.find(({ name }) => name === cause.members[0]);
+      return log && this.#cluster ? { ...cause, remedy: remedyInCluster(cause, log, this.#cluster) } : cause;
+    });
   }
 
   #clueOf(cause: TimedCause, members: readonly string[], finding: Finding | null): Clue {
@@ -251,10 +265,6 @@ export function findingFor({ trouble, event, remedy, members }: TimedCause, stat
   const rule: Rule = { id: `log-${trouble}`, title, threshold, trouble, effect: effectOf(trouble), why };
   const evidence = text.clues.logged({ event });
   return findingOf(rule, { status, evidence, remedy, members: members.map((name) => ({ name })) });
-}
-
-function causesOf(answer: Answer): readonly TimedCause[] {
-  return blockOf(answer, 'members')?.causes ?? [];
 }
 
 function stopIn(causes: readonly TimedCause[], name: string): TimedCause | undefined {
