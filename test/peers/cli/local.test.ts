@@ -106,7 +106,7 @@ describe.skipIf(isRefused)(`--endpoints local${isRefused ? ': unshare is refused
     expect(text).toMatch(
       /^Using https:\/\/127\.0\.0\.1:2379 with client certificate \S+healthcheck-client\.crt \(source: the etcd process on this host\)\n/,
     );
-    expect(text).toMatch(/: 1 member of etcd 3\.7\.1, default leads/);
+    expect(text).toMatch(/: 1 member of etcd 3\.7\.4, default leads/);
   });
 
   it('names the member that is down, by its manifest', async () => {

@@ -41,7 +41,7 @@ describe.concurrent('the look', () => {
     const [backup, bundle] = [join(cluster.folder, 'backup.db'), join(cluster.folder, 'bundle.tar.gz')];
     await eventually(() => cluster.etcdctl(['snapshot', 'save', backup]));
     const { code, stdout } = await passing(() => bench(...words(), '--all', '--backup', backup, '--bundle', bundle));
-    expect(flat(stdout)).toMatch(/^PASS nothing blocks the upgrade to 3\.6: 3 members of etcd 3\.5\.33/);
+    expect(flat(stdout)).toMatch(/^PASS nothing blocks the upgrade to 3\.6: 3 members of etcd 3\.5\.36/);
     expect(flat(stdout)).toMatch(/pass replayed-log: .* since a Raft snapshot that is \d+ minutes? old/);
     expect(stdout).toContain(`next: bench fix upgrade --to 3.6 --endpoints ${cluster.members[0]!.url}`);
     expect(code).toBe(0);
@@ -253,7 +253,7 @@ if (process.env['UPGRADE_WAYS'] !== undefined)
       await guide.says('Now, where oc works:\n   oc adm upgrade');
       await other.roll(etcd37);
       const { code, stdout } = await guide.started.ended;
-      expect(flat(stdout)).toMatch(/OpenShift upgrades the members itself.* run 3\.7\.1, and have caught up/);
+      expect(flat(stdout)).toMatch(/OpenShift upgrades the members itself.* run 3\.7\.4, and have caught up/);
       expect(code).toBe(0);
     });
   });
