@@ -50,17 +50,22 @@ export function credentialSourcesOf(pod: FoundPod): CredentialSources {
     unmountedClientSecret(pod, server?.cert.name ?? '') ??
     server; // as Bitnami's own scripts do
   const ca = fileInVariable('ETCDCTL_CACERT') ?? fileInFlag('trusted-ca-file') ?? mounted?.[2] ?? null;
-  return { rootPassword, ca, client: needsCertificate ? client : null, needsCertificate };
+  // Kamaji keeps the CA's private key in this Secret, and the API server returns only whole Secrets.
+  const holdsCaKey = isOfKamaji(object) && ca?.resource === 'secrets' && ca.name !== client?.cert.name;
+  return { rootPassword, ca: holdsCaKey ? null : ca, client: needsCertificate ? client : null, needsCertificate };
 }
 
 /** Kamaji and etcd-operator name the client's Secret after the cluster. */
 function unmountedClientSecret({ object }: FoundPod, serverSecret: string): KeyPair | null {
   const controller = textAt(object, 'metadata.labels.controller');
   if (controller !== null && serverSecret === `${controller}-server-tls`) return tlsSecret(`${controller}-client-tls`);
-  const isKamaji = JSON.stringify(at(object, 'metadata.labels') ?? {}).includes('kamaji');
-  return isKamaji && serverSecret.endsWith('-certs')
+  return isOfKamaji(object) && serverSecret.endsWith('-certs')
     ? tlsSecret(serverSecret.replace(/-certs$/, '-root-client-certs'))
     : null;
+}
+
+function isOfKamaji(pod: unknown): boolean {
+  return JSON.stringify(at(pod, 'metadata.labels') ?? {}).includes('kamaji');
 }
 
 function tlsSecret(name: string): KeyPair {

@@ -103,7 +103,7 @@ describe('credentials', async () => {
     [
       'Kamaji',
       { labels: { 'app.kubernetes.io/name': 'kamaji-etcd' }, mounts: { '/tls': secret('k-certs') } },
-      ['secrets/k-certs', 'secrets/k-root-client-certs'],
+      ['secrets/k-root-client-certs'],
     ],
     [
       'etcd-operator',
@@ -120,9 +120,10 @@ describe('credentials', async () => {
       { mounts: { '/etc/etcd/tls/client': secret('client'), '/etc/etcd/tls/etcd-ca': { configMap: { name: 'ca' } } } },
       ['configmaps/ca', 'secrets/client'],
     ],
-  ])('reads the client certificate of %s', async (_, spec, expected) => {
+  ])('reads the client certificate of %s', async (name, spec, expected) => {
     const { access, requests } = await open({ flags, ...spec });
-    expect(access?.tls).toEqual({ caPem: ca.certPem, certPem, keyPem, serverName: null, insecureSkipVerify: false });
+    const caPem = name === 'Kamaji' ? null : ca.certPem; // that Secret also has the CA's key
+    expect(access?.tls).toEqual({ caPem, certPem, keyPem, serverName: null, insecureSkipVerify: caPem === null });
     expect(access?.endpoints.map(({ url }) => url)).toEqual(['https://etcd-0.peers:2379']);
     expect(requests).toEqual(expected);
   });
