@@ -28,7 +28,7 @@ const scanFlags = ['hash', 'contents', 'traffic'];
 /** The flags that the first one would ignore, or that select another subject. */
 const conflicts: readonly (readonly [string, readonly string[]])[] = [
   ['kube', ['ssh', ...endpointFlags, 'metrics-url', ...hostFlags, ...fileFlags]],
-  ['ssh', ['every', ...endpointFlags, ...tlsFlags, ...hostFlags, ...fileFlags]],
+  ['ssh', ['every', ...endpointFlags, 'metrics-url', ...hostFlags, ...fileFlags]],
   ['since', ['ssh', ...endpointFlags]],
   ['until', ['ssh', ...endpointFlags]],
   ['match', ['ssh', ...endpointFlags]],

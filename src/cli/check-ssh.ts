@@ -6,7 +6,6 @@ import type { Beside, HostGap, SilenceEvidence } from '../checks/beside.ts';
 import type { Evidence } from '../checks/evidence/evidence.ts';
 import { describeGap } from '../checks/verdicts/ssh-report.ts';
 import { parseEndpoints } from '../client/endpoint.ts';
-import type { User } from '../client/token-source.ts';
 import { urlsOf } from '../collect/ask-servers.ts';
 import type { ClusterEvidence } from '../collect/cluster-evidence.ts';
 import { joinHosts } from '../collect/member-hosts.ts';
@@ -14,13 +13,15 @@ import { connectSsh, type SshHost } from '../collect/ssh/ssh-host.ts';
 import { askPeers } from './ask-peers.ts';
 import { askCluster, type ClusterSubject, silenceOf } from './check-cluster.ts';
 import { gatherLocal } from './check-local.ts';
-import { readUser } from './connection-options.ts';
+import { readGivenCredentials } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import { joinBesides } from './join-besides.ts';
+import { namedTlsFlags } from './local-cluster.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
 import { repeatingCommand } from './run-finish.ts';
 import { advertisedUrlOf, arrangeSites, isRunning, peerUrlsOf, readTls, type Site, surveyHost } from './ssh-sites.ts';
 
+type Given = Awaited<ReturnType<typeof readGivenCredentials>>;
 type Sites = readonly [Site, ...Site[]];
 type LiveCheck = ClusterSubject | { readonly kind: 'silence'; readonly evidence: SilenceEvidence };
 
@@ -29,7 +30,8 @@ const hostsMax = 16;
 
 export async function examineOverSsh(typed: Typed): Promise<Evidence> {
   const names = hostNamesIn(typed.flags.all('ssh'));
-  const user = await readUser(typed.flags, process.env);
+  const given = await readGivenCredentials(typed.flags);
+  const named = namedTlsFlags((flag) => typed.flags.has(flag));
   const connections: SshHost[] = [];
   const survey = async (name: string): Promise<Site | HostGap> => {
     const connection = await connectSsh(name).catch((thrown: unknown) => {
@@ -38,10 +40,10 @@ export async function examineOverSsh(typed: Typed): Promise<Evidence> {
     });
     if (connection instanceof Failure) return { host: name, kind: 'unreachable', why: connection.line };
     connections.push(connection);
-    return surveyHost(name, connection);
+    return surveyHost(name, connection, named);
   };
   const [result] = await Promise.allSettled([
-    Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, user)),
+    Promise.all(names.map(survey)).then((all) => examineHosts(all, typed, given)),
   ]);
   // After a connection is lost, every member behind it looks as if it were down.
   const [lost] = connections.flatMap((connection) => connection.lost() ?? []);
@@ -57,14 +59,14 @@ export function hostNamesIn(lists: readonly string[]): readonly string[] {
   throw new Failure('USAGE', `--ssh needs 1 to ${hostsMax} hosts`, { remedy: 'for example, use --ssh cp1,cp2,cp3' });
 }
 
-async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed, user: User | null): Promise<Evidence> {
+async function examineHosts(surveyed: readonly (Site | HostGap)[], typed: Typed, given: Given): Promise<Evidence> {
   const gaps = surveyed.filter((each) => 'kind' in each);
   const [first, ...others] = arrangeSites(surveyed.filter((each) => 'etcds' in each));
   if (first === undefined) throw noUsableHost(gaps);
   const sites: Sites = [first, ...others];
-  const live = await checkLive(sites, typed, user);
+  const live = await checkLive(sites, typed, given);
   const cluster = live.kind === 'cluster' ? live.evidence : null;
-  const hasClientCertificate = Boolean(first.access?.cert);
+  const hasClientCertificate = Boolean(given.tls.certPem ?? first.access?.cert);
   const besides = await Promise.all(
     sites.map((site) =>
       gatherLocal(site.host, site.etcds, {
@@ -106,7 +108,7 @@ function clientUrlsOf(site: Site): readonly string[] {
 }
 
 /** If no advertised URL works, the first member may still respond at its loopback URL. */
-async function checkLive(sites: Sites, typed: Typed, user: User | null): Promise<LiveCheck> {
+async function checkLive(sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
   const [first] = sites;
   const [own, loopback] = clientUrlsOf(first);
   const advertised = sites.slice(1).flatMap((site) => advertisedUrlOf(site.etcds[0]) ?? []);
@@ -115,25 +117,25 @@ async function checkLive(sites: Sites, typed: Typed, user: User | null): Promise
     throw new Failure('SSH', `--ssh found no client URL in the configuration of etcd on ${first.name}`, {
       remedy: 'use --endpoints URL',
     });
-  const live = await checkAt(urls, sites, typed, user);
+  const live = await checkAt(urls, sites, typed, given);
   if (live.kind === 'cluster') return live;
-  const connection = { isSecure: urls[0]!.startsWith('https:'), hasPassword: user !== null };
+  const connection = { isSecure: urls[0]!.startsWith('https:'), hasPassword: given.user !== null };
   const ofPeers = await askPeers(first.etcds[0], connection, async (endpoints) => {
     const untried = endpoints.map(({ url }) => url).filter((url) => !urls.includes(url));
-    const check = untried.length === 0 ? live : await checkAt(untried, sites, typed, user);
+    const check = untried.length === 0 ? live : await checkAt(untried, sites, typed, given);
     return check.kind === 'cluster' ? check : null;
   });
   if (ofPeers !== null) return ofPeers;
   if (live.evidence.kind === 'timeout' || loopback === undefined || !isRunning(first)) return live;
-  const second = await checkAt([loopback], sites, typed, user);
+  const second = await checkAt([loopback], sites, typed, given);
   return second.kind === 'cluster' ? second : live;
 }
 
-async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, user: User | null): Promise<LiveCheck> {
+async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, given: Given): Promise<LiveCheck> {
   const [first] = sites;
   const host = joinHosts(sites.map((site) => site.host));
   const endpoints = parseEndpoints(urls.join(), false);
-  const tls = endpoints.some(({ secure }) => secure) ? await readTls(first) : null;
+  const tls = endpoints.some(({ secure }) => secure) ? await readTls(first, given.tls) : null;
   const metrics = metricsFinderOf(
     typed.flags,
     [],
@@ -141,7 +143,7 @@ async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, user
   );
   const access = { endpoints, others: [], tls, metrics };
   try {
-    return await askCluster(access, asTypedOn(first, urls, typed), user, undefined, host);
+    return await askCluster(access, asTypedOn(first, urls, typed), given.user, undefined, host);
   } catch (thrown) {
     if (!(thrown instanceof Failure) || thrown.exitCode !== ExitCode.unreachable) throw thrown;
     return { kind: 'silence', evidence: await silenceOf(thrown, access, host) };
@@ -152,10 +154,11 @@ async function checkAt(urls: readonly string[], sites: Sites, typed: Typed, user
 function asTypedOn({ name, access }: Site, urls: readonly string[], typed: Typed): Typed {
   const connection = { endpoints: urls.join(), cacert: access?.cacert, cert: access?.cert, key: access?.key };
   const texts = new Map(Object.entries(connection).flatMap(([flag, text]) => (text ? [[flag, text] as const] : [])));
-  // The password file is not on that host.
-  let words = withoutFlag(withoutFlag(typed.words, '--ssh'), '--password-file');
+  // The user's files are not on that host.
+  let words = ['--ssh', '--password-file', '--cacert', '--cert', '--key'].reduce(withoutFlag, typed.words);
   for (const [flag, text] of texts) words = withFlag(words, `--${flag}`, text);
-  return { ...typed, words, flags: typed.flags.withVariables(texts, (flag) => `--${flag} on ${name}`) };
+  const used = new Map([...texts].filter(([flag]) => !typed.flags.has(flag)));
+  return { ...typed, words, flags: typed.flags.withVariables(used, (flag) => `--${flag} on ${name}`) };
 }
 
 /** An etcd whose configuration names a member is not rejected: if it runs as a separate cluster, that is a finding. */

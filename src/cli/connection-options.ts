@@ -21,6 +21,7 @@ import type { MetricsFinder } from '../collect/metrics-finder.ts';
 import { variableOf } from '../ctl/flags.ts';
 import { parseGoBool } from '../flags/go-values.ts';
 import type { User } from '../client/token-source.ts';
+import { isPeriod } from './check-remote.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import type { LocalMember } from './local-members.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
@@ -43,31 +44,34 @@ export async function withNamedCluster(typed: Typed, environment: NodeJS.Process
   const alone = all.length > 1 ? all.find((text) => text === 'local' || text === 'env') : undefined;
   if (alone !== undefined)
     throw usage(`--endpoints ${alone} cannot be combined with another --endpoints`, 'pass the URLs of each cluster');
-  return withEtcdctlVariables(await withLocalCluster(await withDiscovery(typed, environment)), environment);
+  return withEtcdctlVariables(
+    await withLocalCluster(await withDiscovery(typed, environment), environment),
+    environment,
+  );
 }
 
 /** Says in one line what it has found, because the rest goes as if somebody had typed it. */
-async function withLocalCluster(typed: Typed): Promise<NamedCluster> {
+async function withLocalCluster(typed: Typed, environment: NodeJS.ProcessEnv): Promise<NamedCluster> {
   if (typed.flags.text('endpoints') !== 'local') return typed;
-  const { findLocalCluster } = await import('./local-cluster.ts');
+  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('./local-cluster.ts');
   const local = await (await import('./local-members.ts')).localMembers(localHost);
-  const { from, ...found } = await findLocalCluster(localHost, local, typed.words[0] === 'check');
-  const texts = new Map(
-    Object.entries(found).flatMap(([name, text]) =>
-      text === null || (name !== 'endpoints' && typed.flags.has(name)) ? [] : [[name, text] as const],
-    ),
-  );
+  const given = withEtcdctlVariables(typed, environment).flags;
+  const named = namedTlsFlags((flag) => given.has(flag));
+  const found = await findLocalCluster(localHost, local, named, typed.words[0] === 'check');
+  const texts = discoveredFlags(found, named);
   let { words } = typed;
   for (const [name, text] of texts) words = withFlag(words, `--${name}`, text);
   const identity = texts.has('cert') ? ` with client certificate ${texts.get('cert')}` : '';
-  if (!typed.flags.has('json')) process.stderr.write(`Using ${found.endpoints}${identity} (source: ${from})\n`);
+  const own = given.has('cert') ? ` with ${given.shown('cert')}` : '';
+  if (!typed.flags.has('json'))
+    process.stderr.write(`Using ${found.endpoints}${identity} (source: ${found.from})${own}\n`);
   return { ...typed, local, words, flags: typed.flags.withVariables(texts, (name) => `--endpoints local: ${name}`) };
 }
 
 /** Adds flags from etcdctl's variables. Throws a Failure USAGE. */
 export function withEtcdctlVariables(typed: Typed, environment: NodeJS.ProcessEnv): Typed {
   const { flags } = typed;
-  if (!flags.has('endpoints')) return typed;
+  if (!['endpoints', 'ssh', 'kube'].some((name) => flags.has(name)) || isPeriod(typed)) return typed;
   const texts = new Map<string, string>();
   const take = (name: string): void => {
     const value = environment[variableOf(name)] ?? '';
@@ -154,8 +158,10 @@ export async function readClusterAccess(flags: TypedFlags): Promise<ClusterAcces
   return { endpoints: endpoints!, others, tls: secure ? tls : null, metrics: metricsFinderOf(flags) };
 }
 
-/** The TLS and login flags alone, for `--kube`, which finds the endpoints itself. */
-export async function readGivenCredentials(flags: TypedFlags): Promise<Credentials> {
+/** The TLS and login flags alone, for `--kube` and `--ssh`, which find the endpoints themselves. */
+export async function readGivenCredentials(flags: TypedFlags): Promise<Credentials & { readonly tls: TlsSettings }> {
+  // The shell may have been set up for another cluster.
+  if (flags.variables.length > 0) process.stderr.write(`Using ${flags.variables.join(', ')} from the environment\n`);
   const files = (await readPemFiles(flags)) ?? { caPem: null, certPem: null, keyPem: null };
   const tls = { ...files, serverName: null, insecureSkipVerify: flags.has('insecure-skip-tls-verify') };
   return { tls, user: await readUser(flags, process.env) };

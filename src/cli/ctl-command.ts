@@ -1,4 +1,5 @@
 /** `bench ctl`, or `etcdctl`: nothing of the other commands is loaded, because scripts start it again and again. */
+import { variableOf } from '../ctl/flags.ts';
 import { runCtl } from '../ctl/run.ts';
 import type { Interrupts } from './interrupts.ts';
 
@@ -17,11 +18,15 @@ async function withLocalCluster(words: readonly string[]): Promise<readonly stri
     (word, i) => word === '--endpoints=local' || (word === 'local' && words[i - 1] === '--endpoints'),
   );
   if (at < 0) return words;
-  const { findLocalCluster } = await import('./local-cluster.ts');
+  const { discoveredFlags, findLocalCluster, namedTlsFlags } = await import('./local-cluster.ts');
   const { localHost } = await import('../collect/host.ts');
   const members = await (await import('./local-members.ts')).localMembers(localHost);
-  const { from, ...found } = await findLocalCluster(localHost, members);
-  const flags = Object.entries(found).flatMap(([name, text]) => (text === null ? [] : [`--${name}=${text}`]));
-  process.stderr.write(`Using ${found.endpoints} (source: ${from})\n`);
+  const options = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
+  const named = namedTlsFlags(
+    (flag) => Boolean(process.env[variableOf(flag)]) || options.some((word) => word.split('=')[0] === `--${flag}`),
+  );
+  const found = await findLocalCluster(localHost, members, named);
+  const flags = [...discoveredFlags(found, named)].map(([name, text]) => `--${name}=${text}`);
+  process.stderr.write(`Using ${found.endpoints} (source: ${found.from})\n`);
   return [...flags, ...words.filter((_, i) => i !== at && !(words[at] === 'local' && i === at - 1))];
 }

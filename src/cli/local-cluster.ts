@@ -8,6 +8,7 @@ import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
 import type { Host } from '../collect/host.ts';
 import { readBytes } from '../collect/host-files.ts';
+import { hasName } from '../collect/member-probe.ts';
 import { isOn, listOf, settingOf, valueOf } from '../checks/config/settings.ts';
 import { lasting, type LocalMember, pathsOf, processesNamed, wordsOf } from './local-members.ts';
 
@@ -26,20 +27,35 @@ interface Pair {
   readonly key: string;
 }
 
+const tlsFlags = ['cacert', 'cert', 'key'] as const;
+export type TlsFlag = (typeof tlsFlags)[number];
+
+/** The files that the user chooses. A certificate and its key are never taken from different sources. */
+export function namedTlsFlags(isSet: (flag: TlsFlag) => boolean): readonly TlsFlag[] {
+  return tlsFlags.filter((flag) => (flag === 'cacert' ? isSet(flag) : isSet('cert') || isSet('key')));
+}
+
+/** The flags that `--endpoints local` stands for, without those that the user has set. */
+export function discoveredFlags(found: LocalCluster, named: readonly TlsFlag[]): ReadonlyMap<string, string> {
+  const flags = ['endpoints', ...tlsFlags.filter((flag) => !named.includes(flag))] as const;
+  return new Map(flags.flatMap((flag) => (found[flag] === null ? [] : [[flag, found[flag]] as const])));
+}
+
 const pemBytesMax = 1024 * 1024;
 
-/** Throws a Failure LOCAL that says what is missing. */
+/** Throws a Failure LOCAL that says what is missing. The files for `named` need not be readable, and such a key is not opened. */
 export async function findLocalCluster(
   host: Host,
   members: readonly LocalMember[],
+  named: readonly TlsFlag[],
   isForCheck = false,
 ): Promise<LocalCluster> {
   const server = await apiServer(host);
   for (const member of members) {
-    const found = await accessTo(member, server);
-    if (found !== null) return demandReadable(host, isForCheck ? await withUsableCa(host, found) : found);
+    const found = await accessTo(member, server, !named.includes('key'));
+    if (found !== null) return demandReadable(host, isForCheck ? await withUsableCa(host, found) : found, named);
   }
-  if (server !== null) return demandReadable(host, server);
+  if (server !== null) return demandReadable(host, server, named);
   throw new Failure('LOCAL', '--endpoints local found no etcd member or Kubernetes control plane on this host', {
     remedy: 'run the command as root on a member or a control plane node, or use --endpoints URL',
   });
@@ -51,7 +67,11 @@ function flagsIn(manifest: string): readonly string[] {
 }
 
 /** Null for an etcd whose address is unknown. `server` has a certificate that surely works. */
-export async function accessTo(member: LocalMember, server: LocalCluster | null): Promise<LocalCluster | null> {
+export async function accessTo(
+  member: LocalMember,
+  server: LocalCluster | null,
+  readsKeys = true,
+): Promise<LocalCluster | null> {
   const { host, launch, settings, pathOf, from } = member;
   const at = (path: string): string => (path === '' ? '' : pathOf(path));
   const variable = (name: string): string => launch.variables.find((each) => each.name === name)?.text ?? '';
@@ -71,8 +91,12 @@ export async function accessTo(member: LocalMember, server: LocalCluster | null)
     { cert: server?.cert ?? '', key: server?.key ?? '' },
   ].filter((pair) => pair.cert !== '' && pair.key !== '');
   const isOpen = ca === '' && !isOn(settings, 'client-cert-auth');
-  const beside = async (): Promise<readonly Pair[]> => (isOpen ? [] : pairsBeside(host, [cacert ?? '', cert]));
-  const pair = (await firstFitting(host, configured, null)) ?? (await firstFitting(host, await beside(), cacert));
+  const ownKeys = ['key-file', 'peer-key-file'].map((flag) => at(valueOf(settings, flag)));
+  const beside = async (): Promise<readonly Pair[]> =>
+    isOpen ? [] : withoutAuthorities(host, await pairsBeside(host, [cacert ?? '', cert]), ownKeys);
+  const pair =
+    (await firstFitting(host, configured, null, readsKeys)) ??
+    (await firstFitting(host, await beside(), cacert, readsKeys));
   return { ...plain, cacert, ...pair };
 }
 
@@ -87,7 +111,7 @@ function addressOf(
   const urls = sorted.filter((url) => URL.canParse(url));
   const isNamed = (url: string): boolean => {
     const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-    return certificate === null || certificate.checkHost(host) !== undefined || certificate.checkIP(host) !== undefined;
+    return certificate === null || hasName(certificate, host);
   };
   return urls.find((url) => !url.startsWith('https:') || isNamed(url)) ?? urls[0] ?? null;
 }
@@ -112,15 +136,33 @@ async function pairsBeside(host: Host, files: readonly string[]): Promise<readon
   return found.flat().sort((a, b) => rank(a) - rank(b));
 }
 
+/** A CA's key can issue any identity, so it is used only if etcd itself runs with it, as with one self-signed certificate. */
+async function withoutAuthorities(
+  host: Host,
+  pairs: readonly Pair[],
+  ownKeys: readonly string[],
+): Promise<readonly Pair[]> {
+  const certificates = await Promise.all(pairs.map(({ cert }) => certificateIn(host, cert)));
+  // An X.509 v1 root has no CA flag.
+  const isLeaf = (each: X509Certificate | null): boolean =>
+    each !== null && !each.ca && !(each.checkIssued(each) && each.verify(each.publicKey));
+  return pairs.filter(({ key }, i) => ownKeys.includes(key) || isLeaf(certificates[i]!));
+}
+
 /** Valid, meant for clients, and of an authority that the cluster trusts, if that is known. */
-async function firstFitting(host: Host, pairs: readonly Pair[], cacert: string | null): Promise<Pair | null> {
+async function firstFitting(
+  host: Host,
+  pairs: readonly Pair[],
+  cacert: string | null,
+  readsKeys: boolean,
+): Promise<Pair | null> {
   const authorities = cacert === null ? [] : trustedIn(await host.read(cacert));
   for (const pair of pairs) {
     const certificate = await certificateIn(host, pair.cert);
     if (certificate === null || Date.parse(certificate.validTo) < Date.now()) continue;
     const isOfCluster = authorities.length === 0 || authorities.some(({ x509 }) => certificate.checkIssued(x509));
-    if (isOfCluster && isMeantFor(certificate, 'client') && (await mayBeKeyOf(host, certificate, pair.key)))
-      return pair;
+    if (!isOfCluster || !isMeantFor(certificate, 'client')) continue;
+    if (!readsKeys || (await mayBeKeyOf(host, certificate, pair.key))) return pair;
   }
   return null;
 }
@@ -176,12 +218,13 @@ export async function apiServer(host: Host): Promise<LocalCluster | null> {
 }
 
 /** Usually only root can read the keys. */
-async function demandReadable(host: Host, found: LocalCluster): Promise<LocalCluster> {
+async function demandReadable(host: Host, found: LocalCluster, named: readonly TlsFlag[]): Promise<LocalCluster> {
   const [cacert = null, cert = null, key = null] = await Promise.all(
     [found.cacert, found.cert, found.key].map(async (path) => path && lasting(host, path)),
   );
   const cluster = { ...found, cacert, cert, key };
-  for (const path of [cluster.cacert, cluster.cert, cluster.key]) {
+  for (const flag of tlsFlags) {
+    const path = named.includes(flag) ? null : cluster[flag];
     const code = path === null ? null : await readErrorOf(host, path);
     if (code === null) continue;
     const isDenied = isDenial(code);

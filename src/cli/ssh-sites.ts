@@ -11,7 +11,7 @@ import { hasAddress } from '../collect/member-hosts.ts';
 import { endpointsOf } from '../collect/metrics-routes.ts';
 import { identifyHost } from '../collect/ssh/identify-host.ts';
 import type { SshHost } from '../collect/ssh/ssh-host.ts';
-import { findLocalCluster, type LocalCluster } from './local-cluster.ts';
+import { accessTo, apiServer, findLocalCluster, type LocalCluster, type TlsFlag } from './local-cluster.ts';
 import { type LocalMember, localMembers } from './local-members.ts';
 
 /** A host that has an etcd, running or not. */
@@ -24,7 +24,11 @@ export interface Site {
   readonly access: LocalCluster | null;
 }
 
-export async function surveyHost(name: string, connection: SshHost): Promise<Site | HostGap> {
+export async function surveyHost(
+  name: string,
+  connection: SshHost,
+  named: readonly TlsFlag[],
+): Promise<Site | HostGap> {
   const { isRoot } = connection;
   const [remote, [first, ...others]] = await Promise.all([
     identifyHost(connection, { name, isRoot }),
@@ -32,19 +36,32 @@ export async function surveyHost(name: string, connection: SshHost): Promise<Sit
   ]);
   // Without root, a stopped member's manifest and other users' processes may be hidden.
   if (first === undefined) return { host: name, kind: isRoot ? 'no-etcd' : 'no-sudo' };
+  if (connection.isRecorded && (await involvesKeys(connection, [first, ...others])))
+    return { host: name, kind: 'sudo-log' };
   const hostnames = await ownHostnames({ ...connection, remote }, [first, ...others]);
   const host = { ...connection, remote: { ...remote, addresses: [...remote.addresses, ...hostnames] } };
   const etcds = [first, ...others].map((etcd) => ({ ...etcd, host }));
   // The etcd of an application's pod must not take the place of a control plane member that is down.
   const member = etcds.find((etcd) => advertisedUrlOf(etcd) !== null) ?? etcds[0]!;
-  const site = await withAccess({ name, host, etcds: [member, ...etcds.filter((etcd) => etcd !== member)] });
+  const site = await withAccess({ name, host, etcds: [member, ...etcds.filter((etcd) => etcd !== member)] }, named);
   const lacksCertificate =
-    site.access === null || (site.access.endpoints.startsWith('https:') && site.access.cert === null);
+    site.access === null ||
+    (site.access.endpoints.startsWith('https:') && site.access.cert === null && !named.includes('cert'));
   return !isRoot && lacksCertificate ? { host: name, kind: 'no-sudo' } : site;
 }
 
-async function withAccess(site: Omit<Site, 'access'>): Promise<Site> {
-  const access = await findLocalCluster(site.host, site.etcds.slice(0, 1), true).catch((thrown: unknown) => {
+/** Besides a client key, the check reads the server and peer keys: to validate them, and to probe the peers. */
+async function involvesKeys(host: Host, etcds: readonly LocalMember[]): Promise<boolean> {
+  const keyFlags = ['key-file', 'client-key-file', 'peer-key-file', 'peer-client-key-file'];
+  for (const etcd of etcds) {
+    if (keyFlags.some((flag) => listOf(etcd.settings, flag).length > 0)) return true;
+    if ((await accessTo(etcd, null, false))?.key) return true;
+  }
+  return Boolean((await apiServer(host))?.key);
+}
+
+async function withAccess(site: Omit<Site, 'access'>, named: readonly TlsFlag[]): Promise<Site> {
+  const access = await findLocalCluster(site.host, site.etcds.slice(0, 1), named, true).catch((thrown: unknown) => {
     if (thrown instanceof Failure) return null;
     throw thrown;
   });
@@ -105,9 +122,14 @@ export function arrangeSites(sites: readonly Site[]): readonly Site[] {
   return [first, ...others.map(withPeerFirst)];
 }
 
-export async function readTls({ host, access }: Site): Promise<TlsSettings> {
-  const [caPem = null, certPem = null, keyPem = null] = await Promise.all(
-    [access?.cacert, access?.cert, access?.key].map(async (path) => (path ? await host.read(path) : null)),
-  );
-  return { caPem, certPem, keyPem, serverName: null, insecureSkipVerify: false };
+/** Reads from the host only what `given` lacks. */
+export async function readTls({ host, access }: Site, given: TlsSettings): Promise<TlsSettings> {
+  const read = async (flag: TlsFlag, own: string | null): Promise<string | null> =>
+    own ?? (access?.[flag] ? host.read(access[flag]) : null);
+  const [caPem, certPem, keyPem] = await Promise.all([
+    read('cacert', given.caPem),
+    read('cert', given.certPem),
+    read('key', given.keyPem),
+  ]);
+  return { ...given, caPem, certPem, keyPem };
 }

@@ -15,7 +15,7 @@ it.each([
   ['--kube --endpoints local', '--endpoints cannot be combined with --kube'],
   ['--kube --log etcd.log', '--log cannot be combined with --kube'],
   ['--kube etcd.log', '--kube cannot be combined with a file argument'],
-  ['--ssh cp1 --cacert ca.crt', '--cacert cannot be combined with --ssh'],
+  ['--ssh cp1 --metrics-url URL', '--metrics-url cannot be combined with --ssh'],
   ['--prometheus P --since 1h --endpoints E', '--endpoints cannot be combined with --since'],
   ['backup.db --prometheus P', '--prometheus cannot be combined with a file argument (backup.db)'],
   ['--kube --prometheus P --every 30s', '--every does not apply'],

@@ -169,3 +169,10 @@ describe('a password', () => {
     { words: ['--user', ':x'], line: 'has an empty user name' },
   ])('$words: $line', async ({ words, line }) => expect(await lineOf(user(words))).toContain(line));
 });
+
+it.each([['--kube'], ['--ssh', 'cp1']])("%s uses etcdctl's variables, unless a flag is set", (...source) => {
+  const words = [...source, '--cacert', 'flag.crt'];
+  const environment = { ETCDCTL_CACERT: 'ca.crt', ETCDCTL_CERT: 'me.crt', ETCDCTL_ENDPOINTS: 'other:2379' };
+  const { flags } = withEtcdctlVariables({ words, ...parseWords(words, checkFlags) }, environment);
+  expect(['cacert', 'cert', 'endpoints'].map((name) => flags.text(name))).toEqual(['flag.crt', 'me.crt', null]);
+});

@@ -9,6 +9,7 @@ export interface Login {
   /** Its stdin and stdout are those of the remote shell. */
   readonly ssh: ChildProcessWithoutNullStreams;
   readonly isRoot: boolean;
+  readonly isRecorded: boolean;
   /** Resolves when ssh has exited, with the failure to report if nobody asked for that. */
   readonly exited: Promise<Failure>;
 }
@@ -51,17 +52,19 @@ export async function logIn(destination: string, controlPath: string | null): Pr
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];
   const marker = randomUUID();
   const words = [...options.flatMap((option) => ['-o', option]), ...control, '--', destination, bootstrap(marker)];
-  const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)\n`), 'data');
+  const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)( recorded)?\n`), 'data');
   const exited = new Promise<Failure>((resolve) => ssh.once('close', () => resolve(dropped(destination, errors()))));
-  const [, uid] = await matched;
-  return { destination, ssh, isRoot: uid === '0', exited };
+  const [, uid, recorded] = await matched;
+  return { destination, ssh, isRoot: uid === '0', isRecorded: recorded !== undefined, exited };
 }
 
 /** The login shell may be csh or fish, so the quoted script has no single quote, backslash, `!` or newline. */
 function bootstrap(marker: string): string {
-  const shell = `echo ${marker} $(id -u); exec sh`;
+  // To log output, sudo replaces stdout with a pipe of its own. Unlike `sudo -l`, that shows the effective policy.
+  const stdout = '"$(readlink /proc/$$/fd/1)"';
+  const shell = `echo ${marker} $(id -u) $([ $# -eq 0 ] || [ "$1" = ${stdout} ] || echo recorded); exec sh`;
   const canSudo = '[ "$(id -u)" -ne 0 ] && sudo -n sh -c : </dev/null >/dev/null 2>&1';
-  return `exec sh -c 'if ${canSudo}; then exec sudo -n sh -c "$0"; fi; eval "$0"' '${shell}'`;
+  return `exec sh -c 'if ${canSudo}; then exec sudo -n sh -c "$0" sh ${stdout}; fi; eval "$0"' '${shell}'`;
 }
 
 /** Starts ssh, and matches its stdout against `expected`: whenever there is more of it, or once it is complete. */

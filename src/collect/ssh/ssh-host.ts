@@ -14,6 +14,8 @@ import { RemoteShell } from './remote-shell.ts';
 export interface SshHost extends Host {
   /** Whether files are read as root, directly or through `sudo -n`. */
   readonly isRoot: boolean;
+  /** Whether sudo logs the shell's output, and with it every file that is read. */
+  readonly isRecorded: boolean;
   /** Why the connection was lost; null while it lasts. Whatever was read afterwards is void. */
   lost(): Failure | null;
   close(): Promise<void>;
@@ -40,6 +42,7 @@ export async function connectSsh(destination: string): Promise<SshHost> {
       ...host,
       isTunneled: true,
       isRoot: login.isRoot,
+      isRecorded: login.isRecorded,
       dial: remoteDial({ destination, shell, forwarding, host }),
       run: (words, timeoutMs) => runProgram(shell, words, timeoutMs),
       lost: () => shell.lost,

@@ -4,6 +4,7 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { lookup, lookupService } from 'node:dns/promises';
+import { isIP } from 'node:net';
 
 export interface Resolver {
   readonly addressesOf: (name: string) => Promise<readonly string[]>;
@@ -23,7 +24,10 @@ export function addressFault(
 ): string | null | Promise<string | null> {
   const own = plainAddress(address);
   const isFree = !/(^|, )(DNS|IP Address):/.test(subjectaltname); // it may still have a URI, as those of SPIFFE do
-  if (isFree || new X509Certificate(raw).checkIP(own) !== undefined) return null;
+  if (isFree) return null;
+  // A Unix socket has no address, and neither has a connection that was reset.
+  if (isIP(own) === 0) return 'the connection has no IP address';
+  if (new X509Certificate(raw).checkIP(own) !== undefined) return null;
   // Node quotes a name with a comma in it, which is no name of a host.
   const hosts = subjectaltname.includes('"')
     ? []

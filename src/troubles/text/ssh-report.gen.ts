@@ -10,6 +10,7 @@ export const text = {
     "unreachable": template<'host' | 'why', never>("{host} was not checked: {why}"),
     "no-etcd": template<'host', never>("{host} has no etcd process, manifest or systemd unit"),
     "no-sudo": template<'host', never>("{host} was not checked: the ssh user needs passwordless sudo to read the files of etcd"),
+    "sudo-log": template<'host', never>("{host} was not checked: sudo records command output there (log_output), so reading the private keys of etcd would copy them into its I/O log. Run \"sudo bench check --endpoints local\" on {host} instead"),
     "not-root": template<'host', never>("{host} was checked without root, because the ssh user has no passwordless sudo, so parts of its log, configuration and resource usage may be missing"),
   },
   "otherMembers": template<'members', never>("The server {members|log|logs}, configuration and resources of {members} were not checked. This command includes {members|that member|those members}"),

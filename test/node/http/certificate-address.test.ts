@@ -24,6 +24,7 @@ it.each([
   },
   { what: 'its IPv6 address', ipAddresses: ['fd00::1'], from: 'fd00::1', ok: true },
   { what: 'another address', ipAddresses: ['10.0.0.2'], from: '10.0.0.1', ok: false },
+  { what: 'an address', ipAddresses: ['10.0.0.1'], from: '', ok: false },
   { what: 'no name at all', from: '10.0.0.1', ok: true },
   { what: 'a name with its address', dnsNames: ['etcd-1.example'], from: '10.0.0.1', ok: true },
   {
