@@ -6,10 +6,12 @@ import { utf8 } from '../base/bytes.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import type { ClusterEvidence, MemberEvidence } from '../collect/cluster-evidence.ts';
 import { quorumStateOf } from '../checks/state/member-state.ts';
+import { defragmented } from '../checks/repairs/defragmentation.ts';
 import {
   blockerOf,
   confirmations,
   hasPreconditions,
+  isCatchingUp,
   type Pointless,
   survivesFullDisk,
   unmetPreconditions,
@@ -34,10 +36,21 @@ export interface Outcome {
 
 /** Rejects with a Failure if a precondition is false or the step fails. */
 export async function carryOut(step: RepairStep, context: StepContext): Promise<Outcome> {
-  const evidence = hasPreconditions(step) ? await context.cluster.look() : null;
+  const evidence = hasPreconditions(step) ? await lookWhenCaughtUp(step, context) : null;
   const pointless = evidence && (await checkPreconditions(step, evidence, context));
   if (pointless !== null) return { text: text.outcome.skipped(pointless), isSkipped: true };
   return { text: await run(step, evidence, context), isSkipped: false };
+}
+
+/** An earlier step, such as a compaction, can make a member lag briefly. That is no reason to abandon the repair. */
+async function lookWhenCaughtUp(step: RepairStep, { cluster, steps }: StepContext): Promise<ClusterEvidence> {
+  const evidence = await cluster.look();
+  const { leader } = quorumStateOf(evidence);
+  const pending = defragmented(steps.slice(steps.indexOf(step))).map(({ id }) => id);
+  const behind = evidence.members.filter((member) => pending.includes(member.id) && isCatchingUp(evidence, member));
+  if (leader === null || behind.length === 0) return evidence;
+  for (const member of behind) await cluster.caughtUp(member, leader);
+  return cluster.look();
 }
 
 /** A later step that is already known to be harmful stops the repair too: half a repair is only risk. */

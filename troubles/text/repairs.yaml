@@ -48,6 +48,9 @@ precondition:
   spareVoter:
     reason: quorum would be lost if a member failed during its defragmentation, because {down} {down|is|are} down
     remedy: start {down} first
+  caughtUp:
+    reason: '{behind} {behind|has|have} not caught up with the leader, and defragmenting a member while it applies a Raft snapshot can corrupt its data'
+    remedy: wait until {behind} {behind|has|have} caught up, and then run this command again
   noSnapshot:
     reason: a snapshot (backup) is being streamed from {members}, and a defragmentation would block all requests there until the backup ends
     remedy: wait for the backup to finish, or cancel it ("etcdctl snapshot save", or a backup job). Until then etcd cannot reuse freed pages, and the file keeps growing

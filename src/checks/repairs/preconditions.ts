@@ -7,6 +7,7 @@ import { type ClusterEvidence, type MemberEvidence, statusOf } from '../../colle
 import { text } from '../../troubles/text/repairs.gen.ts';
 import { missedMembers, quorumStateOf } from '../state/member-state.ts';
 import { isOutOfSpace, quotaShareOf } from '../state/quota.ts';
+import { scrapesOf } from '../state/scrape-window.ts';
 import { defragmentedBytesMax, hasReclaimableSpace, mayHideFreeSpace } from './database-size.ts';
 import { on } from './plain.ts';
 import type { PrintedStep } from './repair.ts';
@@ -14,7 +15,7 @@ import type { PrintedStep } from './repair.ts';
 /** False, and the step would do harm: the repair stops. */
 export interface Blocker {
   readonly state: 'blocks';
-  readonly id: 'spare-voter' | 'no-snapshot' | 'disk-space';
+  readonly id: 'spare-voter' | 'caught-up' | 'no-snapshot' | 'disk-space';
   /** Neither has a capital letter or a final period. */
   readonly reason: string;
   readonly remedy: string;
@@ -64,7 +65,7 @@ const declarations: readonly {
   readonly membersOf: (step: PrintedStep) => readonly MemberEvidence[] | null;
   readonly requires: readonly Precondition[];
 }[] = [
-  { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, noSnapshot, diskSpace] },
+  { membersOf: defragmentedBy, requires: [reclaimableSpace, spareVoter, caughtUp, noSnapshot, diskSpace] },
   { membersOf: (step) => (step.do === 'disarm' && step.alarm === 'NOSPACE' ? [] : null), requires: [belowQuota] },
   { membersOf: (step) => (step.do === 'remove' && step.needsCopy ? [step.member] : null), requires: [verifiedCopy] },
 ];
@@ -135,6 +136,33 @@ export function spareVoter({ evidence }: Pick<Subject, 'evidence'>): Blocker | n
   if (down.length === 0 || isOutOfSpace(evidence)) return null;
   const { reason, remedy } = text.precondition.spareVoter;
   return { state: 'blocks', id: 'spare-voter', reason: reason({ down }), remedy: remedy({ down }) };
+}
+
+/**
+ * A member that lags may be sent a Raft snapshot at any moment. Before 3.4.38, 3.5.23 and 3.6.5, a defragmentation while it applies
+ * one can corrupt its data. In every version, the pause adds to the lag.
+ */
+function caughtUp({ evidence, members }: Subject): Blocker | null {
+  const behind = members.filter((member) => isCatchingUp(evidence, member));
+  if (behind.length === 0) return null;
+  const { reason, remedy } = text.precondition.caughtUp;
+  return { state: 'blocks', id: 'caught-up', reason: reason({ behind }), remedy: remedy({ behind }) };
+}
+
+const snapshotGauges = [
+  'etcd_network_snapshot_receive_inflights_total',
+  'etcd_server_snapshot_apply_in_progress_total',
+];
+/** Saved statuses were taken in any order, so a busy cluster's indexes differ without any lag. */
+const savedEntriesApartMax = 1_000;
+
+export function isCatchingUp(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const scrape = scrapesOf(member).at(-1);
+  if (snapshotGauges.some((name) => (scrape?.sum(name) ?? 0) > 0)) return true;
+  // The member's second status is compared with the leader's first, so that writes in flight do not count.
+  const goal = quorumStateOf(evidence).leader?.status.value?.appliedIndex ?? 0;
+  const lag = goal - (statusOf(member)?.appliedIndex ?? goal);
+  return lag > (member.savedState === undefined ? 0 : savedEntriesApartMax);
 }
 
 /** A snapshot holds a read transaction. Defragmentation waits for it, and meanwhile holds the lock that all requests need. */

@@ -1,11 +1,11 @@
 /** Each precondition as true, false and unknown. test/peers/cli/preconditions.test.ts has the real failures. */
 import { expect, it } from 'vitest';
-import type { BackendEvidence } from '../../../src/collect/cluster-evidence.ts';
+import type { BackendEvidence, MemberEvidence } from '../../../src/collect/cluster-evidence.ts';
 import { found, unseen } from '../../../src/collect/seen.ts';
 import { blockerOf, unmetPreconditions } from '../../../src/checks/repairs/preconditions.ts';
 import { printSteps } from '../../../src/checks/repairs/print-steps.ts';
 import type { RepairStep } from '../../../src/checks/repairs/repair.ts';
-import { newMetrics, newStatus, withAll, withDown } from '../cluster-cases.ts';
+import { newMetrics, newStatus, withAll, withDown, withMember } from '../cluster-cases.ts';
 
 const mib = 1024 * 1024;
 
@@ -77,4 +77,23 @@ it('prints only the compaction while the disk is too small', () => {
   const { evidence, steps } = scene({ freeMib: 100, compactsFirst: true });
   expect(blockerOf(evidence, steps)?.id).toBe('disk-space');
   expect(printSteps(evidence, steps)).toEqual([expect.stringContaining(' compact ')]);
+});
+
+const follower = (appliedIndex: number, gauge?: string): Partial<MemberEvidence> => ({
+  ...newStatus({ appliedIndex, dbSizeInUseBytes: mib }),
+  scrapes: gauge === undefined ? [] : [{ atMs: 0, text: `${gauge} 1\n` }],
+});
+
+// The leader advances from 90,000 to 90,100 during the check.
+it.each<[string, Partial<MemberEvidence>, boolean]>([
+  ['lacks only the writes in flight', follower(90_000), false],
+  ['is behind', follower(89_900), true],
+  ['was saved just before the leader', { ...follower(89_900), savedState: 'up' }, false],
+  ['receives a Raft snapshot', follower(90_000, 'etcd_network_snapshot_receive_inflights_total{From="a1"}'), true],
+  ['applies a Raft snapshot', follower(90_000, 'etcd_server_snapshot_apply_in_progress_total'), true],
+])('a defragmentation of a follower that %s', (_, change, isBlocked) => {
+  const evidence = withMember(1, () => change);
+  const steps: RepairStep[] = [{ do: 'defragment', member: evidence.members[1]! }];
+  expect(blockerOf(evidence, steps)?.id).toBe(isBlocked ? 'caught-up' : undefined);
+  expect(printSteps(evidence, steps).length === 0).toBe(isBlocked);
 });
