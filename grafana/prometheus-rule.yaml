@@ -105,7 +105,7 @@ spec:
               etcd is about to reject writes with "database space exceeded", or already rejects them.
               To diagnose: bench check --endpoints URL --contents (in Kubernetes: bench check --kube --contents)
               To confirm: Run "etcdctl alarm list". A NOSPACE alarm means that etcd is rejecting writes.
-              What to do: Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.
+              What to do: Run "bench fix space": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.
         - alert: EtcdSpaceRunsOut
           expr: predict_linear(etcd_mvcc_db_total_size_in_bytes[6h], 3 * 86400) / (etcd_server_quota_backend_bytes > 0) > 1 and instance:etcd_quota_used:ratio > 0.5
           for: 1h

@@ -1,7 +1,7 @@
 told: the network between the members is slow
 why: Every write needs a round trip from the leader to a quorum, and heartbeats share that path.
 check: Ping the peer addresses from each member, and compare the result with the round trips that etcd reports.
-remedy: Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.
+remedy: Move the members closer together, or check that --heartbeat-interval is at least one round trip and --election-timeout at least ten round trips, on all members. Do not lower higher values.
 effect: slow
 observed-by: [slow-network]
 explains:

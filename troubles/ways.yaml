@@ -33,7 +33,7 @@ replace-or-restore-backup: '{replace-if-quorum} In a single-member cluster, keep
 join: To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data ("bench check --endpoints ..."). (1) Stop the member, move away {its-data}, and keep what you moved. (2) Run "etcdctl member add". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.
 
 # Without unused space nothing is freed, without free disk space etcd 3.5.1 can crash, and during a backup the member blocks until that ends.
-defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.'
+defrag-preconditions: 'Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed.'
 
 # For a full quota when the size in use is close to it. That size includes history that has not been compacted.
 shrink-data: 'Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with "bench check --endpoints ... --contents", delete the keys that you do not need, and stop the client that writes them. Then run "bench fix space", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run "etcdctl alarm disarm".'

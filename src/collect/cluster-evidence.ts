@@ -57,6 +57,13 @@ export interface ClusterEvidence {
   readonly ownCertificates: readonly CertificateEvidence[];
   /** The command that ran this check, without its password. Commands in remedies connect in the same way. */
   readonly command: readonly string[];
+  /** Derived for a diagnosis and never stored: one entry for each source that shows them. */
+  readonly timeouts?: readonly RaftTimeouts[];
+}
+
+export interface RaftTimeouts {
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
 }
 
 export interface OutsiderEvidence {

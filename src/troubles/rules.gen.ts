@@ -222,7 +222,7 @@ export const clusterRules = {
   "fragmentation": {
     "id": "fragmentation",
     "why": "Unused space counts toward the quota, and every snapshot and backup copies it.",
-    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed.",
     "title": "The database file is mostly in use",
     "threshold": "less than half is free space, in files above {fragmentedBytesMin}",
     "warns": "The check warns if a member's database file is larger than {fragmentedBytesMin} and at least half of the file is free space.",
@@ -808,7 +808,7 @@ export const clusterRules = {
   "slow-network": {
     "id": "slow-network",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
-    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
+    "remedy": "Move the members closer together, or check that --heartbeat-interval is at least one round trip and --election-timeout at least ten round trips, on all members. Do not lower higher values.",
     "trouble": "slow-network",
     "title": "The network between members is fast",
     "threshold": "a round trip of {roundTripMsMax} ms, without the time that etcd takes",
@@ -1581,7 +1581,7 @@ export const periodRules = {
   "network": {
     "id": "network",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
-    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
+    "remedy": "Move the members closer together, or check that --heartbeat-interval is at least one round trip and --election-timeout at least ten round trips, on all members. Do not lower higher values.",
     "title": "The members could reach each other quickly",
     "threshold": "no partition, and peer round trips below {roundTripMsMax} ms",
     "warns": "The check reports a partition, or peer round trips of {roundTripMsMax} ms or more.",

@@ -2252,7 +2252,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "fragmentation": {
     "told": "the database file is fragmented: most of it is unused",
     "why": "Unused space counts toward the quota, and every snapshot and backup copies it.",
-    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+    "remedy": "Run \"bench fix defrag\": it defragments one member at a time, the leader last. Each member blocks requests while it is defragmented. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed.",
     "effect": "later"
   },
   "future-revision": {
@@ -4672,7 +4672,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "quota": {
     "told": "the database has reached its quota, so etcd rejects writes",
     "why": "Old revisions and free pages also count toward the quota.",
-    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
+    "remedy": "Run \"bench fix space\": it checks what can be reclaimed, then compacts, defragments and disarms the alarm. Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed. If live keys fill the quota, delete some or raise --quota-backend-bytes.",
     "effect": "no-writes",
     "check": "\"etcdctl alarm list\" shows NOSPACE, and \"etcdctl endpoint status --cluster -w table\" shows the size of each database.",
     "says": "the database reached its quota[ {count} times], and all writes were rejected[ for {time} in total]",
@@ -5088,7 +5088,7 @@ export const troubles: Readonly<Record<TroubleId, Omit<Trouble, 'examples'>>> = 
   "slow-network": {
     "told": "the network between the members is slow",
     "why": "Every write needs a round trip from the leader to a quorum, and heartbeats share that path.",
-    "remedy": "Move the members closer together, or set --heartbeat-interval to about one round trip and --election-timeout to ten round trips, on all members.",
+    "remedy": "Move the members closer together, or check that --heartbeat-interval is at least one round trip and --election-timeout at least ten round trips, on all members. Do not lower higher values.",
     "effect": "slow",
     "check": "Ping the peer addresses from each member, and compare the result with the round trips that etcd reports.",
     "explains": {
@@ -6104,7 +6104,7 @@ export const ways: Readonly<Record<'its-data' | 'replace-steps' | 'replace' | 'o
   "replace-or-restore": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory (and its --wal-dir, if set). (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, do this instead: Verify the member's database with \"bench check --backup DATA-DIR/member/snap/db\". If the database is intact and newer than your latest backup, run \"bench fix restore DATA-DIR\", which prints the steps to recover from it. Otherwise restore the backup (\"bench fix restore FILE\").",
   "replace-or-restore-backup": "Delete nothing yet. If the other members have a quorum (\"bench check --endpoints ...\"), replace this member: (1) Stop the member, and copy its data directory (and its --wal-dir, if set). (2) Run \"etcdctl member remove ID\". (3) Then move its data away. (4) Run \"etcdctl member add\". (5) Start the member with --initial-cluster-state=existing. Never start the member with an empty data directory before you have removed it from the cluster. \"bench fix replace\" guides you through these steps. If the quorum is permanently lost, run \"bench fix restore\" on a copy of each data directory, or on a backup. In a single-member cluster, keep a copy of the member's data, and restore your latest backup: \"bench fix restore FILE\".",
   "join": "To rejoin the member, first check that the other members have a quorum, and that they still store the cluster's data (\"bench check --endpoints ...\"). (1) Stop the member, move away its data directory (and its --wal-dir, if set), and keep what you moved. (2) Run \"etcdctl member add\". (3) Start the member with --initial-cluster-state=existing and the --initial-cluster value that step 2 printed.",
-  "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, and no snapshot is being streamed.",
+  "defrag-preconditions": "Defragment by hand only if the database file is much larger than its size in use, the disk has room for a copy of the data in use, the member has caught up with the leader, and no snapshot is being streamed.",
   "shrink-data": "Defragmenting now would free almost nothing: live keys, and any history that is not yet compacted, fill the database. Find the largest key prefixes with \"bench check --endpoints ... --contents\", delete the keys that you do not need, and stop the client that writes them. Then run \"bench fix space\", which also compacts the history. If you need all the data, check that the disks have room, restart each member with a larger --quota-backend-bytes, and run \"etcdctl alarm disarm\".",
   "free-disk": "Free disk space first, and do not defragment until then: defragmentation writes a copy of the data in use, and a full disk can crash the member. Delete any member/snap/db.tmp.* file that a failed defragmentation left behind, but nothing else in the data directory. Enlarge the volume, or remove unrelated files, until the disk has room for a copy of the data in use. Then run \"bench check --endpoints ...\" for the next step.",
   "move-wal": "Setting --wal-dir alone breaks an existing member: move its WAL files as \"bench explain slow-disk\" describes.",

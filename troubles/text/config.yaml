@@ -371,7 +371,7 @@ volume:
 timeouts:
   values: the heartbeat interval is {heartbeat} ms and the election timeout is {election} ms[, unless {partOf} overrides them]
   ratio: '{values}: etcd does not start with an election timeout of fewer than five heartbeats'
-  fix: Set --election-timeout={value} on every member.
+  fix: Set --election-timeout={value} on every member that has a lower value.
 
 sizes:
   quota: the quota is {quotaBytes}

@@ -88,7 +88,7 @@ network:
   elections: '{member} saw {changes} leader {changes|change|changes} in {period}'
   fewProbes: 'too few peer probes so far: etcd sends one every 30 s'
   roundTrip: 'a round trip from {from} to {to} takes {usualMs}[, and {p99Ms} at p99]'
-  timeouts: 'Ping the peer addresses from each member. Only if ping shows the same latency, move the members closer together, or set --heartbeat-interval={heartbeat} and --election-timeout={election} on all of them.'
+  timeouts: 'Ping the peer addresses from each member. If ping shows the same latency, move the members closer together. If they must stay that far apart, {advice}.'
   tooFar: Ping the peer addresses from each member. If ping shows the same latency, move the members closer together, because no election timeout that etcd accepts is long enough.
   clocksAgree: 'at most {skew} ms apart'
   clockAhead: '{member} is {ms} ahead of {other}'

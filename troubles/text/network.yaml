@@ -27,10 +27,15 @@ latency:
   found: 'network latency is high: a round trip from {here} to the peer port takes {times}'
   congested: 'the network is congested: packets queue up, and a round trip from {here} to the peer port takes {times}'
   toMember: '{ms} for {member}'
-  timeouts: 'Find what delays packets on that path ("mtr", "tc -s qdisc"). If the latency is expected, as between regions, set --heartbeat-interval={heartbeat} and --election-timeout={election} on all members.'
+  timeouts: 'Find what delays packets on that path ("mtr", "tc -s qdisc"). If the latency is expected, as between regions, {advice}.'
   notDistance: Distance does not explain this latency. Look for a saturated link or traffic shaping on that path ("mtr", "tc -s qdisc", "iperf3").
   fastLink: '{seen}, but a TCP handshake from this host to either member takes at most {ms}'
   slowMember: 'The network is fast now, so do not raise the timeouts. Check {members} for CPU starvation or throttling: run "bench check --endpoints local" on each host.'
+
+timeouts:
+  raise: 'set --heartbeat-interval={heartbeat} and --election-timeout={election} on all members'
+  keep: 'keep the current timeouts (heartbeat {heartbeat} ms, election {election} ms), which are long enough'
+  atLeast: 'check that --heartbeat-interval is at least {heartbeat} and --election-timeout at least {election} on all members. Do not lower higher values'
 
 slowMember: 'etcd on {member} stalls although the network is fast: {stalls} of {count} trivial requests took between {stallMs} and {slowestMs}, and a TCP round trip takes {connectMs}'
 

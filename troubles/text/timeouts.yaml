@@ -2,6 +2,8 @@
 advice:
   keep: "Keep etcd's default timeouts (heartbeat 100 ms, election 1 s)[: failover took {failover}]"
   keepAndFix: "Keep etcd's default timeouts, and {fix}: {stalls}"
+  keepOwn: "Keep your cluster's timeouts (heartbeat {heartbeatMs}, election {timeoutMs})"
+  keepOwnAndFix: '{keep}, and {fix}: {stalls}'
   use: 'Use {flags}: {reason}'
   bestTested: "etcd's defaults were not measured: if you use them and have no spurious elections, keep them. The best tested setting is {flags}"
   workaround: '{fix}: {stalls}. Until then, use {flags}'

@@ -6,7 +6,7 @@ import { text } from '../../troubles/text/network.gen.ts';
 import { about, type CheckJudgement } from '../check.ts';
 import { nameWithId } from '../state/member-state.ts';
 import { localMembers, peerLatencies, type Probed, probedMembers, slowLinks } from '../state/network-state.ts';
-import { roundTrips, timeoutsFor } from './speed-checks.ts';
+import { roundTrips, timeoutAdvice } from './speed-checks.ts';
 
 function hereOf(evidence: ClusterEvidence): string {
   return text.here({ local: localMembers(evidence) });
@@ -180,7 +180,7 @@ export function slowNetwork(evidence: ClusterEvidence): CheckJudgement | null {
   // From another host, a detour to one member looks the same. Then etcd's own probes must not contradict it.
   if (slow.length > 0 && (local.length > 0 || trips.length === 0 || slowTrips.length > 0)) {
     const ms = Math.max(...slow.map(({ linkMs }) => linkMs));
-    const timeouts = timeoutsFor({ usualMs: ms, p99Ms: ms });
+    const advice = timeoutAdvice({ usualMs: ms, p99Ms: ms }, evidence);
     const times = slow.map(({ member, linkMs }) => text.latency.toMember({ member, ms: linkMs }));
     const members = endsOf(
       slow.map(({ member }) => member),
@@ -188,7 +188,7 @@ export function slowNetwork(evidence: ClusterEvidence): CheckJudgement | null {
     );
     if (slow.some(({ isCongested }) => isCongested))
       return { status: 'warn', members, evidence: text.latency.congested({ here, times }), ...about('low-bandwidth') };
-    const remedy = timeouts === null || ms > distanceMsMax ? text.latency.notDistance : text.latency.timeouts(timeouts);
+    const remedy = advice === null || ms > distanceMsMax ? text.latency.notDistance : text.latency.timeouts({ advice });
     return { status: 'warn', members, evidence: text.latency.found({ here, times }), remedy };
   }
   // The probes cover only the links of this host. They rule out a slow network if etcd finds one of these links slow.

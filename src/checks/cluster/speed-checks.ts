@@ -93,8 +93,8 @@ function explainTrip(trip: Trip, seen: string, evidence: ClusterEvidence): Pick<
     const remedy = network.latency.slowMember({ members: [trip.from, trip.to] });
     return { evidence: network.latency.fastLink({ seen, ms }), remedy };
   }
-  const timeouts = timeoutsFor(trip);
-  return { evidence: seen, remedy: timeouts === null ? text.network.tooFar : text.network.timeouts(timeouts) };
+  const advice = timeoutAdvice(trip, evidence);
+  return { evidence: seen, remedy: advice === null ? text.network.tooFar : text.network.timeouts({ advice }) };
 }
 
 const electionMsMax = 50_000;
@@ -103,13 +103,21 @@ const electionMsMax = 50_000;
  * etcd's tuning guide: the heartbeat interval is about the round trip, and the election timeout at least ten round
  * trips. If only a few round trips are long, only the election timeout must be longer. Null if etcd accepts no such timeout.
  */
-export function timeoutsFor({
-  usualMs,
-  p99Ms,
-}: Pick<Trip, 'usualMs' | 'p99Ms'>): { readonly heartbeat: string; readonly election: string } | null {
+export function timeoutAdvice(
+  { usualMs, p99Ms }: Pick<Trip, 'usualMs' | 'p99Ms'>,
+  { timeouts = [] }: ClusterEvidence,
+): string | null {
   const heartbeatMs = Math.max(100, Math.ceil(Math.min(p99Ms, 2 * usualMs) / 50) * 50);
   const electionMs = Math.max(10 * heartbeatMs, Math.ceil((3 * p99Ms) / 100) * 100);
-  return electionMs > electionMsMax ? null : { heartbeat: String(heartbeatMs), election: String(electionMs) };
+  if (electionMs > electionMsMax) return null;
+  // Higher values may be there for another reason, such as slow disks.
+  const values = {
+    heartbeat: String(Math.max(heartbeatMs, ...timeouts.map((each) => each.heartbeatMs))),
+    election: String(Math.max(electionMs, ...timeouts.map((each) => each.electionMs))),
+  };
+  if (timeouts.length === 0) return network.timeouts.atLeast(values);
+  const suffice = timeouts.every((each) => each.heartbeatMs >= heartbeatMs && each.electionMs >= electionMs);
+  return network.timeouts[suffice ? 'keep' : 'raise'](values);
 }
 
 export const clocks: ClusterCheck = check({

@@ -19,7 +19,7 @@ import {
   stallBoundMs,
   type TimeoutChoice,
 } from './timeout-choice.ts';
-import type { TimeoutFigures } from './timeout-figures.ts';
+import { etcdDefaults, type TimeoutFigures } from './timeout-figures.ts';
 import { bundleCaveats, culpritFor, describeBundle, formatPeriod, stallLine } from './timeout-stalls.ts';
 
 interface Sweep extends TimeoutChoice {
@@ -38,22 +38,46 @@ export function recommendTimeouts(figures: readonly TimeoutFigures[], stalls: Cl
   const settings = figures.toSorted((a, b) => a.timeoutMs - b.timeoutMs);
   const baseline = defaults ?? settings.find((each) => !isShorter(each)) ?? settings.at(-1)!;
   const sweep = { ...choice, settings, stalls, baseline, rejection: rejectionOf(baseline, stalls) };
+  const keepOwn = adviceAgainstLowering(sweep);
+  const marked = keepOwn === null ? sweep : { ...sweep, chosen: null };
   const { heartbeat, range } = variantText.column;
   const { failover, tolerated, elections, gap } = text.column;
   return {
     ...(chosen === null ? withoutChoice(sweep) : { advice: adviceFor(chosen, sweep) }),
+    ...(keepOwn !== null && { advice: keepOwn }),
     noneHolds: chosen === null,
     ...(candidate && { candidate: candidate.name }),
     details: detailsOf(sweep),
     notes: [
-      ...(chosen === null || defaults === null || chosen === defaults ? [] : howToApply(chosen)),
+      ...(chosen === null || defaults === null || chosen === defaults || keepOwn !== null
+        ? []
+        : howToApply(withOwnHeartbeat(chosen, stalls))),
       ...limitsOf(sweep),
     ],
     lead: text.lead,
     columns: [heartbeat, failover, range, tolerated, elections, gap, 'result'],
-    rows: figures.map((each) => ({ name: each.name, chosen: each === chosen, cells: cellsOf(each, sweep) })),
-    tradeOff: chartOf(sweep),
+    rows: figures.map((each) => ({ name: each.name, chosen: each === marked.chosen, cells: cellsOf(each, marked) })),
+    tradeOff: chartOf(marked),
   };
+}
+
+/** Null unless the best setting is below values that the cluster has raised, for reasons that this run cannot know. */
+function adviceAgainstLowering({ chosen, candidate, baseline, stalls }: Sweep): string | null {
+  const best = chosen ?? candidate;
+  if (best === null || stalls === null) return null;
+  const lowers = (['heartbeatMs', 'timeoutMs'] as const).some(
+    (key) => stalls[key] > Math.max(best[key], etcdDefaults[key]),
+  );
+  if (!lowers || stalls.timeoutMs < best.timeoutMs) return null;
+  const keep = text.advice.keepOwn(stalls);
+  const culprit = culpritFor(baseline, stalls);
+  return culprit === null ? keep : text.advice.keepOwnAndFix({ keep, ...culprit });
+}
+
+/** A longer election timeout is no reason to shorten a raised heartbeat interval. */
+function withOwnHeartbeat(setting: TimeoutFigures, stalls: ClusterStalls | null): TimeoutFigures {
+  const ownMs = stalls?.heartbeatMs ?? 0;
+  return ownMs > Math.max(setting.heartbeatMs, etcdDefaults.heartbeatMs) ? { ...setting, heartbeatMs: ownMs } : setting;
 }
 
 function adviceFor(chosen: TimeoutFigures, sweep: Sweep): string {
@@ -61,7 +85,7 @@ function adviceFor(chosen: TimeoutFigures, sweep: Sweep): string {
   const culprit = culpritFor(baseline, stalls);
   if (chosen === defaults)
     return culprit === null ? text.advice.keep({ failover: formatFailover(chosen) }) : text.advice.keepAndFix(culprit);
-  const flags = `--heartbeat-interval=${chosen.heartbeatMs} --election-timeout=${chosen.timeoutMs}`;
+  const flags = `--heartbeat-interval=${withOwnHeartbeat(chosen, stalls).heartbeatMs} --election-timeout=${chosen.timeoutMs}`;
   if (culprit !== null && rejection === 'stalls') return capital(text.advice.workaround({ ...culprit, flags }));
   return defaults === null
     ? text.advice.bestTested({ flags })

@@ -11,6 +11,7 @@ import { known, unseen } from '../../collect/seen.ts';
 import { Exposition } from '../../metrics/exposition.ts';
 import { text } from '../../troubles/text/saved-cluster.gen.ts';
 import { valueOf } from '../config/settings.ts';
+import { withTimeouts } from '../state/timeouts.ts';
 import type { SavedInput } from './saved-input.ts';
 import { memberWithId, type SavedMember, savedMembers, settingsOf } from './saved-members.ts';
 import { uptimeSecondsOf } from './saved-scrapes.ts';
@@ -56,7 +57,7 @@ export function clusterOf(input: SavedInput, members: readonly ObservedMember[])
     ...{ strangers: [], outsiders: [], history: null, contents: null, backup: null, ownCertificates: [] },
     command: ['bench', 'check'],
   };
-  return { ...cluster, evidence };
+  return { ...cluster, evidence: withTimeouts(evidence, input) };
 }
 
 function endOfLogs({ story }: SavedInput): string | null {

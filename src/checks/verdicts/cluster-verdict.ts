@@ -36,6 +36,7 @@ import { etcdctl } from '../repairs/print-steps.ts';
 import { withPasswordHint } from '../cluster/remedies.ts';
 import { upgradeNotes } from '../cluster/setup-checks.ts';
 import { clusterTraffic, heavyWriter } from '../cluster/traffic.ts';
+import { withTimeouts } from '../state/timeouts.ts';
 import { withUniqueNames } from '../state/unique-names.ts';
 import { memberVersions } from '../newer-version.ts';
 
@@ -46,7 +47,7 @@ export function judgeCluster(
   host: HostEvidence | null = null,
   beside: Beside = {},
 ): Answer {
-  const evidence = withUniqueNames(gathered);
+  const evidence = withTimeouts(withUniqueNames(gathered), beside);
   // What a member cannot do yet, while it receives its first snapshot, is no problem of its own.
   const settled = withoutWaiting(evidence);
   const { stops, clues, logs, foreign } = gatherClues(evidence, beside);

@@ -366,7 +366,7 @@ export const text = {
   "timeouts": {
     "values": template<'heartbeat' | 'election', 'partOf'>("the heartbeat interval is {heartbeat} ms and the election timeout is {election} ms[, unless {partOf} overrides them]"),
     "ratio": template<'values', never>("{values}: etcd does not start with an election timeout of fewer than five heartbeats"),
-    "fix": template<'value', never>("Set --election-timeout={value} on every member."),
+    "fix": template<'value', never>("Set --election-timeout={value} on every member that has a lower value."),
   },
   "sizes": {
     "quota": template<'quotaBytes', never>("the quota is {quotaBytes}"),

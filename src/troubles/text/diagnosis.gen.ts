@@ -95,7 +95,7 @@ export const text = {
     "elections": template<'member' | 'changes' | 'period', never>("{member} saw {changes} leader {changes|change|changes} in {period}"),
     "fewProbes": "too few peer probes so far: etcd sends one every 30 s",
     "roundTrip": template<'from' | 'to' | 'usualMs', 'p99Ms'>("a round trip from {from} to {to} takes {usualMs}[, and {p99Ms} at p99]"),
-    "timeouts": template<'heartbeat' | 'election', never>("Ping the peer addresses from each member. Only if ping shows the same latency, move the members closer together, or set --heartbeat-interval={heartbeat} and --election-timeout={election} on all of them."),
+    "timeouts": template<'advice', never>("Ping the peer addresses from each member. If ping shows the same latency, move the members closer together. If they must stay that far apart, {advice}."),
     "tooFar": "Ping the peer addresses from each member. If ping shows the same latency, move the members closer together, because no election timeout that etcd accepts is long enough.",
     "clocksAgree": template<'skew', never>("at most {skew} ms apart"),
     "clockAhead": template<'member' | 'ms' | 'other', never>("{member} is {ms} ahead of {other}"),

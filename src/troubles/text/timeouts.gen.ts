@@ -5,6 +5,8 @@ export const text = {
   "advice": {
     "keep": template<never, 'failover'>("Keep etcd's default timeouts (heartbeat 100 ms, election 1 s)[: failover took {failover}]"),
     "keepAndFix": template<'fix' | 'stalls', never>("Keep etcd's default timeouts, and {fix}: {stalls}"),
+    "keepOwn": template<'heartbeatMs' | 'timeoutMs', never>("Keep your cluster's timeouts (heartbeat {heartbeatMs}, election {timeoutMs})"),
+    "keepOwnAndFix": template<'keep' | 'fix' | 'stalls', never>("{keep}, and {fix}: {stalls}"),
     "use": template<'flags' | 'reason', never>("Use {flags}: {reason}"),
     "bestTested": template<'flags', never>("etcd's defaults were not measured: if you use them and have no spurious elections, keep them. The best tested setting is {flags}"),
     "workaround": template<'fix' | 'stalls' | 'flags', never>("{fix}: {stalls}. Until then, use {flags}"),

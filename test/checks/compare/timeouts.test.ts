@@ -84,7 +84,6 @@ describe("etcd's defaults are kept, with nothing to paste", () => {
     onBundle('a missing member', stallsOf(undefined, { isComplete: false }), 'every member'),
     onBundle('late heartbeats', stallsOf(undefined, { lateHeartbeats: 2 }), 'already has late heartbeats'),
     onBundle('a thin margin', stallsOf({ minMs: 128, maxMs: 256, count: 1 }), 'stalls of up to 256 ms'),
-    onBundle('a longer timeout in use', stallsOf(undefined, { heartbeatMs: 500, timeoutMs: 5_000 }), 'timeout of 5 s'),
     onBundle('a bucket across the limit', stallsOf({ minMs: 512, maxMs: 1_024, count: 99 }), 'may exceed the 900 ms'),
     onBundle('one very long stall', stallsOf({ ...hungDisk, count: 1 }), 'fix the disk of cp2: 1 WAL fsync took'),
     onBundle('less than one stall a week', stallsOf({ ...slowFsyncs, count: 4 }), 'to justify slower failover'),
@@ -95,6 +94,18 @@ describe("etcd's defaults are kept, with nothing to paste", () => {
     expect(allText(found)).toContain(says);
     expect(allText(found)).not.toMatch(pasteable);
   });
+});
+
+it.each([undefined, slowFsyncs])('raised timeouts are not lowered, with the stalls %j', (bucket) => {
+  const found = recommended(longerConfirmed, stallsOf(bucket, { heartbeatMs: 500, timeoutMs: 5_000 }));
+  expect(found.advice).toMatch(/^Keep .*500 ms.*5 s/);
+  expect(allText(found)).not.toMatch(pasteable);
+  expect(chosenIn(found)).toBeUndefined();
+});
+
+it('a longer election timeout keeps a raised heartbeat interval', () => {
+  const found = recommended(longerConfirmed, stallsOf(slowFsyncs, { heartbeatMs: 250, timeoutMs: 1_250 }));
+  expect(found.advice).toContain('--heartbeat-interval=250 --election-timeout=2000');
 });
 
 describe('a change is recommended', () => {
