@@ -114,7 +114,7 @@ it.each<[string, Changes, boolean]>([
   ['a link that is fast again', { infra1: local }, false],
 ])('timeouts are advised only for a slow link: %s', (_, changes, isAdvised) => {
   const { findings } = judgeCluster(probed(changes, slowTrips));
-  expect(findings.some(({ remedy }) => remedy?.includes('--election-timeout='))).toBe(isAdvised);
+  expect(findings.some(({ remedy }) => remedy?.includes('--election-timeout'))).toBe(isAdvised);
   expect(findings.find(({ id }) => id === 'slow-network')!.status).toBe(isAdvised ? 'warn' : 'pass');
 });
 
