@@ -77,3 +77,17 @@ it.each([
   const kubectl = await open({ '/pods': 'echo "${LD_LIBRARY_PATH-unset}"' });
   expect(await kubectl.run(listPods)).toBe(`${expected}\n`);
 });
+
+it.each([
+  ['v1.33.4', 'get --server=https://api.example --raw=/k8s/c-1/api/v1/pods'],
+  ['v4.40.0', 'get --server=https://api.example --raw=/k8s/c-1/api/v1/pods'],
+  ['v1.34.0', 'get --raw=/api/v1/pods'],
+])('keeps the path of the server URL with client %s', async (gitVersion, sent) => {
+  const kubectl = await open({
+    'config view': 'echo "https://user:secret@api.example/k8s/c-1||"',
+    '--client': `echo '${JSON.stringify({ clientVersion: { gitVersion } })}'`,
+    pods: 'printf %s "$*"',
+  });
+  expect(await kubectl.run(listPods)).toBe(sent);
+  expect(await kubectl.run(['exec', 'pods/a'])).toBe('exec pods/a');
+});

@@ -6,19 +6,25 @@
 #   install.sh --prefix   only print the directory
 set -euo pipefail
 version=1.34.3
+old_client=1.33 # the last kubectl whose --raw ignores the path of the server URL
 prefix=/var/cache/quorumbench/kubernetes-$version
+old_prefix=${prefix%/*}/kubectl-$old_client
 packages=(containerd runc containernetworking-plugins busybox-static)
 
 fail() { echo "test/kubernetes/install.sh: $1" >&2 && exit 1; }
 
 if [ "${1:-}" = --prefix ]; then echo "$prefix" && exit; fi
-[ ! -e "$prefix/installed" ] || exit 0
+[ ! -e "$prefix/installed" ] || [ ! -e "$old_prefix/bin/kubectl" ] || exit 0
 [ "$(id -u)" = 0 ] || fail "run as root, to write to $prefix"
 command -v micromamba >/dev/null || fail 'micromamba is not in PATH; install it to get Kubernetes from conda-forge'
 command -v apt-get >/dev/null || fail 'apt-get is not in PATH; the lab uses the containerd and runc packages of Debian'
 
 mkdir -p "${prefix%/*}"
 exec {lock}>"$prefix.lock" && flock "$lock" # another checkout may be installing
+if [ ! -e "$old_prefix/bin/kubectl" ]; then
+  rm -rf "$old_prefix"
+  micromamba create --quiet --yes --prefix "$old_prefix" --override-channels --channel conda-forge kubernetes-client="$old_client"
+fi
 [ ! -e "$prefix/installed" ] || exit 0
 rm -rf "$prefix" && mkdir -p "$prefix/downloads"
 

@@ -75,19 +75,25 @@ const loginTimeoutMs = 180_000;
 const attemptsMax = 3;
 /** The API server's own check of etcd times out after 2 s. */
 const probeTimeoutMs = 12_000;
-const contextFields =
-  '{.clusters[0].cluster.server}|{.users[0].user.exec.interactiveMode}|{.users[0].user.exec.command}';
+const contextFields = [
+  '{.clusters[0].cluster.server}',
+  '{.users[0].user.exec.interactiveMode}',
+  '{.users[0].user.exec.command}',
+  '{.clusters[0].cluster.tls-server-name}',
+].join('|');
 
 export class Kubectl {
   /** The program and the flags that select the cluster, also for the commands that a report prints. */
   readonly words: readonly string[];
   readonly #server: string;
   readonly #stdin: ProcessOptions['stdin'];
+  readonly #rawFlags: RawFlags;
 
-  private constructor(words: readonly string[], server: string, stdin: ProcessOptions['stdin']) {
+  private constructor(words: readonly string[], server: string, stdin: ProcessOptions['stdin'], rawFlags: RawFlags) {
     this.words = words;
     this.#server = server;
     this.#stdin = stdin;
+    this.#rawFlags = rawFlags;
   }
 
   /**
@@ -95,9 +101,11 @@ export class Kubectl {
    * if no request can work.
    */
   static async open(options: KubectlOptions): Promise<Kubectl> {
-    const { words, server, interactiveMode, hasPlugin } = await readContext(options);
+    const context = await readContext(options);
+    const { words, server, interactiveMode, hasPlugin } = context;
     const terminal = hasPlugin && isatty(0) ? 'inherit' : 'ignore';
-    const kubectl = new Kubectl(words, server, interactiveMode === 'Always' ? terminal : 'ignore');
+    const stdin = interactiveMode === 'Always' ? terminal : 'ignore';
+    const kubectl = new Kubectl(words, server, stdin, await rawFlagsFor(context));
     await kubectl.#logIn({
       timeoutMs: hasPlugin ? loginTimeoutMs : requestTimeoutMs,
       stdin: terminal,
@@ -109,7 +117,7 @@ export class Kubectl {
   /** Returns stdout. The request must be safe to repeat. Throws a KubectlError, or a Failure. */
   async run(args: readonly string[], timeoutMs = requestTimeoutMs): Promise<string> {
     for (let attempt = 1; ; attempt++) {
-      const result = await runProcess([...this.words, ...args], { timeoutMs, stdin: this.#stdin });
+      const result = await this.#send(args, { timeoutMs, stdin: this.#stdin });
       if (result.end === 'success') return result.stdout;
       const error = errorOf(result, timeoutMs);
       const isOutage = error.kind === 'etcd' || error.kind === 'unavailable';
@@ -184,7 +192,12 @@ export class Kubectl {
   }
 
   #get(path: string, options: ProcessOptions): Promise<ProcessResult> {
-    return runProcess([...this.words, 'get', `--raw=${path}`], options);
+    return this.#send(['get', `--raw=${path}`], options);
+  }
+
+  #send(args: readonly string[], options: ProcessOptions): Promise<ProcessResult> {
+    const routed = args.flatMap((arg) => (arg.startsWith('--raw=') ? this.#rawFlags(arg.slice('--raw='.length)) : arg));
+    return runProcess([...this.words, ...routed], options);
   }
 
   #failure(error: ClassifiedError): Failure {
@@ -197,6 +210,29 @@ interface Context {
   readonly server: string;
   readonly hasPlugin: boolean;
   readonly interactiveMode: string;
+  readonly tlsServerName?: string;
+}
+
+/** The flags of `kubectl get` that request an API path from the context's cluster. */
+type RawFlags = (path: string) => readonly string[];
+
+/**
+ * Before kubectl 1.34, --raw drops the path of the server URL, by which Rancher and Lens select the cluster. Moving that
+ * path from the URL into the request works with every version, also with oc, whose version is not that of its kubectl.
+ */
+async function rawFlagsFor({ words, server, tlsServerName }: Context): Promise<RawFlags> {
+  const [, origin, prefix] = /^(https?:\/\/[^/?#]+)(\/[^?#]*[^/?#])/i.exec(server) ?? [];
+  if (prefix === undefined || (await keepsServerPath(words))) return (path) => [`--raw=${path}`];
+  // --server resets the kubeconfig's tls-server-name.
+  const flags = [`--server=${origin}`, ...(tlsServerName ? [`--tls-server-name=${tlsServerName}`] : [])];
+  return (path) => [...flags, `--raw=${prefix}${path}`];
+}
+
+/** Such a client is spared --server, which also changes the URL that a login plugin sees. */
+async function keepsServerPath(words: readonly string[]): Promise<boolean> {
+  const version = [...words, 'version', '--client', '--output=json'];
+  const { stdout } = await runProcess(version, { timeoutMs: requestTimeoutMs, stdin: 'ignore' });
+  return Number(/"gitVersion":\s*"v1\.(\d+)/.exec(stdout)?.[1]) >= 34;
 }
 
 /** Sends no request. Without this step, a kubectl that has no kubeconfig would try localhost:8080. */
@@ -208,8 +244,14 @@ async function readContext({ context, kubeconfig }: KubectlOptions): Promise<Con
     const result = await runProcess(view, { timeoutMs: requestTimeoutMs, stdin: 'ignore' });
     if (result.end === 'missing') continue;
     if (result.end === 'success') {
-      const [server = '', interactiveMode = '', plugin = ''] = result.stdout.trim().split('|');
-      return { words, server: server.replace(/\/\/[^/]*@/, '//'), hasPlugin: plugin !== '', interactiveMode };
+      const [server = '', interactiveMode = '', plugin = '', tlsServerName = ''] = result.stdout.trim().split('|');
+      return {
+        words,
+        server: server.replace(/\/\/[^/]*@/, '//'),
+        hasPlugin: plugin !== '',
+        interactiveMode,
+        tlsServerName,
+      };
     }
     // In a pod, kubectl needs no kubeconfig: it uses the service account.
     const inCluster = process.env['KUBERNETES_SERVICE_HOST'];

@@ -30,7 +30,7 @@ export const text = {
     "orCompose": "These commands assume the Helm chart. With Docker Compose, save the output of \"docker compose logs etcd\" instead.",
     "eachPod": "Repeat these commands for the other etcd pods.",
     "namespace": "If etcd is not in your current namespace, add -n with its namespace.",
-    "managed": "The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of these read-only commands:",
+    "managed": "The cloud provider runs this etcd, and only the provider can read its logs. Open a support case with the error and the output of the read-only commands below. Behind Rancher or Lens, use kubectl 1.34 or later: with --raw, older versions can query another cluster.",
   },
   "join": "A join often fails because the member list still has a stale member, left by a node that was reset or deleted. On a control-plane node that works, look for a member whose node is gone or down, with these read-only commands:",
   "tls": {

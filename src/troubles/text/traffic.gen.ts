@@ -27,7 +27,7 @@ export const text = {
     "loadsDisk": template<'name' | 'writes' | 'bytes', never>("most of the load on the slow disk comes from {name}: {writes} writes/s, {bytes}/s"),
   },
   "remedy": {
-    "events": "Find the source of the events. Meanwhile, isolate them in a separate etcd (--etcd-servers-overrides of kube-apiserver).",
+    "events": "Find the source of the events. Meanwhile, isolate them in a separate etcd (--etcd-servers-overrides of kube-apiserver). Behind Rancher or Lens, use kubectl 1.34 or later: with --raw, older versions can query another cluster.",
     "nodeLeases": "Every node must renew its lease every 10 s, so this load is normal for the number of nodes. If fsync is slow, move the WAL to a faster disk.",
     "lease": "Make the lease's holder renew it less often: the default is every 2 s (--leader-elect-retry-period, or RetryPeriod in operators).",
     "objects": "Find the controller that writes these objects, and make it update a status only when it has changed.",
