@@ -72,10 +72,17 @@ function bashAsSh(): string {
   return `ForceCommand PATH=${sshd.file('bash')}:$PATH exec tcsh -fc "$SSH_ORIGINAL_COMMAND"`;
 }
 
+function rustCoreutils(): string {
+  const directory = '/usr/lib/cargo/bin/coreutils';
+  if (!existsSync(directory)) throw new Error('install the package rust-coreutils');
+  return `ForceCommand PATH=${directory}:$PATH exec sh -c "$SSH_ORIGINAL_COMMAND"`;
+}
+
 const noForwarding = 'AllowTcpForwarding no';
 const hosts: Readonly<Record<string, () => Promise<Host | SshHost>>> = {
   'the local host': () => Promise.resolve(localHost),
   'dash and coreutils': () => connectSsh(sshd.alias('dash')),
+  'Rust coreutils': () => connectSsh(sshd.alias('rust', { server: [rustCoreutils()] })),
   'bash below tcsh, without forwarding': () => connectSsh(sshd.alias('bash', { server: [bashAsSh(), noForwarding] })),
   'busybox, without forwarding': () => connectSsh(sshd.alias('busybox', { server: [sshd.busybox(), noForwarding] })),
 };

@@ -1,8 +1,8 @@
 /**
  * Combines the requests that one tick makes for one operation into a single remote command.
  *
- * The command gets a path that cannot exist before and after each real one. Utilities flush their output before they print an
- * error, so the error for that path separates the results, whatever bytes they contain.
+ * The command gets a path that cannot exist before and after each real one. Most utilities flush their output before they print
+ * an error, so the error for that path separates the results, whatever bytes they contain.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -24,6 +24,7 @@ const runningMax = 8;
 const stallMs = 1_000;
 const splitInto = 16;
 const pathMsMax = 5_000;
+const probeMsMax = 60_000;
 
 /** A path as a shell word that no program can take for an option or for stdin. */
 export function pathWord(path: string): string {
@@ -52,9 +53,38 @@ export function batched(shell: RemoteShell, command: string): (path: string) => 
     });
 }
 
-async function runBatch(shell: RemoteShell, command: string, requests: readonly Request[]): Promise<void> {
+/**
+ * Like `batched`, but starts one process per path if the utility exits at its first error or prints errors out of order, as some
+ * of the Rust coreutils do. `sample` is a path for which the utility prints something.
+ */
+export async function batchedUtility(
+  shell: RemoteShell,
+  command: string,
+  sample: string,
+): Promise<(path: string) => Promise<Buffer>> {
+  if (await canBatch(shell, command, sample)) return batched(shell, command);
+  return batched(
+    shell,
+    `each() { for path; do case $path in $gap) echo $gap ;; *) ${command} "$path" ;; esac; done; }; each`,
+  );
+}
+
+export async function canBatch(shell: RemoteShell, command: string, sample: string): Promise<boolean> {
+  const probe = batchScript(command, [sample, sample].map(pathWord));
+  const outputs = split(await shell.run(probe, 65_536, AbortSignal.timeout(probeMsMax)));
+  return outputs.length === 2 && outputs.every(({ length }) => length > 0);
+}
+
+function batchScript(command: string, words: readonly string[]): string {
   const gap = `gap=/dev/null/${randomBytes(8).toString('hex')}`;
-  const script = `${gap}; ${command} $gap ${requests.map(({ word }) => `${word} $gap`).join(' ')}`;
+  return `${gap}; ${command} $gap ${words.map((word) => `${word} $gap`).join(' ')}`;
+}
+
+async function runBatch(shell: RemoteShell, command: string, requests: readonly Request[]): Promise<void> {
+  const script = batchScript(
+    command,
+    requests.map(({ word }) => word),
+  );
   try {
     const outputs = split(await runUnlessStalled(shell, script, requests.length > 1 ? stallMs : pathMsMax));
     if (outputs.length !== requests.length) throw systemError('EIO', 'incomplete output from the host');

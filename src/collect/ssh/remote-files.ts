@@ -1,8 +1,8 @@
-/** Reads the files of a remote host with the utilities that both coreutils and busybox have. */
+/** Reads the files of a remote host with the utilities that GNU coreutils, Rust coreutils and busybox all have. */
 import { constants } from 'node:fs';
 import { Readable } from 'node:stream';
 import { freeBytesOf, type Host } from '../host.ts';
-import { batched, pathWord } from './batches.ts';
+import { batched, batchedUtility, canBatch, pathWord } from './batches.ts';
 import type { RemoteShell } from './remote-shell.ts';
 import { codeIn, fileError, systemError } from './system-errors.ts';
 
@@ -30,8 +30,14 @@ const listCommand = String.raw`list() {
 const statFormat = "-c '%f %s %d %u %g %i %b %Y %y'";
 
 export async function remoteFiles(shell: RemoteShell): Promise<Pick<Host, 'read' | 'files'>> {
-  const head = batched(shell, `head -q -c ${fileBytesMax + 1}`);
-  const statfs = fileSystemReader(shell);
+  const [head, link, stat, lstat, statfs] = await Promise.all([
+    // This file has no final newline, so it reveals line buffering.
+    batchedUtility(shell, `head -q -c ${fileBytesMax + 1}`, '/proc/self/cmdline'),
+    linkReader(shell),
+    statReader(shell, 'stat'),
+    statReader(shell, 'lstat'),
+    fileSystemReader(shell),
+  ]);
   const list = directoryReader(shell);
   return {
     read: async (path) => {
@@ -43,9 +49,9 @@ export async function remoteFiles(shell: RemoteShell): Promise<Pick<Host, 'read'
     files: {
       list,
       names: (path) => namesIn(shell, path, list),
-      link: await linkReader(shell),
-      stat: statReader(shell, 'stat'),
-      lstat: statReader(shell, 'lstat'),
+      link,
+      stat,
+      lstat,
       realpath: async (path) => {
         const script = `stat -L ${pathWord(path)} >/dev/null && readlink -f ${pathWord(path)}`;
         const output = String(await shell.run(script, 65_536, AbortSignal.timeout(10_000)));
@@ -78,13 +84,26 @@ async function* namesIn(shell: RemoteShell, path: string, list: Host['files']['l
   if (output.length === namesBytesMax) throw systemError('EFBIG', `too many entries, opendir '${path}'`);
 }
 
-/** The readlink of busybox accepts only one path. Its stat prints "'PATH' -> 'TARGET'" without escaping anything. */
-async function linkReader(shell: RemoteShell): Promise<Host['files']['link']> {
+/** etcd can have thousands of descriptors, so one process per link is the last resort. */
+async function linkBatches(shell: RemoteShell): Promise<(path: string) => Promise<Buffer>> {
+  const readlink = 'readlink -v -z';
+  if (await canBatch(shell, readlink, '/proc/self')) return batched(shell, readlink);
+  // The readlink of busybox accepts only one path. Its stat prints "'PATH' -> 'TARGET'" without escaping anything.
   const probe = 'readlink /proc/self /proc/self >/dev/null 2>&1 && echo yes';
-  const acceptsSeveral = (await shell.run(probe, 16, AbortSignal.timeout(transferMsMax))).length > 0;
-  const read = batched(shell, acceptsSeveral ? 'readlink -v -z' : 'stat -c %N');
+  if ((await shell.run(probe, 16, AbortSignal.timeout(transferMsMax))).length === 0)
+    return batched(shell, 'stat -c %N');
+  const find = String.raw`links() { find "$@" -maxdepth 0 -type l -printf '%l\0'; }; links`;
+  return (await canBatch(shell, find, '/proc/self'))
+    ? batched(shell, find)
+    : batchedUtility(shell, readlink, '/proc/self');
+}
+
+async function linkReader(shell: RemoteShell): Promise<Host['files']['link']> {
+  const read = await linkBatches(shell);
   return async (path) => {
     const output = String(await read(path));
+    // For a link that it may not read, find prints an error and then an empty target.
+    if (output.startsWith('find: ')) throw fileError(output.replace('\0', ''), 'readlink', path);
     if (output.endsWith('\0')) return output.slice(0, -1);
     const arrow = `${path}' -> '`;
     if (output.startsWith("'") && output.includes(arrow)) return output.slice(output.indexOf(arrow) + arrow.length, -2);
@@ -92,8 +111,8 @@ async function linkReader(shell: RemoteShell): Promise<Host['files']['link']> {
   };
 }
 
-function statReader(shell: RemoteShell, operation: 'stat' | 'lstat') {
-  const stat = batched(shell, `stat ${operation === 'stat' ? '-L ' : ''}${statFormat}`);
+async function statReader(shell: RemoteShell, operation: 'stat' | 'lstat') {
+  const stat = await batchedUtility(shell, `stat ${operation === 'stat' ? '-L ' : ''}${statFormat}`, '/proc');
   return async (path: string) => {
     const output = String(await stat(path));
     if (!/^[\da-f]+ \d/.test(output)) throw fileError(output, operation, path);
@@ -111,8 +130,8 @@ function statReader(shell: RemoteShell, operation: 'stat' | 'lstat') {
   };
 }
 
-function fileSystemReader(shell: RemoteShell): Host['files']['statfs'] {
-  const statfs = batched(shell, "stat -f -c '%s %b %f %a %c %d'");
+async function fileSystemReader(shell: RemoteShell): Promise<Host['files']['statfs']> {
+  const statfs = await batchedUtility(shell, "stat -f -c '%s %b %f %a %c %d'", '/proc');
   return async (path) => {
     const output = String(await statfs(path));
     if (!/^\d/.test(output)) throw fileError(output, 'statfs', path);

@@ -1,13 +1,13 @@
 /** Turns the error messages of remote programs back into the codes that Node reports for the same errors. */
 
-/** The texts of strerror and gai_strerror in the C locale: glibc's first, then musl's where it differs. */
+/** The texts of strerror and gai_strerror in the C locale: glibc's first, then those of other implementations. */
 const texts: Readonly<Record<string, readonly string[]>> = {
   ENOENT: ['No such file or directory'],
   EACCES: ['Permission denied'],
   EPERM: ['Operation not permitted'],
   ENOTDIR: ['Not a directory'],
   EISDIR: ['Is a directory'],
-  EINVAL: ['Invalid argument', 'not a symlink'],
+  EINVAL: ['Invalid argument', 'Invalid input', 'not a symlink'],
   ELOOP: ['Too many levels of symbolic links', 'Symbolic link loop'],
   ENAMETOOLONG: ['File name too long', 'Filename too long'],
   ESRCH: ['No such process'],
@@ -33,7 +33,8 @@ export function systemError(code: string, message: string): Error & { readonly c
 
 /** The code of the error with which `message` ends; null if it is not known. */
 export function codeIn(message: string): string | null {
-  const trimmed = message.trimEnd();
+  // The Rust coreutils append the number.
+  const trimmed = message.trimEnd().replace(/ \(os error \d+\)$/, '');
   return Object.keys(texts).find((code) => texts[code]!.some((text) => trimmed.endsWith(text))) ?? null;
 }
 
