@@ -15,7 +15,7 @@ import type { KeySetsEvidence } from './key-sets.ts';
 import type { MemberFlags } from './member-flags.ts';
 import type { NetworkEvidence } from './network/network-evidence.ts';
 import type { SampledLease } from './lease-sample.ts';
-import type { ResourceEvidence } from './resources/resource-evidence.ts';
+import type { ResourceEvidence, Unread } from './resources/resource-evidence.ts';
 import type { Seen } from './seen.ts';
 import type { TrafficEvidence } from './traffic-evidence.ts';
 
@@ -134,6 +134,7 @@ export interface MemberEvidence {
   /** Free space on the file system of its database; only known for a member on this host. */
   readonly diskFreeBytes?: number;
   readonly resources?: ResourceEvidence;
+  readonly unread?: readonly Unread[];
   /** The certificates of its client port and its peer port, if they have TLS. */
   readonly certificates: readonly CertificateEvidence[];
 }

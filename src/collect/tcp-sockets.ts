@@ -102,7 +102,10 @@ export function namespaceOf(host: Host, pid: number | 'self'): Promise<string> {
 /** Path and target of each. Null if this user does not see them. */
 export async function openFilesOf({ files }: Host, pid: number): Promise<(readonly [string, string])[] | null> {
   const paths = (await files.list(`/proc/${pid}/fd`).catch(() => null))?.map((name) => `/proc/${pid}/fd/${name}`);
-  return paths ? Promise.all(paths.map(async (path) => [path, await files.link(path).catch(() => '')] as const)) : null;
+  if (paths === undefined) return null;
+  const open = await Promise.all(paths.map(async (path) => [path, await files.link(path).catch(() => '')] as const));
+  // Root without CAP_SYS_PTRACE can list the descriptors, but cannot read their targets.
+  return open.length > 0 && open.every(([, target]) => target === '') ? null : open;
 }
 
 /** The inodes of the sockets among these files. */

@@ -18,7 +18,9 @@ export async function cpuQuotaOf(pid: number | 'self', read = readLocal): Promis
   const groups = groupsIn(await read(`/proc/${pid}/cgroup`));
   const quotas = (await Promise.all(groups.map((group) => quotaOf(group, read)))).filter((quota) => quota !== null);
   const cores = ({ cores }: CpuQuota): number => cores ?? Infinity;
-  return quotas.sort((a, b) => cores(a) - cores(b))[0] ?? (groups.length === 0 ? null : unlimited);
+  if (quotas.length > 0) return quotas.sort((a, b) => cores(a) - cores(b))[0]!;
+  const isVisible = groups.length > 0 && (await read(join(groups[0]!, 'cgroup.procs'))) !== '';
+  return isVisible ? unlimited : null;
 }
 
 /** The group at the root has no quota. */
@@ -31,7 +33,8 @@ const unlimited: CpuQuota = { cores: null, periods: 0, heldBack: 0 };
 export function groupsIn(cgroup: string): string[] {
   const first = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(cgroup)?.[1];
   const path = first ?? /^0::(.*)$/m.exec(cgroup)?.[1];
-  if (path === undefined) return [];
+  // A path outside our cgroup namespace begins with `/..`.
+  if (path === undefined || path.startsWith('/..')) return [];
   const root = first === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
   const folders = [path];
   while (folders.at(-1)! !== '/' && folders.at(-1)! !== '.') folders.push(dirname(folders.at(-1)!));

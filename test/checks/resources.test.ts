@@ -266,3 +266,39 @@ it('keeps the names of pods, files and clients out of a bundle', () => {
   expect(bundled).toContain('rsync');
   expect(bundled).toContain('/member/snap/db');
 });
+
+describe('what could not be read', () => {
+  const judged = (evidence: ClusterEvidence) => {
+    const { findings, meaning } = judgeCluster(evidence);
+    return { meaning, finding: (id: string) => findings.find((each) => each.id === id) };
+  };
+
+  it.each<[Partial<MemberEvidence>, string[]]>([
+    [{ resources: calm, unread: ['cpu', 'memory'] }, ['cpu-quota', 'memory-pressure']],
+    [{ resources: calm, unread: ['blkio', 'pids'] }, ['io-throttled', 'thread-limit']],
+    [{ resources: { ...calm, disk: null, volumes: [] }, unread: ['files'] }, ['few-inodes', 'other-writers']],
+    [{ unread: ['process'] }, ['cpu-quota', 'cpu-contention', 'few-inodes']],
+  ])('is skipped, and named in the headline (%#)', (change, ids) => {
+    const evidence = at(healthy, change);
+    const { meaning, finding } = judged(evidence);
+    expect(ids.map((id) => finding(id)?.status)).toEqual(ids.map(() => 'skip'));
+    expect(meaning).toContain('infra2');
+    const shared = forOthers({ kind: 'cluster', evidence, host: null });
+    expect(shared).toHaveProperty('evidence.members.1.unread', change.unread);
+  });
+
+  it('is not covered by the pass of another member', () => {
+    const { finding } = judged(at(at(healthy, { resources: calm, unread: ['cpu'] }), { resources: calm }, 0));
+    expect(finding('cpu-quota')).toMatchObject({ status: 'pass', members: ['infra1'] });
+    expect(finding('cpu-quota')!.evidence).toContain('infra2');
+  });
+
+  it('does not hide a problem that was measured', () => {
+    const { finding } = judged(at(healthy, { resources: memory({ hostAvailableBytes: mib }), unread: ['memory'] }));
+    expect(finding('memory-pressure')?.status).toBe('warn');
+  });
+
+  it('includes a disk without statistics', () => {
+    expect(judged(at(healthy, { resources: { ...calm, disk: null } })).finding('other-writers')?.status).toBe('skip');
+  });
+});

@@ -47,6 +47,7 @@ const v2Mount = '30 1 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n';
 const node: Files = {
   '/proc/7/cgroup': `0::${podPath}/cri-containerd-1.scope\n`,
   '/proc/self/mountinfo': v2Mount,
+  [`${container}/cgroup.procs`]: '7\n',
   '/proc/meminfo': 'MemTotal: 8000000 kB\nMemAvailable: 4000000 kB\n',
 };
 
@@ -79,9 +80,23 @@ describe('cgroups', () => {
       v2Mount.replace(' / ', ' /../b '),
       [join('/proc/7/root', 'sys/fs/cgroup')],
     ],
+    [
+      'a host service, from a container in the same slice',
+      '0::/../etcd',
+      v2Mount,
+      v2Mount.replace(' / ', ' /../.. '),
+      ['/slice/etcd', '/slice', ''].map((path) => join('/proc/7/root', 'sys/fs/cgroup', path)),
+    ],
+    ['not readable', '0::/../b', v2Mount, v2Mount.replace(' / ', ' /../b '), []],
     ['not mounted', '0::/a', '', '', []],
   ])('%s', async (_, cgroup, ours, theirs, directories) => {
-    const host = hostWith({ '/proc/7/cgroup': cgroup, '/proc/self/mountinfo': ours, '/proc/7/mountinfo': theirs });
+    const host = hostWith({
+      '/proc/7/cgroup': cgroup,
+      '/proc/self/mountinfo': ours,
+      '/proc/7/mountinfo': theirs,
+      [join('/proc/7/root', 'sys/fs/cgroup/other/etcd/cgroup.procs')]: '77\n',
+      [`${directories[0]}/cgroup.procs`]: '7\n',
+    });
     expect((await cgroupsOf(host, 7))('cpu').map(({ directory }) => directory)).toEqual(directories);
   });
 

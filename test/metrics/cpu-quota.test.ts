@@ -37,6 +37,11 @@ describe('the CPU that a control group allows', () => {
     expect(groupsIn(cgroup)).toEqual(groups),
   );
 
+  it.each(['/../etcd.service', '/unmounted'])('is unknown for the invisible cgroup %s', async (path) => {
+    const read = (file: string) => Promise.resolve(file === '/proc/7/cgroup' ? `0::${path}\n` : '');
+    expect(await cpuQuotaOf(7, read)).toBeNull();
+  });
+
   it.runIf(process.platform === 'linux')('is known of this process', async () =>
     expect(await cpuQuotaOf('self')).not.toBeNull(),
   );

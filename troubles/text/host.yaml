@@ -52,7 +52,7 @@ ioPriority:
   some: '{low} of {total} threads of the local etcd have I/O priority {priorities}'
 
 freeSpace:
-  needsRoot: only root can see where etcd stores its data
+  needsRoot: only root with CAP_SYS_PTRACE can see where etcd stores its data
   free: 'the {isWal|WAL disk (--wal-dir)|disk} has {freeBytes} free{isFull|, and etcd will crash as soon as it needs more|}'
   remedy: Free up disk space now.
 

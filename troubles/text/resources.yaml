@@ -15,6 +15,22 @@ harm:
   roundTrip: peer round trips to {member} take {ms}
   behind: '{member} lags behind the leader'
 
+unread:
+  skipped: 'not checked on {members}: {why}'
+  noStatistics: no statistics are available
+  process:
+    area: 'host resources on {members}'
+    why: the etcd process could not be identified
+    remedy: 'The etcd process of {members} could not be identified. To check host resources, run the check as root (in a container or systemd unit, with CAP_SYS_PTRACE).'
+  files:
+    area: 'disk space and I/O on {members}'
+    why: etcd's open files could not be read
+    remedy: 'The open files of {members} could not be read. To check disk space and I/O, run the check as root (in a container or systemd unit, with CAP_SYS_PTRACE).'
+  cgroup:
+    area: 'cgroup limits on {members}'
+    why: etcd's cgroup could not be read
+    remedy: 'The cgroups of {members} could not be read. To check CPU, memory, I/O and thread limits, run the check as root on the host, outside any container.'
+
 neighbour:
   one: '{name} (pid {pid}[, {owner}])'
   many: '{name} ({processes} processes[, {owner}])'

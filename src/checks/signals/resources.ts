@@ -1,5 +1,5 @@
 /** Findings about the CPU, memory, disk and threads of the members on this host. resources/clues.ts explains why one is absent. */
-import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
+import type { ClusterEvidence, MemberEvidence } from '../../collect/cluster-evidence.ts';
 import type { Resource } from '../../collect/resources/resource-evidence.ts';
 import { text } from '../../troubles/text/resources.gen.ts';
 import { type Finding, findingOf } from '../check.ts';
@@ -7,15 +7,40 @@ import { fullShares, type Measurement } from '../diagnosis/causes.ts';
 import type { Producer, Refinement } from './producer.ts';
 import { resourceChecks } from './resources/checks.ts';
 import { harmOf, isOnSlowestLink } from './resources/harm.ts';
-import { headlineOf, type MemberSubject, type ResourceCheck, type Subject } from './resources/reading.ts';
+import { headlineOf, type MemberSubject, type ResourceCheck, type Subject, unreadKind } from './resources/reading.ts';
 
 export const resources: Producer = {
   findings: (evidence, earlier) => {
     const subjects = subjectsOf(evidence, earlier);
-    return resourceChecks.flatMap((check) => judgeResource(check, subjects) ?? []);
+    return resourceChecks.flatMap((check) => judgeOrSkip(check, subjects, evidence.members) ?? []);
   },
   refinements: Object.fromEntries(resourceChecks.map((check) => [check.rule.id, refinementOf(check)])),
 };
+
+/** Names the members on this host that the check could not cover. Null if no member is on this host. */
+function judgeOrSkip(
+  check: ResourceCheck,
+  subjects: readonly Subject[],
+  members: readonly MemberEvidence[],
+): Finding | null {
+  const gaps = members.flatMap(({ name, unread = [] }) => {
+    const subject = subjects.find((each) => each.name === name);
+    const reading = subject && check.read(subject);
+    if (reading?.abnormal !== undefined) return [];
+    const missing = unread.find((each) => each === 'process' || check.needs?.includes(each));
+    if (missing !== undefined) return { name, why: text.unread[unreadKind(missing)].why };
+    return reading === null ? { name, why: text.unread.noStatistics } : [];
+  });
+  const covered = subjects.filter(({ name }) => !gaps.some((gap) => gap.name === name));
+  const finding = judgeResource(check, covered);
+  if (gaps.length === 0) return finding;
+  const evidence = [...new Set(gaps.map(({ why }) => why))]
+    .map((why) => text.unread.skipped({ why, members: gaps.filter((gap) => gap.why === why) }))
+    .join('; ');
+  if (finding === null) return findingOf(check.rule, { status: 'skip', evidence });
+  if (finding.status !== 'pass') return finding;
+  return findingOf(check.rule, { status: 'pass', evidence: `${finding.evidence}; ${evidence}`, members: covered });
+}
 
 function subjectsOf(evidence: ClusterEvidence, findings: readonly Finding[]): readonly Subject[] {
   return evidence.members.flatMap((member) => {

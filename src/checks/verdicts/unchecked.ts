@@ -2,8 +2,10 @@
 import type { ClusterEvidence } from '../../collect/cluster-evidence.ts';
 import { text } from '../../troubles/text/diagnosis.gen.ts';
 import { text as kubeText } from '../../troubles/text/kube-verdict.gen.ts';
+import { text as resourceText } from '../../troubles/text/resources.gen.ts';
 import type { Beside } from '../beside.ts';
 import type { Finding } from '../check.ts';
+import { unreadKind } from '../signals/resources/reading.ts';
 
 export interface Unchecked {
   readonly area: string;
@@ -35,5 +37,10 @@ export function uncheckedAreas(
   )?.hash.missing;
   if (voters.length > 1 && why && findings.some(({ id, status }) => id === 'corruption' && status !== 'fail'))
     areas.push({ area: hashes.area, remedy: hashes.remedy({ why }) });
+  for (const kind of ['process', 'files', 'cgroup'] as const) {
+    const affected = { members: members.filter(({ unread }) => unread?.map(unreadKind).includes(kind)) };
+    const { area, remedy } = resourceText.unread[kind];
+    if (affected.members.length > 0) areas.push({ area: area(affected), remedy: remedy(affected) });
+  }
   return areas;
 }

@@ -1,11 +1,12 @@
 /** Finds the cgroups of a process, in version 1 and 2 (cgroups(7)). The limit of any ancestor applies to the process too. */
-import { dirname, join } from 'node:path';
-import { isAbove, type MountEntry, parseMounts } from '../../metrics/proc-texts.ts';
+import { basename, dirname, join } from 'node:path';
+import { type MountEntry, parseMounts } from '../../metrics/proc-texts.ts';
 import type { Host } from '../host.ts';
 import { printable } from './meter.ts';
 import type { Owner } from './resource-evidence.ts';
 
-export type Controller = 'cpu' | 'memory' | 'blkio' | 'pids' | 'freezer';
+const controllers = ['cpu', 'memory', 'blkio', 'pids', 'freezer'] as const;
+export type Controller = (typeof controllers)[number];
 
 export interface Cgroup {
   readonly controller: Controller;
@@ -15,10 +16,11 @@ export interface Cgroup {
   readonly directory: string;
 }
 
-/** Returns the cgroup of the process first, and then its ancestors. */
+/** Returns the cgroup of the process first, and then its ancestors. Empty if the cgroup cannot be read. */
 export type Cgroups = (controller: Controller) => readonly Cgroup[];
 
 const depthMax = 16;
+const searchedMax = 4_096;
 
 export async function cgroupsOf(host: Host, pid: number): Promise<Cgroups> {
   const [membership, ours, theirs] = await Promise.all([
@@ -28,15 +30,68 @@ export async function cgroupsOf(host: Host, pid: number): Promise<Cgroups> {
   ]);
   // From another container, the cgroups of the process are visible only through its own mounts.
   const mounts = [...ours, ...theirs.map((mount) => ({ ...mount, point: `/proc/${pid}/root${mount.point}` }))];
-  return (controller) => {
+  const find = async (controller: Controller): Promise<readonly Cgroup[]> => {
     const { version, path } = placeIn(membership, controller);
-    const mount = mounts.find((each) => isHierarchy(each, controller, version) && shows(each, path));
-    if (mount === undefined) return [];
-    const paths = [path];
-    while (paths.at(-1) !== mount.root && paths.length < depthMax) paths.push(dirname(paths.at(-1)!));
-    const directoryOf = (each: string): string => join(mount.point, each.slice(mount.root.length));
-    return paths.map((each) => ({ controller, version, path: each, directory: directoryOf(each) }));
+    for (const mount of mounts.filter((each) => isHierarchy(each, controller, version))) {
+      const names = await namesBelow(host, mount, path, pid);
+      if (names === null) continue;
+      const cgroups = [{ controller, version, path, directory: join(mount.point, ...names) }];
+      while (names.pop() !== undefined && cgroups.length < depthMax)
+        cgroups.push({
+          controller,
+          version,
+          path: parentOf(cgroups.at(-1)!.path),
+          directory: join(mount.point, ...names),
+        });
+      return cgroups;
+    }
+    return [];
   };
+  const found = await Promise.all(controllers.map(find));
+  return (controller) => found[controllers.indexOf(controller)]!;
+}
+
+/** The directories from the mount point to the cgroup at `path`. Null unless that cgroup is readable and lists the process. */
+async function namesBelow(
+  host: Host,
+  { root, point }: MountEntry,
+  path: string,
+  pid: number,
+): Promise<string[] | null> {
+  const steps = stepsFrom(root, path);
+  if (steps === null) return null;
+  let candidates: string[][] = [[]];
+  for (const step of steps) {
+    const longer = candidates.map(async (names) => {
+      const next = step === null ? await host.files.list(join(point, ...names)).catch(() => []) : [step];
+      return next.map((name) => [...names, name]);
+    });
+    candidates = (await Promise.all(longer)).flat().slice(0, searchedMax);
+  }
+  const pids = await Promise.all(candidates.map((names) => host.read(join(point, ...names, 'cgroup.procs'))));
+  return candidates.find((_, i) => pids[i]!.split('\n').includes(String(pid))) ?? null;
+}
+
+/**
+ * The names that lead from `ancestor` down to `path`; null if it is no ancestor. Paths are relative to our cgroup namespace, whose
+ * own ancestors appear as `..` (cgroup_namespaces(7)). Their names are unknown, and null here.
+ */
+function stepsFrom(ancestor: string, path: string): readonly (string | null)[] | null {
+  const steps: (string | null)[] = [];
+  for (let at = path; at !== ancestor; at = parentOf(at)) {
+    if (at === '' || steps.length > 2 * depthMax) return null;
+    steps.unshift(isUnnamed(at) ? null : basename(at));
+  }
+  return steps;
+}
+
+function isUnnamed(path: string): boolean {
+  return path === '/' || path.endsWith('/..');
+}
+
+function parentOf(path: string): string {
+  if (!isUnnamed(path)) return dirname(path);
+  return path === '/' ? '/..' : `${path}/..`;
 }
 
 /** If both versions are mounted, a controller belongs to version 1. */
@@ -51,14 +106,9 @@ function isHierarchy({ fileSystem, superOptions }: MountEntry, controller: Contr
     : fileSystem === 'cgroup' && superOptions.split(',').includes(controller);
 }
 
-/** A path outside our cgroup namespace begins with `/..`. */
-function shows({ root }: MountEntry, path: string): boolean {
-  return path !== '' && isAbove(root, path) && !join('.', path.slice(root.length)).startsWith('..');
-}
-
 /** `membership` is the text of /proc/PID/cgroup. */
 export function isInside(membership: string, { controller, path }: Cgroup): boolean {
-  return isAbove(path, placeIn(membership, controller).path);
+  return stepsFrom(path, placeIn(membership, controller).path) !== null;
 }
 
 /** A file of a cgroup, for reports. */

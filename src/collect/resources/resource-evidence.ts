@@ -24,6 +24,12 @@ export interface ResourceEvidence {
   readonly kills?: OomKills;
 }
 
+/** The cgroup controllers whose limits are checked. */
+export const limitControllers = ['cpu', 'memory', 'blkio', 'pids'] as const;
+
+/** What could not be read of a member on this host: which process it is, its data files, or one of its cgroups. */
+export type Unread = 'process' | 'files' | (typeof limitControllers)[number];
+
 export type Resource = 'cpu' | 'memory' | 'io';
 
 /** The share of time in which some task of etcd's cgroup, or of the host, was stalled. Empty if the kernel has no PSI. */

@@ -14,7 +14,7 @@ import { meterMemory } from './memory.ts';
 import { neighboursAmong, type ProcessSample, ratesBetween, sampleProcesses } from './neighbours.ts';
 import { killsBeforeStart } from './oom-kills.ts';
 import { meterPressure } from './pressure.ts';
-import type { ResourceEvidence } from './resource-evidence.ts';
+import { limitControllers, type ResourceEvidence, type Unread } from './resource-evidence.ts';
 import { meterThreads } from './threads.ts';
 import { volumesOfRunning } from './volumes.ts';
 
@@ -25,7 +25,8 @@ interface Options {
 }
 
 type Process = Pick<LocalEtcd, 'pid' | 'files'>;
-type SecondSample = () => Promise<readonly (ResourceEvidence | null)[]>;
+type Sample = Pick<MemberEvidence, 'resources' | 'unread'>;
+type SecondSample = () => Promise<readonly (Sample | null)[]>;
 
 /** Takes the first sample. The returned function takes the second, and adds `resources` to the members, in the order of `known`. */
 export async function watchMembers(
@@ -36,21 +37,31 @@ export async function watchMembers(
   return async (members) => {
     const byHost = await Promise.all(finishers.map((finish) => finish()));
     return members.map((member, i) => {
-      const resources = byHost.map((all) => all[i]).find(Boolean);
-      return resources ? { ...member, resources } : member;
+      const samples = byHost.flatMap((all) => all[i] ?? []);
+      const sample = samples.find(({ resources }) => resources !== undefined);
+      // A member that does not respond may have no process at all.
+      return { ...member, ...(sample ?? (member.status.value && samples[0])) };
     });
   };
 }
 
 async function watchHost(known: readonly Known[], options: Options): Promise<SecondSample> {
   const { host } = options;
-  const isClusterHere = known.some(({ places }) => places.some(({ endpoint }) => hasAddress(host, endpoint)));
+  const isHere = ({ places }: Known): boolean => places.some(({ endpoint }) => hasAddress(host, endpoint));
+  const isClusterHere = known.some(isHere);
   const marks = known.map(({ page, listed }) => ({
     startedAtSeconds: page.value?.value('process_start_time_seconds') ?? null,
     peerUrls: listed.peerURLs,
     isClusterHere,
   }));
-  return watch(await processesOf(host, marks, await localEtcds(host)), options);
+  const etcds = await localEtcds(host);
+  const processes = await processesOf(host, marks, etcds);
+  const hasUnidentified = etcds.some((etcd) => etcd.files === null && !processes.includes(etcd));
+  const finish = await watch(processes, options);
+  return async () => {
+    const samples = await finish();
+    return known.map((member, i) => samples[i] ?? (hasUnidentified && isHere(member) ? { unread: ['process'] } : null));
+  };
 }
 
 const silentWindowMs = 1_500;
@@ -60,7 +71,7 @@ export async function sampleProcess(host: Host, pid: number): Promise<ResourceEv
   const etcd = (await localEtcds(host)).find((each) => each.pid === pid) ?? { pid, files: null };
   const finish = await watch([etcd], { host, isRepeated: false });
   await sleep(silentWindowMs);
-  return (await finish())[0] ?? null;
+  return (await finish())[0]?.resources ?? null;
 }
 
 async function watch(processes: readonly (Process | null)[], options: Options): Promise<SecondSample> {
@@ -78,7 +89,7 @@ async function watch(processes: readonly (Process | null)[], options: Options): 
 async function meterProcess(
   { pid, files }: Process,
   { host, isRepeated }: Options,
-): Promise<(everyone: readonly ProcessSample[]) => Promise<ResourceEvidence | null>> {
+): Promise<(everyone: readonly ProcessSample[]) => Promise<Sample | null>> {
   const target = { host, pid, cgroups: await cgroupsOf(host, pid) };
   const startMs = nowMs();
   const killed = killsBeforeStart(target);
@@ -110,7 +121,10 @@ async function meterProcess(
     const uptimeSeconds = Math.max(0, timeOn(host) - startedMs) / 1e3;
     const usage = { threads, cpu, memory, disk, volumes, descriptors, pressure };
     const place = { pid, ...(host.remote && { host: host.remote.name }) };
-    return { ...place, seconds: window.seconds, uptimeSeconds, owner, ...usage, ...(kills && { kills }) };
+    const resources = { ...place, seconds: window.seconds, uptimeSeconds, owner, ...usage, ...(kills && { kills }) };
+    const unread: Unread[] = limitControllers.filter((controller) => target.cgroups(controller).length === 0);
+    if (volumes.length === 0) unread.push('files');
+    return { resources, ...(unread.length > 0 && { unread }) };
   };
 }
 

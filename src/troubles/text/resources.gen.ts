@@ -18,6 +18,25 @@ export const text = {
     "roundTrip": template<'member' | 'ms', never>("peer round trips to {member} take {ms}"),
     "behind": template<'member', never>("{member} lags behind the leader"),
   },
+  "unread": {
+    "skipped": template<'members' | 'why', never>("not checked on {members}: {why}"),
+    "noStatistics": "no statistics are available",
+    "process": {
+      "area": template<'members', never>("host resources on {members}"),
+      "why": "the etcd process could not be identified",
+      "remedy": template<'members', never>("The etcd process of {members} could not be identified. To check host resources, run the check as root (in a container or systemd unit, with CAP_SYS_PTRACE)."),
+    },
+    "files": {
+      "area": template<'members', never>("disk space and I/O on {members}"),
+      "why": "etcd's open files could not be read",
+      "remedy": template<'members', never>("The open files of {members} could not be read. To check disk space and I/O, run the check as root (in a container or systemd unit, with CAP_SYS_PTRACE)."),
+    },
+    "cgroup": {
+      "area": template<'members', never>("cgroup limits on {members}"),
+      "why": "etcd's cgroup could not be read",
+      "remedy": template<'members', never>("The cgroups of {members} could not be read. To check CPU, memory, I/O and thread limits, run the check as root on the host, outside any container."),
+    },
+  },
   "neighbour": {
     "one": template<'name' | 'pid', 'owner'>("{name} (pid {pid}[, {owner}])"),
     "many": template<'name' | 'processes', 'owner'>("{name} ({processes} processes[, {owner}])"),

@@ -1,10 +1,13 @@
 /** `bench check` on the host of a real member that is throttled or paused. */
-import { accessSync, constants, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { accessSync, constants, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
+const root = join(import.meta.dirname, '../../..');
 const cpuRoot = '/sys/fs/cgroup/cpu';
 
 function canLimitCpu(): boolean {
@@ -26,7 +29,49 @@ async function check(): Promise<CheckVerdict> {
   return JSON.parse((await bench('check', '--json', '--endpoints', members[0]!.url)).stdout) as CheckVerdict;
 }
 
+/** `wrapper` is a command that restricts the check. */
+function checkWith(...wrapper: readonly string[]) {
+  const command = [process.execPath, join(root, 'dist/cli/main.js'), 'check', '--json', '--endpoints', members[0]!.url];
+  const { stdout } = spawnSync('env', [...wrapper, ...command], { encoding: 'utf8' });
+  const { findings } = JSON.parse(stdout) as CheckVerdict;
+  return (id: string) => findings.find((finding) => finding.id === id);
+}
+
+it.each(['bench-check', 'bench-watch'])('checks the disk with the capabilities of %s.service', (name) => {
+  const unit = readFileSync(join(root, `deploy/${name}.service`), 'utf8');
+  const capabilities = /^CapabilityBoundingSet=(.*)/m
+    .exec(unit)![1]!
+    .toLowerCase()
+    .replace(/ ?cap_/g, ',+');
+  const finding = checkWith('setpriv', '--no-new-privs', `--bounding-set=-all${capabilities}`);
+  expect(['pass', 'warn']).toContain(finding('free-space')?.status);
+});
+
+it("skips only the checks of the disk if it cannot see etcd's open files", () => {
+  const finding = checkWith('setpriv', '--bounding-set=-all,+dac_read_search');
+  for (const id of ['free-space', 'few-inodes', 'io-throttled']) expect(finding(id)?.status, id).toBe('skip');
+  expect(finding('thread-limit')?.status).toBe('pass');
+});
+
 if (canLimitCpu()) {
+  it('finds a CPU limit from another cgroup namespace, or skips the check', () => {
+    const slice = mkdtempSync(`${cpuRoot}/qb-`);
+    const [service, container] = [mkdtempSync(`${slice}/etcd-`), mkdtempSync(`${slice}/container-`)];
+    onTestFinished(() => {
+      for (const { pid } of members) writeFileSync(`${cpuRoot}/cgroup.procs`, String(pid));
+      for (const group of [service, container, slice]) rmdirSync(group);
+    });
+    writeFileSync(`${service}/cpu.cfs_quota_us`, '150000');
+    for (const { pid } of members) writeFileSync(`${service}/cgroup.procs`, String(pid));
+    const first = (script: string) => ['sh', '-c', `${script} && exec "$@"`, 'sh'];
+    const inContainer = [
+      ...first(`echo $$ >${container}/cgroup.procs`),
+      ...['unshare', '--cgroup', '--mount', ...first(`mount --bind ${container} ${cpuRoot}`)],
+    ];
+    expect.soft(checkWith(...inContainer)('cpu-quota')?.evidence).toContain(`${service}/cpu.cfs_quota_us`);
+    expect(checkWith(...inContainer, 'setpriv', '--bounding-set=-sys_ptrace')('cpu-quota')?.status).toBe('skip');
+  });
+
   it('names the CPU limit of a parent cgroup', async () => {
     const { pid, name } = members[1]!;
     const parent = mkdtempSync(`${cpuRoot}/qb-`);

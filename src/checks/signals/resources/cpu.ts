@@ -50,6 +50,7 @@ export function formatCores(cores: number): string {
 
 export const cpuQuota: ResourceCheck = {
   rule: clusterRules['cpu-quota'],
+  needs: ['cpu'],
   resource: 'cpu',
   read: (subject) => {
     const { name: member, resources } = subject;

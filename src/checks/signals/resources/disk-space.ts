@@ -14,6 +14,7 @@ import type { ResourceCheck } from './reading.ts';
 
 export const fewInodes: ResourceCheck = {
   rule: clusterRules['few-inodes'],
+  needs: ['files'],
   read: ({ name: member, resources }) => {
     const counted = resources.volumes.filter(({ inodes }) => inodes > 0);
     const volume = highest(counted, ({ inodes, freeInodes }) => -freeInodes / inodes);

@@ -21,6 +21,7 @@ function delay({ harm }: Subject, cause: string, remedy: string): Abnormal {
 
 export const ioThrottled: ResourceCheck = {
   rule: clusterRules['io-throttled'],
+  needs: ['files', 'blkio'],
   resource: 'io',
   read: (subject) => {
     const { name: member, resources } = subject;
@@ -47,6 +48,7 @@ const heavyBytesMin = 50 * mib;
 
 export const otherWriters: ResourceCheck = {
   rule: clusterRules['other-writers'],
+  needs: ['files'],
   resource: 'io',
   read: (subject) => {
     const { name: member, resources, harm } = subject;

@@ -16,6 +16,7 @@ const severeFaults = 10 * faultsMin;
 
 export const memoryPressure: ResourceCheck = {
   rule: clusterRules['memory-pressure'],
+  needs: ['memory'],
   resource: 'memory',
   read: (subject) => {
     const { limit, hostBytes } = subject.resources.memory;

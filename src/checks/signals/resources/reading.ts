@@ -1,5 +1,5 @@
 /** The form of a check of one resource. A busy resource is a finding only if etcd suffers from it, or is about to crash. */
-import type { Neighbour, Resource, ResourceEvidence } from '../../../collect/resources/resource-evidence.ts';
+import type { Neighbour, Resource, ResourceEvidence, Unread } from '../../../collect/resources/resource-evidence.ts';
 import type { Effect, Rule } from '../../../troubles/rule.ts';
 import type { TroubleId } from '../../../troubles/table.gen.ts';
 import { text } from '../../../troubles/text/resources.gen.ts';
@@ -22,6 +22,8 @@ export interface ResourceCheck<Of = Subject> {
   readonly rule: Rule;
   /** Whose pressure stall information corroborates a finding. */
   readonly resource?: Resource;
+  /** The check cannot pass for a member of which one of these could not be read. */
+  readonly needs?: readonly Unread[];
   /** Null if the resource could not be measured. */
   readonly read: (subject: Of) => Reading | null;
 }
@@ -86,4 +88,8 @@ export function culpritAmong(
 
 export function sentences(...parts: readonly (string | null | false)[]): string {
   return parts.filter(Boolean).join(' ');
+}
+
+export function unreadKind(unread: Unread): 'process' | 'files' | 'cgroup' {
+  return unread === 'process' || unread === 'files' ? unread : 'cgroup';
 }

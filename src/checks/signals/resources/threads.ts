@@ -7,6 +7,7 @@ const rule = clusterRules['thread-limit'];
 
 export const threadLimit: ResourceCheck = {
   rule,
+  needs: ['pids'],
   read: ({ name: member, resources }) => {
     const { limit } = resources.threads;
     if (limit === null) return { evidence: text.threads.none({ member }) };
