@@ -4,7 +4,7 @@ import { assertPage } from './damage.ts';
 import { headerBytes, PageFlag } from './format.ts';
 
 /** More than etcd takes in a request. */
-const overflowBytesMax = 2 ** 28;
+export const overflowBytesMax = 2 ** 28;
 const aheadBytes = 2 ** 20;
 /** In place of a count that has no room in a header: it follows. */
 const longCount = 0xffff;

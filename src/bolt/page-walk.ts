@@ -26,7 +26,15 @@ export interface Walked {
   readonly keys: number | null;
 }
 
-export async function walkPages(layout: BoltLayout): Promise<Walked> {
+export interface WalkOptions {
+  /** A WAL continues the database, so etcd replays the commit that a corrupt meta page may have lost. */
+  readonly hasWal?: boolean;
+}
+
+export const corruptMeta = 'one of its two meta pages is corrupt, so the latest writes may be lost';
+
+export async function walkPages(layout: BoltLayout, { hasWal = false }: WalkOptions = {}): Promise<Walked> {
+  if (!layout.hasBothMetas && !hasWal) return { damage: corruptMeta, keys: null };
   try {
     const walk = new PageWalk(layout);
     await inSlices(walk.steps());
@@ -78,8 +86,7 @@ class PageWalk {
 
   /** Others may work between two steps. */
   *steps(): Generator<void> {
-    const { rootPage, pages, hasBothMetas } = this.#layout;
-    if (!hasBothMetas) throw new Damage('one of its two meta pages is corrupt, so the latest writes may be lost');
+    const { rootPage, pages } = this.#layout;
     const tables = this.#readTree(rootPage, bucketFlag);
     const meta = tables.get('meta');
     if (meta !== undefined) this.#revisions = new RevisionCheck(this.#readBucket(meta));

@@ -4,11 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, fstatSync } from 'node:fs';
+import { systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
 import { packedWords, packingOf } from '../base/packing.ts';
 import { BoltFile, type BoltSource, readAt } from './bolt-file.ts';
-import { walkPages } from './page-walk.ts';
+import { type Walked, type WalkOptions, walkPages } from './page-walk.ts';
 import { storageVersionIn } from './stored-versions.ts';
+import { keysLostBeforeCompaction } from './unreachable-puts.ts';
 
 export interface SnapshotContent {
   /** Why it cannot be restored; null if it can. */
@@ -49,9 +51,13 @@ export function partsOf(bytes: number): { readonly hasHash: boolean; readonly da
   return { hasHash, dataBytes: hasHash ? bytes - hashBytes : bytes };
 }
 
-export async function readSnapshot(source: BoltSource, bytes: number): Promise<SnapshotContent> {
+export async function readSnapshot(
+  source: BoltSource,
+  bytes: number,
+  options: WalkOptions = {},
+): Promise<SnapshotContent> {
   const transaction = transactionOf(source);
-  const content = await contentOf(source, bytes);
+  const content = await contentOf(source, bytes, options);
   if (content.damage === null || (transactionOf(source) === transaction && sizeOf(source) === bytes)) return content;
   const damage =
     'the file is still being written. If it belongs to a running member, save a snapshot of that member instead';
@@ -66,7 +72,7 @@ function sizeOf(source: BoltSource): number {
   return typeof source === 'number' ? fstatSync(source).size : source.length;
 }
 
-async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotContent> {
+async function contentOf(source: BoltSource, bytes: number, options: WalkOptions): Promise<SnapshotContent> {
   const { hasHash, dataBytes } = partsOf(bytes);
   const damaged = (damage: string): SnapshotContent => ({ ...unknownContent, hasHash, damage });
   const database = openWhole(source, dataBytes);
@@ -76,7 +82,7 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
   if (hasHash && !(await hashOf(source, dataBytes)).equals(readAt(source, dataBytes, hashBytes))) {
     return damaged('its SHA-256 checksum does not match its contents');
   }
-  const { damage, keys } = await walkPages(database.layout);
+  const { damage, keys } = await checkPages(database, options);
   if (damage !== null) return { ...damaged(damage), hasDamagedPages: true };
   try {
     const members = [...database.records('members')];
@@ -96,6 +102,17 @@ async function contentOf(source: BoltSource, bytes: number): Promise<SnapshotCon
   } catch {
     return damaged('its member list is corrupt'); // a changed value, which is only possible without a hash
   }
+}
+
+/** Checks the tree, and then whether lost page writes have cut keys off from it. */
+export async function checkPages(database: BoltFile, options: WalkOptions = {}): Promise<Walked> {
+  const walked = await walkPages(database.layout, options);
+  if (walked.damage !== null) return walked;
+  const damage = await keysLostBeforeCompaction(database).catch((thrown: unknown) => {
+    if (systemCodeOf(thrown)) throw thrown;
+    return 'a key record or its compaction revision is corrupt';
+  });
+  return damage === null ? walked : { damage, keys: null };
 }
 
 /** The database in the first `bytes`, or why there is none. */

@@ -97,6 +97,10 @@ export function appliedIndexIn(database: BoltFile): number {
   return Number(record?.value.readBigUInt64BE() ?? 0);
 }
 
+export function isAuthEnabledIn(database: BoltFile): boolean {
+  return [...database.records('auth')].some(({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1);
+}
+
 /** The list in the database, which etcd 3.6 and later begin with; null if it cannot be read. */
 export async function storedMembers(directory: string): Promise<readonly StoredMember[] | null> {
   return (await readDatabase(directory).catch(() => null))?.members ?? null;
@@ -123,9 +127,7 @@ async function readDatabase(directory: string, name = 'db'): Promise<Database> {
       index: appliedIndexIn(database),
       storageVersion: storageVersionIn(database),
       members: storedMembersIn(file.fd),
-      hasUsers: [...database.records('auth')].some(
-        ({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1,
-      ),
+      hasUsers: isAuthEnabledIn(database),
     };
   } finally {
     await file.close();

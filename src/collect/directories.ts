@@ -6,6 +6,7 @@ import { Failure, systemCodeOf, systemReason } from '../base/failure.ts';
 import { readWhole } from '../base/files.ts';
 import { BoltFile } from '../bolt/bolt-file.ts';
 import { keptRevisions } from '../bolt/live-keys.ts';
+import { corruptMeta } from '../bolt/page-walk.ts';
 import { readSnapshot } from '../bolt/snapshot.ts';
 import type { StoredMember } from '../bolt/stored-members.ts';
 import { fileBytesMax } from '../wal/replayed-log.ts';
@@ -15,6 +16,7 @@ import { readWholeLog, type Span, type TermSpan, type WholeLog } from '../wal/wh
 import { isNewerVersion } from '../flags/releases.ts';
 import { appliedIndexIn, membersUpTo, needsSnapFile, storedMembers } from './data-directory.ts';
 import { isHeld } from './data-files.ts';
+import { lostWrites } from './lost-writes.ts';
 import { found, type Seen, unseen } from './seen.ts';
 
 export type { Span };
@@ -36,6 +38,8 @@ export interface LogEvidence {
   readonly clusterId: string;
   /** The last entry that it knows to be committed. */
   readonly commitIndex: number;
+  /** Its last record is incomplete. Absent in older bundles. */
+  readonly isTorn?: boolean;
   /** See WholeLog. */
   readonly terms: readonly TermSpan[];
   readonly writes: readonly Span[];
@@ -49,6 +53,8 @@ export interface DatabaseEvidence {
   readonly appliedIndex: number;
   /** Such as `3.6`; null if it records none. Absent in older bundles. */
   readonly storageVersion?: string | null;
+  /** The database is then usable only with its WAL. Absent in older bundles. */
+  readonly hasCorruptMeta?: boolean;
   /** What members have told about themselves. */
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientUrls: readonly string[] }[];
 }
@@ -104,20 +110,42 @@ async function tried<T>(read: Promise<T>, ifAbsent: string): Promise<Seen<T>> {
 async function gatherDirectory(path: string): Promise<DirectoryEvidence> {
   const isRunning = (await isHeld(path).catch(() => null)) === true;
   const noLog = 'member/wal is missing; if etcd uses --wal-dir, copy or link that directory to member/wal';
-  const own = await tried(readDatabase(join(path, 'member/snap/db')), 'member/snap/db is missing');
+  const [ownFile, walFolder] = [join(path, 'member/snap/db'), join(path, 'member/wal')];
+  const own = await tried(readDatabase(ownFile), 'member/snap/db is missing');
   const version = own.value?.storageVersion;
   const skipsUnknownRecords = isNewerVersion(version);
-  const log = await tried(readWholeLog(join(path, 'member/wal'), { skipsUnknownRecords }), noLog);
+  const log = await tried(readWholeLog(walFolder, { skipsUnknownRecords }), noLog);
   const start = log.value === null ? null : await startOf(path, log.value, needsSnapFile(version));
   // etcd renames the database that a leader has sent after it has written the snapshot, and at its next start.
   const sent = join(path, `member/snap/${hex16(start ?? 0)}.snap.db`);
   const isReplaced = own.value !== null && own.value.appliedIndex < (start ?? 0) && existsSync(sent);
   const database = isReplaced ? await tried(readDatabase(sent), `${sent} is missing`) : own;
+  const evidence = log.value === null ? log : found(await logEvidence(path, log.value));
+  const misfit =
+    evidence.value === null || database.value === null ? null : misfitOf(evidence.value, database.value, start);
+  let damage: string | null = null;
+  if (database.value?.hasCorruptMeta === true && (log.value === null || misfit !== null)) damage = corruptMeta;
+  else if (database.value !== null && log.value !== null && !isRunning) {
+    const lost = await tried(
+      lostWritesIn(isReplaced ? sent : ownFile, walFolder),
+      'a file was removed during the check',
+    );
+    damage = lost.missing ?? lost.value;
+  }
   return {
-    ...{ path, isRunning, database },
-    log: log.value === null ? log : found(await logEvidence(path, log.value)),
-    misfit: log.value === null || database.value === null ? null : misfitOf(log.value, database.value, start),
+    ...{ path, isRunning, misfit },
+    database: damage === null ? database : unseen(damage),
+    log: evidence,
   };
+}
+
+async function lostWritesIn(path: string, walFolder: string): Promise<string | null> {
+  const file = await open(path, 'r');
+  try {
+    return await lostWrites(BoltFile.open(file.fd)!, walFolder);
+  } finally {
+    await file.close();
+  }
 }
 
 /** The index of the raft snapshot that etcd starts from; null if none is left that the log continues. */
@@ -135,12 +163,25 @@ async function startOf(
   return null;
 }
 
-function misfitOf({ terms }: WholeLog, { appliedIndex }: DatabaseEvidence, start: number | null): string | null {
+/**
+ * etcd skips new entries up to the index that its database has applied. A sole member fills those with its election and its attempts
+ * to publish itself, 7 s apart, before it serves clients. With peers, it could skip their writes.
+ */
+const skippedEntriesMax = 4;
+
+function misfitOf(
+  { terms, members: lists }: LogEvidence,
+  { appliedIndex, members }: DatabaseEvidence,
+  start: number | null,
+): string | null {
   if (start === null) return 'no remaining Raft snapshot (member/snap/*.snap) matches its WAL';
   if (appliedIndex < start)
     return `its database ends at entry ${appliedIndex}, before its Raft snapshot at entry ${start}`;
   const { to } = terms.at(-1)!;
-  return appliedIndex > to ? `its WAL ends at entry ${to}, but its database has applied entry ${appliedIndex}` : null;
+  const isAlone = [members, ...lists].every(({ length }) => length === 1);
+  return appliedIndex > to + (isAlone ? skippedEntriesMax : 0)
+    ? `its WAL ends at entry ${to}, but its database has applied entry ${appliedIndex}`
+    : null;
 }
 
 async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
@@ -149,7 +190,7 @@ async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
     membersUpTo(path, log, index).catch(async () => (await storedMembers(path)) ?? []);
   return {
     ...{ memberId: metadata.memberId.toString(16), clusterId: metadata.clusterId.toString(16) },
-    ...{ commitIndex: hardState.commit, terms, writes },
+    ...{ commitIndex: hardState.commit, terms, writes, isTorn: log.end.isTorn },
     members: [await membersAt(hardState.commit), await membersAt(Infinity)],
   };
 }
@@ -157,13 +198,14 @@ async function logEvidence(path: string, log: WholeLog): Promise<LogEvidence> {
 async function readDatabase(path: string): Promise<DatabaseEvidence> {
   const file = await open(path, 'r');
   try {
-    const { damage, storageVersion = null } = await readSnapshot(file.fd, (await file.stat()).size);
+    const { damage, storageVersion = null } = await readSnapshot(file.fd, (await file.stat()).size, { hasWal: true });
     if (damage !== null) throw new Error(damage);
     const database = BoltFile.open(file.fd)!;
     return {
       revision: keptRevisions(database).newest,
       appliedIndex: appliedIndexIn(database),
       storageVersion,
+      hasCorruptMeta: !database.layout.hasBothMetas,
       members: [...database.records('members')].map(({ key, value }) => {
         const { name, clientURLs } = JSON.parse(value.toString()) as { name?: string; clientURLs?: string[] | null };
         return { id: key.toString(), name: name ?? '', clientUrls: clientURLs ?? [] };

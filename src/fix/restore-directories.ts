@@ -19,7 +19,9 @@ import {
   majorityOf,
   proofWords,
   reachWords,
+  recoverableFaults,
   restoreLineOf,
+  uncheckedValues,
   unlessOlder,
 } from '../checks/directories/words.ts';
 import { isVendor } from '../checks/repairs/distribution.ts';
@@ -55,17 +57,16 @@ export async function wayBack(paths: readonly string[], request: Request): Promi
   if (way.is === 'apart') throw refused(apartWords(directories, way), text.directories.divergedRemedy);
   if (way.is === 'none') {
     const faults = directories.map((each) => text.unusable({ file: each.path, reason: faultOf(each)! }));
-    throw refused(faults.join('. '), text.useSnapshot);
+    throw refused(faults.join('. '), text.directories.corruptRemedy);
   }
   if (way.is === 'database') return fromDatabase(found, way.best, request);
-  const hasMore = lackOf(way.best, way.best, true) !== null;
-  // If the WAL has no more than the database, a restore of that loses nothing, and needs no copy.
-  if (!hasMore && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   const running = directories.find(({ isRunning }) => isRunning);
+  if (way.is === 'start' && request.members === null && running === undefined) return asTheyAre(found, way.best);
+  const needsWal = lackOf(way.best, way.best, true) !== null || way.best.database.value.hasCorruptMeta === true;
+  // If the WAL has no more than the database, a restore of that loses nothing, and needs no copy.
+  if (!needsWal && (way.is === 'force' || directories.length === 1)) return fromDatabase(found, way.best, request);
   if (running !== undefined) throw refused(text.directories.inUse(running), text.directories.inUseRemedy);
-  return way.is === 'start' && request.members === null
-    ? asTheyAre(found, way.best)
-    : fromLog(found, way.best, request);
+  return fromLog(found, way.best, request);
 }
 
 function databaseOf({ path }: DirectoryEvidence): string {
@@ -82,7 +83,13 @@ function asTheyAre({ directories, able, voters }: Found, best: Whole): WayBack {
       ? ifNoStart({ command: shellLine(['bench', 'fix', 'restore', databaseOf(best)]) })
       : ifNoQuorum({ quorum: majorityOf(voters), command: restoreLineOf([best]) });
   const replace = corrupt.length > 0 ? [replaceCorrupt({ labels: labelsOf(directories, corrupt) })] : [];
-  return { words: [start, noRestore], copy: null, steps: [...replace, instead, ''].join('\n') };
+  const hasFallback = voters > 1 || best.database.value.hasCorruptMeta !== true;
+  const notes = [...recoverableFaults(directories, able), uncheckedValues].map((note) => `${capital(note)}.`);
+  return {
+    words: [start, noRestore, ...notes],
+    copy: null,
+    steps: [...replace, ...(hasFallback ? [instead] : []), ''].join('\n'),
+  };
 }
 
 /** What speaks against a new cluster, and what it may lack. */

@@ -44,16 +44,22 @@ export interface WholeLog {
   /** The raft snapshots that it names, oldest first. */
   readonly snapshots: readonly SnapName[];
   /** Where the next record belongs, and the running checksum there. */
-  readonly end: { readonly path: string; readonly position: number; readonly crc: number };
+  readonly end: { readonly path: string; readonly position: number; readonly crc: number; readonly isTorn: boolean };
+}
+
+interface ReadOptions {
+  readonly skipsUnknownRecords?: boolean;
+  /** `isWrite`: the entry counts in `writes`. `data` is valid only during the call. */
+  readonly onEntry?: (index: number, data: Uint8Array, isWrite: boolean) => void;
 }
 
 /**
  * Throws an Error that says what is wrong with the log, and where. A record of an unknown type is corruption, unless the log is from
  * a newer etcd: then pass `skipsUnknownRecords`.
  */
-export async function readWholeLog(folder: string, { skipsUnknownRecords = false } = {}): Promise<WholeLog> {
+export async function readWholeLog(folder: string, options: ReadOptions = {}): Promise<WholeLog> {
   const names = segmentsAmong(await readdir(folder)).map(segmentFileName);
-  const log = new GrowingLog({ skipsUnknownRecords });
+  const log = new GrowingLog(options);
   let end: WholeLog['end'] | null = null;
   for (const name of names) {
     await nextTurn(); // Ctrl-C is heard between segments
@@ -92,7 +98,7 @@ function readSegment(path: string, log: GrowingLog, isLast: boolean): WholeLog['
     const isTorn = (): boolean =>
       isLast && outcome !== 'damaged' && committedBehind(files, reader, log.crc) <= log.lastIndex;
     if (outcome !== 'end' && !isTorn()) throw damaged(reader.problem);
-    return { path, position: reader.offset, crc: log.crc };
+    return { path, position: reader.offset, crc: log.crc, isTorn: outcome !== 'end' };
   } finally {
     closeSync(file);
   }
@@ -108,10 +114,10 @@ class GrowingLog {
   readonly writes: Growing<Span>[] = [];
   readonly changes: Pick<Entry, 'index' | 'data'>[] = [];
   readonly snapshots: SnapName[] = [];
-  readonly #skipsUnknownRecords: boolean;
+  readonly #options: ReadOptions;
 
-  constructor({ skipsUnknownRecords }: { readonly skipsUnknownRecords: boolean }) {
-    this.#skipsUnknownRecords = skipsUnknownRecords;
+  constructor(options: ReadOptions) {
+    this.#options = options;
   }
 
   get lastIndex(): number {
@@ -138,7 +144,8 @@ class GrowingLog {
       if (entry === null) return 'an entry is malformed';
       this.#followSnapshot(entry.index - 1);
       this.#add(entry);
-    } else if (type !== RecordType.crc && !this.#skipsUnknownRecords) return 'a record has an unknown type';
+    } else if (type !== RecordType.crc && this.#options.skipsUnknownRecords !== true)
+      return 'a record has an unknown type';
     return null;
   }
 
@@ -158,7 +165,9 @@ class GrowingLog {
     if (ofTerm?.term === term) ofTerm.to = index;
     else this.terms.push({ term, from: index, to: index });
     if (type === EntryType.confChange) this.changes.push({ index, data: Buffer.from(data) });
-    if (type !== EntryType.normal || !isWrite(data)) return;
+    const writes = type === EntryType.normal && isWrite(data);
+    this.#options.onEntry?.(index, data, writes);
+    if (!writes) return;
     if (written?.to === index - 1) written.to = index;
     else this.writes.push({ from: index, to: index });
   }

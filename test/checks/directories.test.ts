@@ -114,5 +114,5 @@ it.each([
 });
 
 it('without any database it fails', () => {
-  expect(told(...['a', 'b'].map((id) => directory(id, { lost: 'database' }))).first).toMatch(/^FAIL no cluster/);
+  expect(told(...['a', 'b'].map((id) => directory(id, { lost: 'database' }))).first).toMatch(/^FAIL do not start/);
 });

@@ -1,11 +1,11 @@
 # The sentences about data directories, for `bench check` and `bench fix restore`. src/troubles/template.ts describes the syntax.
 verdict:
-  startOne: 'start {members} as it is: it has every acknowledged write'
-  startAll: 'start {members} as they are, and do nothing else: they have every acknowledged write'
+  startOne: 'start {members} as it is: no restore is needed'
+  startAll: 'start {members} as they are, and do nothing else: no restore is needed'
   best: '{member} has the best data: {reach}'
   bestDatabase: 'the database of {member} has the best data: revision {revision}'
   apart: cannot determine which directory has the correct data
-  none: no cluster can start from these directories
+  none: 'do not start etcd on this data: the database is corrupt or missing'
   newest: '{member} has the newest data: {reach}'
   neverForce: 'do not start any of them with --force-new-cluster: it can drop the newest writes'
 
@@ -18,12 +18,15 @@ writes: '{writes} {writes|write|writes}'
 atLeastWrites: at least {writes} {writes|write|writes}
 # Nothing in a directory records when it was copied.
 unlessOlder: this assumes that the directories are the members' latest data, not older copies
+uncheckedValues: the database has no data checksums, so some corruption cannot be detected
 
 integrity:
-  pass: all WAL records and database pages are intact
-  cannotStart: '{member} cannot start: {fault}'
+  pass: the WAL and the database are readable and consistent
+  cannotStart: '{member} is not safe to start: {fault}'
   wal: 'its WAL is unusable: {why}'
   database: 'its database is unusable: {why}'
+  corruptMeta: 'one database meta page of {member} is corrupt: etcd uses the other one, and replays the WAL'
+  tornWal: 'the WAL of {member} ends with a torn write, which etcd discards; unless the disk lost synced data, this member never acknowledged that write'
 
 history:
   pass: the newest WAL contains every entry that the others have committed

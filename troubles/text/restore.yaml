@@ -22,13 +22,14 @@ snapshot:
 
 directories:
   divergedRemedy: keep all the directories, and pass only those that your clients used last
+  corruptRemedy: do not start etcd on this data, keep a copy of it, and pass the directories of the other members or a file written by "etcdctl snapshot save"
   inUse: '{path} is in use by a running etcd'
   inUseRemedy: stop that etcd first, or save a snapshot of it
   startOne: 'Start {labels} as it is: it has {reach}. {caveat}.'
-  startQuorum: 'Start {labels} as they are, and do nothing else: they are {able} of {voters} members, and have every acknowledged write. {caveat}.'
+  startQuorum: 'Start {labels} as they are, and do nothing else: they are {able} of {voters} members, which is a quorum. {caveat}.'
   noRestore: No restore is needed, and --force-new-cluster can drop writes.
   replaceCorrupt: Leave {labels} stopped. When the other members are running, replace {labels} with "bench fix replace".
-  ifNoStart: 'If it does not start, restore its database without the WAL: {command}'
+  ifNoStart: 'If it does not start, or to create a new cluster, restore its database without the WAL: {command}'
   ifNoQuorum: 'If fewer than {quorum} members can run, for example because a host is lost, create a new cluster from the best directory: {command}'
   preferQuorum: If {quorum} of the {voters} members can start with their data, start them, and do nothing else.
   noWal: >-

@@ -46,7 +46,9 @@ export function choose(directories: readonly DirectoryEvidence[]): Choice {
   const committed = Math.max(
     ...directories.flatMap(({ log, database }) => [log.value?.commitIndex ?? 0, database.value?.appliedIndex ?? 0]),
   );
-  const behind = able.filter(({ log }) => lastOf(log.value).index < committed);
+  const behind = able.filter(
+    ({ log, database }) => Math.max(lastOf(log.value).index, database.value.appliedIndex) < committed,
+  );
   const outdated = isMajority(behind) ? behind : [];
   const known = { newest, voters: lists.at(-1)?.length ?? 0, able, outdated };
 

@@ -7,7 +7,7 @@ import type { Answer, Table } from '../answer.ts';
 import { type Check, type Finding, judgeAll } from '../check.ts';
 import { checkAnswer, severityOf } from '../check-verdict.ts';
 import { diagnoseFindings } from '../diagnosis/causes.ts';
-import { canStart, type Choice, choose, lackOf, nameIn } from './choice.ts';
+import { type Choice, choose, lackOf, nameIn } from './choice.ts';
 import { lastOf } from './logs.ts';
 import * as words from './words.ts';
 
@@ -83,18 +83,18 @@ export function judgeDirectories({ checkedAt, directories }: DirectoriesEvidence
 /** A single directory is also a backup: `asBackup` is the result for its database, whose findings and table are kept. */
 export function withLog(asBackup: Answer, directory: DirectoryEvidence): Answer {
   const own = judgeDirectories({ checkedAt: asBackup.checkedAt!, directories: [directory] });
-  // The remedy for a missing sha256 restores the database alone, which loses the writes that only the WAL has.
-  const isUnsummed = ({ id, status }: Finding): boolean =>
-    id === 'backup-integrity' && status === 'warn' && canStart(directory);
+  // These remedies restore the database without the writes in its WAL, or need etcd to run on a corrupt directory.
+  const hasUnsafeRemedy = ({ id }: Finding): boolean => id === 'backup-integrity';
   const joined = {
     causes: [...own.causes, ...asBackup.causes],
     findings: [
-      ...asBackup.findings.map((each) => (isUnsummed(each) ? { ...each, remedy: null, commands: [] } : each)),
+      ...asBackup.findings.map((each) => (hasUnsafeRemedy(each) ? { ...each, remedy: null, commands: [] } : each)),
       ...own.findings,
     ],
     blocks: [...asBackup.blocks, ...own.blocks],
   };
-  if (asBackup.verdict !== 'WARNING') return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
+  if (asBackup.verdict !== 'WARNING' && directory.database.value !== null)
+    return { ...asBackup, ...joined, facts: [...asBackup.facts, own.meaning] };
   return { ...asBackup, ...joined, meaning: own.meaning, facts: own.facts, names: own.names };
 }
 
@@ -108,13 +108,19 @@ function meaningOf({ directories, way, able }: Subject): string {
   return say({ members: words.labelsOf(directories, able) });
 }
 
-function factsOf({ directories, way }: Subject): readonly string[] {
+function factsOf({ directories, way, able }: Subject): readonly string[] {
   if (way.is !== 'start') return [];
   const newest = text.verdict.newest({
     member: words.labelOf(directories, way.best),
     reach: words.reachWords(way.best),
   });
-  return [text.unlessOlder, newest, text.verdict.neverForce];
+  return [
+    ...words.recoverableFaults(directories, able),
+    text.unlessOlder,
+    text.uncheckedValues,
+    newest,
+    text.verdict.neverForce,
+  ];
 }
 
 function tableOf({ directories, way, newest }: Subject): Table {
@@ -129,7 +135,11 @@ function tableOf({ directories, way, newest }: Subject): Table {
       ...[last?.term, last?.index, log.value?.commitIndex, database.value?.revision].map((figure) =>
         figure === undefined ? '–' : formatNumber(figure),
       ),
-      lack === undefined ? '–' : lack === null ? text.table.nothing : words.lackWords(lack),
+      lack === undefined || (lack ?? database.value) === null
+        ? '–'
+        : lack === null
+          ? text.table.nothing
+          : words.lackWords(lack),
     ];
   };
   return {

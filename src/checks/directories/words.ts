@@ -41,6 +41,17 @@ export function faultOf({ log, database, misfit }: DirectoryEvidence): string | 
   return faults.length > 0 ? faults.join('; ') : misfit;
 }
 
+/** The faults of `able` that etcd repairs when it starts. */
+export function recoverableFaults(directories: Directories, able: readonly Whole[]): readonly string[] {
+  return able.flatMap((each) => {
+    const member = labelOf(directories, each);
+    return [
+      ...(each.database.value.hasCorruptMeta === true ? [text.integrity.corruptMeta({ member })] : []),
+      ...(each.log.value.isTorn === true ? [text.integrity.tornWal({ member })] : []),
+    ];
+  });
+}
+
 export function apartWords(directories: Directories, { why, two }: Extract<Way, { readonly is: 'apart' }>): string {
   return text.history[why]({ members: labelsOf(directories, two) });
 }
@@ -54,7 +65,7 @@ export function proofWords(directories: Directories, { way, newest, voters, outd
   return voters === 0 ? text.quorum.noWal : text.quorum.noQuorum({ quorum: majorityOf(voters), voters });
 }
 
-export const { unlessOlder } = text;
+export const { uncheckedValues, unlessOlder } = text;
 
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;

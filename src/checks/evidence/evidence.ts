@@ -8,6 +8,7 @@ import type { ApiServerEvidence } from '../../collect/kube/api-server.ts';
 import type { KubeAccess } from '../../collect/kube/kube-evidence.ts';
 import type { PeriodEvidence } from '../../collect/prometheus/period.ts';
 import type { SavedFile } from '../../collect/saved/saved-evidence.ts';
+import { found } from '../../collect/seen.ts';
 import type { UpgradeEvidence } from '../../collect/upgrade-evidence.ts';
 import type { LogStory } from '../../logs/story.ts';
 import { type Answer, blockOf, type Incident } from '../answer.ts';
@@ -120,7 +121,11 @@ function judgeByKind(of: Evidence, profile: Profile): Answer {
 }
 
 function judgeSaved(backup: SnapshotEvidence, directory: DirectoryEvidence | undefined): Answer {
-  return directory === undefined ? judgeBackup(backup) : withLog(judgeBackup(backup), directory);
+  if (directory === undefined) return judgeBackup(backup);
+  // The WAL can make up for a damage of the database, or reveal one.
+  const { value } = backup.backup;
+  const database = value === null ? backup.backup : found({ ...value, damage: directory.database.missing });
+  return withLog(judgeBackup({ ...backup, backup: database }), directory);
 }
 
 function judgeFiles({ upgrade, ...files }: FilesEvidence): Answer {

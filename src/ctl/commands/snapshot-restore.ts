@@ -6,9 +6,8 @@ import { messageOf, systemCodeOf } from '../../base/failure.ts';
 import type { BoltFile } from '../../bolt/bolt-file.ts';
 import { metaKeys } from '../../bolt/etcd-tables.ts';
 import { foundingRecords, type SavedMember } from '../../bolt/member-records.ts';
-import { walkPages } from '../../bolt/page-walk.ts';
 import { type OwnRecord, raisedRevision, restoredImage, revisionOf } from '../../bolt/restored-database.ts';
-import { hashOf, openWhole, partsOf } from '../../bolt/snapshot.ts';
+import { checkPages, hashOf, openWhole, partsOf } from '../../bolt/snapshot.ts';
 import { goQuote, parseUrls } from '../../flags/go-values.ts';
 import { clusterFault, parseInitialCluster } from '../../flags/initial-cluster.ts';
 import { firstLogOf } from '../../wal/first-log.ts';
@@ -90,7 +89,7 @@ async function databaseIn(file: FileHandle, path: string, skipsHash: boolean): P
   }
   const database = openWhole(file.fd, dataBytes);
   if (typeof database === 'string') throw new CtlError(`${path} cannot be restored: ${database}`);
-  const { damage } = await walkPages(database.layout);
+  const { damage } = await checkPages(database);
   if (damage !== null) throw new CtlError(`${path} cannot be restored: ${damage}`);
   return database;
 }

@@ -3,12 +3,12 @@ import { template } from '../template.ts';
 
 export const text = {
   "verdict": {
-    "startOne": template<'members', never>("start {members} as it is: it has every acknowledged write"),
-    "startAll": template<'members', never>("start {members} as they are, and do nothing else: they have every acknowledged write"),
+    "startOne": template<'members', never>("start {members} as it is: no restore is needed"),
+    "startAll": template<'members', never>("start {members} as they are, and do nothing else: no restore is needed"),
     "best": template<'member' | 'reach', never>("{member} has the best data: {reach}"),
     "bestDatabase": template<'member' | 'revision', never>("the database of {member} has the best data: revision {revision}"),
     "apart": "cannot determine which directory has the correct data",
-    "none": "no cluster can start from these directories",
+    "none": "do not start etcd on this data: the database is corrupt or missing",
     "newest": template<'member' | 'reach', never>("{member} has the newest data: {reach}"),
     "neverForce": "do not start any of them with --force-new-cluster: it can drop the newest writes",
   },
@@ -20,11 +20,14 @@ export const text = {
   "writes": template<'writes', never>("{writes} {writes|write|writes}"),
   "atLeastWrites": template<'writes', never>("at least {writes} {writes|write|writes}"),
   "unlessOlder": "this assumes that the directories are the members' latest data, not older copies",
+  "uncheckedValues": "the database has no data checksums, so some corruption cannot be detected",
   "integrity": {
-    "pass": "all WAL records and database pages are intact",
-    "cannotStart": template<'member' | 'fault', never>("{member} cannot start: {fault}"),
+    "pass": "the WAL and the database are readable and consistent",
+    "cannotStart": template<'member' | 'fault', never>("{member} is not safe to start: {fault}"),
     "wal": template<'why', never>("its WAL is unusable: {why}"),
     "database": template<'why', never>("its database is unusable: {why}"),
+    "corruptMeta": template<'member', never>("one database meta page of {member} is corrupt: etcd uses the other one, and replays the WAL"),
+    "tornWal": template<'member', never>("the WAL of {member} ends with a torn write, which etcd discards; unless the disk lost synced data, this member never acknowledged that write"),
   },
   "history": {
     "pass": "the newest WAL contains every entry that the others have committed",

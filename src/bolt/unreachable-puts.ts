@@ -1,0 +1,82 @@
+/**
+ * bbolt has no page checksums, so a lost page write can leave an old, valid page in the tree. The records that were cut off then
+ * lie in unreachable leaves. Such leaves alone prove nothing: an unfinished commit leaves them too, and so does a snapshot that is
+ * saved during writes, and any database that is restored from one.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { type BoltFile, readAt } from './bolt-file.ts';
+import { headerBytes, PageFlag } from './format.ts';
+import { checkLeaf } from './leaf-check.ts';
+import { keptRevisions } from './live-keys.ts';
+import { overflowBytesMax } from './page-reader.ts';
+
+const pagesPerRead = 1_024;
+const putKeyBytes = 17;
+const noKey = Buffer.alloc(0);
+
+function lastRevisionOf(database: BoltFile): number {
+  return Number(database.lastKey('key')?.readBigUInt64BE() ?? 0);
+}
+
+/** The puts, in any leaf of the file, that are newer than the last record of the `key` bucket. */
+export async function* unreachablePuts(database: BoltFile): AsyncGenerator<KeyValue> {
+  const { source, pages, pageBytes } = database.layout;
+  const last = lastRevisionOf(database);
+  for (let first = 0; first < pages; first += pagesPerRead) {
+    await nextTurn(); // lets Ctrl-C through
+    const chunk = readAt(source, first * pageBytes, Math.min(pagesPerRead, pages - first) * pageBytes);
+    for (let page = first, at = 0; at + headerBytes <= chunk.length; page++, at += pageBytes) {
+      const length = (chunk.readUInt32LE(at + 12) + 1) * pageBytes;
+      const isLeaf = chunk.readUInt16LE(at + 8) === PageFlag.leaf && Number(chunk.readBigUInt64LE(at)) === page;
+      if (!isLeaf || length > overflowBytesMax) continue;
+      const bytes =
+        at + length <= chunk.length ? chunk.subarray(at, at + length) : readAt(source, page * pageBytes, length);
+      for (const put of putsAfter(last, page, bytes)) yield put;
+    }
+  }
+}
+
+function putsAfter(last: number, page: number, leaf: Buffer): readonly KeyValue[] {
+  const puts: KeyValue[] = [];
+  try {
+    checkLeaf({ page, bytes: leaf, first: noKey, next: noKey }, 0, (bytes, key, value, end) => {
+      const revision = value - key === putKeyBytes ? Number(bytes.readBigUInt64BE(key)) : 0;
+      if (revision <= last) return;
+      const put = KeyValue.decode(bytes.subarray(value, end));
+      if (put.mod_revision === revision) puts.push(put);
+    });
+  } catch {
+    // A free page may belong to another bucket, or be partly overwritten.
+  }
+  return puts;
+}
+
+/** `expected` maps what the tree must contain, as `identify` names it, to a revision. Returns the damage, or null. Modifies `expected`. */
+export function missingFromTree(
+  database: BoltFile,
+  expected: Map<string, number>,
+  identify: (record: KeyValue) => string,
+): string | null {
+  for (const { value } of database.records('key')) {
+    if (expected.size === 0) break;
+    expected.delete(identify(KeyValue.decode(value)));
+  }
+  if (expected.size === 0) return null;
+  const newest = [...expected.values()].reduce((a, b) => Math.max(a, b));
+  return `page writes were lost: its keys end at revision ${lastRevisionOf(database)}, but unreachable pages contain revision ${newest}`;
+}
+
+/**
+ * Works without the WAL, but only for a tree that ends before the last compaction. Compacted deletions can explain such an end, but
+ * not the absence of a key that existed at the compaction revision.
+ */
+export async function keysLostBeforeCompaction(database: BoltFile): Promise<string | null> {
+  const compacted = keptRevisions(database).oldest;
+  if (lastRevisionOf(database) >= compacted) return null;
+  const keyOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
+  const expected = new Map<string, number>();
+  for await (const put of unreachablePuts(database))
+    if (put.create_revision <= compacted && compacted <= put.mod_revision) expected.set(keyOf(put), put.mod_revision);
+  return missingFromTree(database, expected, keyOf);
+}

@@ -1,0 +1,146 @@
+/** Finds writes that a database claims to have applied, but lacks. etcd does not replay those from the WAL. */
+import { createHash } from 'node:crypto';
+import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { emptyBytes } from '../base/bytes.ts';
+import { FieldReader, tagOf, WireType } from '../base/protobuf.ts';
+import type { BoltFile } from '../bolt/bolt-file.ts';
+import { missingFromTree, unreachablePuts } from '../bolt/unreachable-puts.ts';
+import { readWholeLog } from '../wal/whole-log.ts';
+import { appliedIndexIn, isAuthEnabledIn } from './data-directory.ts';
+
+/** Field numbers of InternalRaftRequest and the messages in it. */
+const Request = { put: 4, deleteRange: 5, txn: 6, alarm: 10, authDisable: 1011 } as const;
+const Txn = { compare: 1, success: 2, failure: 3 } as const;
+const operationPut = 2;
+const rangeEnd = 2;
+const alarmAction = 1;
+/** lease, ignore_value and ignore_lease of a PutRequest. */
+const failingPutOptions = [3, 5, 6];
+
+interface Put {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** Returns the damage, or null. The WAL must be readable. */
+export async function lostWrites(database: BoltFile, walFolder: string): Promise<string | null> {
+  let applied: ReadonlySet<string> | undefined;
+  const expected = new Map<string, number>();
+  for await (const put of unreachablePuts(database)) {
+    applied ??= await appliedPuts(walFolder, appliedIndexIn(database));
+    const digest = digestOf(put);
+    if (applied.has(digest)) expected.set(digest, put.mod_revision);
+  }
+  return missingFromTree(database, expected, digestOf) ?? (await missingPuts(database, walFolder));
+}
+
+/** Needs no unreachable page: the tree must have each put that cannot have failed, unless a later entry may have changed its key. */
+async function missingPuts(database: BoltFile, walFolder: string): Promise<string | null> {
+  if (isAuthEnabledIn(database) || database.lastKey('alarm') !== null) return null;
+  const appliedIndex = appliedIndexIn(database);
+  const live = new Map<string, string>();
+  let previous = 0;
+  const onEntry = (index: number, data: Uint8Array, isWrite: boolean): void => {
+    // Before the index test, because etcd 3.4 can apply these without saving its consistent index.
+    if (endsRejections(data)) live.clear();
+    if (index > appliedIndex) return;
+    if (index !== previous + 1) live.clear();
+    previous = index;
+    if (isWrite) trackWrite(live, data);
+  };
+  const { terms } = await readWholeLog(walFolder, { skipsUnknownRecords: true, onEntry });
+  // Entries that the WAL lacks, as after a snapshot from the leader, may have changed any key.
+  if (previous !== appliedIndex || previous <= terms[0]!.from) return null;
+  for (const { value } of database.records('key')) {
+    if (live.size === 0) break;
+    const record = KeyValue.decode(value);
+    const key = textOf(record.key);
+    if (live.has(key) && live.get(key) === digestOf(record)) live.delete(key);
+  }
+  return live.size === 0 ? null : `it lacks at least ${live.size} of the values that it has applied from the WAL`;
+}
+
+/** An alarm request without an action only lists the alarms. */
+function endsRejections(request: Uint8Array): boolean {
+  return has(request, Request.authDisable) || fieldsIn(request, Request.alarm).some((alarm) => has(alarm, alarmAction));
+}
+
+/** `live` maps keys to the digests of their puts. */
+function trackWrite(live: Map<string, string>, request: Uint8Array): void {
+  const [deletion] = fieldsIn(request, Request.deleteRange);
+  const puts = unconditionalPuts(request);
+  for (const put of puts) live.set(textOf(put.key), digestOf(put));
+  if (deletion !== undefined && !has(deletion, rangeEnd)) live.delete(textOf(keyIn(deletion)));
+  else if (puts.length === 0) live.clear();
+}
+
+function textOf(key: Uint8Array): string {
+  return Buffer.from(key).toString('latin1');
+}
+
+function keyIn(request: Uint8Array): Uint8Array {
+  return fieldsIn(request, 1)[0] ?? emptyBytes;
+}
+
+/** Empty unless the request consists only of puts that cannot fail. */
+function unconditionalPuts(request: Uint8Array): readonly Put[] {
+  const [txn = emptyBytes] = fieldsIn(request, Request.txn);
+  const isPlain =
+    !has(txn, Txn.compare) &&
+    !has(txn, Txn.failure) &&
+    fieldsIn(txn, Txn.success).every((operation) => has(operation, operationPut)) &&
+    [...fieldsIn(request, Request.put), ...putsInTxn(txn)].every(
+      (put) => !failingPutOptions.some((field) => has(put, field)),
+    );
+  return isPlain ? putsIn(request) : [];
+}
+
+/** Omits a put that a later entry repeats, because an unfinished commit may have written its page. */
+async function appliedPuts(walFolder: string, appliedIndex: number): Promise<ReadonlySet<string>> {
+  const byIndex = new Map<number, readonly string[]>();
+  await readWholeLog(walFolder, {
+    skipsUnknownRecords: true,
+    // An entry replaces an earlier one with the same index, as after --force-new-cluster.
+    onEntry: (index, data, isWrite) => byIndex.set(index, isWrite ? putsIn(data).map(digestOf) : []),
+  });
+  const applied = new Set([...byIndex.values()].flat());
+  for (const [index, digests] of byIndex) if (index > appliedIndex) digests.forEach((each) => applied.delete(each));
+  return applied;
+}
+
+function digestOf({ key, value }: Put): string {
+  return createHash('sha256').update(`${key.length} `).update(key).update(value).digest('base64');
+}
+
+function putsIn(request: Uint8Array): readonly Put[] {
+  return [...fieldsIn(request, Request.put), ...fieldsIn(request, Request.txn).flatMap(putsInTxn)].map((put) => ({
+    key: keyIn(put),
+    value: fieldsIn(put, 2)[0] ?? emptyBytes,
+  }));
+}
+
+/** Nested transactions are ignored. */
+function putsInTxn(txn: Uint8Array): readonly Uint8Array[] {
+  return [...fieldsIn(txn, Txn.success), ...fieldsIn(txn, Txn.failure)].flatMap((operation) =>
+    fieldsIn(operation, operationPut),
+  );
+}
+
+function has(message: Uint8Array, field: number): boolean {
+  const reader = new FieldReader(message);
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag >>> 3 === field) return true;
+    reader.skip(tag);
+  }
+  return false;
+}
+
+function fieldsIn(message: Uint8Array, field: number): readonly Uint8Array[] {
+  const reader = new FieldReader(message);
+  const fields: Uint8Array[] = [];
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === tagOf(field, WireType.bytes)) fields.push(message.subarray(reader.passBytes(), reader.pos));
+    else reader.skip(tag);
+  }
+  return fields;
+}
