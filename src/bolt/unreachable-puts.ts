@@ -4,7 +4,7 @@
  * saved during writes, and any database that is restored from one.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { KeyValue } from '../api/gen/mvccpb/kv.ts';
+import { FieldReader, tagOf, WireType } from '../base/protobuf.ts';
 import { type BoltFile, readAt } from './bolt-file.ts';
 import { headerBytes, PageFlag } from './format.ts';
 import { checkLeaf } from './leaf-check.ts';
@@ -14,6 +14,27 @@ import { overflowBytesMax } from './page-reader.ts';
 const pagesPerRead = 1_024;
 const putKeyBytes = 17;
 const noKey = Buffer.alloc(0);
+
+interface KeyValue {
+  key: Uint8Array;
+  createRevision: number;
+  modRevision: number;
+  value: Uint8Array;
+}
+
+/** Decodes an mvccpb.KeyValue without copying. */
+function viewKeyValue(bytes: Uint8Array): KeyValue {
+  const record: KeyValue = { key: noKey, createRevision: 0, modRevision: 0, value: noKey };
+  const reader = new FieldReader(bytes);
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === tagOf(1, WireType.bytes)) record.key = bytes.subarray(reader.passBytes(), reader.pos);
+    else if (tag === tagOf(2, WireType.varint)) record.createRevision = reader.number();
+    else if (tag === tagOf(3, WireType.varint)) record.modRevision = reader.number();
+    else if (tag === tagOf(5, WireType.bytes)) record.value = bytes.subarray(reader.passBytes(), reader.pos);
+    else reader.skip(tag);
+  }
+  return record;
+}
 
 function lastRevisionOf(database: BoltFile): number {
   return Number(database.lastKey('key')?.readBigUInt64BE() ?? 0);
@@ -43,8 +64,8 @@ function putsAfter(last: number, page: number, leaf: Buffer): readonly KeyValue[
     checkLeaf({ page, bytes: leaf, first: noKey, next: noKey }, 0, (bytes, key, value, end) => {
       const revision = value - key === putKeyBytes ? Number(bytes.readBigUInt64BE(key)) : 0;
       if (revision <= last) return;
-      const put = KeyValue.decode(bytes.subarray(value, end));
-      if (put.mod_revision === revision) puts.push(put);
+      const put = viewKeyValue(bytes.subarray(value, end));
+      if (put.modRevision === revision) puts.push(put);
     });
   } catch {
     // A free page may belong to another bucket, or be partly overwritten.
@@ -60,7 +81,7 @@ export function missingFromTree(
 ): string | null {
   for (const { value } of database.records('key')) {
     if (expected.size === 0) break;
-    expected.delete(identify(KeyValue.decode(value)));
+    expected.delete(identify(viewKeyValue(value)));
   }
   if (expected.size === 0) return null;
   const newest = [...expected.values()].reduce((a, b) => Math.max(a, b));
@@ -77,6 +98,6 @@ export async function keysLostBeforeCompaction(database: BoltFile): Promise<stri
   const keyOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
   const expected = new Map<string, number>();
   for await (const put of unreachablePuts(database))
-    if (put.create_revision <= compacted && compacted <= put.mod_revision) expected.set(keyOf(put), put.mod_revision);
+    if (put.createRevision <= compacted && compacted <= put.modRevision) expected.set(keyOf(put), put.modRevision);
   return missingFromTree(database, expected, keyOf);
 }
