@@ -37,18 +37,16 @@ function checkWith(...wrapper: readonly string[]) {
   return (id: string) => findings.find((finding) => finding.id === id);
 }
 
-it.each(['bench-check', 'bench-watch'])('checks the disk with the capabilities of %s.service', (name) => {
+it.each(['bench-check', 'bench-watch'])('%s.service skips the disk checks unless CAP_SYS_PTRACE is added', (name) => {
   const unit = readFileSync(join(root, `deploy/${name}.service`), 'utf8');
   const capabilities = /^CapabilityBoundingSet=(.*)/m
     .exec(unit)![1]!
     .toLowerCase()
     .replace(/ ?cap_/g, ',+');
-  const finding = checkWith('setpriv', '--no-new-privs', `--bounding-set=-all${capabilities}`);
-  expect(['pass', 'warn']).toContain(finding('free-space')?.status);
-});
-
-it("skips only the checks of the disk if it cannot see etcd's open files", () => {
-  const finding = checkWith('setpriv', '--bounding-set=-all,+dac_read_search');
+  const restricted = (added: string) =>
+    checkWith('setpriv', '--no-new-privs', `--bounding-set=-all${capabilities}${added}`);
+  expect(['pass', 'warn']).toContain(restricted(',+sys_ptrace')('free-space')?.status);
+  const finding = restricted('');
   for (const id of ['free-space', 'few-inodes', 'io-throttled']) expect(finding(id)?.status, id).toBe('skip');
   expect(finding('thread-limit')?.status).toBe('pass');
 });
