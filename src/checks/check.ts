@@ -4,9 +4,8 @@
  */
 import { messageOf } from '../base/failure.ts';
 import type { Seen } from '../collect/seen.ts';
-import type { Effect, Rule } from '../troubles/rule.ts';
+import { type Effect, type Rule, withLimits } from '../troubles/rule.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
-import { withLimits } from '../troubles/tell.ts';
 import { text } from '../troubles/text/diagnosis.gen.ts';
 
 export interface Check<Evidence> extends Rule {

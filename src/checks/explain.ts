@@ -4,11 +4,11 @@ import { readEtcdLine } from '../logs/etcd-line.ts';
 import { Unwrapper } from '../logs/wrappings.ts';
 import { isHarmless, loggedTroubleIn, troubleIn } from '../troubles/find-trouble.ts';
 import { meaningOf } from '../troubles/meanings.ts';
-import type { Rule } from '../troubles/rule.ts';
+import { type Rule, withLimits } from '../troubles/rule.ts';
 import { rules } from '../troubles/rules.gen.ts';
 import { nearestTroubles, troubleInFragment } from '../troubles/similar-messages.ts';
 import { type TroubleId, troubles } from '../troubles/table.gen.ts';
-import { filled, withLimits } from '../troubles/tell.ts';
+import { filled } from '../troubles/tell.ts';
 import type { Procedure, Trouble } from '../troubles/trouble.ts';
 import type { FoundWords } from '../troubles/word-index.ts';
 

@@ -6,6 +6,7 @@
  *
  * In `title`, `threshold` and `warns`, `{perHour}` stands for the limit of this name.
  */
+import { formatBytes, formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
 import type { TroubleId } from './table.gen.ts';
 
 export interface Rule {
@@ -42,3 +43,14 @@ export interface Rule {
 /** What a finding does to those who use the system, the gravest first. Causes are shown in this order. */
 export const effects = ['wrong-data', 'no-writes', 'thin-margin', 'slow', 'later'] as const;
 export type Effect = (typeof effects)[number];
+
+/** A text of a rule, with its limits in their places. */
+export function withLimits(text: string, limits: Rule['limits'] = {}): string {
+  return text.replace(/\{(\w+)\}/g, (place, name: string) => (name in limits ? formatOf(name)(limits[name]!) : place));
+}
+
+function formatOf(limit: string): (value: number) => string {
+  if (/^share|Share|Fraction/.test(limit)) return formatShare;
+  if (limit.startsWith('perSec')) return formatPerSecond;
+  return limit.includes('Bytes') ? formatBytes : formatNumber;
+}

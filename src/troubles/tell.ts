@@ -1,6 +1,5 @@
 /** The only place that says in words what is wrong, and what to do. The words themselves are in the files of `troubles`. */
-import { formatBytes, formatList, formatNumber, formatPerSecond, formatShare } from '../base/figures.ts';
-import type { Rule } from './rule.ts';
+import { formatList } from '../base/figures.ts';
 import { type TroubleId, troubles } from './table.gen.ts';
 
 /** What somebody has found, as data. */
@@ -46,17 +45,6 @@ export function filled(text: string, facts: Facts): string {
   return text
     .replace(/\[([^\]]*\{([\w-]+)\}[^\]]*)\]/g, (_, part: string, name: string) => (isKnown(name) ? part : ''))
     .replace(/( ?)\{([\w-]+)\}/g, (_, space: string, name: string) => (isKnown(name) ? space + facts[name]! : ''));
-}
-
-/** A text of a rule, with its limits in their places. */
-export function withLimits(text: string, limits: Rule['limits'] = {}): string {
-  return text.replace(/\{(\w+)\}/g, (place, name: string) => (name in limits ? formatOf(name)(limits[name]!) : place));
-}
-
-function formatOf(limit: string): (value: number) => string {
-  if (/^share|Share|Fraction/.test(limit)) return formatShare;
-  if (limit.startsWith('perSec')) return formatPerSecond;
-  return limit.includes('Bytes') ? formatBytes : formatNumber;
 }
 
 const evidenceCharsMax = 240;

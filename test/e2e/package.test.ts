@@ -1,8 +1,8 @@
 /** What npm would ship: packed, installed where nothing else is, and run. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { judged, root, start } from '../tools/bench.ts';
 
@@ -17,6 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const npm = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('npm', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+const git = (cwd: string, ...args: readonly string[]): string => execFileSync('git', args, { cwd, encoding: 'utf8' });
 
 let packed: Packed;
 beforeAll(() => {
@@ -56,10 +57,27 @@ it('installs for all users, and finds its workloads from any folder', async () =
   expect(own).toMatchObject({ code: 2, stderr: expect.stringContaining('s:1:1: clients must be') as unknown });
 });
 
+/** The working tree without what Git ignores, such as the generated modules. */
+function cleanCopy(name: string): string {
+  const listed = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');
+  for (const path of listed.filter((each) => each !== '' && existsSync(join(root, each))))
+    cpSync(join(root, path), join(folder, name, path));
+  return join(folder, name);
+}
+
+it('installs into a project from a Git URL', { timeout: 300_000 }, () => {
+  const repository = cleanCopy('repository');
+  git(repository, 'init', '--quiet');
+  git(repository, 'add', '.');
+  git(repository, '-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--message=test');
+  const prefix = join(folder, 'project');
+  npm(folder, 'install', '--prefix', prefix, '--prefer-offline', '--no-audit', '--no-fund', `git+file://${repository}`);
+  const bench = join(prefix, 'node_modules/.bin/bench');
+  expect(execFileSync(bench, ['explain', 'quota'], { cwd: folder, encoding: 'utf8' })).toContain('bench fix space');
+});
+
 it('installs for all users from a fresh clone', () => {
-  const clone = join(folder, 'clone');
-  const made = /^(node_modules|dist|build|results|coverage|\.git)(\/|$)/;
-  cpSync(root, clone, { recursive: true, filter: (path) => !made.test(relative(root, path)) });
+  const clone = cleanCopy('a clone');
   const prefix = join(folder, 'linked');
   npm(clone, 'install', '--global', '--prefix', prefix, '--prefer-offline', '--no-audit', '--no-fund', '.');
   const bench = join(prefix, 'bin/bench');

@@ -1,6 +1,5 @@
 /** The tables of checks in docs/checks.md. The section `<!-- generated: checks cluster -->` comes from checks/cluster.yaml. */
-import type { Rule } from '../../src/troubles/rule.ts';
-import { withLimits } from '../../src/troubles/tell.ts';
+import { type Rule, withLimits } from '../../src/troubles/rule.ts';
 import type { Rules } from './read-rules.ts';
 
 export function withCheckTables(manual: string, rules: Rules): string {
