@@ -10,7 +10,7 @@ import { createRequire } from 'node:module';
 import type * as PromClient from 'prom-client';
 import type { HistogramMeter } from './meters.ts';
 
-/** Loads only the two parts that are used. The whole package takes 70 ms. */
+/** Loads only the two parts that are used. The whole package takes 70 ms. These paths are private, so its version is pinned. */
 const load = createRequire(import.meta.url);
 const Gauge = load('prom-client/lib/gauge.js') as typeof PromClient.Gauge;
 const Registry = load('prom-client/lib/registry.js') as typeof PromClient.Registry;

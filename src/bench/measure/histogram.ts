@@ -17,7 +17,7 @@ let loaded: typeof Hdr | null = null;
 
 /**
  * Loads the package with the first histogram, and only these files: its index also makes text formats, for which Node reads the
- * data of all languages. A run would send its first request later.
+ * data of all languages. A run would send its first request later. These paths are private, so the package's version is pinned.
  */
 function hdr(): typeof Hdr {
   const files = ['HistogramBuilder', 'JsHistogram', 'encoding', 'wasm/index'];
