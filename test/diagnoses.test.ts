@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { filesIn } from '../src/base/tar.ts';
+import { filesIn } from '../src/archive/tar.ts';
 import type { RunResult } from '../src/bench/result/result.ts';
 import type { Answer } from '../src/checks/answer.ts';
 import { checkDocument } from '../src/checks/check-verdict.ts';

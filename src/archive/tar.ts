@@ -1,4 +1,5 @@
-/** Streams the regular files of an uncompressed tar archive. */
+/** Reads and writes the regular files of an uncompressed tar archive. */
+import { Header } from 'tar/header';
 import { Parser } from 'tar/parse';
 import type { ReadEntry } from 'tar/read-entry';
 import { Failure } from '../base/failure.ts';
@@ -6,6 +7,39 @@ import type { Chunks } from './chunks.ts';
 import type { Member } from './member.ts';
 
 const fileTypes = new Set(['File', 'OldFile', 'ContiguousFile']);
+const blockBytes = 512;
+
+/** `files` maps names to contents. */
+export function writeTar(files: ReadonlyMap<string, string>, mtime: Date): Buffer {
+  const blocks = [...files].flatMap(([path, text]) => {
+    const [header, content] = [Buffer.alloc(blockBytes), Buffer.from(text)];
+    new Header({ path, mtime, type: 'File', mode: 0o644, uid: 0, gid: 0, size: content.length }).encode(header);
+    return [header, content, Buffer.alloc(-content.length & (blockBytes - 1))];
+  });
+  return Buffer.concat([...blocks, Buffer.alloc(2 * blockBytes)]);
+}
+
+/** The texts of the files, by their names without directories. Throws like `filesIn`. */
+export function readTar(archive: Buffer): Map<string, string> {
+  return new Map([...filesIn(archive)].map(({ name, content }) => [name.replace(/^.*\//, ''), content.toString()]));
+}
+
+/**
+ * Throws an Error when it reaches a truncated or corrupt part. The contents are views of `archive`. This avoids `Parser`, which
+ * would also decompress a nested gzip stream, past the caller's size limit.
+ */
+export function* filesIn(archive: Buffer): Generator<{ readonly name: string; readonly content: Buffer }> {
+  for (let at = 0; at + blockBytes <= archive.length;) {
+    const { nullBlock, cksumValid, type, path = '', size = 0 } = new Header(archive, at);
+    if (nullBlock) return;
+    if (!cksumValid || size < 0) throw new Error('the archive is corrupt');
+    const end = at + blockBytes + size;
+    if (end > archive.length) break;
+    if (fileTypes.has(type)) yield { name: path, content: archive.subarray(at + blockBytes, end) };
+    at = Math.ceil(end / blockBytes) * blockBytes;
+  }
+  throw new Error('the archive is truncated');
+}
 
 /** If the archive is truncated or corrupt, the current member ends early, and the request for the next one throws. */
 export async function* tarMembers(source: Chunks): AsyncGenerator<Member> {

@@ -5,7 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Failure, systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import { readTar, writeTar } from '../base/tar.ts';
+import { readTar, writeTar } from '../archive/tar.ts';
 import type { Answer } from '../checks/answer.ts';
 import { type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
 import { upgradeEvidence } from '../checks/evidence/migrate.ts';

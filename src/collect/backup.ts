@@ -12,7 +12,6 @@ import { PassThrough, type Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGunzip, createInflateRaw, gunzipSync, inflateRawSync } from 'node:zlib';
 import { formatBytes } from '../base/figures.ts';
-import { filesIn } from '../base/tar.ts';
 
 export interface BackupEvidence extends SnapshotContent {
   readonly file: string;
@@ -165,6 +164,7 @@ export async function unpackedDatabase(
   const content = await unpacked(file, unpack, bytesMax);
   if (content === null) return unseen(`it is larger than ${formatBytes(bytesMax)} when decompressed`);
   if (packingOf(content) !== 'tar') return found(content);
+  const { filesIn } = await import('../archive/tar.ts'); // most checks do not need the tar package
   for (const { content: inside } of filesIn(content)) if (BoltFile.open(inside) !== null) return found(inside);
   return unseen('no snapshot was found in the archive');
 }

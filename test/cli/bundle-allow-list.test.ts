@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { filesIn, readTar } from '../../src/base/tar.ts';
+import { filesIn, readTar } from '../../src/archive/tar.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { readTar, writeTar } from '../../src/base/tar.ts';
+import { readTar, writeTar } from '../../src/archive/tar.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
 import { masker } from '../../src/checks/evidence/shared-story.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeTar } from '../../src/base/tar.ts';
+import { writeTar } from '../../src/archive/tar.ts';
 import { valueOf } from '../../src/checks/config/settings.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import type { SavedInput } from '../../src/checks/saved/saved-input.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeTar } from '../../src/base/tar.ts';
+import { writeTar } from '../../src/archive/tar.ts';
 import type { Answer, Remarks } from '../../src/checks/answer.ts';
 import { judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { gatherSaved } from '../../src/cli/check-saved.ts';

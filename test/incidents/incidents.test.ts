@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { filesIn } from '../../src/base/tar.ts';
+import { filesIn } from '../../src/archive/tar.ts';
 import { checkDocument } from '../../src/checks/check-verdict.ts';
 import { type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';

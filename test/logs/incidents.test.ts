@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { filesIn } from '../../src/base/tar.ts';
+import { filesIn } from '../../src/archive/tar.ts';
 import { type LogDocument, toldOf } from '../tools/told.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { brotliDecompressSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { createRandom } from '../../src/base/random.ts';
-import { filesIn } from '../../src/base/tar.ts';
+import { filesIn } from '../../src/archive/tar.ts';
 import { LogPartsReader } from '../../src/collect/log-parts.ts';
 import { LogStoryReader } from '../../src/logs/story.ts';
 

@@ -9,7 +9,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { entriesOf } from '../../../src/archive/entries.ts';
 import type { WalkOptions } from '../../../src/archive/entry.ts';
 import { defaultLimits, type Limits } from '../../../src/archive/limits.ts';
-import { writeTar } from '../../../src/base/tar.ts';
+import { writeTar } from '../../../src/archive/tar.ts';
 
 const root = fs.mkdtempSync(join(tmpdir(), 'entries-'));
 afterAll(() => fs.rmSync(root, { recursive: true }));

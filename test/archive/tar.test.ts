@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readTar, writeTar } from '../../src/base/tar.ts';
+import { readTar, writeTar } from '../../src/archive/tar.ts';
 
 const files = new Map([
   ['a/one.txt', 'Größe\n'],
