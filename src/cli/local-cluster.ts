@@ -6,6 +6,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { isMeantFor, trustedIn } from '../base/certificate-chain.ts';
 import { Failure, systemCodeOf } from '../base/failure.ts';
+import { isLoopback } from '../base/loopback.ts';
 import type { Host } from '../collect/host.ts';
 import { readBytes } from '../collect/host-files.ts';
 import { hasName } from '../collect/member-probe.ts';
@@ -114,10 +115,6 @@ function addressOf(
     return certificate === null || hasName(certificate, host);
   };
   return urls.find((url) => !url.startsWith('https:') || isNamed(url)) ?? urls[0] ?? null;
-}
-
-function isLoopback(url: string): boolean {
-  return /\/\/(127\.|localhost|\[::1\])/.test(url);
 }
 
 /** The certificates in the folders of these files, those for clients first. */

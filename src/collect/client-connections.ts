@@ -4,6 +4,7 @@
  */
 import { basename } from 'node:path';
 import { nowMs } from '../base/clock.ts';
+import { isLoopback } from '../base/loopback.ts';
 import type { Host, RunError } from './host.ts';
 import { found, type Seen, unseen } from './seen.ts';
 import {
@@ -80,10 +81,6 @@ export async function connectionsTo(
     };
   });
   return { connections, withoutBytes: bytes.missing };
-}
-
-function isLoopback(address: string): boolean {
-  return /^(127\.|::1$)/.test(address);
 }
 
 function isFromThisHost({ local, remote }: TcpSocket): boolean {

@@ -2,6 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 import { dirname, isAbsolute, join } from 'node:path';
 import { systemCodeOf } from '../base/failure.ts';
+import { isLoopback } from '../base/loopback.ts';
 import { type Host, timeOn } from './host.ts';
 import { ownPath } from './local-etcds.ts';
 import { openFilesOf } from './tcp-sockets.ts';
@@ -115,7 +116,7 @@ export function proxyFor(peerUrls: readonly string[], environ: string): ProcessD
     const { protocol, hostname, port } = new URL(text);
     const host = hostname.replace(/^\[|\]$/g, '');
     const [variable] = lookUp(protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY') ?? [];
-    const isDirect = /^(localhost$|127\.|::1$)/.test(host) || exceptions.some((entry) => isExempt(host, port, entry));
+    const isDirect = isLoopback(host) || exceptions.some((entry) => isExempt(host, port, entry));
     return variable === undefined || isDirect ? [] : { variable, host };
   });
   if (proxied.length === 0) return null;

@@ -4,6 +4,7 @@
  */
 import { isIP } from 'node:net';
 import { formatList } from '../base/figures.ts';
+import { isLoopback } from '../base/loopback.ts';
 import { etcdFlags } from './flag-table.ts';
 import type { FlagValues } from './flag-values.ts';
 import { goQuote, type ListenUrl, parseUrls } from './go-values.ts';
@@ -143,7 +144,7 @@ function findsOthers(values: FlagValues): boolean {
 function maybeSame(listed: readonly string[], advertised: readonly string[], isBoxed: boolean): boolean {
   const [some, others] = [listed, advertised].map((urls) => urls.flatMap((url) => parseUrls(url) as ListenUrl[]));
   const isAddress = ({ host }: ListenUrl): boolean => host === 'localhost' || isIP(host) !== 0;
-  const isOwn = ({ host }: ListenUrl): boolean => /^(localhost|127\..*|::1)$/.test(host);
+  const isOwn = ({ host }: ListenUrl): boolean => isLoopback(host);
   const mayResolve = (a: ListenUrl, b: ListenUrl): boolean =>
     !(isAddress(a) && isAddress(b)) && !(isBoxed && (isOwn(a) || isOwn(b)));
   const alike = (a: ListenUrl, b: ListenUrl): boolean =>

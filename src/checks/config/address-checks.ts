@@ -1,4 +1,5 @@
 /** Checks of a member's addresses, and of who can connect to them. */
+import { isLoopback } from '../../base/loopback.ts';
 import { hasBlank, isOpen, variableOf } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
@@ -70,8 +71,8 @@ function withoutList(all: Settings): CheckJudgement {
   return { status: 'fail', evidence: text.initialCluster.separateClusters({ copies }), ...about('clusters-of-one') };
 }
 
-function isLoopback(url: string): boolean {
-  return /^(unixs?:|https?:\/\/(localhost|127\.[\d.]+|\[::1\])(:|\/|$))/.test(url);
+function isHostOnly(url: string): boolean {
+  return /^unixs?:/.test(url) || isLoopback(url);
 }
 
 function isWildcard(url: string): boolean {
@@ -81,7 +82,7 @@ function isWildcard(url: string): boolean {
 /** Several members that find each other at 127.0.0.1 are a test cluster. */
 export function isOnOneHost(settings: Settings): boolean {
   const urls = listOf(settings, 'initial-cluster').map((member) => member.replace(/^[^=]*=/, ''));
-  return !settings.isBoxed && urls.length > 1 && urls.every(isLoopback);
+  return !settings.isBoxed && urls.length > 1 && urls.every(isHostOnly);
 }
 
 /** URLs that etcd rejects are start faults. */
@@ -101,7 +102,7 @@ function hiddenFromApi(settings: Settings): CheckJudgement | null {
   const at = settingOf(settings, clientUrls);
   const isMoved = settingOf(settings, 'advertise-client-urls')?.from === 'flag';
   const isForApi = !isMoved && /127\.0\.0\.1|\[::1\]/.test(settings.added?.[clientUrls] ?? '');
-  const isHidden = (url: string): boolean => url.startsWith('https:') && !isWildcard(url) && !isLoopback(url);
+  const isHidden = (url: string): boolean => url.startsWith('https:') && !isWildcard(url) && !isHostOnly(url);
   if (!isForApi || at === null || !listOf(settings, clientUrls).every(isHidden)) return null;
   return warnAt(at, text.listen.noLoopback({ setting: asWritten(at) }), about('hidden-from-api'));
 }
@@ -118,7 +119,7 @@ function withoutAdvertised(settings: Settings): CheckJudgement | null {
 
 /** Only the node that has an address can bind to it. */
 function ofOneNode({ settings, isForAllNodes = false }: Settings): CheckJudgement | null {
-  const isSpecific = (url: string): boolean => !isLoopback(url) && !hasBlank(url) && !isWildcard(url);
+  const isSpecific = (url: string): boolean => !isHostOnly(url) && !hasBlank(url) && !isWildcard(url);
   const problems = settings
     .filter((each) => each.from === 'flag' && each.name.startsWith('listen-') && each.text.split(',').some(isSpecific))
     .map((at) => ({ at, words: text.listen.everyNode({ setting: asWritten(at) }) }));
@@ -130,14 +131,14 @@ function hiddenInContainer(settings: Settings): CheckJudgement | null {
   // A known entrypoint, such as Bitnami's, keeps an explicit value.
   const isFinal = settings.partOf === null || (at !== null && settings.addsNoMembers === true);
   const isBoxed = settings.isBoxed === true && isFinal && isKnown(settings, clientUrls);
-  if (!isBoxed || !urls.every((url) => isLoopback(url) && !url.startsWith('unix'))) return null;
+  if (!isBoxed || !urls.every(isLoopback)) return null;
   return warnAt(at, text.listen.containerLoopback({ urls }), about('hidden-in-container'));
 }
 
 /** URLs that other hosts can reach, except those whose scheme is a placeholder. */
 function exposedUrls(settings: Settings, name: string): { readonly at: Setting; readonly url: string }[] {
   const at = settingOf(settings, name);
-  const urls = listOf(settings, name).filter((url) => !isLoopback(url) && !/^[^:]*[${]/.test(url));
+  const urls = listOf(settings, name).filter((url) => !isHostOnly(url) && !/^[^:]*[${]/.test(url));
   return at === null ? [] : urls.map((url) => ({ at, url }));
 }
 
@@ -177,7 +178,7 @@ const advertised: ConfigCheck = {
       const at = settingOf(settings, name);
       if (at === null || at.from === 'added') return [];
       return listOf(settings, name)
-        .filter((url) => isWildcard(url) || (several && isLoopback(url)))
+        .filter((url) => isWildcard(url) || (several && isHostOnly(url)))
         .map((url) => ({ at, words: text.advertised.loopback({ url }) }));
     });
     if (several) wrong.push(...defaultPeerUrl(settings));
@@ -212,10 +213,10 @@ function notListening(settings: Settings): Problem[] {
 
 /** The advertised peer URLs of a member that listens only on loopback. */
 export function unboundPeerUrls(settings: Settings): readonly string[] {
-  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter((url) => !isLoopback(url));
+  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter((url) => !isHostOnly(url));
   const isElsewhere = settingOf(settings, 'listen-peer-urls') === null && !hasAllPeerSettings(settings);
   const isAlone = listOf(settings, 'initial-cluster').length === 1;
-  return isElsewhere || isAlone || !listOf(settings, 'listen-peer-urls').every(isLoopback) ? [] : advertised;
+  return isElsewhere || isAlone || !listOf(settings, 'listen-peer-urls').every(isHostOnly) ? [] : advertised;
 }
 
 const podOrder: ConfigCheck = {

@@ -1,4 +1,5 @@
 /** Compares the URLs that etcd listens on with each other, with those that it advertises, and with forwarded ports. */
+import { isLoopback } from '../../base/loopback.ts';
 import { isOldVersion } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
@@ -8,7 +9,6 @@ import { isKnown, isOn, listOf, settingOf, type Settings } from './settings.ts';
 import {
   hasAllUrls,
   isInterfaceAddress,
-  isLoopbackHost,
   isWildcardHost,
   type Listener,
   listenersOf,
@@ -90,9 +90,9 @@ function unserved(settings: Settings, kind: Kind, url: Url): Mismatch | null {
     const isSure = kind === 'peer' || atPort.some(({ host }) => host === url.host);
     return mismatch(isSure ? 'broken' : outcome, at, say.otherScheme(facts), say.schemeFix({ advertise, listen }));
   }
-  if (isLoopbackHost(url.host) || isWildcardHost(url.host)) return null;
+  if (isLoopback(url.host) || isWildcardHost(url.host)) return null;
   // `advertised-urls` reports loopback listeners for peers.
-  const isHidden = kind === 'client' && atPort.every(({ host }) => isLoopbackHost(host));
+  const isHidden = kind === 'client' && atPort.every(({ host }) => isLoopback(host));
   if (isHidden || isOtherAddress(url, atPort)) {
     return mismatch('risk', settingOf(settings, listen) ?? at, say.otherAddress(facts), say.addressFix({ listen }));
   }
@@ -117,7 +117,7 @@ function leadsToDockerHost({ deployment }: Settings, { host }: Url): boolean {
 /** A cloud VM advertises a public address and listens on a private one. */
 function isOtherAddress({ host }: Url, listeners: readonly Listener[]): boolean {
   const isPrivate = (address: string): boolean => /^(10|192\.168)\./.test(address) || dockerRange.test(address);
-  const exposed = listeners.map((each) => each.host).filter((each) => !isLoopbackHost(each));
+  const exposed = listeners.map((each) => each.host).filter((each) => !isLoopback(each));
   const differs = (each: string): boolean =>
     isInterfaceAddress(each) && each !== host && isPrivate(each) === isPrivate(host);
   return isInterfaceAddress(host) && exposed.length > 0 && exposed.every(differs);
@@ -153,7 +153,7 @@ function composeClients(settings: Settings): readonly Mismatch[] {
       listening: textsOf(listeners),
     };
     const isOwnPort = port === first.port || ports.some(({ outer }) => outer === port);
-    if (isLoopbackHost(host)) return isOwnPort ? [mismatch('risk', at, say.clientLoopback(facts), fix)] : [];
+    if (isLoopback(host)) return isOwnPort ? [mismatch('risk', at, say.clientLoopback(facts), fix)] : [];
     const lacksV2 =
       settings.release !== null &&
       !isOldVersion(settings.version) &&

@@ -1,11 +1,12 @@
 /** Compares --initial-cluster with the member's own URLs, and with the DNS names that Kubernetes or Compose provide. */
+import { isLoopback } from '../../base/loopback.ts';
 import type { PodNames } from '../../config/deployment.ts';
 import { hasBlank } from '../../config/launch.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { isKnown, listOf, settingOf, type Settings, valueOf } from './settings.ts';
-import { isLoopbackHost, listenersOf, membersOf, urlsOf } from './urls.ts';
+import { listenersOf, membersOf, urlsOf } from './urls.ts';
 
 const say = text.peers;
 
@@ -27,7 +28,7 @@ function oddEntries(settings: Settings): readonly Mismatch[] {
 
 /** A single label, which only a search domain or Docker's DNS can resolve. */
 function isShortName(host: string): boolean {
-  return /^[a-z][\w-]*$/.test(host) && !isLoopbackHost(host) && !hasBlank(host);
+  return /^[a-z][\w-]*$/.test(host) && !isLoopback(host) && !hasBlank(host);
 }
 
 function composeNames(settings: Settings): readonly Mismatch[] {

@@ -1,20 +1,13 @@
 /** Compares probes and health checks with etcd's listeners, and commands with the programs in etcd's image. */
 import { isIP } from 'node:net';
+import { isLoopback } from '../../base/loopback.ts';
 import type { Probe, ProbeTarget } from '../../config/deployment.ts';
 import { isOldVersion, patchOf } from '../../flags/releases.ts';
 import { configRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/config.gen.ts';
 import { type Mismatch, mismatch, mismatchCheck } from './mismatches.ts';
 import { isOn, listOf, settingOf, type Settings, valueOf } from './settings.ts';
-import {
-  hasAllUrls,
-  isLoopbackHost,
-  isWildcardHost,
-  type Listener,
-  listenersOf,
-  listenFlags,
-  textsOf,
-} from './urls.ts';
+import { hasAllUrls, isWildcardHost, type Listener, listenersOf, listenFlags, textsOf } from './urls.ts';
 
 const say = text.probes;
 
@@ -57,7 +50,7 @@ function isAtLeast({ version, release }: Settings, patches: Readonly<Record<stri
 function unreachable(settings: Settings, target: ProbeTarget): Reason | null {
   const { network, hasSidecars = false, compose } = settings.deployment!;
   const { host, client } = target;
-  const isLocal = host !== null && (isLoopbackHost(host) || host === '0.0.0.0');
+  const isLocal = host !== null && (isLoopback(host) || host === '0.0.0.0');
   if (host !== null && !isLocal && !compose?.names.includes(host)) return null;
   if (isLocal && client !== 'command' && network === 'own') return [say.nodeLoopback({ host }), say.nodeLoopbackFix];
   const all = listenersOf(settings);
@@ -69,7 +62,7 @@ function unreachable(settings: Settings, target: ProbeTarget): Reason | null {
   }
   // A placeholder may stand for either kind of address.
   const accepts = (listener: Listener): boolean =>
-    isWildcardHost(listener.host) || (isLoopbackHost(listener.host) ? isLocal : !isLocal || isIP(listener.host) === 0);
+    isWildcardHost(listener.host) || (isLoopback(listener.host) ? isLocal : !isLocal || isIP(listener.host) === 0);
   const reached = atPort.filter(accepts);
   if (reached.length > 0) return rejected(settings, target, reached);
   const words = say.otherAddress({ host: host ?? say.podAddress, port, listening: textsOf(atPort) });

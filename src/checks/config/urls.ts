@@ -1,5 +1,6 @@
 /** The URLs in etcd's settings, as far as placeholders allow reading them. */
 import { isIP } from 'node:net';
+import { isLoopback } from '../../base/loopback.ts';
 import { isKnown, listOf, type Setting, settingOf, type Settings } from './settings.ts';
 
 export interface Url {
@@ -50,17 +51,13 @@ export function membersOf(settings: Settings): readonly { readonly name: string;
   });
 }
 
-export function isLoopbackHost(host: string): boolean {
-  return /^(localhost|127\.[\d.]+|::1)$/.test(host);
-}
-
 export function isWildcardHost(host: string): boolean {
   return ['0.0.0.0', '::', ''].includes(host);
 }
 
 /** An IP address of one host's interface. */
 export function isInterfaceAddress(host: string): boolean {
-  return isIP(host) !== 0 && !isLoopbackHost(host) && !isWildcardHost(host);
+  return isIP(host) !== 0 && !isLoopback(host) && !isWildcardHost(host);
 }
 
 /** Whether two sockets cannot both be bound. Go's wildcard listeners cover IPv4 and IPv6. */

@@ -4,6 +4,7 @@
  */
 import { maxOf } from '../../base/extremes.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import { type EtcdPod, podSources, unnamedPod } from '../../outputs/kubernetes/pod.ts';
 import { statefulSetOf } from '../../outputs/kubernetes/servers.ts';
 import type { Rule } from '../../troubles/rule.ts';
@@ -92,7 +93,7 @@ export function memberOf(pod: EtcdPod, members: readonly KnownMember[]): KnownMe
     ({ addresses }) => addresses.some((host) => host.startsWith(`${pod.name}.`)),
     // RKE2 appends eight hex digits to the name of the node.
     ({ name }) => name === node || name.replace(/-[\da-f]{8}$/, '') === node,
-    ({ addresses }) => addresses.some((host) => pod.addresses.includes(host) && !/^(?:127\.|localhost$)/.test(host)),
+    ({ addresses }) => addresses.some((host) => pod.addresses.includes(host) && !isLoopback(host)),
   ];
   return tests.map((test) => members.filter(test)).find((matches) => matches.length === 1)?.[0];
 }

@@ -1,5 +1,6 @@
 /** Joins the rows of etcdctl, the scrapes, the pods and the configurations that describe the same member. */
 import { groupBy } from '../../base/group-by.ts';
+import { isLoopback } from '../../base/loopback.ts';
 import type { HashRecord, HealthRecord, StatusRecord } from '../../outputs/etcdctl/records.ts';
 import { listOf, type Settings, valueOf } from '../config/settings.ts';
 import type { SavedInput } from './saved-input.ts';
@@ -138,10 +139,6 @@ export function settingsOf(member: SavedMember, { config }: SavedInput): Setting
       listOf(settings, 'advertise-client-urls').some((url) => !isLoopback(url) && isAt(member, url)),
   );
   return fitting?.length === 1 ? fitting[0] : undefined;
-}
-
-function isLoopback(url: string): boolean {
-  return /^(localhost|127\.0\.0\.1|::1)$/.test(hostOf(url));
 }
 
 /** Without a member list, the name comes from a log, a pod or a configuration. A log also has the id, and has it unrounded. */

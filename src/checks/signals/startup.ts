@@ -140,11 +140,11 @@ function faultOf(listed: ListedMember, { clusterId }: ClusterView, listeners: Li
 function resolvesHere({ url, addresses }: UrlProbe, listeners: Listeners): boolean {
   const endpoint = endpointOf(url);
   if (endpoint === null || isLocal(endpoint)) return false;
-  const isLoopback = (host: string): boolean => isLocal({ ...endpoint, host });
+  const isLocalAddress = (host: string): boolean => isLocal({ ...endpoint, host });
   return listeners.some(
     ({ address, port }) =>
       port === endpoint.port &&
-      addresses.some((each) => each === address || (isLoopback(each) && !isLoopback(address))),
+      addresses.some((each) => each === address || (isLocalAddress(each) && !isLocalAddress(address))),
   );
 }
 

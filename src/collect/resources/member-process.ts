@@ -1,4 +1,5 @@
 /** Finds the process of a member among the etcds of this host, also if the member does not respond or has no metrics. */
+import { isLoopback } from '../../base/loopback.ts';
 import { endpointOf } from '../ask-servers.ts';
 import type { Host } from '../host.ts';
 import { hasStartedAt, type LocalEtcd } from '../local-etcds.ts';
@@ -39,7 +40,7 @@ export async function processOf(
   const started =
     startedAtSeconds === null ? etcds : await filter(etcds, ({ pid }) => hasStartedAt(pid, startedAtSeconds, host));
   if (startedAtSeconds !== null && started.length <= 1) return started[0] ?? null;
-  const urls = peerUrls.filter((url) => isClusterHere || !isLoopback(url));
+  const urls = peerUrls.filter((url) => isClusterHere || !isHostRelative(url));
   const serving = await filter(
     started,
     async (etcd) => (await filter(urls, (url) => serves(host, etcd, url))).length > 0,
@@ -47,15 +48,17 @@ export async function processOf(
   return serving.length === 1 ? serving[0]! : null;
 }
 
-function isLoopback(url: string): boolean {
-  return /^(localhost|127\..*|::1|0\.0\.0\.0)$/.test(endpointOf(url)?.host ?? 'localhost');
+/** Such a URL means a different process on every host. */
+function isHostRelative(url: string): boolean {
+  const host = endpointOf(url)?.host ?? 'localhost';
+  return isLoopback(host) || host === '0.0.0.0';
 }
 
 async function serves(host: Host, { pid, files }: LocalEtcd, url: string): Promise<boolean> {
   const peer = endpointOf(url);
   if (!peer?.host) return false;
   const isNear = (await namespaceOf(host, pid)) === (await namespaceOf(host, 'self'));
-  if (!isNear && isLoopback(url)) return false;
+  if (!isNear && isHostRelative(url)) return false;
   if (await advertises(host, pid, url)) return true;
   if (files === null) return false;
   const address = peer.host === 'localhost' ? '127.0.0.1' : plainAddress(peer.host);
