@@ -30,6 +30,7 @@ import type { Scrape, Witness } from './member-witnesses.ts';
 import { backlogOf, digestOf, hears, isConnected, workSince } from './metrics-digest.ts';
 import type { MetricsFinder } from './metrics-finder.ts';
 import { clockAt, hashAtPeer, peerListAt, speaksTls } from './peer-port.ts';
+import { samplingPause } from './sampling-pause.ts';
 import { found, type Missing, type Seen, unseen } from './seen.ts';
 import {
   failed,
@@ -100,7 +101,7 @@ export async function askMembers(
   const pause = async (ms: number): Promise<Seen<readonly AlarmEvidence[]>> => {
     const asking =
       writer === undefined ? notAsked : askForAlarms(idsOf(writer, around.cluster), writer.places, around.calls);
-    return (await Promise.all([asking, sleep(ms)]))[0];
+    return (await Promise.all([asking, samplingPause(ms)]))[0];
   };
   const alarms = await pause(pauseMs);
   const second = await lookAt(known, around);

@@ -1,9 +1,10 @@
 /** Whether a member serves reads, as a client would see it. */
 import { KV, Maintenance } from '../api/methods.ts';
 import { utf8 } from '../base/bytes.ts';
-import { nowMs, sleep } from '../base/clock.ts';
+import { nowMs } from '../base/clock.ts';
 import { Code, StatusError } from '../wire/status.ts';
 import type { ReadEvidence, ReadsEvidence } from './cluster-evidence.ts';
+import { samplingPause } from './sampling-pause.ts';
 import { found, type Seen } from './seen.ts';
 import { failed, isCut, type Place, type ServerCaller, type ServerCalls, type ServerIds } from './server-calls.ts';
 
@@ -49,7 +50,7 @@ export async function readsAt(
 async function tryRead(member: ServerCaller, serializable: boolean): Promise<ReadEvidence> {
   const first = await read(member, serializable, firstTimeoutMs);
   if (first.outcome === 'answered') return first;
-  await sleep(readPauseMs);
+  await samplingPause(readPauseMs);
   return read(member, serializable, secondTimeoutMs);
 }
 

@@ -1,8 +1,9 @@
 /** The listeners and peer connections of a member on this host, and the host's connection tracking table. */
-import { nowMs, sleep } from '../../base/clock.ts';
+import { nowMs } from '../../base/clock.ts';
 import { sum } from '../../base/sum.ts';
 import type { Host } from '../host.ts';
 import type { LocalEtcd } from '../local-etcds.ts';
+import { samplingPause } from '../sampling-pause.ts';
 import { pairOf, type SocketEnd, type TcpSocket, tcpSockets } from '../tcp-sockets.ts';
 import type { Backlog, LocalSockets, NetworkEvidence, TcpCounters } from './network-evidence.ts';
 import { tcpCounters } from './tcp-counters.ts';
@@ -37,7 +38,7 @@ export async function localSockets(
   if (waiting.size === 0) return { listeners, backlogs: [] };
 
   const [first, startMs] = [await tcpCounters(host, pid, ports), nowMs()];
-  await sleep(intervalMs);
+  await samplingPause(intervalMs);
   const [last, endMs] = [await tcpCounters(host, pid, ports), nowMs()];
   const others = peers.filter(({ id }) => id !== ownId);
   const backlogs = (await ownSockets())

@@ -1,10 +1,11 @@
 /** Samples the processes of the members on their hosts at the start and at the end of a check. */
-import { nowMs, sleep } from '../../base/clock.ts';
+import { nowMs } from '../../base/clock.ts';
 import type { Known } from '../ask-members.ts';
 import type { MemberEvidence } from '../cluster-evidence.ts';
 import { type Host, ownPidsOn, timeOn } from '../host.ts';
 import { type LocalEtcd, localEtcds, startOf } from '../local-etcds.ts';
 import { hasAddress, hostsOf } from '../member-hosts.ts';
+import { samplingPause } from '../sampling-pause.ts';
 import { cgroupsOf, ownerOf } from './cgroups.ts';
 import { meterCpu } from './cpu.ts';
 import { descriptorsOf } from './descriptors.ts';
@@ -70,7 +71,7 @@ const silentWindowMs = 1_500;
 export async function sampleProcess(host: Host, pid: number): Promise<ResourceEvidence | null> {
   const etcd = (await localEtcds(host)).find((each) => each.pid === pid) ?? { pid, files: null };
   const finish = await watch([etcd], { host, isRepeated: false });
-  await sleep(silentWindowMs);
+  await samplingPause(silentWindowMs);
   return (await finish())[0]?.resources ?? null;
 }
 

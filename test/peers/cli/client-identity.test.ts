@@ -37,7 +37,7 @@ async function onHost(script: string, url = 'https://127.0.0.1:2379'): Promise<s
     echo read: $(find own pki -name '*.key' -atime -1 ! -name server.key)`;
   const words = ['--mount', '--net', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c', all];
   const { stdout } = await promisify(execFile)('unshare', words, {
-    env: { ...process.env, PATH: sshd.path },
+    env: { ...process.env, PATH: sshd.path, BENCH_TEST_PAUSE_MS: '100' },
     timeout: 120_000,
   });
   return stdout.replace(/\s+/g, ' ').trim();
