@@ -11,11 +11,27 @@ if (process.env['NODE_EXTRA_CA_CERTS']) {
 const patience = { testTimeout: 120_000, hookTimeout: 60_000, expect: { poll: { timeout: 10_000 } } };
 /** What a test has received is told whole: the log is all that CI leaves. */
 const common = { ...patience, chaiConfig: { truncateThreshold: 0 }, setupFiles: ['test/tools/equal-bytes.ts'] };
+/** A process per worker, not per file: loading modules would take half of the time. */
+const inProcess = { ...common, isolate: false, setupFiles: [...common.setupFiles, 'test/tools/property-seed.ts'] };
 const folder = (name: string): string[] => [`test/${name}/**/*.test.ts`];
 const machine = [
   'test/causes/machine.test.ts',
   'test/causes/incidents.test.ts',
   'test/peers/bench/disk-placement.test.ts',
+];
+const accuracy = [...folder('accuracy'), 'test/bench/load/load.test.ts'];
+const integration = [
+  ...[
+    'bench/{load,targets}',
+    'client',
+    'node/{disk,http,logging,peer,rpc,start}',
+    'sim',
+    'wire/{attacks,foreign}',
+  ].flatMap(folder),
+  'test/cli/{report-parts,run}.test.ts',
+  'test/logs/read-logs.test.ts',
+  'test/node/*.test.ts',
+  'test/wire/*socket.test.ts',
 ];
 
 /** These take a minute and more. They start first, so that none of them is left alone at the end. */
@@ -49,15 +65,17 @@ export default defineConfig({
           exclude: [
             ...['e2e', 'accuracy', 'peers', 'causes', 'kubernetes', 'mutations'].flatMap(folder),
             'test/fuzz/fuzz.test.ts',
+            ...integration,
           ],
-          isolate: false, // a process per worker, not per file: loading modules was half of the time
-          ...common,
+          ...inProcess,
         },
       },
+      // Whole servers, sockets, threads and disks. Like `unit`, it needs no other software.
+      { test: { name: 'integration', include: integration, exclude: accuracy, ...inProcess } },
       // What users do: `bench` from `dist`, and the package that npm would install.
       { test: { name: 'e2e', include: folder('e2e'), ...common } },
       // Reported figures against the truth. What is timed must not share the machine: one file at a time.
-      { test: { name: 'accuracy', include: folder('accuracy'), fileParallelism: false, ...common } },
+      { test: { name: 'accuracy', include: accuracy, fileParallelism: false, ...common } },
       // Against etcd, etcdctl, Prometheus, Chromium and others: test/peers/packages.txt.
       {
         test: {
@@ -92,13 +110,12 @@ export default defineConfig({
           ...common,
         },
       },
-      // A real three-node kubeadm cluster, shared by all files. CI runs a subset: see `fullRun` in test/kubernetes/lab.ts.
+      // A real three-node kubeadm cluster, shared by all files.
       {
         test: {
           name: 'kubernetes',
           globalSetup: ['test/kubernetes/setup.ts'],
           include: folder('kubernetes'),
-          exclude: process.env['KUBERNETES_TESTS'] === 'subset' ? ['**/*.full.test.ts'] : [],
           fileParallelism: false,
           sequence: { groupOrder: 2 },
           ...common,

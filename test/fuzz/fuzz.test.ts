@@ -6,11 +6,12 @@
  * one input for each new outcome: that is how the corpus was made.
  */
 import { describe, expect, it } from 'vitest';
+import { cases, seed } from '../tools/cases.ts';
 import { Campaign } from './campaign.ts';
 import { readCorpus, saveInputs } from './corpus.ts';
 import { targets } from './targets.ts';
 
-const { FUZZ_SECONDS = '5', FUZZ_SEED = String(Date.now() % 1e9), FUZZ_KEEP } = process.env;
+const { FUZZ_SECONDS = cases('0.5', '5'), FUZZ_SEED = String(seed), FUZZ_KEEP } = process.env;
 const ms = Number(FUZZ_SECONDS) * 1e3;
 const keptBytesMax = 512; // the corpus is read by people too
 

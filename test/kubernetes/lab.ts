@@ -18,12 +18,6 @@ export const labScript = join(import.meta.dirname, 'lab.sh');
 /** The only image for test pods. Its default command sleeps. Pods must tolerate the control-plane taint. */
 export const podImage = 'docker.io/library/busybox:lab';
 
-/**
- * False in CI, which has 6 minutes for this suite. `if (fullRun) it(...)` leaves a test out of CI without skipping it.
- * To leave out a whole file, name it `*.full.test.ts`.
- */
-export const fullRun = process.env['KUBERNETES_TESTS'] !== 'subset';
-
 const defaultTimeoutMs = 180_000;
 
 export interface Result {

@@ -1,4 +1,4 @@
-/** The part of `--kube` and `--ssh` that CI has time for. The faults are in remote-faults.full.test.ts. */
+/** The part of `--kube` and `--ssh` that CI has time for. The faults are in remote-faults.test.ts. */
 import { expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { eventually, on } from './lab.ts';

@@ -1,6 +1,7 @@
 /** The printed steps for a lost member, twice on the same node. */
 import { expect, it } from 'vitest';
-import { etcdctl, fullRun, mustRun, on, waitUntilHealthy } from './lab.ts';
+import { isFullRun } from '../tools/cases.ts';
+import { etcdctl, mustRun, on, waitUntilHealthy } from './lab.ts';
 import { advice, expectNothingLost, keysOn, manualStep, Operator, paste, withEtcdStopped } from './operator.ts';
 
 /** etcd cannot start on it. The marker stands for data that only this disk has. */
@@ -35,7 +36,7 @@ it('replaces a member by the steps of bench check', async () => {
   await expectNothingLost(keys);
 });
 
-if (fullRun)
+if (isFullRun)
   it('replaces it again with bench fix, with its data on a mount point', async () => {
     const keys = await keysOn('cp3');
     const marker = `second-${Date.now()}`;
@@ -55,7 +56,7 @@ if (fullRun)
     await expectNothingLost(keys);
   });
 
-if (fullRun)
+if (isFullRun)
   it('deletes data that cannot be copied only after its own confirmation', async () => {
     const keys = await keysOn('cp2');
     await withEtcdStopped('cp2', `${corrupt('unreadable')}; ln -s /missing /var/lib/etcd/member/broken`);

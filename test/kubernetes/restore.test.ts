@@ -1,7 +1,8 @@
 /** The printed steps for a restore from a snapshot, and for a forced restart after a lost quorum. */
 import { expect, it } from 'vitest';
+import { isFullRun } from '../tools/cases.ts';
 import { RestoreSteps } from '../tools/restore-steps.ts';
-import { copy, etcdctl, eventually, fullRun, mustRun, type NodeName, nodes, waitUntilHealthy } from './lab.ts';
+import { copy, etcdctl, eventually, mustRun, type NodeName, nodes, waitUntilHealthy } from './lab.ts';
 import {
   advice,
   createConfigMap,
@@ -49,7 +50,7 @@ it('restores a snapshot on all nodes, with a higher revision', async () => {
   await expectNothingLost(keys);
 });
 
-if (fullRun)
+if (isFullRun)
   it('restarts from a member that lagged, and keeps the newer data of the others', { timeout: 900_000 }, async () => {
     const database = '/var/lib/etcd/member/snap/db';
     await withEtcdStopped('cp1', `cp ${database} /var/tmp/older.db`);

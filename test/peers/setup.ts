@@ -1,23 +1,17 @@
 /** Before the peers suite: every program it drives must be there, or one line says what to install. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { etcd35, etcd35Late, etcd36, etcd36Late, etcd37, etcd38 } from '../tools/releases.ts';
+import { readFileSync } from 'node:fs';
 
 const programs = ['etcd', 'etcdctl', 'h2load', 'curl', 'chromium', 'promtool', 'protoc', 'ps', 'faketime', 'xz', 'zip'];
 
 export default function setup(): void {
   const missing = programs.filter((program) => !isInstalled(program));
-  const absent = [etcd35, etcd35Late, etcd36, etcd36Late, etcd37, etcd38].filter(({ etcd }) => !existsSync(etcd));
-  if (missing.length === 0 && absent.length > 0) {
-    const versions = [...new Set(absent.map(({ version }) => version))].join(', ');
-    throw plainError(`test:peers needs etcd ${versions}: run test/peers/install-etcd.sh`);
-  }
   if (missing.length === 0) return;
   const packages = readFileSync(new URL('packages.txt', import.meta.url), 'utf8')
     .trim()
     .split('\n')
     .join(' ');
-  throw plainError(`test:peers needs ${missing.join(', ')}: run "apt-get install --no-install-recommends ${packages}"`);
+  throw plainError(`these tests need ${missing.join(', ')}: run "apt-get install --no-install-recommends ${packages}"`);
 }
 
 /** Without a stack: vitest fails when it looks for the lines of a setup file, and would show that instead. */

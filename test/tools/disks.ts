@@ -9,7 +9,7 @@ const limits = '/sys/fs/cgroup/blkio/blkio.throttle.write_iops_device';
 export interface Disks {
   /** One for each disk; empty if they could not be created. */
   readonly directories: readonly string[];
-  /** Why not, in the form that .ci/suites.mjs accepts; '' if all were created. */
+  /** Why not, in the form that .ci/runner.mjs accepts; '' if all were created. */
   readonly refusal: string;
   remove(): void;
 }

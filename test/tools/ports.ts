@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { isFree, nodePortRange } from '../../src/bench/targets/ports.ts';
 
-/** The most that .ci/suites.mjs starts. */
+/** The most that .ci/runner.mjs starts. */
 const workers = 3;
 const portsPerWorker = Math.floor((nodePortRange.high - nodePortRange.low + 1) / workers);
 const lowest = nodePortRange.low + (Number(process.env['VITEST_POOL_ID'] ?? 0) % workers) * portsPerWorker;

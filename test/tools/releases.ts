@@ -14,9 +14,12 @@ export interface Release extends Programs {
 }
 
 const cache = process.env['QUORUMBENCH_TEST_CACHE'] ?? '/var/cache/quorumbench';
+/** From test/areas.yaml. Without this check, a warm cache would hide that a version is not installed on a new host. */
+const declared = process.env['QUORUMBENCH_TEST_ETCD']?.split(',');
 
 function cached<Version>(build: string, version: Version): Programs & { readonly version: Version } {
-  const program = (name: string): string => join(cache, `etcd-${build}`, name);
+  const folder = declared?.includes(build) === false ? `add-${build}-to-areas.yaml` : `etcd-${build}`;
+  const program = (name: string): string => join(cache, folder, name);
   return { version, etcd: program('etcd'), etcdctl: program('etcdctl'), etcdutl: program('etcdutl') };
 }
 

@@ -1,4 +1,4 @@
-/** Skips a test that the host has disturbed. .ci/suites.mjs accepts this reason for a skip, and lists it. */
+/** Skips a test that the host has disturbed. .ci/runner.mjs accepts this reason for a skip, and lists it. */
 import type { TestContext } from 'vitest';
 
 declare module 'vitest' {

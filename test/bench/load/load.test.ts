@@ -133,7 +133,7 @@ const channelOf = (transport: TransportName) =>
   ({ transport, tls: null, connectTimeoutMs: 20_000, keepAliveMs: 0, maxReceiveBytes: 1e6 }) as const;
 
 /** They time a load of a second, which a busy machine cannot always send. */
-describe('a load', { retry: 2 }, () => {
+describe('a load', () => {
   it.each([
     { transport: 'wire', lanes: 3 },
     { transport: 'grpc-js', lanes: 2 },

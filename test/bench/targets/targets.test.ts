@@ -188,15 +188,18 @@ describe('a server of ours', () => {
   const logHas = (text: string) => async () => (await readFile(join(folder, 'log'), 'utf8')).includes(text);
 
   // Field 6 of /proc/PID/stat is the session (proc(5)).
-  it('writes to its log, in a session of its own, and ends by SIGTERM', async () => {
-    const child = await shell('cut -d" " -f6 /proc/$$/stat; echo up; exec sleep 60');
-    expect(await child.waitUntil(logHas('up'), 30_000, never)).toBe(true);
-    expect(child.ended).toBeNull();
-    await child.stop();
-    expect(child.ended).toBe('signal SIGTERM');
-    await child.stop();
-    expect((await child.logTail()).map((line) => line.trim())).toEqual([String(child.pid), 'up']);
-  });
+  it.runIf(process.platform === 'linux')(
+    'writes to its log, in a session of its own, and ends by SIGTERM (needs /proc)',
+    async () => {
+      const child = await shell('cut -d" " -f6 /proc/$$/stat; echo up; exec sleep 60');
+      expect(await child.waitUntil(logHas('up'), 30_000, never)).toBe(true);
+      expect(child.ended).toBeNull();
+      await child.stop();
+      expect(child.ended).toBe('signal SIGTERM');
+      await child.stop();
+      expect((await child.logTail()).map((line) => line.trim())).toEqual([String(child.pid), 'up']);
+    },
+  );
 
   it('that ends by itself is noticed while it is waited for', async () => {
     const child = await shell('echo first; echo last words >&2; exit 3');

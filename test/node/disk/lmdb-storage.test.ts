@@ -8,6 +8,7 @@ import { crc32c } from '../../../src/base/crc32c.ts';
 import { BoltFile } from '../../../src/bolt/bolt-file.ts';
 import { type BackendStorage, openStorage } from '../../../src/node/disk/lmdb-storage.ts';
 import type { Table } from '../../../src/node/ports.ts';
+import { isFullRun } from '../../tools/cases.ts';
 
 let directory: string;
 let storage: BackendStorage;
@@ -45,17 +46,18 @@ function scan(table: Table, from = '', to: string | null = null, limit = Infinit
   return seen;
 }
 
-it('says how long the disk took for a commit, not how long a busy event loop did', { retry: 3 }, async () => {
-  const transaction = storage.begin();
-  transaction.put('key', utf8('a'), utf8('1'));
-  const took = new Promise<number>((resolve) => transaction.commit((_error, seconds) => resolve(seconds)));
-  const busyMs = 500;
-  const startMs = performance.now();
-  while (performance.now() - startMs < busyMs);
-  const seconds = await took;
-  expect(seconds).toBeGreaterThan(0);
-  expect(seconds).toBeLessThan(busyMs / 1e3);
-});
+if (isFullRun)
+  it('says how long the disk took for a commit, not how long a busy event loop did', { retry: 3 }, async () => {
+    const transaction = storage.begin();
+    transaction.put('key', utf8('a'), utf8('1'));
+    const took = new Promise<number>((resolve) => transaction.commit((_error, seconds) => resolve(seconds)));
+    const busyMs = 500;
+    const startMs = performance.now();
+    while (performance.now() - startMs < busyMs);
+    const seconds = await took;
+    expect(seconds).toBeGreaterThan(0);
+    expect(seconds).toBeLessThan(busyMs / 1e3);
+  });
 
 it('makes a database file of etcd, with its hash, from one moment', async () => {
   const many = Array.from({ length: 3_000 }, (_, i): Operation => [

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { opened, settled } from '../../../src/node/disk/wal-recovery.ts';
 import { inlineWriteBytesMax, realFiles } from '../../../src/node/disk/real-files.ts';
+import { isFullRun } from '../../tools/cases.ts';
 
 let directory = '';
 beforeEach(() => {
@@ -47,20 +48,21 @@ describe('an open file', () => {
     }
   });
 
-  it('says how long the disk took for a sync, not how long a busy event loop did', { retry: 3 }, async () => {
-    const file = await opened(realFiles, path('t'), 'create');
-    await settled((done) => file.write(new Uint8Array(1_000), 0, done));
-    const took = new Promise<number>((resolve, reject) => {
-      file.sync((error, seconds) => (error === null ? resolve(seconds) : reject(error)));
+  if (isFullRun)
+    it('says how long the disk took for a sync, not how long a busy event loop did', { retry: 3 }, async () => {
+      const file = await opened(realFiles, path('t'), 'create');
+      await settled((done) => file.write(new Uint8Array(1_000), 0, done));
+      const took = new Promise<number>((resolve, reject) => {
+        file.sync((error, seconds) => (error === null ? resolve(seconds) : reject(error)));
+      });
+      const busyMs = 500;
+      const startMs = performance.now();
+      while (performance.now() - startMs < busyMs);
+      const seconds = await took;
+      expect(seconds).toBeGreaterThan(0);
+      expect(seconds).toBeLessThan(busyMs / 1e3);
+      await settled((done) => file.close(done));
     });
-    const busyMs = 500;
-    const startMs = performance.now();
-    while (performance.now() - startMs < busyMs);
-    const seconds = await took;
-    expect(seconds).toBeGreaterThan(0);
-    expect(seconds).toBeLessThan(busyMs / 1e3);
-    await settled((done) => file.close(done));
-  });
 
   it('syncs several at once, and goes on after one that failed', async () => {
     const files = await Promise.all(['k', 'l', 'm'].map((name) => opened(realFiles, path(name), 'create')));

@@ -1,4 +1,4 @@
-/** Rehearsals of upgrades with real releases. REHEARSED_ROWS=all adds each known fault, before and after its way out: ten minutes. */
+/** Rehearsals of upgrades with real releases. A full run adds each known fault, before and after its workaround. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bench, judged, main, onlyRun, resultsFolder, serversBelow } from '../../tools/bench.ts';
+import { isFullRun } from '../../tools/cases.ts';
 import { rehearse, type RehearsalPlan, stagesDone, startRehearsal } from '../../tools/rehearsal.ts';
 import { etcd35, etcd35Late, etcd36, etcd36Late } from '../../tools/releases.ts';
 import { eventually, type RollingCluster } from '../../tools/rolling-cluster.ts';
@@ -196,7 +197,7 @@ const causes = [
   'lost-passwords',
 ];
 
-if (process.env['REHEARSED_ROWS'] !== undefined)
+if (isFullRun)
   describe.each(upgradeFaults)('$name', (fault) => {
     it('is found, and is gone after its way out', { timeout: wholeMs }, async () => {
       const [cluster, out] = [await fault.make(), await newFolder()];

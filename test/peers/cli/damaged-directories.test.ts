@@ -29,7 +29,7 @@ function isRight({ damage, etcd, check, fix, report }: Trial): boolean {
 }
 
 it('the verdicts on killed and damaged members agree with etcd', { timeout: 900_000 }, async () => {
-  const releases = cases([etcd34, etcd37], [etcd34, etcd35Late, etcd36Late, etcd37]);
+  const releases = cases([etcd37], [etcd34, etcd35Late, etcd36Late, etcd37]);
   const runs = releases.map(async ({ version, etcd }, i) => {
     const trials = await runTrials(etcd, 10 * Number(process.env['SEED'] ?? 0) + i, rounds);
     return trials.map((trial) => ({ version, ...trial }));

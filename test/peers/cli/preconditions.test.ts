@@ -181,7 +181,7 @@ describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${
     }),
   );
 
-  it.each(cases([etcd35Late], [etcd35Late, etcd36, etcd37]))(
+  it.each(cases([etcd37], [etcd35Late, etcd36, etcd37]))(
     'does not stop an only member of $etcd, which needs no confirmation',
     (release) =>
       withCluster(release, 1, async (site, client) => {

@@ -1,6 +1,6 @@
 /**
  * Our own writes never raise NOSPACE: `bench run --endpoints` and `bench fix bring-back` against real etcd with a 64 MiB
- * quota. QUOTA_MATRIX=1 runs more value sizes on every etcd version.
+ * quota. A full run has more value sizes on every etcd version.
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -13,13 +13,13 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, linesOf, resultsFolder, start, type Started } from '../../tools/bench.ts';
+import { isFullRun } from '../../tools/cases.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
 const MiB = 1024 ** 2;
 const quota = 64 * MiB;
-const isMatrix = process.env['QUOTA_MATRIX'] === '1';
-const cases = isMatrix
+const cases = isFullRun
   ? [etcd34, etcd35, etcd36, etcd37].flatMap((release) =>
       [100, 1_300, 2_100, 4_200, 30_000, 300_000, 1_000_000].map((bytes) => ({ release, bytes })),
     )
@@ -100,7 +100,7 @@ describe('bench run --endpoints', () => {
     expect(await countKeys(client, utf8('/quorumbench/'))).toBe(0);
   }
 
-  it.each(isMatrix ? cases : cases.slice(1))(
+  it.each(isFullRun ? cases : cases.slice(1))(
     'stops at full speed: etcd $release.version, $bytes bytes',
     async ({ release, bytes }) => {
       await startCluster(release);
@@ -110,7 +110,7 @@ describe('bench run --endpoints', () => {
     },
   );
 
-  it.each(isMatrix ? cases : [cases[0]!, cases[2]!])(
+  it.each(isFullRun ? cases : [cases[0]!, cases[2]!])(
     'yields to another writer: etcd $release.version, $bytes bytes',
     async ({ release, bytes }) => {
       await startCluster(release);
@@ -135,7 +135,7 @@ describe('bench run --endpoints', () => {
     await expectStopped(run(30_000, preloaded), /stopped in the preload .* in flight/);
   });
 
-  if (isMatrix)
+  if (isFullRun)
     it('completes a load that needs most of the headroom', async () => {
       await startCluster(etcd35);
       const { stdout } = await run(
@@ -213,7 +213,7 @@ describe('bench fix bring-back', () => {
     expect(await countKeys(client, utf8('/app/'))).toBe(13_000);
   });
 
-  it.each(isMatrix ? cases : cases.slice(2))(
+  it.each(isFullRun ? cases : cases.slice(2))(
     'yields to another writer: etcd $release.version, $bytes bytes',
     async ({ release, bytes }) => {
       await startCluster(release);

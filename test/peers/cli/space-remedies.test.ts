@@ -76,7 +76,7 @@ async function benchOn(patient: Patient, ...words: readonly string[]): Promise<s
 
 const quota = ['--quota-backend-bytes=16000000'];
 
-describe.concurrent.each(cases([etcd35, etcd37], [etcd34, etcd35, etcd37]))(
+describe.concurrent.each(cases([etcd37], [etcd34, etcd35, etcd37]))(
   'three members of etcd $version',
   (release: Release) => {
     const admitted = patientOf(async () => {
@@ -161,7 +161,7 @@ describe.concurrent.each(cases([etcd35, etcd37], [etcd34, etcd35, etcd37]))(
   },
 );
 
-describe.concurrent.each(cases([etcd34, etcd37], [etcd34, etcd35, etcd36, etcd37]))(
+describe.concurrent.each(cases([etcd37], [etcd34, etcd35, etcd36, etcd37]))(
   'one member of etcd $version',
   (release: Release) => {
     const admitted = patientOf(() => Patient.start(release, [], 1));

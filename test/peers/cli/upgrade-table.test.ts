@@ -1,6 +1,6 @@
 /**
  * The table of docs/upgrade.md, with real releases: each state is found by the look and by the rehearsal, and is gone after the way out
- * that the look prints. Then the upgrade works. `UPGRADE_ROWS=1,2,3,4,5,6,7` has all rows, and rehearses once more after the way out.
+ * that the look prints. Then the upgrade works. A full run has all rows, and rehearses once more after the way out.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { describe, type ExpectStatic, it } from 'vitest';
 import type { Finding } from '../../../src/checks/check.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
+import { isFullRun } from '../../tools/cases.ts';
 import { settled } from '../../tools/patient.ts';
 import { rehearse, type Rehearsed } from '../../tools/rehearsal.ts';
 import { etcd35Late, etcd36Late, etcd37, type Release } from '../../tools/releases.ts';
@@ -25,8 +26,6 @@ import {
   usersOf34,
 } from '../../tools/upgrade-faults.ts';
 
-const wanted = (process.env['UPGRADE_ROWS'] ?? '1,4').split(',').map(Number);
-const isThorough = process.env['UPGRADE_ROWS'] !== undefined;
 const timeout = 900_000;
 
 const rows = [
@@ -61,7 +60,7 @@ const rows = [
     says: /the WAL has \d+ internal v2 API requests \(3\.5/,
   },
   { ...keysOfV2, id: 'v2-keys', cause: 'old-api', says: /1 top-level v2 key/ },
-].filter(({ row }) => wanted.includes(row));
+].filter(({ row }) => isFullRun || row === 1 || row === 4);
 
 async function look({ members: [first], user }: RollingCluster, to: string): Promise<CheckVerdict> {
   const login = user === null ? [] : ['--user', user];
@@ -131,7 +130,7 @@ async function expectWhole(cluster: RollingCluster, expect: ExpectStatic): Promi
   }
 }
 
-describe('what breaks an upgrade', { concurrent: !isThorough }, () => {
+describe('what breaks an upgrade', { concurrent: !isFullRun }, () => {
   it.for(rows)('row $row, $name', { timeout }, async (fault, { expect, onTestFinished }) => {
     const cluster = await fault.make();
     onTestFinished(() => cluster.remove());
@@ -149,7 +148,7 @@ describe('what breaks an upgrade', { concurrent: !isThorough }, () => {
 
     await follow(finding, cluster);
     await expectPass(cluster, to, fault.id, expect);
-    if (isThorough) {
+    if (isFullRun) {
       const { answers, cause } = await rehearseOn(cluster, fault.to);
       expect(answers, cause).toMatchObject({ 'new-release': 'pass', 'way-back': 'pass', 'lost-writes': 'pass' });
     }
@@ -160,7 +159,7 @@ describe('what breaks an upgrade', { concurrent: !isThorough }, () => {
     await expectWhole(cluster, expect);
   });
 
-  if (wanted.includes(3))
+  if (isFullRun)
     it('row 3, when 3.6 runs already', { timeout }, async ({ expect, onTestFinished }) => {
       const cluster = await movedPeers.make();
       onTestFinished(() => cluster.remove());
@@ -175,7 +174,7 @@ describe('what breaks an upgrade', { concurrent: !isThorough }, () => {
       await expectWhole(cluster, expect);
     });
 
-  if (wanted.includes(7))
+  if (isFullRun)
     it(`row 7, ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
       const cluster = await usersOf34.make();
       onTestFinished(() => cluster.remove());

@@ -1,5 +1,5 @@
 /**
- * A healthy cluster goes from 3.5.36 to 3.6.17: the look, and then `bench fix upgrade`, with this test as the operator. `UPGRADE_WAYS=all`
+ * A healthy cluster goes from 3.5.36 to 3.6.17: the look, and then `bench fix upgrade`, with this test as the operator. A full run
  * adds other clusters, and operators who make mistakes.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,6 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, type Ended, main, start, type Started } from '../../tools/bench.ts';
+import { isFullRun } from '../../tools/cases.ts';
 import { settled } from '../../tools/patient.ts';
 import { etcd35Late, etcd36Late, etcd37 } from '../../tools/releases.ts';
 import { eventually, RollingCluster, type RollingMember } from '../../tools/rolling-cluster.ts';
@@ -192,7 +193,7 @@ describe('bench fix upgrade', { timeout: 300_000 }, () => {
   });
 });
 
-if (process.env['UPGRADE_WAYS'] !== undefined)
+if (isFullRun)
   describe('bench fix upgrade, in other ways', { timeout: 300_000 }, () => {
     async function own(made: Promise<RollingCluster>): Promise<RollingCluster> {
       const other = await made;

@@ -113,7 +113,7 @@ async function withSite(release: Release, args: readonly string[], use: (site: S
   await use(site).finally(() => site.end());
 }
 
-it.concurrent.for(cases([etcd34, etcd37], [etcd34, etcd35, etcd37]))(
+it.concurrent.for(cases([etcd37], [etcd34, etcd35, etcd37]))(
   'the best of three members of $version starts alone with every write',
   (release) =>
     withSite(release, lagging, async (site) => {

@@ -4,13 +4,14 @@
  */
 import { expect, it } from 'vitest';
 import { createRandom } from '../../../src/base/random.ts';
+import { seed } from '../../tools/cases.ts';
 import { type Fault, FaultCluster, faults } from '../../tools/fault-cluster.ts';
 
 /** Each kind once; `FAULTS=40` for more. */
 const rounds = Number(process.env['FAULTS'] ?? faults.length);
 
 it(`${rounds} faults`, { retry: 0, timeout: 600_000 }, async () => {
-  const random = createRandom(Math.floor(Math.random() * 2 ** 31));
+  const random = createRandom(seed);
   const cluster = await FaultCluster.start(random);
   try {
     for (let i = 0, left: Fault[] = []; i < rounds; i++) {

@@ -1,9 +1,13 @@
-/** Faults of the control plane, diagnosed from the laptop. Each is injected once, for both `--kube` and `--ssh`. */
+/**
+ * Faults of the control plane, diagnosed from the laptop. Each is injected once, for both `--kube` and `--ssh`.
+ * With RECORD=1, the bundles replace those that test/diagnoses.test.ts replays.
+ */
+import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { expiredServerCertificate, type Fault, fullQuota, misspelledFlag, oomKilled, throttled } from './faults.ts';
-import { eventually, nodes, on, waitUntilHealthy } from './lab.ts';
+import { eventually, mustRun, nodes, on, waitUntilHealthy } from './lab.ts';
 
 const kube = '--kube';
 const ssh = '--ssh cp1,cp2,cp3';
@@ -32,7 +36,14 @@ function expectFirstCause(source: string, problem: string, members: readonly str
     expect(causes.slice(0, 1).flatMap(problemsOf), context).toContain(problem);
     if (members !== null) expect([...causes[0]!.members].sort(), context).toEqual(members);
     expect((await check(bundle)).causes.map(problemsOf), context).toEqual(causes.map(problemsOf));
+    if (process.env['RECORD'] === '1')
+      await record(bundle, [source === kube ? 'kube' : 'ssh', problem, ...(members ?? [])].join('-'));
   }, 120_000); // a throttled member takes long to start
+}
+
+async function record(bundle: string, name: string): Promise<void> {
+  const content = await mustRun('laptop', `base64 ${bundle}`);
+  await writeFile(new URL(`../golden/faults/${name}.tgz`, import.meta.url), content, 'base64');
 }
 
 /** Lets every check finish before the fault is undone, and waits for the recovery even after a failure. */

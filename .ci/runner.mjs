@@ -1,0 +1,142 @@
+// Runs commands and test suites, and sums up their results. A suite that passes nothing fails, and so does an unexplained skip.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { vitest } from './plan.mjs';
+
+/** These time real processes and disks, so `verify` retries a failed test once, and names it. Durability tests set `retry: 0`. */
+const timedSuites = new Set(['e2e', 'accuracy', 'machine', 'peers', 'causes']);
+/** These wait half of the time, so three workers share two cores. */
+const waitingSuites = new Set(['e2e', 'peers', 'causes']);
+/** What a container may forbid, and what only an idle host can measure. */
+const acceptedSkip = /(unshare|mount|blkio|strace) is refused here|too busy to tell/;
+/** Tests have their own timeouts, but those cannot stop a test that never yields. */
+const commandMsMax = 40 * 60e3;
+
+export class Runner {
+  #isFull;
+  #passed = 0;
+  #failed = 0;
+  /** Printed at the end, because many CI systems keep only the tail of a log. */
+  #times = [];
+  #remarks = [];
+
+  constructor({ isFull }) {
+    this.#isFull = isFull;
+  }
+
+  get hasFailed() {
+    return this.#failed > 0;
+  }
+
+  beginArea(name) {
+    this.#times.push(name);
+  }
+
+  /** `lint` also checks the types. */
+  async checkSource() {
+    await Promise.all(
+      ['format:check', 'lint', 'arch'].map((script) => this.step(script, ['npm', 'run', '-s', script])),
+    );
+  }
+
+  /** Runs a command that passes or fails as a whole. Returns whether it passed. */
+  async step(name, command) {
+    const code = await this.#run(name, command);
+    if (code === 0) this.#passed++;
+    else this.fail(name);
+    return code === 0;
+  }
+
+  /** Runs an entry of test/areas.yaml, one suite at a time. */
+  async testSelection({ files, etcd = [], seeds = 0 }) {
+    if (files.length === 0) return this.fail('the selection has no test file');
+    if (etcd.length > 0 && !(await this.step('install etcd', ['test/peers/install-etcd.sh', ...etcd]))) return;
+    for (const suite of new Set(files.map((file) => file.suite))) {
+      const paths = files.filter((file) => file.suite === suite).map(({ path }) => path);
+      await this.test(suite, [process.execPath, vitest, 'run', `--project=${suite}`, ...paths], {
+        QUORUMBENCH_TEST_ETCD: etcd.join(),
+      });
+    }
+    if (seeds > 0) await this.#simulate(seeds);
+  }
+
+  /** `command` starts vitest. */
+  async test(suite, command, env = {}) {
+    const folder = mkdtempSync(join(tmpdir(), 'qb-report-'));
+    const report = join(folder, 'report.json');
+    const options = [
+      ...['--reporter=default', '--reporter=json', `--outputFile.json=${report}`],
+      ...(this.#isFull && timedSuites.has(suite) ? ['--retry=1'] : []),
+      ...(waitingSuites.has(suite) ? ['--maxWorkers=3'] : []),
+    ];
+    const code = await this.#run(suite, [...command, ...options], env);
+    const [passedBefore, failedBefore] = [this.#passed, this.#failed];
+    if (existsSync(report)) for (const file of JSON.parse(readFileSync(report, 'utf8')).testResults) this.#count(file);
+    rmSync(folder, { recursive: true });
+    if (this.#passed === passedBefore) this.fail(`${suite}: no test passed`);
+    if (code !== 0 && this.#failed === failedBefore) this.fail(`${suite}: vitest ended with ${code}`);
+  }
+
+  fail(what, details = '') {
+    this.#failed++;
+    this.#remark(`FAILED ${what}`, details);
+  }
+
+  finish() {
+    this.#recordTime('total', 0);
+    console.log(
+      ['', ...this.#times, ...this.#remarks, '', `${this.#passed} passed, ${this.#failed} failed`].join('\n'),
+    );
+    process.exitCode = this.hasFailed ? 1 : 0;
+  }
+
+  async #simulate(seeds) {
+    const half = Math.ceil(seeds / 2); // one for each core
+    const command = ['npm', 'run', '-s', 'simulate', '--', `--seeds=${half}`];
+    await Promise.all(
+      [1, 1 + half].map((first) => this.step(`simulate from seed ${first}`, [...command, `--first-seed=${first}`])),
+    );
+  }
+
+  /** Resolves with the exit code or the signal. */
+  async #run(name, [program, ...args], env = {}) {
+    console.log(`\n== ${name}`);
+    const startMs = performance.now();
+    const child = spawn(program, args, {
+      env: { ...process.env, CASES: this.#isFull ? 'full' : 'few', ...env },
+      stdio: ['ignore', 'inherit', 'inherit'],
+      timeout: commandMsMax,
+      killSignal: 'SIGKILL',
+    });
+    const [code, signal] = await once(child, 'exit');
+    this.#recordTime(name, startMs);
+    return code ?? signal;
+  }
+
+  #count({ name, status: fileStatus, message, assertionResults: tests }) {
+    const path = relative('.', name);
+    for (const { status, fullName, failureMessages, meta } of tests) {
+      const [what, errors] = [`${path}: ${fullName}`, failureMessages.join('\n')];
+      if (status === 'passed') {
+        this.#passed++;
+        if (errors !== '') this.#remark(`RETRIED ${what}`, errors);
+      } else if (status === 'failed') this.fail(what, errors);
+      else if (acceptedSkip.test(`${fullName} ${meta.whySkipped}`)) this.#remark(`SKIPPED ${what}`, meta.whySkipped);
+      else this.fail(`${what} was skipped`);
+    }
+    // The file could not be loaded, or one of its hooks failed.
+    if (fileStatus === 'failed' && !tests.some(({ status }) => status === 'failed')) this.fail(path, message);
+  }
+
+  #remark(what, details = '') {
+    const lines = details.split('\n').filter((line) => line !== '' && !line.includes('/node_modules/'));
+    this.#remarks.push(what, ...lines.slice(0, 6).map((line) => `  ${line.slice(0, 400)}`));
+  }
+
+  #recordTime(name, startMs) {
+    this.#times.push(`${((performance.now() - startMs) / 1e3).toFixed().padStart(6)} s  ${name}`);
+  }
+}

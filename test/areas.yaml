@@ -1,0 +1,193 @@
+# What `.ci/run` and `npm run verify` run. docs/development.md says which area covers which folder.
+#
+#   tests  Suites of vitest.config.ts, or paths below `test` without `.test.ts`. A final `*` matches the rest of a path.
+#   etcd   The versions to install, besides Debian's 3.4. The tests cannot start any other.
+#   seeds  The number of seeds for `npm run simulate`.
+
+# After `npm test`. The whole run has 20 minutes on two cores, and retries nothing: add no test that needs a quiet host.
+ci:
+  etcd: [3.5.1, 3.6.4, 3.7.4]
+  seeds: 20
+  tests:
+    - integration
+    - fuzz
+    - mutations/lease
+    - accuracy/overload
+    - causes/clusters
+    # One real case of each kind: etcd, TLS, ssh, Prometheus, Chromium, a slow disk and kubeadm.
+    - peers/cli/check
+    - peers/node/tls
+    - peers/cli/client-identity
+    - peers/cli/prometheus-targets
+    - peers/browser/report
+    - peers/cli/slow-disk
+    - kubernetes/laptop
+    # Durability.
+    - peers/node/disk-failure
+    - peers/node/durability
+    - peers/node/faults
+    - peers/node/wal
+    - e2e/corruption
+    - e2e/damaged-member
+    # Compatibility with released versions, and with etcd.
+    - e2e/first-release-data
+    - e2e/forced-start
+    - e2e/released
+    - e2e/run
+    - peers/node/differential
+    - peers/node/etcdctl
+    # Destructive repairs.
+    - peers/checks/move-wal
+    - peers/cli/bring-back
+    - peers/cli/damaged-directories
+    - peers/cli/fix
+    - peers/cli/lost-data
+    - peers/cli/preconditions
+    - peers/cli/remedies
+    - peers/cli/replace
+    - peers/cli/restore
+    - peers/cli/space-remedies
+    - peers/cli/whose-data
+    - kubernetes/replace
+    - kubernetes/restore
+
+# Each has 15 minutes on two cores. A test file belongs to the first area that matches it, and must belong to one.
+areas:
+  unit:
+    tests:
+      - unit
+      - integration
+  simulation:
+    seeds: 500
+    tests:
+      - fuzz
+      - mutations
+  accuracy:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - accuracy
+      - machine
+  causes:
+    tests:
+      - causes
+  package:
+    etcd: [3.7.4]
+    tests:
+      - e2e
+      - peers/api/*
+      - peers/archive/*
+      - peers/browser/*
+      - peers/cli/package
+  upgrade:
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4, 3.8.0-alpha.0]
+    tests:
+      - peers/checks/upgrade
+      - peers/cli/newer-version
+      - peers/cli/upgrade*
+  rehearsal:
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
+    tests:
+      - peers/bench/upgrade*
+  server:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/node/*
+      - peers/wire/*
+  clients:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/client/*
+      - peers/ctl/*
+      - peers/proxy/*
+  run:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/bench/*
+      - peers/cli/bad-input
+      - peers/cli/cluster
+      - peers/cli/gate
+      - peers/cli/history
+      - peers/cli/interrupt
+      - peers/cli/output
+      - peers/cli/own-workloads
+      - peers/cli/parts
+      - peers/cli/record*
+      - peers/cli/run
+      - peers/cli/scripts
+      - peers/cli/secure
+      - peers/cli/slow-disk
+      - peers/cli/starved
+      - peers/cli/terminal
+  space:
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
+    tests:
+      - peers/cli/defrag-lag
+      - peers/cli/fix
+      - peers/cli/preconditions
+      - peers/cli/quota
+      - peers/cli/space-remedies
+  repair:
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
+    tests:
+      - peers/checks/distributions
+      - peers/checks/move-wal
+      - peers/cli/backup*
+      - peers/cli/bring-back
+      - peers/cli/damaged-*
+      - peers/cli/lost-data
+      - peers/cli/remedies
+      - peers/cli/replace
+      - peers/cli/restore
+      - peers/cli/whose-data
+  check:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/checks/*
+      - peers/grafana/*
+      - peers/metrics/*
+      - peers/ssh-*
+      - peers/cli/bundle
+      - peers/cli/check*
+      - peers/cli/client-identity
+      - peers/cli/contents
+      - peers/cli/find-metrics
+      - peers/cli/follow-ups
+      - peers/cli/local
+      - peers/cli/metrics
+      - peers/cli/neighbours
+      - peers/cli/prometheus-targets
+      - peers/cli/watch*
+      - peers/cli/who
+  kube-repair:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/bring-back
+      - kubernetes/replace
+      - kubernetes/restore
+  kube-host:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/bench-node
+      - kubernetes/certificates
+      - kubernetes/diagnosis
+      - kubernetes/lab
+      - kubernetes/move-wal
+      - kubernetes/quota
+  kube-access:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/kube
+      - kubernetes/laptop
+      - kubernetes/prometheus-service
+      - kubernetes/rbac
+      - kubernetes/server-path
+      - kubernetes/ssh
+  kube-pods:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/saved-files
+      - kubernetes/statefulset
+  kube-faults:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/remote-faults
