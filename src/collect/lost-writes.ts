@@ -29,7 +29,7 @@ export async function lostWrites(database: BoltFile, walFolder: string): Promise
   for await (const put of unreachablePuts(database)) {
     applied ??= await appliedPuts(walFolder, appliedIndexIn(database));
     const digest = digestOf(put);
-    if (applied.has(digest)) expected.set(digest, put.mod_revision);
+    if (applied.has(digest)) expected.set(digest, put.modRevision);
   }
   return missingFromTree(database, expected, digestOf) ?? (await missingPuts(database, walFolder));
 }
