@@ -5,16 +5,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Maintenance } from '../../src/api/methods.ts';
-import { Client } from '../../src/client/client.ts';
-import { defaultChannelSettings } from '../../src/client/connect.ts';
-import { parseEndpoint } from '../../src/client/endpoint.ts';
-import { Scraper } from '../../src/metrics/scrape.ts';
 import type { TargetDocument, VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
 import { onlyRun, root, start } from '../tools/bench.ts';
+import { Cluster as BaseCluster, metric } from '../tools/cluster.ts';
 import { startEtcdCluster, type Etcd, type EtcdOptions } from '../tools/etcd.ts';
 
-export class Cluster {
-  readonly #members: Etcd[];
+export class Cluster extends BaseCluster<Etcd> {
   /** For etcdctl, once authentication is on. */
   #user: readonly string[] = [];
   /** Processes that do harm until `mend` ends them. */
@@ -25,37 +21,13 @@ export class Cluster {
     return new Cluster(await startEtcdCluster(size, { args, ...options }));
   }
 
-  private constructor(members: Etcd[]) {
-    this.#members = members;
-  }
-
-  get members(): readonly Etcd[] {
-    return this.#members;
-  }
-
-  get urls(): readonly string[] {
-    return this.#members.map(({ url }) => url);
-  }
-
-  /** The leader first. */
-  async byRole(): Promise<readonly [leader: Etcd, ...followers: Etcd[]]> {
-    for (let attempt = 0; attempt < 200; attempt++) {
-      for (const member of this.#members) {
-        if ((await metric(member, 'etcd_server_is_leader')) !== 1) continue;
-        return [member, ...this.#members.filter((other) => other !== member)];
-      }
-      await sleep(50);
-    }
-    throw new Error('no leader for 10 s');
-  }
-
   async restart(member: Etcd): Promise<void> {
     await member.stop(true);
-    this.#members[this.#members.indexOf(member)] = await member.restart();
+    this.replace(await member.restart());
   }
 
   ctl(...words: readonly string[]): string {
-    return execFileSync('etcdctl', [`--endpoints=${this.urls.join(',')}`, ...this.#user, ...words], {
+    return execFileSync('etcdctl', [`--endpoints=${this.endpoints}`, ...this.#user, ...words], {
       encoding: 'utf8',
     });
   }
@@ -76,14 +48,8 @@ export class Cluster {
   /** Uses the API, because starting etcdctl takes much longer than the transfer. */
   async moveLeader(): Promise<void> {
     const [leader, follower] = await this.byRole();
-    const { header } = await this.call((client) => client.unary(Maintenance.Status, {}), [follower!.url]);
-    await this.call((client) => client.unary(Maintenance.MoveLeader, { targetID: header!.member_id }), [leader.url]);
-  }
-
-  async call<T>(use: (client: Client) => Promise<T>, urls = this.urls): Promise<T> {
-    const endpoints = urls.map((url) => parseEndpoint(url));
-    const client = new Client({ endpoints, channel: defaultChannelSettings, user: null, timeoutMs: 5_000 });
-    return use(client).finally(() => client.close());
+    const targetID = await this.memberId(follower!);
+    await this.call((client) => client.unary(Maintenance.MoveLeader, { targetID }), [leader.url]);
   }
 
   raiseAlarm(alarm: 1 | 2): Promise<unknown> {
@@ -100,9 +66,9 @@ export class Cluster {
   /** All members run and agree again. */
   async mend(): Promise<void> {
     this.#endHarm();
-    for (const { pid } of this.#members) signal(pid, 'SIGCONT');
-    const alive = await Promise.all(this.#members.map((member) => metric(member, 'etcd_server_has_leader')));
-    await Promise.all(this.#members.filter((_, i) => alive[i] === null).map((member) => this.restart(member)));
+    for (const { pid } of this.members) signal(pid, 'SIGCONT');
+    const alive = await Promise.all(this.members.map((member) => metric(member, 'etcd_server_has_leader')));
+    await Promise.all(this.members.filter((_, i) => alive[i] === null).map((member) => this.restart(member)));
     await this.byRole();
     this.ctl('alarm', 'disarm');
   }
@@ -111,9 +77,9 @@ export class Cluster {
     for (const process of this.#harm.splice(0)) process.kill('SIGTERM');
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     this.#endHarm();
-    await Promise.all(this.#members.map((member) => member.stop()));
+    await super.close();
   }
 
   /** `inject` is called once puts arrive, with the pid of the run. */
@@ -122,7 +88,7 @@ export class Cluster {
     try {
       const before = await this.#applied();
       const load = join(root, 'test/causes/load.yaml');
-      const endpoints = args.includes('--endpoints') ? [] : ['--endpoints', this.urls.join(',')];
+      const endpoints = args.includes('--endpoints') ? [] : ['--endpoints', this.endpoints];
       const bench = start(['run', load, '--out', out, ...endpoints, ...args]);
       const ended = bench.ended.then(() => true);
       while ((await this.#applied()) < before + 150 && !(await Promise.race([ended, sleep(20)])));
@@ -139,7 +105,7 @@ export class Cluster {
 
   async #applied(): Promise<number> {
     const counts = await Promise.all(
-      this.#members.map((member) => metric(member, 'etcd_server_proposals_applied_total')),
+      this.members.map((member) => metric(member, 'etcd_server_proposals_applied_total')),
     );
     return Math.max(0, ...counts.map((count) => count ?? 0));
   }
@@ -155,15 +121,5 @@ export function signal(pid: number, name: NodeJS.Signals): void {
     process.kill(pid, name);
   } catch {
     // it has
-  }
-}
-
-/** Null when the member does not answer within half a second. */
-async function metric(member: Etcd, name: string): Promise<number | null> {
-  const scraper = new Scraper(parseEndpoint(member.url), null, { timeoutMs: 500 });
-  try {
-    return (await scraper.scrape()).exposition?.value(name) ?? null;
-  } finally {
-    scraper.close();
   }
 }

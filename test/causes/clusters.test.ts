@@ -12,6 +12,7 @@ import { etcdKind } from '../../src/bench/targets/server-kind.ts';
 import { StartedCluster } from '../../src/bench/targets/started-cluster.ts';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import { bench } from '../tools/bench.ts';
+import { discard } from '../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../tools/etcd.ts';
 import { freePort } from '../tools/ports.ts';
 import { signal } from './cluster.ts';
@@ -117,7 +118,7 @@ describe('two of three', () => {
   beforeAll(async () => {
     members = byRole(await startEtcdCluster(3));
   });
-  afterAll(() => Promise.all(members.map((member) => member.stop())));
+  afterAll(() => discard(members));
 
   it('have new addresses, and meet only at the third', async () => {
     const [leader, ...moved] = members;

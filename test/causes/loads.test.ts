@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { expect } from 'vitest';
 import { KV, Maintenance } from '../../src/api/methods.ts';
 import type { TargetDocument } from '../../src/checks/verdicts/verdict-document.ts';
-import { eventually } from '../tools/node-cluster.ts';
+import { eventually } from '../tools/cluster.ts';
 import { Cluster, signal, sleep } from './cluster.ts';
 import { later, short, table } from './faults.ts';
 

@@ -7,7 +7,7 @@ import { emptyBytes, utf8 } from '../../src/base/bytes.ts';
 import { openStorage } from '../../src/node/disk/lmdb-storage.ts';
 import { clientOf } from '../tools/foreign-program.ts';
 import type { BenchNode } from '../tools/node.ts';
-import { eventually, startNodeCluster } from '../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../tools/cluster.ts';
 
 /** With the right checksum, as a fault of the program would leave it. */
 async function plant({ dataDir }: BenchNode): Promise<void> {

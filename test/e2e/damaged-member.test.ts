@@ -7,7 +7,7 @@ import { Cluster, KV } from '../../src/api/methods.ts';
 import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import { clientOf } from '../tools/foreign-program.ts';
 import { type BenchNode, startNode } from '../tools/node.ts';
-import { eventually, startNodeCluster } from '../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../tools/cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-damaged-member-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -10,7 +10,7 @@ import { Cluster, KV } from '../../src/api/methods.ts';
 import { utf8, utf8Text } from '../../src/base/bytes.ts';
 import { clientOf } from '../tools/foreign-program.ts';
 import { type BenchNode, startNode } from '../tools/node.ts';
-import { leaderOf, startNodeCluster } from '../tools/node-cluster.ts';
+import { leaderOf, startNodeCluster } from '../tools/cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-forced-start-'));
 afterAll(() => rmSync(folder, { recursive: true }));

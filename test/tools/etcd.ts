@@ -6,11 +6,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PeerPorts } from '../../src/bench/targets/peer-proxies.ts';
+import { allStarted, type Peer, peerFlags, type PeerOptions, planPeers } from './cluster.ts';
 import { freePort } from './ports.ts';
 import { ServerProcess } from './server-process.ts';
 
-export interface EtcdOptions {
+export interface EtcdOptions extends PeerOptions {
   /** More flags, after ours. */
   readonly args?: readonly string[];
   /** PEM files; clients need a certificate of `caFile` when that is given. */
@@ -23,8 +23,6 @@ export interface EtcdOptions {
   readonly ownWal?: boolean;
   /** How long it may take until it serves; default 30 s. After that it loses its data, and starts again. */
   readonly startTimeoutMs?: number;
-  /** Opens a network between the members, before they start: each listens at its `own` port, and the others dial `advertised`. */
-  readonly openNetwork?: (ports: readonly PeerPorts[]) => Promise<void>;
 }
 
 export interface Etcd {
@@ -46,21 +44,7 @@ export interface Etcd {
   restart(args?: readonly string[]): Promise<Etcd>;
 }
 
-interface Ports {
-  readonly client: number;
-  readonly peer: number;
-  /** Behind `openNetwork`. */
-  readonly ownPeer: number;
-}
-
-interface Member {
-  readonly place: number;
-  readonly name: string;
-  readonly ports: Ports;
-  readonly dataDir: string;
-  /** `--initial-cluster`. */
-  readonly cluster: string;
-}
+type Member = Peer & Pick<Etcd, 'url' | 'clientPort' | 'dataDir' | 'walDir'>;
 
 const startAttempts = 3;
 /** Every release logs one of these when it serves, with and without TLS. */
@@ -75,14 +59,17 @@ export async function startEtcd(options: EtcdOptions = {}): Promise<Etcd> {
 /** `size` members that have found a leader. */
 export async function startEtcdCluster(size: number, options: EtcdOptions = {}): Promise<Etcd[]> {
   for (let attempt = 1; ; attempt++) {
-    const members = await planMembers(size);
-    await options.openNetwork?.(members.map(({ ports }) => ({ advertised: ports.peer, own: ports.ownPeer })));
-    const started = await Promise.allSettled(members.map((member) => launch(member, options)));
-    const running = started.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
-    if (running.length === size) return running;
-    await Promise.all(running.map((each) => each.stop()));
-    const failure = started.find((each) => each.status === 'rejected');
-    if (attempt === startAttempts) throw new Error(`etcd did not start: ${String(failure?.reason)}`);
+    const members: Member[] = [];
+    for (const peer of await planPeers(size, options)) {
+      const [clientPort, dataDir] = [await freePort(), await mkdtemp(join(tmpdir(), 'qb-etcd-'))];
+      const url = `${options.tls === undefined ? 'http' : 'https'}://127.0.0.1:${clientPort}`;
+      members.push({ ...peer, url, clientPort, dataDir, walDir: options.ownWal === true ? `${dataDir}-wal` : null });
+    }
+    try {
+      return await allStarted(members.map((member) => launch(member, etcdCommand(member, members, options), options)));
+    } catch (cause) {
+      if (attempt === startAttempts) throw new Error(`etcd did not start: ${String(cause)}`, { cause });
+    }
   }
 }
 
@@ -100,68 +87,49 @@ export async function resumeAndDrain(etcd: Etcd, revision: () => number | Promis
   throw new Error(`${etcd.name} still applies writes 30 s after it resumed`);
 }
 
-async function planMembers(size: number): Promise<Member[]> {
-  const planned: Omit<Member, 'cluster'>[] = [];
-  for (let i = 0; i < size; i++) {
-    const ports = { client: await freePort(), peer: await freePort(), ownPeer: await freePort() };
-    planned.push({ place: i, name: `infra${i}`, ports, dataDir: await mkdtemp(join(tmpdir(), 'qb-etcd-')) });
-  }
-  const cluster = planned.map(({ name, ports }) => `${name}=http://127.0.0.1:${ports.peer}`).join(',');
-  return planned.map((member) => ({ ...member, cluster }));
-}
-
-async function launch(member: Member, options: EtcdOptions, args: readonly string[] = []): Promise<Etcd> {
-  const server = new ServerProcess([options.binary ?? 'etcd', ...flagsOf(member, options), ...args]);
+async function launch(
+  member: Member,
+  command: string[],
+  options: EtcdOptions,
+  args: readonly string[] = [],
+): Promise<Etcd> {
+  const server = new ServerProcess([...command, ...args]);
   try {
     await server.ready(etcdServes, options.startTimeoutMs);
   } catch (thrown) {
     await rm(member.dataDir, { recursive: true, force: true });
     throw thrown;
   }
-  return handle(server, member, options);
-}
-
-function walDirOf({ dataDir }: Member, { ownWal = false }: EtcdOptions): string | null {
-  return ownWal ? `${dataDir}-wal` : null;
-}
-
-function handle(server: ServerProcess, member: Member, options: EtcdOptions): Etcd {
   return {
-    name: member.name,
-    peerUrl: `http://127.0.0.1:${member.ports.peer}`,
-    url: `${options.tls === undefined ? 'http' : 'https'}://127.0.0.1:${member.ports.client}`,
-    clientPort: member.ports.client,
-    dataDir: member.dataDir,
-    walDir: walDirOf(member, options),
+    ...member,
     pid: server.pid,
     log: () => server.log,
     stop: async (keepData = false) => {
       await server.stop();
       if (keepData) return;
-      for (const path of [member.dataDir, walDirOf(member, options) ?? ''])
+      for (const path of [member.dataDir, member.walDir ?? ''])
         if (path !== '') await rm(path, { recursive: true, force: true });
     },
     kill: async () => void (await server.stop('SIGKILL')),
-    restart: (args = []) => launch(member, options, args),
+    restart: (more) => launch(member, command, options, more),
   };
 }
 
-function flagsOf(member: Member, options: EtcdOptions): string[] {
-  const { tls } = options;
-  const walDir = walDirOf(member, options);
-  const client = `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${member.ports.client}`;
-  const peer = `http://127.0.0.1:${member.ports.peer}`;
+export function etcdCommand(
+  member: Peer & Pick<Etcd, 'url' | 'dataDir' | 'walDir'>,
+  peers: readonly Peer[],
+  options: EtcdOptions,
+): string[] {
+  const { tls, binary = 'etcd', args = [] } = options;
+  const { url: client, walDir } = member;
   const flags = {
-    name: member.name,
     'data-dir': member.dataDir,
     ...(walDir === null ? {} : { 'wal-dir': walDir }),
     'listen-client-urls': client,
-    'advertise-client-urls': options.advertised?.[member.place] ?? client,
-    'listen-peer-urls': options.openNetwork === undefined ? peer : `http://127.0.0.1:${member.ports.ownPeer}`,
-    'initial-advertise-peer-urls': peer,
-    'initial-cluster': member.cluster,
+    'advertise-client-urls': options.advertised?.[peers.indexOf(member)] ?? client,
     ...(tls === undefined ? {} : { 'cert-file': tls.certFile, 'key-file': tls.keyFile }),
     ...(tls?.caFile === undefined ? {} : { 'trusted-ca-file': tls.caFile, 'client-cert-auth': 'true' }),
   };
-  return [...Object.entries(flags).map(([name, value]) => `--${name}=${value}`), ...(options.args ?? [])];
+  const own = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  return [binary, ...peerFlags(member, peers), ...own, ...args];
 }

@@ -1,7 +1,7 @@
 /** Three real members behind proxies, under load, and the faults of a round. */
 import { kill } from 'node:process';
 import { rm } from 'node:fs/promises';
-import { Cluster, KV, Maintenance } from '../../src/api/methods.ts';
+import { Cluster as Membership, KV, Maintenance } from '../../src/api/methods.ts';
 import { sleep } from '../../src/base/clock.ts';
 import type { Random } from '../../src/base/random.ts';
 import { type Disturbance, PeerProxies } from '../../src/bench/targets/peer-proxies.ts';
@@ -9,7 +9,7 @@ import { Client } from '../../src/client/client.ts';
 import { defaultChannelSettings } from '../../src/client/connect.ts';
 import { parseEndpoint } from '../../src/client/endpoint.ts';
 import type { BenchNode } from './node.ts';
-import { eventually, startNodeCluster } from './node-cluster.ts';
+import { Cluster, eventually, startNodeCluster } from './cluster.ts';
 import { WatchedClients } from './watched-clients.ts';
 
 export const faults = ['kill', 'killAll', 'pause', 'isolate', 'cutOneWay', 'wipe'] as const;
@@ -25,17 +25,16 @@ const args = [
   '--strict-reconfig-check=false', // a member counts as healthy after five seconds only
 ];
 
-export class FaultCluster {
+export class FaultCluster extends Cluster<BenchNode> {
   readonly #random: Random;
   readonly #proxies: PeerProxies;
-  readonly #members: BenchNode[];
   readonly #client: Client;
   readonly clients: WatchedClients;
 
   private constructor(random: Random, proxies: PeerProxies, members: BenchNode[]) {
+    super(members);
     this.#random = random;
     this.#proxies = proxies;
-    this.#members = members;
     this.#client = new Client({
       endpoints: members.map(({ url }) => parseEndpoint(url)),
       channel: { ...defaultChannelSettings, reconnect: { baseMs: 50, maxMs: 200 } },
@@ -73,18 +72,18 @@ export class FaultCluster {
     await this.clients.judgeLast();
   }
 
-  async stop(): Promise<void> {
+  override async close(): Promise<void> {
     await this.#client.close();
-    await Promise.all(this.#members.map((member) => member.stop()));
+    await super.close();
     this.#proxies.close();
   }
 
   log(): string {
-    return this.#members.map((member) => member.log()).join('\n');
+    return this.members.map((member) => member.log()).join('\n');
   }
 
   async #strike(fault: Fault): Promise<void> {
-    const place = this.#random.below(this.#members.length);
+    const place = this.#random.below(this.members.length);
     switch (fault) {
       case 'kill':
         return this.#kill([place]);
@@ -107,20 +106,20 @@ export class FaultCluster {
   }
 
   async #kill(places: readonly number[]): Promise<void> {
-    await Promise.all(places.map((place) => this.#members[place]!.kill()));
+    await Promise.all(places.map((place) => this.members[place]!.kill()));
     if (places.length === 1) await this.#wait();
-    await Promise.all(places.map(async (place) => (this.#members[place] = await this.#members[place]!.restart())));
+    await Promise.all(places.map(async (place) => (this.members[place] = await this.members[place]!.restart())));
   }
 
   async #pause(place: number): Promise<void> {
-    const { pid } = this.#members[place]!;
+    const { pid } = this.members[place]!;
     kill(pid, 'SIGSTOP');
     await this.#wait();
     kill(pid, 'SIGCONT');
   }
 
   async #cut(place: number, direction?: Disturbance['direction']): Promise<void> {
-    const others = [...this.#members.keys()].filter((other) => other !== place);
+    const others = [...this.members.keys()].filter((other) => other !== place);
     this.#proxies.disturb([{ between: [place, others], direction, cut: 'silent' }]);
     await this.#wait();
     this.#proxies.disturb([]);
@@ -128,20 +127,20 @@ export class FaultCluster {
 
   /** Its data are lost, so it is replaced by a new member at the same address. */
   async #wipe(place: number): Promise<void> {
-    const ID = await this.#idOf(place);
-    const member = this.#members[place]!;
+    const ID = await this.memberId(this.members[place]!);
+    const member = this.members[place]!;
     const endpoint = this.#client.endpoints[(place + 1) % 3]!;
-    const { members } = await this.#client.unary(Cluster.MemberList, {}, { endpoint });
+    const { members } = await this.#client.unary(Membership.MemberList, {}, { endpoint });
     const { peerURLs } = members.find((each) => each.ID === ID)!;
     await member.kill();
     await rm(member.dataDir, { recursive: true });
     await eventually('the removal', () =>
-      this.#succeeds(this.#client.unary(Cluster.MemberRemove, { ID }, { endpoint })),
+      this.#succeeds(this.#client.unary(Membership.MemberRemove, { ID }, { endpoint })),
     );
     await eventually('the addition', () =>
-      this.#succeeds(this.#client.unary(Cluster.MemberAdd, { peerURLs }, { endpoint })),
+      this.#succeeds(this.#client.unary(Membership.MemberAdd, { peerURLs }, { endpoint })),
     );
-    this.#members[place] = await member.restart([...member.args, '--initial-cluster-state=existing']);
+    this.members[place] = await member.restart([...member.args, '--initial-cluster-state=existing']);
   }
 
   /** A change that was refused for now, or whose answer is lost, is tried again. */
@@ -150,12 +149,6 @@ export class FaultCluster {
       () => true,
       (error: unknown) => (/not found|already exists/.test(String(error)) ? true : null),
     );
-  }
-
-  async #idOf(place: number): Promise<bigint> {
-    const endpoint = this.#client.endpoints[place]!;
-    const { header } = await this.#client.unary(Maintenance.Status, {}, { endpoint });
-    return header!.member_id;
   }
 
   /** Compacts after most rounds, so that there are snapshots and restarts after compactions too. */

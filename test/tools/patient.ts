@@ -2,26 +2,19 @@
  * A real cluster for tests of advice: etcdctl's lines run as they are printed, and what the comments say is done to the members.
  * Afterwards it has to have every key that it has acknowledged.
  */
-import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeEach, expect } from 'vitest';
 import { Maintenance } from '../../src/api/methods.ts';
 import type { Finding } from '../../src/checks/check.ts';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
-import { Client } from '../../src/client/client.ts';
-import { defaultChannelSettings } from '../../src/client/connect.ts';
-import { parseEndpoint } from '../../src/client/endpoint.ts';
 import { bench } from './bench.ts';
+import { Cluster, settled } from './cluster.ts';
 import { type Etcd, startEtcdCluster } from './etcd.ts';
 import { readHandLine } from './hand-lines.ts';
-import { etcd34, type Release } from './releases.ts';
-
-const execute = promisify(execFile);
+import type { Release } from './releases.ts';
 
 /**
  * One cluster for all tests of a `describe`, which go through one trouble after the other. A failed test leaves nobody knows what:
@@ -30,7 +23,7 @@ const execute = promisify(execFile);
 export function patientOf(admit: () => Promise<Patient>): () => Patient {
   let patient: Patient | null = null;
   const dismiss = async (): Promise<void> => {
-    await patient?.stop();
+    await patient?.close();
     patient = null;
   };
   beforeEach(async () => void (patient ??= await admit()));
@@ -42,61 +35,24 @@ export function patientOf(admit: () => Promise<Patient>): () => Patient {
 /** Late heartbeats of a busy machine are no trouble that a test has made: so nobody stands for election before 3 s. */
 const calm = ['--election-timeout=3000'];
 
-/** Looks again until it is as it should be, for 20 s at most. (`expect.poll` does not know its test when several run.) */
-export async function settled<T>(look: () => Promise<T>, isSettled: (seen: T) => boolean): Promise<T> {
-  const endMs = Date.now() + 20_000;
-  for (;;) {
-    const seen = await look();
-    if (isSettled(seen) || Date.now() > endMs) return seen;
-    await pause(100);
-  }
-}
-
 /** A cluster, the keys that it has acknowledged, and somebody who does what he is told. */
-export class Patient {
-  /** Where its commands run, and leave files. */
-  readonly folder = mkdtempSync(join(tmpdir(), 'qb-patient-'));
-  readonly #release: Release;
-  readonly #members: Map<string, Etcd>;
+export class Patient extends Cluster<Etcd> {
   readonly #acknowledged: string[] = [];
-
-  private constructor(release: Release, members: readonly Etcd[]) {
-    this.#release = release;
-    this.#members = new Map(members.map((member) => [member.name, member]));
-  }
 
   /** With `ownWal`, each member has a `--wal-dir`. */
   static async start(release: Release, args: readonly string[] = [], size = 3, ownWal = false): Promise<Patient> {
-    return new Patient(
-      release,
-      await startEtcdCluster(size, { binary: release.etcd, args: [...calm, ...args], ownWal }),
-    );
-  }
-
-  async stop(): Promise<void> {
-    const members = [...this.#members.values()];
-    await Promise.all(members.map((member) => member.kill()));
-    const folders = members
-      .flatMap(({ dataDir, walDir }) => [dataDir, walDir ?? dataDir])
-      .flatMap((path) => ['', '.away', '.copy', '.snapshot'].map((end) => `${path}${end}`));
-    await Promise.all([this.folder, ...folders].map((path) => rm(path, { recursive: true, force: true })));
-  }
-
-  member(name: string): Etcd {
-    return this.#members.get(name)!;
+    const members = await startEtcdCluster(size, { binary: release.etcd, args: [...calm, ...args], ownWal });
+    return new Patient(members, release);
   }
 
   async restart(name: string, args: readonly string[] = []): Promise<void> {
-    this.#members.set(name, await this.member(name).restart(args));
+    this.replace(await this.member(name).restart(args));
   }
 
   /** The names of the leader and of the others. */
   async roles(): Promise<readonly [leader: string, ...followers: string[]]> {
-    const members = [...this.#members.values()];
-    const status = await this.etcdctl(members.map(({ name }) => name).join(), 'endpoint status');
-    const isLeader = status.split('\n').map((line) => /, (true|false), /.exec(line)?.[1] === 'true');
-    const leader = members[isLeader.indexOf(true)]!.name;
-    return [leader, ...members.flatMap(({ name }) => (name === leader ? [] : [name]))];
+    const [leader, ...followers] = await this.byRole();
+    return [leader.name, ...followers.map(({ name }) => name)];
   }
 
   /** `names` may be several, with commas. */
@@ -159,7 +115,7 @@ export class Patient {
   /** It takes writes, and every member has all keys that were acknowledged. */
   async expectKeys(): Promise<void> {
     await this.put('after', 'x');
-    for (const name of this.#members.keys()) {
+    for (const { name } of this.members) {
       const keys = (await this.etcdctl(name, "get --prefix --keys-only ''")).split('\n');
       expect(this.#acknowledged.filter((key) => !keys.includes(key))).toEqual([]);
     }
@@ -187,16 +143,10 @@ export class Patient {
    * commands time out. One that has timed out may have worked.
    */
   async #shell(command: string, input = ''): Promise<string> {
-    const path = this.#release === etcd34 ? '' : `${dirname(this.#release.etcdctl)}:`;
-    const env = { ...process.env, ETCDCTL_API: '3', PATH: `${path}${process.env['PATH']}` };
     let hasTimedOut = false;
     for (let left = 10; ; left--) {
-      const running = execute('sh', ['-c', command], { env, cwd: this.folder });
-      // A command that reads no input may have exited already.
-      running.child.stdin!.on('error', () => null).end(input);
       try {
-        const { stdout } = await running;
-        return stdout;
+        return await this.execute('sh', ['-c', command], input);
       } catch (thrown) {
         const words = String(thrown);
         if (hasTimedOut && /already exists|member not found/.test(words)) return '';
@@ -222,10 +172,8 @@ export class Patient {
 
   /** Raises the alarm CORRUPT, as etcd's own check does every few hours, and names a member or 0. */
   async accuse(memberId: string): Promise<void> {
-    const endpoints = [parseEndpoint(this.member('infra0').url)];
-    const client = new Client({ endpoints, channel: defaultChannelSettings, user: null, timeoutMs: 10_000 });
-    await client.unary(Maintenance.Alarm, { action: 1, memberID: BigInt(`0x${memberId}`), alarm: 2 });
-    await client.close();
+    const alarm = { action: 1, memberID: BigInt(`0x${memberId}`), alarm: 2 } as const;
+    await this.call((client) => client.unary(Maintenance.Alarm, alarm), [this.member('infra0').url], 10_000);
     await expect(this.put('refused', 'x')).rejects.toThrow('corrupt cluster');
   }
 }

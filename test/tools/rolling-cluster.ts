@@ -2,12 +2,9 @@
  * Three real etcds whose programs, flags and addresses change while their data stays. Nothing here asks for /health, which leaves a
  * request of API v2 in the log of 3.4.
  */
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { Cluster, eventually, initialCluster, planPeers } from './cluster.ts';
+import { etcdCommand } from './etcd.ts';
 import { freePort } from './ports.ts';
 import type { Release } from './releases.ts';
 import { ServerProcess } from './server-process.ts';
@@ -16,46 +13,28 @@ export interface RollingMember {
   readonly name: string;
   readonly url: string;
   readonly dataDir: string;
+  readonly walDir: null;
   peerUrl: string;
   release: Release;
   /** Null before the first start. */
   server: ServerProcess | null;
+  kill(): Promise<void>;
 }
 
-const patienceMs = 60_000;
-
-/** Tries until `attempt` does not throw. */
-export async function eventually<T>(attempt: () => Promise<T>): Promise<T> {
-  for (const endMs = Date.now() + patienceMs; ; await pause(100)) {
-    try {
-      return await attempt();
-    } catch (thrown) {
-      if (Date.now() > endMs) throw thrown;
-    }
-  }
-}
-
-export class RollingCluster {
-  /** Has the data directories, and room for other files. */
-  readonly folder: string;
-  readonly members: readonly RollingMember[];
+export class RollingCluster extends Cluster<RollingMember> {
   /** `NAME:PASSWORD` for etcdctl, once users are on. */
   user: string | null = null;
 
-  private constructor(folder: string, members: readonly RollingMember[]) {
-    this.folder = folder;
-    this.members = members;
-  }
-
   /** infra1 to infra3, of which none runs yet. */
   static async plan(release: Release): Promise<RollingCluster> {
-    const folder = await mkdtemp(join(tmpdir(), 'qb-rolling-'));
-    const members: RollingMember[] = [];
-    for (const name of ['infra1', 'infra2', 'infra3']) {
-      const [url, peerUrl] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
-      members.push({ name, url, peerUrl, dataDir: join(folder, name), release, server: null });
+    const cluster = new RollingCluster([]);
+    for (const [i, { peerUrl }] of (await planPeers(3)).entries()) {
+      const [name, url] = [`infra${i + 1}`, `http://127.0.0.1:${await freePort()}`];
+      const dataDir = join(cluster.folder, name);
+      const kill = (): Promise<void> => cluster.stop(cluster.member(name), 'SIGKILL');
+      cluster.members.push({ name, url, peerUrl, dataDir, walDir: null, release, server: null, kill });
     }
-    return new RollingCluster(folder, members);
+    return cluster;
   }
 
   static async start(release: Release, args: readonly string[] = []): Promise<RollingCluster> {
@@ -64,33 +43,16 @@ export class RollingCluster {
     return cluster;
   }
 
-  get endpoints(): string {
-    return this.members.map(({ url }) => url).join();
-  }
-
-  member(name: string): RollingMember {
-    return this.members.find((each) => each.name === name)!;
-  }
-
   initialCluster(members = this.members): string {
-    return members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+    return initialCluster(members);
   }
 
   /** Resolves when it serves. Rejects with its log if it ends before. `args` are for this start only. */
   async start(member: RollingMember, release = member.release, args: readonly string[] = []): Promise<void> {
-    const flags = Object.entries({
-      name: member.name,
-      'data-dir': member.dataDir,
-      'listen-client-urls': member.url,
-      'advertise-client-urls': member.url,
-      'listen-peer-urls': member.peerUrl,
-      'initial-advertise-peer-urls': member.peerUrl,
-      'initial-cluster': this.initialCluster(),
-      'strict-reconfig-check': false, // or each change of the members waits for 5 s
-    }).map(([name, value]) => `--${name}=${value}`);
-    const server = new ServerProcess([release.etcd, ...flags, ...args]);
+    const flags = ['--strict-reconfig-check=false', ...args]; // or each membership change waits for 5 s
+    const server = new ServerProcess(etcdCommand(member, this.members, { binary: release.etcd, args: flags }));
     Object.assign(member, { server, release });
-    await server.ready(/serving (insecure )?client (requests|traffic)/, patienceMs);
+    await server.ready(/serving (insecure )?client (requests|traffic)/, 60_000);
   }
 
   async startAll(release?: Release, args: readonly string[] = []): Promise<void> {
@@ -131,27 +93,10 @@ export class RollingCluster {
     return Object.fromEntries(this.members.map(({ name, dataDir }) => [name, dataDir]));
   }
 
-  async remove(): Promise<void> {
-    await Promise.all(this.members.map((member) => this.stop(member, 'SIGKILL')));
-    await rm(this.folder, { recursive: true, force: true });
-  }
-
-  leader(): Promise<RollingMember> {
-    return eventually(async () => {
-      const lines = (await this.etcdctl(['endpoint', 'status'], this.endpoints)).split('\n');
-      const leader = this.members.find(({ url }) => lines.some((line) => new RegExp(`^${url},.*B, true,`).test(line)));
-      if (leader === undefined) throw new Error(`no leader: ${lines.join('\n')}`);
-      return leader;
-    });
-  }
-
   /** Debian's etcdctl, once. Default: at the first member. */
-  async etcdctl(words: readonly string[], endpoints = this.members[0]!.url, input = ''): Promise<string> {
+  etcdctl(words: readonly string[], endpoints = this.members[0]!.url, input = ''): Promise<string> {
     const user = this.user === null ? [] : [`--user=${this.user}`];
-    const env = { ...process.env, ETCDCTL_API: '3' };
-    const running = promisify(execFile)('etcdctl', [`--endpoints=${endpoints}`, ...user, ...words], { env });
-    if (input !== '') running.child.stdin!.end(input);
-    return (await running).stdout;
+    return this.execute('etcdctl', [`--endpoints=${endpoints}`, ...user, ...words], input);
   }
 
   /** In hexadecimal. */

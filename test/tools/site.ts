@@ -1,49 +1,30 @@
 /** A cluster that is restored as `bench fix restore` prints it, to the letter. */
-import { execFile } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { expect, vi } from 'vitest';
 import { bench, benchFunction, start } from './bench.ts';
+import { Cluster } from './cluster.ts';
 import { type Etcd, type EtcdOptions, startEtcdCluster } from './etcd.ts';
-import { etcd34, type Programs } from './releases.ts';
+import type { Programs } from './releases.ts';
 import { RestoreSteps } from './restore-steps.ts';
 
 /** The keys that `save` puts. */
 export const saved: readonly string[] = Array.from({ length: 6 }, (_, i) => `saved-${i}`);
 
 /** A cluster of one release, with that release's tools in the PATH, and a folder for snapshots. */
-export class Site {
-  readonly folder = mkdtempSync(join(tmpdir(), 'qb-restore-'));
-  readonly members: Map<string, Etcd>;
-  readonly #release: Programs;
-
-  private constructor(release: Programs, members: readonly Etcd[]) {
-    this.#release = release;
-    this.members = new Map(members.map((member) => [member.name, member]));
-  }
-
+export class Site extends Cluster<Etcd> {
   static async start(release: Programs, size = 3, options: EtcdOptions = {}): Promise<Site> {
-    return new Site(release, await startEtcdCluster(size, { binary: release.etcd, ...options }));
-  }
-
-  async end(): Promise<void> {
-    await Promise.all([...this.members.values()].map((member) => member.stop()));
-    rmSync(this.folder, { recursive: true });
+    return new Site(await startEtcdCluster(size, { binary: release.etcd, ...options }), release);
   }
 
   get first(): Etcd {
-    return this.members.get('infra0')!;
+    return this.member('infra0');
   }
 
   /** With the release's own tools and `bench` in the PATH. */
-  async shell(script: string): Promise<string> {
-    const { etcd, etcdctl } = this.#release;
-    const tools = this.#release === etcd34 ? '' : `${dirname(etcd)}:${dirname(etcdctl)}:`;
-    const env = { ...process.env, ETCDCTL_API: '3', PATH: `${tools}${process.env['PATH']}` };
-    return (await promisify(execFile)('sh', ['-c', `${benchFunction}\n${script}`], { env, cwd: this.folder })).stdout;
+  shell(script: string): Promise<string> {
+    return this.execute('sh', ['-c', `${benchFunction}\n${script}`]);
   }
 
   /** etcd changes the members only while all have been connected for 5 s. */
@@ -73,12 +54,12 @@ export class Site {
   /** Stops all members, runs the printed steps for each member of the new cluster, and starts those. Returns their names. */
   async follow(printed: string): Promise<readonly string[]> {
     const steps = new RestoreSteps(printed);
-    await Promise.all([...this.members.values()].map((member) => member.stop(true)));
+    await Promise.all(this.members.map((member) => member.stop(true)));
     const [, file] = /^(.*) is intact: /m.exec(printed) ?? [];
     if (file === undefined) await this.shell(steps.forcedSnapshot.replace('--user=root', '--user=root:secret'));
     else if (dirname(file) !== this.folder) copyFileSync(file, join(this.folder, basename(file)));
     for (const name of steps.members) {
-      const { dataDir, walDir } = this.members.get(name)!;
+      const { dataDir, walDir } = this.member(name);
       const hasData = existsSync(dataDir);
       await this.shell(steps.restoreOf(name));
       const usual = `${steps.places.replace('/var/lib/etcd', dataDir)}\n`;
@@ -99,17 +80,17 @@ export class Site {
     replacing.child.stdout!.on('data', (chunk: Buffer) => (shown += chunk.toString()));
     const names = words.flatMap((word) => /^(\w+)=/.exec(word)?.[1] ?? []);
     for (const [i, name] of names.entries()) {
-      await this.members.get(name)!.stop();
+      await this.member(name).stop();
       await vi.waitUntil(() => shown.split(/^\d\. added/m).length > i + 1, { interval: 20, timeout: 60_000 });
       const [, list] = new RegExp(`on ${name}:\\n.*(--initial-cluster=\\S+)`).exec(shown) ?? expect.fail(shown);
-      this.members.set(name, await this.members.get(name)!.restart(['--initial-cluster-state=existing', list!]));
+      this.replace(await this.member(name).restart(['--initial-cluster-state=existing', list!]));
     }
     expect(await replacing.ended).toMatchObject({ code: 0, stderr: '' });
   }
 
-  async restart(names: readonly string[] = [...this.members.keys()]): Promise<void> {
-    const again = await Promise.all(names.map((name) => this.members.get(name)!.restart()));
-    for (const member of again) this.members.set(member.name, member);
+  async restart(names: readonly string[] = this.members.map(({ name }) => name)): Promise<void> {
+    const again = await Promise.all(names.map((name) => this.member(name).restart()));
+    for (const member of again) this.replace(member);
   }
 
   async keys(options = ''): Promise<readonly string[]> {

@@ -5,13 +5,14 @@
  *   const dataDirs = await cluster.stopAll();
  *   await cluster.startAll();
  *   await fault.mend(cluster);            // runs `fault.mended` now
- *   await cluster.remove();
+ *   await cluster.close();
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { eventually } from './cluster.ts';
 import { freePort } from './ports.ts';
 import { etcd34, etcd35, etcd35Late, etcd36Late, etcd37, type Release } from './releases.ts';
-import { eventually, RollingCluster } from './rolling-cluster.ts';
+import { RollingCluster } from './rolling-cluster.ts';
 
 export interface UpgradeFault {
   /** In the table of docs/upgrade.md. */

@@ -11,6 +11,7 @@ import type { ChannelSettings, TransportName } from '../../../src/client/channel
 import { Client, leaderEndpoint } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { discard } from '../../tools/cluster.ts';
 import { startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
 import { bench, resultsFolder } from '../../tools/bench.ts';
 
@@ -52,7 +53,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await client.close();
-  await Promise.all(members.map((member) => member.stop()));
+  await discard(members);
 });
 
 async function leader(): Promise<number> {

@@ -9,9 +9,10 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bench, judged, main, onlyRun, resultsFolder, serversBelow } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
+import { eventually } from '../../tools/cluster.ts';
 import { rehearse, type RehearsalPlan, stagesDone, startRehearsal } from '../../tools/rehearsal.ts';
 import { etcd35, etcd35Late, etcd36, etcd36Late } from '../../tools/releases.ts';
-import { eventually, type RollingCluster } from '../../tools/rolling-cluster.ts';
+import type { RollingCluster } from '../../tools/rolling-cluster.ts';
 import { promotedLearners, upgradeFaults, usersOf34 } from '../../tools/upgrade-faults.ts';
 
 const noNetwork = ['--map-root-user', '--net'];
@@ -51,9 +52,9 @@ it('any workload gets an upgrade, watchers and leases, and lasts as long as that
 it('copies run at addresses and names of other machines, with TLS and users', { timeout: wholeMs }, async () => {
   const [folder, out] = [await newFolder(), await newFolder()];
   const cluster = await usersOf34.make();
-  onTestFinished(() => cluster.remove());
+  onTestFinished(() => cluster.close());
   await cluster.etcdctl(['snapshot', 'save', join(folder, 'db')]);
-  await cluster.remove();
+  await cluster.close();
   const urls = { a: 'https://192.0.2.5:2380', b: 'https://etcd-b.test:2380', c: 'https://etcd-c.test:2380' };
   const all = `--initial-cluster=${Object.entries(urls)
     .map((pair) => pair.join('='))
@@ -101,7 +102,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     await eventually(() => cluster.etcdctl(['put', 'later', 'value']));
     await cluster.stopAll();
   }, wholeMs);
-  afterAll(() => cluster.remove());
+  afterAll(() => cluster.close());
 
   async function contentOf(directory: string): Promise<string> {
     const hash = createHash('sha256');
@@ -201,7 +202,7 @@ if (isFullRun)
   describe.each(upgradeFaults)('$name', (fault) => {
     it('is found, and is gone after its way out', { timeout: wholeMs }, async () => {
       const [cluster, out] = [await fault.make(), await newFolder()];
-      onTestFinished(() => cluster.remove());
+      onTestFinished(() => cluster.close());
       const found = await rehearse({ from: fault.from, to: fault.to, data: await cluster.stopAll(), out });
       expect(found).toMatchObject({ verdict: 'FAIL', causes: [{ id: causes[fault.row - 1] }] });
       await cluster.startAll();

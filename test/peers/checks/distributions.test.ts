@@ -11,6 +11,7 @@ import { failFast } from '../../../src/base/shell-line.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, type Ended, start } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { startEtcdCluster } from '../../tools/etcd.ts';
 import { Patient, patientOf } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
@@ -116,7 +117,7 @@ it('is known without a key by the issuer of its certificates', async () => {
     expect(text).toContain('if it is RKE2, vendor procedure: follow');
     expect(text).not.toMatch(plainSteps);
   } finally {
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
     await rm(folder, { recursive: true });
   }
 });

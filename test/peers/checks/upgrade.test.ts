@@ -4,8 +4,8 @@ import { rm } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LogStoryReader } from '../../../src/logs/story.ts';
+import { discard, settled } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
-import { settled } from '../../tools/patient.ts';
 import { etcd35, etcd36 } from '../../tools/releases.ts';
 import { toldOf } from '../../tools/told.ts';
 
@@ -15,7 +15,7 @@ let members: Etcd[] = [];
 beforeAll(async () => {
   members = await startEtcdCluster(3, { binary: etcd35.etcd });
 });
-afterAll(() => Promise.all(members.map((member) => member.stop())));
+afterAll(() => discard(members));
 
 /** etcd refuses changes of its members for some seconds after each. */
 async function etcdctl(...words: readonly string[]): Promise<string> {

@@ -13,6 +13,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 async function check(...args: readonly string[]): Promise<CheckVerdict> {
@@ -40,7 +41,7 @@ describe('three members of etcd', () => {
   });
   afterAll(async () => {
     await client.close();
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
   });
 
   const checkAs = (name: string, ...args: readonly string[]): Promise<CheckVerdict> =>
@@ -117,7 +118,7 @@ it('a certificate is for servers only, and has a name that Go does not look for'
       'HTTP API does not work on infra0, infra1 and infra2: its certificate allows only server authentication',
     );
   } finally {
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
     await rm(folder, { recursive: true });
   }
 });

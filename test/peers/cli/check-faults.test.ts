@@ -21,7 +21,7 @@ import { cpuQuotaOf } from '../../../src/metrics/cpu-quota.ts';
 import { bench } from '../../tools/bench.ts';
 import { mountDisks } from '../../tools/disks.ts';
 import { freePort } from '../../tools/ports.ts';
-import { startNodeCluster } from '../../tools/node-cluster.ts';
+import { startNodeCluster } from '../../tools/cluster.ts';
 import { startPrometheusWith } from '../../tools/prometheus.ts';
 
 /** What does not pass, by its id, with what was seen. A busy machine holds some findings back, and says so there. */

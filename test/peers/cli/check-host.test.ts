@@ -9,6 +9,7 @@ import { defaultTls } from '../../../src/client/tls.ts';
 import { gatherCluster } from '../../../src/collect/gather-cluster.ts';
 import { type Host, localHost } from '../../../src/collect/host.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { startEtcdCluster } from '../../tools/etcd.ts';
 
 it.each(['plain text', 'TLS'])('opens no connection of its own, in %s', async (kind) => {
@@ -21,7 +22,7 @@ it.each(['plain text', 'TLS'])('opens no connection of its own, in %s', async (k
   const tls = kind === 'TLS' ? { ...defaultTls, caPem: ca.certPem } : null;
   const etcds = await startEtcdCluster(3, kind === 'TLS' ? { tls: files } : {});
   onTestFinished(async () => {
-    await Promise.all(etcds.map((etcd) => etcd.kill().then(() => etcd.stop())));
+    await discard(etcds);
   });
 
   const dialed: number[] = [];

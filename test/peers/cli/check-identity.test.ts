@@ -11,6 +11,7 @@ import { memberState } from '../../../src/checks/state/member-state.ts';
 import { parseEndpoints } from '../../../src/client/endpoint.ts';
 import { defaultTls } from '../../../src/client/tls.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { GrpcRecorder } from '../../tools/grpc-recorder.ts';
 import { type Connection, TcpProxy } from '../../tools/tcp-proxy.ts';
@@ -48,7 +49,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   for (const each of [...doors, balancer]) each.close();
-  await Promise.all(members.map((member) => member.stop()));
+  await discard(members);
 });
 
 /** Closes connections that do not begin with HTTP/2, like a client port without metrics. */
@@ -110,7 +111,7 @@ describe('members that all have the same URL of localhost', () => {
   });
   afterAll(async () => {
     door.close();
-    await Promise.all(local.map((member) => member.stop()));
+    await discard(local);
   });
 
   it('are up, if all are named', async () => {

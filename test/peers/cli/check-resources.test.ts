@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -23,7 +24,7 @@ let members: readonly Etcd[] = [];
 beforeAll(async () => {
   members = await startEtcdCluster(3);
 });
-afterAll(() => Promise.all(members.map((member) => member.kill().then(() => member.stop()))));
+afterAll(() => discard(members));
 
 async function check(): Promise<CheckVerdict> {
   return JSON.parse((await bench('check', '--json', '--endpoints', members[0]!.url)).stdout) as CheckVerdict;

@@ -17,9 +17,9 @@ import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import type { User } from '../../../src/client/token-source.ts';
 import { bench } from '../../tools/bench.ts';
 import { cases } from '../../tools/cases.ts';
+import { settled } from '../../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { freePort } from '../../tools/ports.ts';
-import { settled } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
 import { type Connection, TcpProxy } from '../../tools/tcp-proxy.ts';
 

@@ -15,6 +15,7 @@ import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { defaultTls } from '../../../src/client/tls.ts';
 import { bench, linesOf, start, type Started } from '../../tools/bench.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 const megabyte = 'x'.repeat(1_000_000);
@@ -50,7 +51,7 @@ describe('three members of etcd', () => {
   beforeAll(async () => {
     members = await startEtcdCluster(3, { args: ['--quota-backend-bytes=8000000'] });
   });
-  afterAll(() => Promise.all(members.map((member) => member.stop())));
+  afterAll(() => discard(members));
 
   it('are healthy, in one line', async () => {
     const { stdout, stderr, code } = await bench('check', '--endpoints', members[0]!.url);

@@ -7,6 +7,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
+import { discard } from '../../tools/cluster.ts';
 import { startEtcdCluster } from '../../tools/etcd.ts';
 import { etcd36 } from '../../tools/releases.ts';
 
@@ -21,7 +22,7 @@ it('does not defragment a follower that lags', async () => {
   const client = new Client({ endpoints, channel: defaultChannelSettings, user: null, timeoutMs: 20_000 });
   onTestFinished(async () => {
     await client.close();
-    await Promise.all(members.map((member) => member.kill().then(() => member.stop())));
+    await discard(members);
     proxies.close();
   });
   const statuses = () => Promise.all(endpoints.map((endpoint) => client.unary(Maintenance.Status, {}, { endpoint })));

@@ -12,7 +12,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, type Ended, start, type Started } from '../../tools/bench.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
-import { leaderOf, startNodeCluster } from '../../tools/node-cluster.ts';
+import { discard, leaderOf, startNodeCluster } from '../../tools/cluster.ts';
 
 const value = new Uint8Array(100_000).fill(120);
 
@@ -41,7 +41,7 @@ async function withCluster(
     await use(members, client);
   } finally {
     await client.close();
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
   }
 }
 
@@ -196,7 +196,7 @@ it('replaces the leader of a cluster of bench node beside a writer, and goes on 
   } finally {
     rmSync(folder, { recursive: true });
     await client.close();
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
   }
 });
 

@@ -8,6 +8,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 let members: Etcd[];
@@ -19,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await client.close();
-  await Promise.all(members.map((member) => member.stop()));
+  await discard(members);
 });
 
 async function check(...args: readonly string[]): Promise<CheckVerdict> {

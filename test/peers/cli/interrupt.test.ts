@@ -15,6 +15,7 @@ import { createRandom } from '../../../src/base/random.ts';
 import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { discard } from '../../tools/cluster.ts';
 import { resumeAndDrain, startEtcd, startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
 import { linesOf, start, type Ended, type Started } from '../../tools/bench.ts';
 
@@ -219,7 +220,7 @@ describe('a cluster that loses a member', () => {
       expect((await rest.unary(KV.Range, range)).count).toBe(0);
     } finally {
       await rest.close();
-      await Promise.all(members.map((member) => member.stop()));
+      await discard(members);
     }
   });
 });

@@ -13,8 +13,8 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, type Ended, start } from '../../tools/bench.ts';
+import { settled } from '../../tools/cluster.ts';
 import type { Etcd } from '../../tools/etcd.ts';
-import { settled } from '../../tools/patient.ts';
 import { etcd35, etcd37 } from '../../tools/releases.ts';
 import { restoring, Site } from '../../tools/site.ts';
 
@@ -73,8 +73,8 @@ async function withLostDisks(
   const args = ['--election-timeout=3000', '--bcrypt-cost=4'];
   const site = await Site.start(release, 3, { args, startTimeoutMs: 90_000 });
   try {
-    const members = [...site.members.values()];
-    const keeper = site.members.get(kept)!;
+    const members = [...site.members];
+    const keeper = site.member(kept);
     const others = members.filter((member) => member !== keeper);
     await put(members[0]!, old);
     const login = ['user add root:secret', 'user grant-role root root', 'auth enable'];
@@ -84,13 +84,13 @@ async function withLostDisks(
     // Only one of the two campaigns. After a split vote their term would be higher than the keeper's, which then never catches up.
     const patient = ['--election-timeout=6000', '--initial-election-tick-advance=false'];
     for (const again of await Promise.all(others.map((member, i) => member.restart(i === 0 ? [] : patient))))
-      site.members.set(again.name, again);
+      site.replace(again);
     const urls = members.map(({ url }) => url).join();
     const access = ['--endpoints', urls, ...(users ? ['--user', 'root:secret'] : [])];
-    const back = async (): Promise<void> => void site.members.set(keeper.name, await keeper.restart());
+    const back = async (): Promise<void> => site.replace(await keeper.restart());
     await use({ site, keeper, others, access }, back);
   } finally {
-    await site.end();
+    await site.close();
   }
 }
 
@@ -149,7 +149,7 @@ describe.concurrent('the only member with the data is kept', () => {
 it('a member that answers is saved before it is replaced', async () => {
   const site = await Site.start(etcd35, 3, { args: ['--election-timeout=3000'] });
   try {
-    const [infra0, , infra2] = [...site.members.values()];
+    const [infra0, , infra2] = [...site.members];
     await put(infra0!, old);
     const running = start(['fix', 'replace', infra2!.name, '--endpoints', infra0!.url, '--yes'], { cwd: site.folder });
     let shown = '';
@@ -161,6 +161,6 @@ it('a member that answers is saved before it is replaced', async () => {
     const { stdout } = await bench('check', '--backup', file!, '--contents', '--json');
     expect((JSON.parse(stdout) as CheckVerdict).contents?.prefixes[0]?.keys).toBe(old.length);
   } finally {
-    await site.end();
+    await site.close();
   }
 });

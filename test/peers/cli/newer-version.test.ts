@@ -19,7 +19,7 @@ it.concurrent('checks a cluster, its files and its data directories, and changes
   const check = async (words: string): Promise<string> =>
     expectOneNote(await site.shell(`bench check ${words} || true`));
   try {
-    const members = [...site.members.values()];
+    const members = [...site.members];
     const snapshot = await site.save();
     writeFileSync(join(site.folder, 'etcd.log'), site.first.log());
     await site.etcdctl('endpoint status --cluster --write-out=table >status.txt');
@@ -48,7 +48,7 @@ it.concurrent('checks a cluster, its files and its data directories, and changes
     const directories = members.map(({ dataDir }) => `--backup ${dataDir}`).join(' ');
     expect(await check(directories)).toMatch(/^PASS start infra\d .*, infra\d .* and infra\d .* as they are/);
   } finally {
-    await site.end();
+    await site.close();
   }
 });
 

@@ -35,9 +35,9 @@ async function withCluster(
     await use(site, client);
   } finally {
     await client.close();
-    await Promise.all([...site.members.values()].map((member) => member.kill()));
-    for (const name of site.members.keys()) spawnSync('umount', [join(site.folder, name)]);
-    await site.end();
+    await Promise.all(site.members.map((member) => member.kill()));
+    for (const { name } of site.members) spawnSync('umount', [join(site.folder, name)]);
+    await site.close();
   }
 }
 
@@ -54,14 +54,14 @@ async function fill(client: Client, keys: number): Promise<void> {
 
 /** Moves each member to a tmpfs that has `freeBytes` left. Returns a function that changes that. */
 async function confine(site: Site, freeBytes: number): Promise<(freeBytes: number) => void> {
-  const members = [...site.members.values()];
+  const members = [...site.members];
   await Promise.all(members.map((member) => member.stop(true)));
   const moved = members.map(async (member) => {
     const mount = join(site.folder, member.name);
     mkdirSync(mount);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=512m,mode=700', 'tmpfs', mount]);
     cpSync(member.dataDir, mount, { recursive: true });
-    site.members.set(member.name, await member.restart([`--data-dir=${mount}`]));
+    site.replace(await member.restart([`--data-dir=${mount}`]));
   });
   await Promise.all(moved);
   const leave = (bytes: number): void => {
@@ -96,7 +96,7 @@ let deletions = 0;
 async function respondingMembers(site: Site): Promise<number> {
   await site.etcdctl(`del /reports/${deletions++ % 100}`);
   await sleep(1_000);
-  const reads = [...site.members.values()].map(({ url }) =>
+  const reads = site.members.map(({ url }) =>
     site.shell(`etcdctl --endpoints=${url} --command-timeout=5s get --consistency=s x`),
   );
   return (await Promise.allSettled(reads)).filter(({ status }) => status === 'fulfilled').length;
@@ -172,7 +172,7 @@ describe.skipIf(refusal !== '').concurrent(`a full disk that bench cannot see ${
       };
       // The test reaches the cluster at this member, and the leader is defragmented last.
       const { header } = await client.unary(Maintenance.Status, {});
-      for (const { url } of site.members.values())
+      for (const { url } of site.members)
         await site.shell(`etcdctl --endpoints=${url} move-leader ${header!.member_id.toString(16)} || true`);
       expect(oneLine(await repair())).toMatch(/df -h DATA-DIR .* restart that member/);
       expect(await respondingMembers(site)).toBe(2);

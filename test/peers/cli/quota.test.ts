@@ -14,6 +14,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, linesOf, resultsFolder, start, type Started } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 
@@ -38,7 +39,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await client.close();
-  await Promise.all(members.map((member) => member.kill().then(() => member.stop())));
+  await discard(members);
   await out.remove();
 });
 

@@ -5,7 +5,8 @@
  */
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { Patient, patientOf, settled } from '../../tools/patient.ts';
+import { settled } from '../../tools/cluster.ts';
+import { Patient, patientOf } from '../../tools/patient.ts';
 import { etcd34, etcd35, type Release } from '../../tools/releases.ts';
 
 /** Four clusters at once, because most of the time is waiting. */

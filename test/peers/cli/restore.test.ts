@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, start } from '../../tools/bench.ts';
 import { cases } from '../../tools/cases.ts';
-import { settled } from '../../tools/patient.ts';
+import { settled } from '../../tools/cluster.ts';
 import { etcd34, etcd35, etcd36, etcd37 } from '../../tools/releases.ts';
 import { RestoreSteps } from '../../tools/restore-steps.ts';
 import { restoring, saved, Site } from '../../tools/site.ts';
@@ -20,7 +20,7 @@ async function withSite(site: Site, use: (site: Site) => Promise<void>): Promise
   try {
     await use(site);
   } finally {
-    await site.end();
+    await site.close();
   }
 }
 
@@ -50,12 +50,12 @@ describe.concurrent('what is printed for a restore', () => {
 
   it('asks who the members are that a snapshot of 3.5.1 does not know, and brings back their users too', async () => {
     await withSite(await Site.start(etcd35), async (site) => {
-      const { name, peerUrl, dataDir } = site.members.get('infra2')!;
+      const { name, peerUrl, dataDir } = site.member('infra2');
       const [, id] = new RegExp(`^(\\w+), started, ${name},`, 'm').exec(await site.etcdctl('member list'))!;
       await site.patiently(`member remove ${id}`);
-      await site.members.get(name)!.stop();
+      await site.member(name).stop();
       await site.patiently(`member add ${name} --learner --peer-urls=${peerUrl}`);
-      site.members.set(name, await site.members.get(name)!.restart(['--initial-cluster-state=existing']));
+      site.replace(await site.member(name).restart(['--initial-cluster-state=existing']));
       const [, added] = new RegExp(`^(\\w+), started, ${name},`, 'm').exec(await site.etcdctl('member list'))!;
       await site.patiently(`member promote ${added}`);
       const file = await site.save(root);
@@ -126,7 +126,7 @@ describe.concurrent('after a lost quorum', () => {
       const args = ['--backend-batch-interval=1h', '--bcrypt-cost=4'];
       await withSite(await Site.start(release, 3, { ownWal, args }), async (site) => {
         await site.save(user);
-        const [survivor, second, third] = [...site.members.values()];
+        const [survivor, second, third] = [...site.members];
         const before = await revisionOf(site, user);
         await survivor!.kill();
         const elsewhere = `etcdctl --endpoints=${second!.url} --command-timeout=20s ${user}`;
@@ -159,12 +159,12 @@ describe.concurrent('after a lost quorum', () => {
 
   it('the steps of bench check lead to a cluster without the lost voter and the learner', async () => {
     await withSite(await Site.start(etcd35), async (site) => {
-      const [survivor, lost, learner] = [...site.members.values()];
+      const [survivor, lost, learner] = [...site.members];
       const [, id] = new RegExp(`^(\\w+), started, ${learner!.name},`, 'm').exec(await site.etcdctl('member list'))!;
       await site.patiently(`member remove ${id}`);
       await learner!.stop();
       await site.patiently(`member add ${learner!.name} --learner --peer-urls=${learner!.peerUrl}`);
-      site.members.set(learner!.name, await learner!.restart(['--initial-cluster-state=existing']));
+      site.replace(await learner!.restart(['--initial-cluster-state=existing']));
       await site.save();
       await lost!.kill();
       const commandsOf = async (): Promise<readonly string[]> => {

@@ -12,6 +12,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, linesOf, start } from '../../tools/bench.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 const patient = { timeout: 60_000, interval: 100 };
@@ -31,7 +32,7 @@ afterEach(async () => {
 });
 afterAll(async () => {
   await client.close();
-  await Promise.all(members.map((member) => member.stop()));
+  await discard(members);
 });
 
 /** Each sync of the member takes 700 ms longer. */

@@ -15,7 +15,8 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench } from '../../tools/bench.ts';
 import { cases } from '../../tools/cases.ts';
-import { Patient, patientOf, settled } from '../../tools/patient.ts';
+import { settled } from '../../tools/cluster.ts';
+import { Patient, patientOf } from '../../tools/patient.ts';
 import { etcd34, etcd35, etcd36, etcd37, type Release } from '../../tools/releases.ts';
 import { ServerProcess } from '../../tools/server-process.ts';
 

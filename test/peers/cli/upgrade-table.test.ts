@@ -10,10 +10,10 @@ import type { Finding } from '../../../src/checks/check.ts';
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
-import { settled } from '../../tools/patient.ts';
+import { eventually, settled } from '../../tools/cluster.ts';
 import { rehearse, type Rehearsed } from '../../tools/rehearsal.ts';
 import { etcd35Late, etcd36Late, etcd37, type Release } from '../../tools/releases.ts';
-import { eventually, type RollingCluster } from '../../tools/rolling-cluster.ts';
+import type { RollingCluster } from '../../tools/rolling-cluster.ts';
 import {
   addUserMidway,
   formerMembers,
@@ -133,7 +133,7 @@ async function expectWhole(cluster: RollingCluster, expect: ExpectStatic): Promi
 describe('what breaks an upgrade', { concurrent: !isFullRun }, () => {
   it.for(rows)('row $row, $name', { timeout }, async (fault, { expect, onTestFinished }) => {
     const cluster = await fault.make();
-    onTestFinished(() => cluster.remove());
+    onTestFinished(() => cluster.close());
     const to = fault.to.version;
 
     // On a busy machine a member may answer too late for one look.
@@ -162,7 +162,7 @@ describe('what breaks an upgrade', { concurrent: !isFullRun }, () => {
   if (isFullRun)
     it('row 3, when 3.6 runs already', { timeout }, async ({ expect, onTestFinished }) => {
       const cluster = await movedPeers.make();
-      onTestFinished(() => cluster.remove());
+      onTestFinished(() => cluster.close());
       await cluster.roll(etcd36Late);
 
       const before = await look(cluster, '3.7');
@@ -177,7 +177,7 @@ describe('what breaks an upgrade', { concurrent: !isFullRun }, () => {
   if (isFullRun)
     it(`row 7, ${usersOf34.name}`, { timeout }, async ({ expect, onTestFinished }) => {
       const cluster = await usersOf34.make();
-      onTestFinished(() => cluster.remove());
+      onTestFinished(() => cluster.close());
       const finding = findingIn(await look(cluster, '3.5'), 'upgrade-users');
       expect(finding).toMatchObject({ status: 'warn', trouble: 'lost-passwords' });
       expect(await rehearseOn(cluster, etcd35Late)).toMatchObject({

@@ -10,9 +10,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import type { CheckVerdict } from '../../../src/checks/check-verdict.ts';
 import { bench, type Ended, main, start, type Started } from '../../tools/bench.ts';
 import { isFullRun } from '../../tools/cases.ts';
-import { settled } from '../../tools/patient.ts';
+import { eventually, settled } from '../../tools/cluster.ts';
 import { etcd35Late, etcd36Late, etcd37 } from '../../tools/releases.ts';
-import { eventually, RollingCluster, type RollingMember } from '../../tools/rolling-cluster.ts';
+import { RollingCluster, type RollingMember } from '../../tools/rolling-cluster.ts';
 import { rootUser, usersOf34 } from '../../tools/upgrade-faults.ts';
 
 /** There it sees no process of a member, as on another machine. */
@@ -29,7 +29,7 @@ beforeAll(async () => {
   for (let i = 0; i < 10; i++) await eventually(() => cluster.etcdctl(['put', `key-${i}`, 'x']));
   await cluster.hasVersion(etcd35Late);
 });
-afterAll(() => cluster.remove());
+afterAll(() => cluster.close());
 
 describe.concurrent('the look', () => {
   const words = (): string[] => ['check', '--endpoints', cluster.members[0]!.url, '--upgrade-to', '3.6'];
@@ -197,7 +197,7 @@ if (isFullRun)
   describe('bench fix upgrade, in other ways', { timeout: 300_000 }, () => {
     async function own(made: Promise<RollingCluster>): Promise<RollingCluster> {
       const other = await made;
-      onTestFinished(() => other.remove());
+      onTestFinished(() => other.close());
       return other;
     }
 

@@ -17,6 +17,7 @@ import { type Place, ServerCalls } from '../../../src/collect/server-calls.ts';
 import { WatchedWork } from '../../../src/collect/watched-work.ts';
 import { parseProcessCpuSeconds } from '../../../src/metrics/proc-texts.ts';
 import { TestCa } from '../../tools/certificates.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
 /** /proc counts CPU time in steps of 10 ms. The rounding errors cancel out over this many rounds. */
@@ -46,7 +47,7 @@ beforeAll(async () => {
   places = members.map(({ url }) => ({ endpoint: parseEndpoint(url), tls, isTrusted: true }));
 });
 afterAll(async () => {
-  await Promise.all(members.map((member) => member.stop()));
+  await discard(members);
   await rm(folder, { recursive: true });
 });
 

@@ -30,7 +30,7 @@ function clientOf({ url }: Etcd): Client {
 
 /** Writes until `count` puts are acknowledged, and kills the members `gapMs` after each other. Returns the acknowledged keys. */
 async function killUnderLoad(site: Site, count: number, gapMs: number): Promise<readonly string[]> {
-  const members = [...site.members.values()];
+  const members = [...site.members];
   const clients = members.map(clientOf);
   const [acknowledged, end] = [[] as string[], new AbortController()];
   setMaxListeners(0, end.signal);
@@ -70,12 +70,12 @@ async function restore(site: Site, ...words: readonly string[]): Promise<string>
 }
 
 async function bestOf(site: Site): Promise<Etcd> {
-  const { verdict, table } = await check(...site.members.values());
+  const { verdict, table } = await check(...site.members);
   expect(verdict).toBe('PASS');
   const [[, name] = []] = table.rows.toSorted(
     (a, b) => numberIn(b[2]) - numberIn(a[2]) || numberIn(b[3]) - numberIn(a[3]),
   );
-  return site.members.get(name!)!;
+  return site.member(name!);
 }
 
 function numberIn(cell = ''): number {
@@ -85,7 +85,7 @@ function numberIn(cell = ''): number {
 /** Follows the printed steps, after which `member` runs alone. */
 async function force(site: Site, member: Etcd, printed: string): Promise<Etcd> {
   expect(await site.follow(printed)).toEqual([member.name]);
-  return site.members.get(member.name)!;
+  return site.member(member.name);
 }
 
 /** Runs `use` and puts the directory back as it was. */
@@ -110,7 +110,7 @@ const lagging = ['--snapshot-count=500', '--backend-batch-interval=1h'];
 
 async function withSite(release: Release, args: readonly string[], use: (site: Site) => Promise<void>): Promise<void> {
   const site = await Site.start(release, 3, { args });
-  await use(site).finally(() => site.end());
+  await use(site).finally(() => site.close());
 }
 
 it.concurrent.for(cases([etcd37], [etcd34, etcd35, etcd37]))(
@@ -139,7 +139,7 @@ it.concurrent.for(cases([etcd37], [etcd34, etcd35, etcd37]))(
 it.concurrent('two of three are started as they are; with one left, the others join it', () =>
   withSite(etcd36, lagging, async (site) => {
     const first = await killUnderLoad(site, 700, 15);
-    const [a, b, c] = [...site.members.values()] as [Etcd, Etcd, Etcd];
+    const [a, b, c] = [...site.members] as [Etcd, Etcd, Etcd];
     await aside(c, async () => {
       spoilDatabase(c);
       expect(await check(a, b, c)).toMatchObject({ verdict: 'WARNING', causes: [{ id: 'directory-whole' }] });
@@ -148,20 +148,20 @@ it.concurrent('two of three are started as they are; with one left, the others j
       );
     });
     expect(readdirSync(site.folder)).toEqual([]);
-    for (const member of await Promise.all([a.restart(), b.restart()])) site.members.set(member.name, member);
+    for (const member of await Promise.all([a.restart(), b.restart()])) site.replace(member);
     expect(await missingAt(site.first, first)).toEqual([]);
     expect((await bench('fix', 'restore', a.dataDir, c.dataDir)).stderr).toContain('in use by a running etcd');
 
-    site.members.set(c.name, await c.restart());
+    site.replace(await c.restart());
     const acknowledged = await killUnderLoad(site, 1_500, 0);
     const best = await bestOf(site);
-    const others = [...site.members.values()].filter((member) => member !== best);
+    const others = site.members.filter((member) => member !== best);
     for (const member of others) spoilDatabase(member);
     const printed = await restore(site, a.dataDir, b.dataDir, c.dataDir, '--yes');
     expect(printed).toMatch(/prove\sthat\sno\sacknowledged\swrite\sis\smissing/);
     await force(site, best, printed);
     await site.rejoin(printed);
-    for (const member of site.members.values()) expect(await missingAt(member, acknowledged)).toEqual([]);
+    for (const member of site.members) expect(await missingAt(member, acknowledged)).toEqual([]);
   }),
 );
 
@@ -183,7 +183,7 @@ if (kills > 0)
         // Without a write in its log alone, it is a restore of the database, which restore.test.ts follows.
         const isForced = printed.includes('The copy is complete');
         const alone = isForced ? await aside(best, async () => lostAt([await force(site, best, printed)])) : null;
-        const two = [...site.members.values()].filter(({ name }) => name !== best.name);
+        const two = site.members.filter(({ name }) => name !== best.name);
         expect((await check(...two)).meaning).toMatch(/^start .* as they are/);
         const majority = await lostAt(await Promise.all(two.map((member) => member.restart())));
         console.log(

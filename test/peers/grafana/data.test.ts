@@ -13,7 +13,7 @@ import { KV } from '../../../src/api/methods.ts';
 import { start, type Started } from '../../tools/bench.ts';
 import { startEtcdCluster, type Etcd } from '../../tools/etcd.ts';
 import { freePort } from '../../tools/ports.ts';
-import { startNodeCluster } from '../../tools/node-cluster.ts';
+import { startNodeCluster } from '../../tools/cluster.ts';
 import type { BenchNode } from '../../tools/node.ts';
 import { startPrometheusWith, type Prometheus } from '../../tools/prometheus.ts';
 import { RawGrpc } from '../../tools/raw-grpc.ts';

@@ -12,7 +12,7 @@ import { startEtcd } from '../../tools/etcd.ts';
 import { freePort } from '../../tools/ports.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { mainFile, startNode } from '../../tools/node.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 import { etcd34, etcd35, etcd37, type Release } from '../../tools/releases.ts';
 
 interface Server {

@@ -12,7 +12,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { serversBelow } from '../../tools/bench.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 import { startNode, type BenchNode } from '../../tools/node.ts';
 import { etcd37 } from '../../tools/releases.ts';
 

@@ -13,7 +13,7 @@ import { startEtcd } from '../../tools/etcd.ts';
 import { freePort } from '../../tools/ports.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { clientOf } from '../../tools/foreign-program.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { eventually } from '../../tools/cluster.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
 import { etcd34, etcd37, type Release } from '../../tools/releases.ts';
 

@@ -11,7 +11,7 @@ import { Cluster, KV, Lease, Maintenance, type Method, Watch } from '../../../sr
 import type { WatchCreateRequest } from '../../../src/api/gen/etcdserverpb/watch.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { type Pair, startPair } from '../../tools/etcd-and-node.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { eventually } from '../../tools/cluster.ts';
 import { RawGrpc } from '../../tools/raw-grpc.ts';
 import { codeBefore36 } from '../../tools/releases.ts';
 

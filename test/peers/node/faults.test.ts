@@ -26,6 +26,6 @@ it(`${rounds} faults`, { retry: 0, timeout: 600_000 }, async () => {
     expect(answered).toBeGreaterThan(50 * rounds);
     expect(cluster.log()).not.toMatch(/"level":"(error|fatal)"/);
   } finally {
-    await cluster.stop();
+    await cluster.close();
   }
 });

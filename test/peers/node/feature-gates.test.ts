@@ -4,7 +4,7 @@ import { Health, Maintenance } from '../../../src/api/methods.ts';
 import { startEtcd } from '../../tools/etcd.ts';
 import { clientTo } from '../../tools/grpc-proxy.ts';
 import { startNode } from '../../tools/node.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { eventually } from '../../tools/cluster.ts';
 import { etcd37 } from '../../tools/releases.ts';
 
 /** What load balancers see of a member that is defragmented. */

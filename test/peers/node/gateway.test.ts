@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';
 import { askGateway, type Json } from '../../tools/gateway-json.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { eventually } from '../../tools/cluster.ts';
 import { etcd35 } from '../../tools/releases.ts';
 
 let etcds: readonly Etcd[];

@@ -14,7 +14,7 @@ import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { resultsFolder } from '../../tools/bench.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 
 const lateMsMax = 10;
 const valueBytes = 1_000_000;

@@ -7,7 +7,7 @@ import { KV, Lease, Lock } from '../../../src/api/methods.ts';
 import { prefixEnd, utf8 } from '../../../src/base/bytes.ts';
 import type { Client } from '../../../src/client/client.ts';
 import { clientOf } from '../../tools/foreign-program.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 
 const name = utf8('door');
 const range = { key: utf8('door/'), range_end: prefixEnd(utf8('door/')) };

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { afterEach, expect, it } from 'vitest';
 import { freePort } from '../../tools/ports.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 
 const members: BenchNode[] = [];
 afterEach(async () => {

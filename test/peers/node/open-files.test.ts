@@ -14,7 +14,7 @@ import { startEtcd } from '../../tools/etcd.ts';
 import { freePort } from '../../tools/ports.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { clientOf } from '../../tools/foreign-program.ts';
-import { eventually, startNodeCluster } from '../../tools/node-cluster.ts';
+import { eventually, startNodeCluster } from '../../tools/cluster.ts';
 
 const filesMax = 400;
 /** More than the files, and fewer than these and the kernel's queue. */

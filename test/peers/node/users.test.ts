@@ -13,7 +13,7 @@ import { freePort } from '../../tools/ports.ts';
 import { cleanEnvironment } from '../../tools/server-process.ts';
 import { type Pair, startPair } from '../../tools/etcd-and-node.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
-import { startNodeCluster } from '../../tools/node-cluster.ts';
+import { startNodeCluster } from '../../tools/cluster.ts';
 import { etcd34, etcd35 } from '../../tools/releases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'qb-users-'));

@@ -6,7 +6,7 @@ import { KV } from '../../../src/api/methods.ts';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { type Etcd, startEtcd } from '../../tools/etcd.ts';
 import { clientOf } from '../../tools/foreign-program.ts';
-import { startNodeCluster } from '../../tools/node-cluster.ts';
+import { startNodeCluster } from '../../tools/cluster.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
 
 const execute = promisify(execFile);

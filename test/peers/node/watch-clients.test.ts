@@ -10,7 +10,7 @@ import { utf8 } from '../../../src/base/bytes.ts';
 import { type Pair, startPair } from '../../tools/etcd-and-node.ts';
 import { clientOf, Program, stopPrograms } from '../../tools/foreign-program.ts';
 import type { BenchNode } from '../../tools/node.ts';
-import { leaderOf, startNodeCluster } from '../../tools/node-cluster.ts';
+import { leaderOf, startNodeCluster } from '../../tools/cluster.ts';
 import { etcd34, etcd35 } from '../../tools/releases.ts';
 
 afterEach(stopPrograms);

@@ -8,7 +8,7 @@ import { sleep } from '../../../src/base/clock.ts';
 import type { Client } from '../../../src/client/client.ts';
 import { type Etcd, startEtcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { clientTo, startProxy, type StartedProxy } from '../../tools/grpc-proxy.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { discard, eventually } from '../../tools/cluster.ts';
 import { etcd37 } from '../../tools/releases.ts';
 import { create, Watching } from './watching.ts';
 
@@ -27,7 +27,7 @@ describe('a cluster behind grpc-proxy', () => {
   afterAll(async () => {
     await client.close();
     await proxy.stop();
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
   });
 
   const put = async (key: string, value: string): Promise<number> =>

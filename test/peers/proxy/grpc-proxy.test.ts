@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bench } from '../../tools/bench.ts';
+import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 import { clientTo, startProxy, type StartedProxy } from '../../tools/grpc-proxy.ts';
 import { type BenchNode, startNode } from '../../tools/node.ts';
@@ -34,7 +35,7 @@ describe('before members of etcd 3.7', () => {
   });
   afterAll(async () => {
     await proxy.stop();
-    await Promise.all(members.map((member) => member.stop()));
+    await discard(members);
   });
 
   it('serves etcdctl', () => servesEtcdctl(proxy.address));

@@ -6,7 +6,7 @@ import { KV, Watch } from '../../../src/api/methods.ts';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { sleep } from '../../../src/base/clock.ts';
 import type { Client } from '../../../src/client/client.ts';
-import { eventually } from '../../tools/node-cluster.ts';
+import { eventually } from '../../tools/cluster.ts';
 
 /** One stream of watches. */
 export class Watching {
