@@ -2,17 +2,12 @@
  * A bundle for bug reports, with the evidence and the verdict of `bench check`. It is a tar archive, and `bench check
  * FILE` judges its evidence again.
  */
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gunzipSync } from 'node:zlib';
 import { Failure, systemCodeOf } from '../base/failure.ts';
 import { formatBytes } from '../base/figures.ts';
-import { readTar, writeTar } from '../archive/tar.ts';
-import type { Answer } from '../checks/answer.ts';
+import { readTar } from '../archive/tar.ts';
 import { type Evidence, judgeEvidence } from '../checks/evidence/evidence.ts';
 import { upgradeEvidence } from '../checks/evidence/migrate.ts';
-import { renderAnswerPage } from '../report/answer-html.ts';
-import { renderAnswer } from '../report/answer-text.ts';
-import { text } from '../troubles/text/bundle.gen.ts';
-import { toolName, toolVersion } from './flags.ts';
 
 /** Increase it when fields of the evidence change, and add a step to checks/evidence/migrate.ts. */
 const formatVersion = 7;
@@ -21,25 +16,6 @@ const oldestVersion = 3;
 /** The bundle of three members has about a megabyte, or a tenth of that when compressed. Months of logs take more. */
 export const bundleBytesMax = 32 * 1024 * 1024;
 const unpackedBytesMax = 256 * 1024 * 1024;
-
-/** `of` must have passed `withoutSecrets` and `forOthers`, and `answer` must be its diagnosis. */
-export function writeBundle(of: Evidence, answer: Answer): Buffer {
-  const benchCheck = formatOf(of);
-  const files = {
-    'README.txt': text.readme,
-    'report.txt': renderAnswer(answer, { width: 120, all: true }),
-    'report.html': renderAnswerPage(answer, `${toolName} ${toolVersion()}`),
-    'evidence.json': `${JSON.stringify({ benchCheck, ...of }, null, 1)}\n`,
-  };
-  const named = Object.entries(files).map(([name, text]) => [`bench-check/${name}`, text] as const);
-  return gzipSync(writeTar(new Map(named), answer.checkedAt === null ? new Date() : new Date(answer.checkedAt)));
-}
-
-/** The oldest format that can hold the evidence, so that older versions still read it. */
-function formatOf(of: Evidence): number {
-  if ('kube' in of || 'ssh' in of || of.kind === 'api-server' || of.kind === 'period') return 7;
-  return of.kind === 'saved' ? 6 : 5;
-}
 
 /** Throws a Failure BUNDLE for a file of another kind. */
 export function readBundle(bytes: Buffer, name: string): Evidence {

@@ -26,7 +26,7 @@ import { metricsFinderOf } from './metrics-sources.ts';
 import { followUpOptions } from './follow-up-options.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { prometheusAtUrl } from './prometheus-options.ts';
-import { repeatingCommand } from './run-finish.ts';
+import { repeatingCommand } from './repeating-command.ts';
 
 export type ClusterSubject = Extract<Evidence, { readonly kind: 'cluster' }>;
 

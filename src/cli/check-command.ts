@@ -8,7 +8,6 @@ import { forOthers, withoutHotKeys, withoutSecrets } from '../checks/evidence/re
 import { type Profile, profileNamed } from '../checks/profiles.ts';
 import { renderAnswer } from '../report/answer-text.ts';
 import { checkJunit } from '../report/junit.ts';
-import { examineCluster } from './check-cluster.ts';
 import { examineDirectories, logBeside } from './check-directories.ts';
 import { examineBackup, readConfig } from './check-files.ts';
 import { isPeriod, rejectUnusableFlags, withChildPrograms } from './check-remote.ts';
@@ -63,7 +62,7 @@ async function gather(typed: NamedCluster, interrupts: Interrupts): Promise<Evid
   if (flags.has('ssh')) return (await import('./check-ssh.ts')).examineOverSsh(typed);
   if (flags.all('backup').length > 1) return examineDirectories(flags);
   if (flags.has('upgrade-to')) return (await import('./check-upgrade.ts')).gatherForUpgrade(typed);
-  if (flags.has('endpoints')) return examineCluster(typed);
+  if (flags.has('endpoints')) return (await import('./check-cluster.ts')).examineCluster(typed);
   if (fileFlags.filter((name) => flags.has(name)).length > 1) return gatherFiles(flags);
   if (flags.has('log')) return (await import('./check-log.ts')).gatherLogs(flags);
   if (config !== null) return { kind: 'config', evidence: await readConfig(config) };
@@ -121,7 +120,7 @@ async function saveReports(of: Evidence, answer: Answer, profile: Profile, flags
     of.kind !== 'log' ? withoutHotKeys(of) : showsKeys ? of : { ...of, story: withoutKeys(of.story) };
   // Both load the chart library, which would slow down every other check.
   if (bundle !== null) {
-    const { writeBundle } = await import('./check-bundle.ts');
+    const { writeBundle } = await import('./write-bundle.ts');
     await saveFile(bundle, writeBundle(shared(), judged(shared())));
   }
   if (page !== null) {

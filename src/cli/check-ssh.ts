@@ -18,7 +18,7 @@ import type { Typed } from './flags.ts';
 import { joinBesides } from './join-besides.ts';
 import { namedTlsFlags } from './local-cluster.ts';
 import { metricsFinderOf } from './metrics-sources.ts';
-import { repeatingCommand } from './run-finish.ts';
+import { repeatingCommand } from './repeating-command.ts';
 import { advertisedUrlOf, arrangeSites, isRunning, peerUrlsOf, readTls, type Site, surveyHost } from './ssh-sites.ts';
 
 type Given = Awaited<ReturnType<typeof readGivenCredentials>>;

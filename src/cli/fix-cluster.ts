@@ -3,7 +3,7 @@ import { Failure } from '../base/failure.ts';
 import { FixedCluster } from '../fix/fixed-cluster.ts';
 import { readClusterAccess, readUser } from './connection-options.ts';
 import type { Typed } from './flags.ts';
-import { repeatingCommand } from './run-finish.ts';
+import { repeatingCommand } from './repeating-command.ts';
 
 export async function clusterFrom({ flags, words }: Typed): Promise<FixedCluster> {
   const access = await readClusterAccess(flags);

@@ -19,7 +19,7 @@ import { type Outputs, saved, saveFile, textWidth } from './output.ts';
 import type { Run } from './run-load.ts';
 import { overridesAsGiven } from './run-options.ts';
 import { toolName, toolVersion } from './flags.ts';
-import { withoutPrometheusSecrets } from './prometheus-options.ts';
+import { repeatingCommand } from './repeating-command.ts';
 
 /** The limit for describing the machine. */
 const fingerprintMs = 3_000;
@@ -95,20 +95,4 @@ export async function judgeAndRender(result: RunResult, directory: string, { jso
   if (json) process.stdout.write(`${JSON.stringify(jsonSummary(result, summaries, document, directory))}\n`);
   else if (isSaved) process.stdout.write(`report: ${report}\n`);
   return verdict.exitCode;
-}
-
-/**
- * The command that repeats the run, without the password. `npmCommand` is the variable npm_command: `exec` under npx, where
- * the shell does not know `bench`. Outside a clone, npx without --no-install would fetch somebody else's package.
- */
-export function repeatingCommand(words: readonly string[], npmCommand: string | undefined): string[] {
-  const program = npmCommand === 'exec' ? ['npx', '--no-install', 'bench'] : ['bench'];
-  const kept = withoutPrometheusSecrets(words);
-  return [...program, ...kept.map((word, at) => withoutPassword(word, kept[at - 1] ?? ''))];
-}
-
-/** `--user name:secret` and `--user=name:secret`. */
-function withoutPassword(word: string, before: string): string {
-  if (before === '--user') return word.replace(/:.*$/s, '');
-  return word.replace(/^(--user=[^:]*):.*$/s, '$1');
 }

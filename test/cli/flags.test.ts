@@ -7,7 +7,7 @@ import { dispatch } from '../../src/cli/dispatch.ts';
 import { parseWords, TypedFlags } from '../../src/cli/flags.ts';
 import { commandHelp, commandsHelp } from '../../src/cli/help.ts';
 import { Interrupts } from '../../src/cli/interrupts.ts';
-import { repeatingCommand } from '../../src/cli/run-finish.ts';
+import { repeatingCommand } from '../../src/cli/repeating-command.ts';
 import { byteSize, readRunOptions, wholeNumber } from '../../src/cli/run-options.ts';
 
 describe('words', () => {

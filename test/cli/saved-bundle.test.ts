@@ -4,7 +4,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { documentOf, type Evidence, judgeEvidence } from '../../src/checks/evidence/evidence.ts';
 import { forOthers, withoutHotKeys, withoutSecrets } from '../../src/checks/evidence/redaction.ts';
-import { readBundle, writeBundle } from '../../src/cli/check-bundle.ts';
+import { readBundle } from '../../src/cli/check-bundle.ts';
+import { writeBundle } from '../../src/cli/write-bundle.ts';
 import { parseClientErrors } from '../../src/outputs/client-errors.ts';
 import { collectedAt, df, hostFiles } from '../checks/saved/host-files.ts';
 
