@@ -40,10 +40,13 @@ function lastRevisionOf(database: BoltFile): number {
   return Number(database.lastKey('key')?.readBigUInt64BE() ?? 0);
 }
 
-/** The puts, in any leaf of the file, that are newer than the last record of the `key` bucket. */
+/**
+ * The puts, in any leaf of the file, that are newer than the last record of the `key` bucket. Those before the last compaction are
+ * omitted: if the newest writes were deletions, a compaction removes the end of the bucket, and free pages keep the deleted puts.
+ */
 export async function* unreachablePuts(database: BoltFile): AsyncGenerator<KeyValue> {
   const { source, pages, pageBytes } = database.layout;
-  const last = lastRevisionOf(database);
+  const last = Math.max(lastRevisionOf(database), keptRevisions(database).oldest - 1);
   for (let first = 0; first < pages; first += pagesPerRead) {
     await nextTurn(); // lets Ctrl-C through
     const chunk = readAt(source, first * pageBytes, Math.min(pagesPerRead, pages - first) * pageBytes);
@@ -98,6 +101,6 @@ export async function keysLostBeforeCompaction(database: BoltFile): Promise<stri
   const keyOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
   const expected = new Map<string, number>();
   for await (const put of unreachablePuts(database))
-    if (put.createRevision <= compacted && compacted <= put.modRevision) expected.set(keyOf(put), put.modRevision);
+    if (put.createRevision <= compacted) expected.set(keyOf(put), put.modRevision);
   return missingFromTree(database, expected, keyOf);
 }

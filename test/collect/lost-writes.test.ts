@@ -82,6 +82,11 @@ it.each([
   expect((await damageOf(database(20 + last.length), [...upTo(20), ...last])) !== null).toBe(isLost);
 });
 
+it('the pages of keys that were deleted and compacted are harmless', async () => {
+  const deleteRange = Uint8Array.of(0x2a, 6, 0x0a, 1, 21, 0x12, 1, 41);
+  expect(await damageOf(database(41, 41), [...upTo(40), deleteRange])).toBeNull();
+});
+
 it('without a WAL, only keys that existed at the compaction revision prove a loss', async () => {
   const [lost, unfinished] = [database(40, 30), database(20, 20)];
   expect((await readSnapshot(lost, lost.length)).damage).toMatch(/^page writes were lost/);
