@@ -27,7 +27,7 @@ async function causesIn(script: string): Promise<(CheckVerdict['causes'][number]
     check() { node ${main} check --endpoints local --json | tr -d '\\n'; echo; }
     pair() {
       openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $1.key -out $1.crt -days 900 \\
-        -subj /CN=$(basename $1) -addext subjectAltName=IP:127.0.0.1
+        -subj /CN=$(basename $1) -addext subjectAltName=IP:127.0.0.1 $2
     }
     ${script}`;
   const { stdout } = await promisify(execFile)('unshare', [...namespaces, 'sh', '-c', all], { cwd, timeout: 60_000 });
@@ -60,7 +60,8 @@ it('names what would make a start fail, unless syslog has a fatal error', async 
 
 it('names the TLS file that a running member cannot load', async () => {
   const [intact, noClient, mismatched, missing] = await causesIn(`
-    mkdir own; pair own/a; pair b; cat b.crt own/a.crt >ca.crt; mv own/a.key own/secret; scheme=https; cluster=m1=http://127.0.0.1:2380
+    mkdir own; pair own/a; pair b '-CA own/a.crt -CAkey own/a.key -addext basicConstraints=CA:FALSE'
+    cp own/a.crt ca.crt; mv own/a.key own/secret; scheme=https; cluster=m1=http://127.0.0.1:2380
     member 1 --cert-file own/a.crt --key-file own/secret --trusted-ca-file ca.crt; ready 1; check
     mv b.key other; check
     cp other own/secret; check
