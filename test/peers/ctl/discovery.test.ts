@@ -52,7 +52,8 @@ describe.skipIf(isRefused)(`--discovery-srv${isRefused ? ': unshare is refused h
         $program ${words} 2>&1 | grep -v '"level"'; echo =====
       done
       kill $etcd $dns; wait; rm -r ${folder}/etcd ${folder}/ready`;
-    const { stdout } = await execute('unshare', [...alone, '--pid', '--fork', '--kill-child', 'sh', '-c', script]);
+    const ownProcesses = ['--pid', '--fork', '--kill-child', '--mount-proc'];
+    const { stdout } = await execute('unshare', [...alone, ...ownProcesses, 'sh', '-c', script]);
     return stdout.split('=====\n');
   }
 
