@@ -124,8 +124,11 @@ areas:
       - peers/cli/defrag-lag
       - peers/cli/fix
       - peers/cli/preconditions
-      - peers/cli/quota
       - peers/cli/space-remedies
+  quota:
+    etcd: [3.5.1, 3.6.4, 3.7.4]
+    tests:
+      - peers/cli/quota
   repair:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
     tests:
