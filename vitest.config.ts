@@ -24,14 +24,22 @@ const integration = [
   ...[
     'bench/{load,targets}',
     'client',
-    'node/{disk,http,logging,peer,rpc,start}',
+    'node/{disk,http,logging,loop,peer,rpc,start}',
     'sim',
     'wire/{attacks,foreign}',
   ].flatMap(folder),
   'test/cli/{report-parts,run}.test.ts',
+  'test/collect/{contents-sample,kubectl,metrics-finder}.test.ts',
   'test/logs/read-logs.test.ts',
+  'test/metrics/{host-sampler,program-meter}.test.ts',
   'test/node/*.test.ts',
   'test/wire/*socket.test.ts',
+  // Pure, but too slow for `npm test`.
+  'test/bench/experiment/simulated-searches.test.ts',
+  'test/checks/compare/{pairs,saved-runs}.test.ts',
+  'test/logs/crash-loop.test.ts',
+  'test/node/state/{compaction-crash,key-index/*}.test.ts',
+  'test/report/agreement.test.ts',
 ];
 
 /** These take a minute and more. They start first, so that none of them is left alone at the end. */
