@@ -79,13 +79,13 @@ areas:
       - peers/browser/*
       - peers/cli/package
   upgrade:
-    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4, 3.8.0-alpha.0]
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.1, 3.7.4, 3.8.0-alpha.0]
     tests:
       - peers/checks/upgrade
       - peers/cli/newer-version
       - peers/cli/upgrade*
   rehearsal:
-    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
+    etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.1, 3.7.4]
     tests:
       - peers/bench/upgrade*
   server:

@@ -27,6 +27,7 @@ export const etcd34: Release = { version: '3.4', etcd: 'etcd', etcdctl: 'etcdctl
 /** Old patch versions, which have bugs that bench must warn about or work around. */
 export const etcd35: Release = cached('3.5.1', '3.5');
 export const etcd36: Release = cached('3.6.4', '3.6');
+export const etcd37Early: Release = cached('3.7.1', '3.7');
 /** Current patch versions, from which an upgrade to the next minor version starts. */
 export const etcd35Late: Release = cached('3.5.36', '3.5');
 export const etcd36Late: Release = cached('3.6.17', '3.6');

@@ -11,7 +11,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from './cluster.ts';
 import { freePort } from './ports.ts';
-import { etcd34, etcd35, etcd35Late, etcd36Late, etcd37, type Release } from './releases.ts';
+import { etcd34, etcd35, etcd35Late, etcd36Late, etcd37Early, type Release } from './releases.ts';
 import { RollingCluster } from './rolling-cluster.ts';
 
 export interface UpgradeFault {
@@ -125,7 +125,7 @@ export const healthOf34: UpgradeFault = {
 export const startOf35: UpgradeFault = {
   row: 5,
   name: 'no raft snapshot since the last start of 3.5',
-  ...{ from: etcd36Late, mended: etcd36Late, to: etcd37 },
+  ...{ from: etcd36Late, mended: etcd36Late, to: etcd37Early },
   lastWords: 'unmarshal should never fail',
   async make() {
     const cluster = await withKey(await RollingCluster.start(etcd35Late));
