@@ -170,10 +170,13 @@ areas:
   kube-host:
     etcd: [3.6.4]
     tests:
-      - kubernetes/bench-node
       - kubernetes/certificates
       - kubernetes/diagnosis
       - kubernetes/lab
+  kube-storage:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/bench-node
       - kubernetes/move-wal
       - kubernetes/quota
   kube-access:
