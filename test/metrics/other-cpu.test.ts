@@ -27,6 +27,9 @@ it('sees a burst that the mean of a second hides', () => {
   expect(meter.sample(after(1, { busy: 0.8 }))).toEqual({ otherCores: 0.8, fullFraction: 0.4 });
 });
 
-it('reads this process, and leaves out one that does not exist', () => {
-  expect([...readCpu([process.pid, 2 ** 30]).own.keys()]).toEqual([process.pid]);
-});
+it.runIf(process.platform === 'linux')(
+  'reads this process, and leaves out one that does not exist (needs /proc)',
+  () => {
+    expect([...readCpu([process.pid, 2 ** 30]).own.keys()]).toEqual([process.pid]);
+  },
+);

@@ -26,7 +26,7 @@ describe('process metrics', () => {
     expect(value('quorumbench_resident_anonymous_bytes')).toBeLessThan(value('process_resident_memory_bytes'));
   });
 
-  it('counts a file that is opened', async () => {
+  it.runIf(process.platform === 'linux')('counts a file that is opened (needs /proc)', async () => {
     const before = (await scrape())('os_fd_used');
     const file = openSync('/dev/null', 'r');
     const after = await scrape();

@@ -188,12 +188,15 @@ describe('preflight', () => {
     expect(await refusal(run(cluster, {}, quota))).toMatchObject({ code: 'HEADROOM', exitCode: 2 });
   });
 
-  it('refuses more connections than a server of ours accepts', async () => {
-    const many = { ...workload([phase({})]), connections: 1e9 };
-    const refused = await refusal(() => checkGuards(guards({ workload: many, disposable: true })));
-    expect(refused).toMatchObject({ code: 'CONNECTIONS', exitCode: 2 });
-    expect(refused.line).toContain('ulimit -n');
-  });
+  it.runIf(process.platform === 'linux')(
+    'refuses more connections than a server of ours accepts (needs /proc)',
+    async () => {
+      const many = { ...workload([phase({})]), connections: 1e9 };
+      const refused = await refusal(() => checkGuards(guards({ workload: many, disposable: true })));
+      expect(refused).toMatchObject({ code: 'CONNECTIONS', exitCode: 2 });
+      expect(refused.line).toContain('ulimit -n');
+    },
+  );
 
   it('takes a plan up to the last byte of the headroom', async () => {
     const planned = plannedBytes(guards().workload, 20)!;
