@@ -182,6 +182,11 @@ export function waitUntilHealthy(timeoutMs = defaultTimeoutMs): Promise<void> {
   }, timeoutMs);
 }
 
+/** Where lab.sh mounts this checkout. Its own path may be hidden, because machines have a private /home, /srv and /tmp. */
+export function checkoutOn(machine: NodeName | 'laptop'): string {
+  return `/var/cache/quorumbench/labs/${process.env['KUBERNETES_LAB']}/${machine}/bench/checkout`;
+}
+
 /** The manifests, processes and latest logs of all nodes. Printed automatically when a test fails. */
 export async function dumpLogs(): Promise<string> {
   const child = spawn(labScript, ['logs'], { stdio: ['ignore', 'pipe', 'ignore'], timeout: 30_000 });

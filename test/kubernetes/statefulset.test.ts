@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { CheckVerdict } from '../../src/checks/check-verdict.ts';
 import type { KubeAccess } from '../../src/collect/kube/kube-evidence.ts';
-import { eventually, kubectl, mustRun, on, start } from './lab.ts';
+import { checkoutOn, eventually, kubectl, mustRun, on, start } from './lab.ts';
 import {
   createStatefulSet,
   deleteStatefulSet,
@@ -101,7 +101,7 @@ it('runs as a kubectl plugin with only the role in deploy/rbac/application.yaml'
   const stdout = await mustRun(
     'laptop',
     `cd "$(mktemp -d)"
-     ln -s ${join(import.meta.dirname, '../../dist/cli/kubectl-plugin.js')} kubectl-etcd_check
+     ln -s ${checkoutOn('laptop')}/dist/cli/kubectl-plugin.js kubectl-etcd_check
      kubectl config view --raw --minify >config
      export KUBECONFIG=$PWD/config PATH=$PWD:$PATH
      kubectl config set-credentials etcd-check --token="$(kubectl -n ${namespace} create token etcd-check)" >&2
