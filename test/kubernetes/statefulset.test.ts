@@ -158,7 +158,7 @@ it.each<[string, Variant, string]>([
   await withVariant(['etcd-2'], variant, async () => {
     const { words } = await firstCause(problem);
     expect(words).toContain('etcd-2');
-    expect(words).not.toMatch(/etcd-[01]/);
+    expect(words).not.toMatch(/(?<!the leader \()etcd-[01]/); // the leader may be cited as evidence
   });
 });
 
