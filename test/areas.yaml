@@ -188,10 +188,13 @@ areas:
       - kubernetes/rbac
       - kubernetes/server-path
       - kubernetes/ssh
-  kube-pods:
+  kube-files:
     etcd: [3.6.4]
     tests:
       - kubernetes/saved-files
+  kube-pods:
+    etcd: [3.6.4]
+    tests:
       - kubernetes/statefulset
   kube-faults:
     etcd: [3.6.4]
