@@ -13,6 +13,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, type Ended, start } from '../../tools/bench.ts';
+import { cases } from '../../tools/cases.ts';
 import { settled } from '../../tools/cluster.ts';
 import type { Etcd } from '../../tools/etcd.ts';
 import { etcd35, etcd37 } from '../../tools/releases.ts';
@@ -103,7 +104,7 @@ interface Case {
 
 describe.concurrent('the only member with the data is kept', () => {
   it.each<Case>([
-    { release: etcd35, keeper: 'infra0', users: false },
+    ...cases([], [{ release: etcd35, keeper: 'infra0', users: false }]),
     { release: etcd35, keeper: 'infra2', users: true },
   ])('with $release.version, when $keeper comes back late; users: $users', async (given) => {
     await withLostDisks(given, async (scene, back) => {

@@ -26,9 +26,9 @@ async function withSite(site: Site, use: (site: Site) => Promise<void>): Promise
 
 describe.concurrent('what is printed for a restore', () => {
   it.each([
-    { release: etcd34, ownWal: true },
+    ...cases([], [{ release: etcd34, ownWal: true }]),
     { release: etcd37, ownWal: true },
-    { release: etcd36, ownWal: false },
+    { release: cases(etcd37, etcd36), ownWal: false },
   ])('brings all keys back, with $release.version and a WAL directory: $ownWal', async ({ release, ownWal }) => {
     await withSite(await Site.start(release, 3, { ownWal }), async (site) => {
       const printed = await restoring(await site.save());
@@ -116,7 +116,7 @@ describe.concurrent('after a lost quorum', () => {
     Number(/"revision":(\d+)/.exec(await site.etcdctl(`get x --write-out=json ${user}`))![1]);
 
   it.each([
-    { release: etcd34, ownWal: true, user: '' },
+    ...cases([], [{ release: etcd34, ownWal: true, user: '' }]),
     { release: etcd35, ownWal: false, user: root },
     { release: etcd37, ownWal: true, user: '' },
   ])(

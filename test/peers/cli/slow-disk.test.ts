@@ -12,6 +12,7 @@ import { Client } from '../../../src/client/client.ts';
 import { defaultChannelSettings } from '../../../src/client/connect.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
 import { bench, linesOf, start } from '../../tools/bench.ts';
+import { cases, isFullRun } from '../../tools/cases.ts';
 import { discard } from '../../tools/cluster.ts';
 import { type Etcd, startEtcdCluster } from '../../tools/etcd.ts';
 
@@ -65,36 +66,45 @@ async function slowMembers(): Promise<readonly string[] | undefined> {
   return (JSON.parse(stdout) as CheckVerdict).findings.find(({ id }) => id === 'wal-fsync-latency')!.members;
 }
 
-it.each([
+const scenarios = [
   ['a follower', 'idle', false],
   ['the leader', 'idle', true],
   ['a follower', 'busy', false],
   ['the leader', 'busy', true],
-])('a check names the disk of %s in a cluster that is %s, and nobody once it is fast', async (_, load, leads) => {
-  const slow = await memberThat(leads);
-  if (load === 'busy') write();
-  await slowDown(slow);
-  expect(await slowMembers()).toEqual([slow.name]);
-  await mend();
-  expect(await slowMembers()).toBeUndefined();
-});
+] as const;
 
-it.each(['busy', 'idle'])('--every tells when it began and when it is over, in a cluster that is %s', async (load) => {
-  const watch = start(['check', '--profile', 'alerts', '--endpoints', members[0]!.url, '--every', '2s']);
-  let text = '';
-  watch.child.stdout!.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  const told = (pattern: RegExp): Promise<void> =>
-    vi.waitFor(() => expect(linesOf(text).at(-1)).toMatch(pattern), patient);
-  await told(/Healthy/);
-  const slow = await memberThat(false);
-  if (load === 'busy') write();
-  await slowDown(slow);
-  if (load === 'idle') write(); // the check does not, so it cannot know before
-  await told(new RegExp(`fsync takes [\\d.]+ m?s on ${slow.name}, since \\d\\d:\\d\\d:\\d\\d$`));
-  await mend();
-  await told(/Healthy/);
-  expect(linesOf(text)).toHaveLength(4);
-  expect(linesOf(text)[2]).toMatch(new RegExp(`Resolved after [\\dms. ]+: .* on ${slow.name}`));
-  watch.child.kill('SIGINT');
-  expect((await watch.ended).code).toBe(0);
-});
+it.each(scenarios.slice(0, cases(1, Infinity)))(
+  'a check names the disk of %s in a cluster that is %s, and nobody once it is fast',
+  async (_, load, leads) => {
+    const slow = await memberThat(leads);
+    if (load === 'busy') write();
+    await slowDown(slow);
+    expect(await slowMembers()).toEqual([slow.name]);
+    await mend();
+    expect(await slowMembers()).toBeUndefined();
+  },
+);
+
+if (isFullRun)
+  it.each(['busy', 'idle'])(
+    '--every tells when it began and when it is over, in a cluster that is %s',
+    async (load) => {
+      const watch = start(['check', '--profile', 'alerts', '--endpoints', members[0]!.url, '--every', '2s']);
+      let text = '';
+      watch.child.stdout!.on('data', (chunk: Buffer) => (text += chunk.toString()));
+      const told = (pattern: RegExp): Promise<void> =>
+        vi.waitFor(() => expect(linesOf(text).at(-1)).toMatch(pattern), patient);
+      await told(/Healthy/);
+      const slow = await memberThat(false);
+      if (load === 'busy') write();
+      await slowDown(slow);
+      if (load === 'idle') write(); // the check does not, so it cannot know before
+      await told(new RegExp(`fsync takes [\\d.]+ m?s on ${slow.name}, since \\d\\d:\\d\\d:\\d\\d$`));
+      await mend();
+      await told(/Healthy/);
+      expect(linesOf(text)).toHaveLength(4);
+      expect(linesOf(text)[2]).toMatch(new RegExp(`Resolved after [\\dms. ]+: .* on ${slow.name}`));
+      watch.child.kill('SIGINT');
+      expect((await watch.ended).code).toBe(0);
+    },
+  );
