@@ -200,3 +200,7 @@ areas:
     etcd: [3.6.4]
     tests:
       - kubernetes/remote-faults
+  kube-crashes:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/remote-crashes

@@ -111,7 +111,7 @@ async function savedFileLines(): Promise<readonly string[]> {
   return lines;
 }
 
-/** test/kubernetes/remote-faults.test.ts records `golden/faults`, through `--kube` and `--ssh`. */
+/** test/kubernetes/remote-checks.ts records `golden/faults`, through `--kube` and `--ssh`. */
 function bundleLines(): readonly string[] {
   return ['golden/faults', 'golden/bundles-6', 'golden/bundles-7', 'docs/examples/recorded'].flatMap((folder) =>
     filesOf(folder)
