@@ -19,6 +19,8 @@ export interface RunCause extends Cause {
   /** Since the start of the round; null for the whole time. */
   readonly fromMs: number | null;
   readonly toMs: number | null;
+  /** It limited the load throughout, as opposed to a stall. */
+  readonly isCeiling?: boolean;
   /** Which share of these requests it explains, 0 to 1. */
   readonly shares: readonly { readonly kind: 'failed' | 'late' | 'missing'; readonly share: number }[];
 }
@@ -46,6 +48,8 @@ export interface TargetVerdict extends Answer {
   readonly found: readonly string[];
   /** `because WAL fsync p99 was 38 ms …`; empty if there is nothing to explain. */
   readonly why: readonly string[];
+  /** For a summary: the cause, and the facts that a table of thresholds does not show. */
+  readonly evidence: readonly string[];
   /** The disk of the data, and whether server and generator were on the same host; empty if both are unknown. */
   readonly where: readonly string[];
   readonly thresholds: readonly ThresholdFinding[];
@@ -174,6 +178,8 @@ export interface RunVerdict extends Answer {
   /** Null unless the run compares variants, rates or saved runs. */
   readonly recommendation: Recommendation | null;
   readonly targets: readonly TargetVerdict[];
+  /** The index of the target that the headline is about; null if it is about several. */
+  readonly subject: number | null;
   /** What the comparison rests on; null if there is none, or if another picture says more. */
   readonly dots: Dots | null;
   /** Only of a gate that has a pair. */

@@ -10,6 +10,7 @@ function group(title: string, flags: readonly Omit<Flag, 'group'>[]): readonly F
 const endpointsHelp =
   'Client URLs of a running cluster. Use "local" for the etcd on this host, or "env" to read ETCDCTL_ENDPOINTS.';
 const endpoints = { name: 'endpoints', value: 'URL,…', help: endpointsHelp };
+const details = { name: 'all', value: null, help: 'Print every measurement and warning, instead of a summary.' };
 const junit = { name: 'junit', value: 'FILE', help: 'Also write the result as JUnit XML, for CI.' };
 const gateExitCodes =
   'The exit code is 1 if the second performs worse than the first by more than PERCENT (such as 10%), 0 if it does not, and 4 if the result is inconclusive.';
@@ -181,6 +182,7 @@ export const runFlags: readonly Flag[] = [
     },
     { name: 'name', value: 'TEXT', help: 'Label for this run in reports and comparisons, such as before-upgrade.' },
     { name: 'json', value: null, help: 'Print the summary as one JSON object, without progress output.' },
+    details,
     junit,
     {
       name: 'metrics-listen',
@@ -207,6 +209,7 @@ export const reportFlags: readonly Flag[] = [
       help: 'Directory for the output. By default, a comparison is written next to the first run, and a merged run is written to "results".',
     },
     { name: 'json', value: null, help: 'Print the summary as one JSON object.' },
+    details,
     junit,
     {
       name: 'openmetrics',

@@ -37,6 +37,7 @@ const unsaved: Unsaved[] = [];
 /** What scripts and build servers ask for of a run. */
 export interface Outputs {
   readonly json: boolean;
+  readonly all: boolean;
   /** The file for JUnit XML. */
   readonly junit: string | null;
 }
@@ -45,7 +46,7 @@ export interface Outputs {
 export async function readOutputs(flags: TypedFlags): Promise<Outputs> {
   const junit = flags.text('junit');
   if (junit !== null) await checkFolderOf(junit);
-  return { json: flags.has('json'), junit };
+  return { json: flags.has('json'), all: flags.has('all'), junit };
 }
 
 /** Writes a file about the answer. The answer is shown all the same if that fails: see `unsavedFailure`. */

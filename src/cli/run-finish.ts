@@ -1,5 +1,6 @@
 /** Judges a result, writes the report and prints the verdict, for `bench run` and `bench report`. */
 import { join } from 'node:path';
+import { shellLine } from '../base/shell-line.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
 import { ratiosOf } from '../bench/result/ratios.ts';
 import { writeResult } from '../bench/result/result-file.ts';
@@ -12,8 +13,7 @@ import { jsonSummary } from '../checks/verdicts/json-summary.ts';
 import { judgeRun } from '../checks/verdicts/run-verdict.ts';
 import { verdictDocument } from '../checks/verdicts/verdict-document.ts';
 import { environment } from '../metrics/fingerprint.ts';
-import { renderAnswer } from '../report/answer-text.ts';
-import { wholeAnswerOf } from '../report/run-answer.ts';
+import { renderRun } from '../report/run-text.ts';
 import { runJunit } from '../report/junit.ts';
 import { type Outputs, saved, saveFile, textWidth } from './output.ts';
 import type { Run } from './run-load.ts';
@@ -75,7 +75,11 @@ export async function showNew(
 }
 
 /** Writes verdict.json and report.html. Prints the verdict, or with `json` the summary object. */
-export async function judgeAndRender(result: RunResult, directory: string, { json, junit }: Outputs): Promise<number> {
+export async function judgeAndRender(
+  result: RunResult,
+  directory: string,
+  { json, junit, all }: Outputs,
+): Promise<number> {
   const summaries = summarizeRun(result);
   const verdict = judgeRun(result, summaries);
   const input = {
@@ -88,7 +92,8 @@ export async function judgeAndRender(result: RunResult, directory: string, { jso
   const document = verdictDocument(verdict);
   await saveFile(join(directory, 'verdict.json'), `${JSON.stringify(document, null, 2)}\n`);
   if (junit !== null) await saveFile(junit, runJunit(result, verdict, decidingLoad(result, verdict)));
-  if (!json) process.stdout.write(renderAnswer(wholeAnswerOf(input), { width: textWidth(), all: false }));
+  if (!json) process.stdout.write(renderRun(input, { width: textWidth(), all }));
+  if (!json && !all) process.stdout.write(`\ndetails: ${shellLine(['bench', 'report', directory, '--all'])}\n`);
   const report = join(directory, 'report.html');
   const { renderHtml } = await import('../report/html.ts'); // takes half a second to load, after the verdict is printed
   const isSaved = await saveFile(report, renderHtml(input));

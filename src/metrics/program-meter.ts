@@ -14,6 +14,7 @@ import {
   parseProcessCpuSeconds,
   parseProcessName,
   parseStartTicks,
+  parseStatFields,
   parseWrittenBytes,
 } from './proc-texts.ts';
 
@@ -211,6 +212,12 @@ export function readCpu(ownPids: readonly number[]): CpuReading {
     return seconds === null ? [] : [[pid, seconds] as const];
   });
   return { host: parseCpuTimes(read('/proc/stat')), own: new Map(own) };
+}
+
+/** Null without /proc, or if the process has exited. */
+export function readMajorFaults(pid: number): number | null {
+  const stat = read(`/proc/${pid}/stat`);
+  return stat === '' ? null : parseStatFields(stat).field(12);
 }
 
 function processIds(): readonly string[] {

@@ -168,7 +168,7 @@ function titled(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
 
-function tableLines(table: Table, all: boolean): readonly string[] {
+export function tableLines(table: Table, all: boolean): readonly string[] {
   const { title, columns, rows, chosen } = table;
   const shown = all ? rows : rows.slice(0, rowsMax);
   if (columns.length === 0)
@@ -190,7 +190,9 @@ const nameLengthMax = 28;
 
 function fittingLines(table: Table): readonly string[] {
   const { columns, rows, minor: [first, ...minor] = [] } = table;
-  const titles = columns.map((title, i) => ({ title, align: isNumeric(table, i) ? 'right' : 'left' }) as const);
+  const titles = columns.map(
+    (title, i) => ({ title, align: title !== '' && isNumeric(table, i) ? 'right' : 'left' }) as const,
+  );
   const lines = textTable(titles, rows);
   if (first === undefined || lines.every((line) => line.length <= widthMax)) return lines;
   if (rows.some(([name = '']) => name.length > nameLengthMax)) {

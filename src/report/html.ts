@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { formatDurationMs } from '../base/duration.ts';
+import type { Answer } from '../checks/answer.ts';
 import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
 import type { ReportInput } from './report-input.ts';
 import { drillSection } from './sections/drill.ts';
@@ -103,15 +104,23 @@ function page(input: ReportInput): Markup {
     <body>
       ${masthead(input)}
       <main>
-        ${sizing === null ? verdictSection(answer) : sizingSection(sizing, input)} ${hasLoad && picture(input)}
-        ${tables.map((each) => answerTable(each, 'tight wraps'))} ${hasAdvice && nextSteps(input)} ${open}
-        ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)} ${collapsed}
-        ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)} ${workloadSection(input)}
-        ${commandSection(input)}
+        ${sizing === null ? verdictSection(overviewOf(answer)) : sizingSection(sizing, input)}
+        ${hasLoad && picture(input)} ${tables.map((each) => answerTable(each, 'tight wraps'))}
+        ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
+        ${collapsed} ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)}
+        ${workloadSection(input)} ${commandSection(input)}
       </main>
       ${colophon(input)} ${script}
     </body>
   </html>`;
+}
+
+/** For one target, the same evidence and notes as in the terminal. The key metrics show its thresholds. */
+function overviewOf(run: ReportInput['verdict']): Answer {
+  const [target, ...others] = run.targets;
+  if (target === undefined || others.length > 0 || run.recommendation !== null) return run;
+  const facts = [...target.evidence.filter((fact) => fact !== run.meaning), ...run.notes];
+  return { ...run, facts, notes: run.facts.filter((fact) => !facts.some((shown) => fact.includes(shown))) };
 }
 
 function loadSections(input: ReportInput): Record<'open' | 'collapsed', readonly MarkupValue[]> {

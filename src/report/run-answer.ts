@@ -1,4 +1,5 @@
 /** The tables of a run's answer. Charts come from the result. */
+import { formatClock } from '../base/duration.ts';
 import { formatList, formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Answer, Block, Table } from '../checks/answer.ts';
@@ -9,6 +10,7 @@ import {
   labelOf,
   metricName,
   microseconds,
+  operationLabel,
   parameterWords,
   perSecond,
   phaseCells,
@@ -20,7 +22,7 @@ import {
 import { text as timeoutsText } from '../troubles/text/timeouts.gen.ts';
 import { text } from '../troubles/text/variants.gen.ts';
 
-/** For the terminal: with the remedies, the setting and the figures, which the page shows in parts of their own. */
+/** For `--all`: with the remedies, the setting and the figures, which the page shows in parts of their own. */
 export function wholeAnswerOf(input: ReportInput): Answer {
   const { result, verdict: answer, summaries } = input;
   const { recommendation, targets } = answer;
@@ -32,7 +34,7 @@ export function wholeAnswerOf(input: ReportInput): Answer {
       ? [variantTable(recommendation), sharedWarnings(targets)]
       : [
           ...stageTables(input),
-          ...(hadLoad(input) ? [figureTable(summaries)] : []),
+          ...(hadLoad(input) ? [figureTable(summaries), maintenanceTable(input)] : []),
           ...targets.flatMap((target) => judgements(target, isNamed ? ` for ${target.label}` : '')),
           ...(isNamed ? [sharedWarnings(targets)] : []),
           ratioTable(input),
@@ -78,15 +80,15 @@ export function variantTable({ title, of, outcome, columns, rows }: Recommendati
   };
 }
 
-function figureTable(summaries: ReportInput['summaries']): Table {
+/** A row for each target, followed by its `details`. */
+export function figureTable(summaries: ReportInput['summaries'], details = detailRows): Table {
   const rows = summaries.flatMap((summary) => {
-    const { label, model, latency, service, server, watch, phases, operations } = summary;
+    const { label, latency, server, watch } = summary;
     const rates = [summary.offeredPerSec, summary.achievedPerSec].map(perSecond);
     return [
       [label, ...rates, ...percentiles(latency), formatNumber(summary.errors), microseconds(server.cpuUsPerOp)],
-      ...(model === 'closed' || latency.count === 0 ? [] : [['  service time', '', '', ...percentiles(service)]]),
       ...(watch ? [['  events', '', perSecond(watch.eventsPerSec), ...percentiles(watch.latency)]] : []),
-      ...[...phases, ...operations].map((part) => [`  ${part.name}`, ...phaseCells(part)]),
+      ...details(summary),
     ];
   });
   return {
@@ -97,6 +99,22 @@ function figureTable(summaries: ReportInput['summaries']): Table {
     rows,
     minor,
   };
+}
+
+function detailRows({ model, latency, service, phases, operations }: ReportInput['summaries'][number]): Table['rows'] {
+  return [
+    ...(model === 'closed' || latency.count === 0 ? [] : [['  service time', '', '', ...percentiles(service)]]),
+    ...[...phases, ...operations].map((part) => [`  ${operationLabel(part.name)}`, ...phaseCells(part)]),
+  ];
+}
+
+/** Of the round that the timeline shows. */
+function maintenanceTable({ curves }: ReportInput): Table {
+  const rows = curves.flatMap(({ maintenance }) =>
+    maintenance.map(({ kind, endpoint, toMs, tookMs }) => [kind, endpoint, formatClock(toMs), duration(tookMs)]),
+  );
+  const columns = ['maintenance', 'member', 'finished by', 'duration on the server'];
+  return { kind: 'table', title: 'Maintenance', of: 'results', columns, rows };
 }
 
 function percentiles({ summary: { p50, p99, p999, max } }: ReportInput['summaries'][number]['latency']): string[] {
@@ -113,7 +131,7 @@ function judgements(target: TargetVerdict, of: string): readonly Block[] {
   return [
     { kind: 'table', title: `thresholds${of}`, of: 'results', columns: [], rows },
     ...(of === '' ? [ownWarnings(target)] : []),
-    { kind: 'output', title: `etcdctl check perf would have printed${of}`, lines: oldTool },
+    { kind: 'output', title: `etcdctl check perf would have printed${of || ` for ${target.tested}`}`, lines: oldTool },
   ];
 }
 

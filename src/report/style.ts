@@ -85,7 +85,7 @@ pre{padding:14px 16px;border-radius:8px;background:var(--panel);overflow-x:auto;
 .figures dd{font-size:23px;line-height:1.25;font-weight:600;letter-spacing:-.02em;white-space:nowrap}
 .figures .note{font-size:12.5px;line-height:1.4;font-weight:400;color:var(--ink-2);letter-spacing:0;white-space:normal;margin-top:2px}
 .figures.small{grid-template-columns:repeat(auto-fill,minmax(min(200px,40%),1fr))}.figures.small dd{font-size:20px}
-.figures .bad{color:var(--fail)}
+.figures .bad,td .bad{color:var(--fail)}
 .target{margin-top:34px;font-size:16px;overflow-wrap:anywhere}
 .scroll{overflow-x:auto;margin-top:18px}
 .scroll+p{margin-top:14px}.scroll+h3,.figures+h3{margin-top:30px}

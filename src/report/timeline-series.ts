@@ -1,4 +1,5 @@
 /** The series of one round, as points over the seconds since its start. The point of a bucket is at its middle. */
+import { formatDurationMs } from '../base/duration.ts';
 import type {
   EventResult,
   HostSample,
@@ -8,6 +9,7 @@ import type {
   TimeBucket,
 } from '../bench/result/result.ts';
 import type { TargetCurves } from '../bench/result/run-summary.ts';
+import type { Counter } from '../bench/result/server-summary.ts';
 import type { Workload } from '../bench/workload/workload.ts';
 import type { Point } from './charts/line.ts';
 import type { TimeSpan } from './charts/time-chart.ts';
@@ -44,7 +46,10 @@ export function timeFrame(round: RoundResult, curves: TargetCurves, isPreloaded 
     stalls: (round.network?.stalls ?? [])
       .filter(({ fromMs }) => fromMs < endMs)
       .map(({ fromMs, toMs }) => [Math.max(0, fromMs) / 1e3, Math.min(toMs, endMs) / 1e3]),
-    events: (round.drill?.events ?? []).map(eventMark),
+    events: eventMarks(
+      round.drill?.events ?? [],
+      curves.maintenance.filter(({ fromMs }) => fromMs < endMs),
+    ),
     leaderChanges: apart(curves.leaderChangesMs.filter((atMs) => atMs <= endMs)).map(leaderMark),
   };
 }
@@ -55,14 +60,36 @@ function warmUpSpan(phase: PhaseResult, next: PhaseResult | undefined): TimeFram
   return { fromSec: phase.offsetMs / 1e3, toSec: endMs / 1e3, name: 'warm-up' };
 }
 
+const maintenanceByAction: Readonly<Record<string, string>> = { defragment: 'defragmentation', compact: 'compaction' };
+
+/** Maintenance is labelled with the server's own duration. If a drill started it, both share one mark. */
+function eventMarks(events: readonly EventResult[], maintenance: TargetCurves['maintenance']): readonly TimeMark[] {
+  const started = events.map(({ action, fromMs: atMs }) =>
+    maintenance.find(
+      ({ kind, fromMs, toMs }) => kind === maintenanceByAction[action] && atMs >= fromMs - 1e3 && atMs <= toMs,
+    ),
+  );
+  const ofDrill = events.map((event, i) => {
+    const took = started[i] === undefined ? '' : ` in ${formatDurationMs(started[i].tookMs)}`;
+    return eventMark({ ...event, words: event.words + took }, i);
+  });
+  const others = maintenance
+    .filter((each) => !started.includes(each))
+    .map(({ kind, fromMs, toMs, tookMs }) => {
+      const took = formatDurationMs(tookMs);
+      return { ...dashed, atSec: (fromMs + toMs - tookMs) / 2e3, names: [`${kind}, ${took}`, took, ''] };
+    });
+  return [...ofDrill, ...others].sort((a, b) => a.atSec - b.atSec);
+}
+
+const dashed = { color: 'var(--ink)', dash: true, above: true };
+
 /** With its number in the table of events, for which there is always room. */
 function eventMark({ fromMs, words }: EventResult, i: number): TimeMark {
   return {
     atSec: fromMs / 1e3,
     names: [`${i + 1}. ${words}`, `${i + 1}. ${words.replace(/^(?:leader|follower|member) /, '')}`, String(i + 1)],
-    color: 'var(--ink)',
-    dash: true,
-    above: true,
+    ...dashed,
   };
 }
 
@@ -110,13 +137,13 @@ export function eventPoints(round: RoundResult, of: (bucket: TimeBucket) => numb
  */
 export function ratePoints(
   round: RoundResult,
-  of: (bucket: TimeBucket) => number,
+  of: (bucket: TimeBucket, index: number, phaseIndex: number) => number,
   end: 'scheduledMs' | 'elapsedMs',
 ): readonly Point[] {
-  return round.phases.flatMap((phase) => {
+  return round.phases.flatMap((phase, phaseIndex) => {
     const { bucketMs, buckets } = phase.timeline;
     const size = Math.max(1, Math.round(ratePointMs(round) / bucketMs));
-    const counts = buckets.map(of);
+    const counts = buckets.map((bucket, i) => of(bucket, i, phaseIndex));
     const sums = counts.flatMap((_, i) => (i % size === 0 ? [sum(counts.slice(i, i + size))] : []));
     return perSecond(
       phase,
@@ -173,9 +200,9 @@ export function serverPoints(
   });
 }
 
-/** Cores that a member used between two scrapes, one list for each endpoint; null when it was restarted meanwhile. */
-export function serverCorePoints({ server }: RoundResult): readonly (readonly Point[])[] {
-  return server.series.map(({ samples }) => corePoints(samples));
+/** The increase of a counter per second, one list for each endpoint; null where the member was restarted. */
+export function counterPoints({ server }: RoundResult, counter: Counter): readonly (readonly Point[])[] {
+  return server.series.map(({ samples }) => increasePoints(samples, counter));
 }
 
 /** A figure of each of the host's samples. */
@@ -198,16 +225,16 @@ export function positive(points: readonly Point[]): readonly Point[] {
   return points.map(([at, value]): Point => [at, value !== null && value > 0 ? value : null]);
 }
 
-function corePoints(samples: readonly ServerSample[]): readonly Point[] {
-  const known: { readonly sec: number; readonly seconds: number }[] = [];
-  for (const { atMs, cpuSecondsTotal: seconds } of samples) {
+function increasePoints(samples: readonly ServerSample[], counter: Counter): readonly Point[] {
+  const known: { readonly sec: number; readonly total: number }[] = [];
+  for (const { atMs, [counter]: total = null } of samples) {
     const sec = atMs / 1e3;
     // Servers update this counter now and then: between two scrapes close to each other it may not move.
-    if (seconds !== null && sec - (known.at(-1)?.sec ?? -1) >= 0.25) known.push({ sec, seconds });
+    if (total !== null && sec - (known.at(-1)?.sec ?? -1) >= 0.25) known.push({ sec, total });
   }
   return known.slice(1).map((now, i): Point => {
     const before = known[i]!;
-    const used = now.seconds - before.seconds; // negative after a restart
+    const used = now.total - before.total; // negative after a restart
     return [now.sec, used < 0 ? null : used / (now.sec - before.sec)];
   });
 }

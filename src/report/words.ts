@@ -138,6 +138,11 @@ export function shortLabels({ targets }: RunResult, summaries: readonly TargetSu
   return new Set(names).size === names.length ? names : names.map((_, i) => String(i + 1));
 }
 
+/** etcd acknowledges a compaction before it does the work, so this latency is not the duration of the compaction. */
+export function operationLabel(name: string): string {
+  return name === 'compact' ? 'compact (request only)' : name;
+}
+
 /** Keeps the end: names of one cluster tend to differ there. */
 function shortened(name: string, lengthMax = memberNameMax): string {
   return name.length <= lengthMax ? name : `…${name.slice(1 - lengthMax)}`;

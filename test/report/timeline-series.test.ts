@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RoundResult } from '../../src/bench/result/result.ts';
-import { bucketPoints, ratePoints, serverCorePoints, timeFrame } from '../../src/report/timeline-series.ts';
+import { bucketPoints, ratePoints, counterPoints, timeFrame } from '../../src/report/timeline-series.ts';
 import { sampleResult } from '../tools/sample-result.ts';
 
 const bucket = { offered: 100, completed: 100, errors: 0, p50Ms: 1, p90Ms: 1, p99Ms: 1, maxMs: 1 };
@@ -17,6 +17,8 @@ it('an error that comes after the measured time is drawn where it came', () => {
     achievedPerSec: [],
     leaderChangesMs: [],
     members: [],
+    maintenance: [],
+    errors: [],
     failedByEvent: [],
     hungByEvent: [],
     latency: [],
@@ -48,7 +50,7 @@ describe('the cores of a member', () => {
       .map(([sec, cpuSecondsTotal]) => ({ ...single!.samples[0]!, atMs: Number(sec) * 1e3, cpuSecondsTotal }))
       .sort((a, b) => a.atMs - b.atMs);
     const server = { ...first!.server, series: [{ ...single!, samples }] };
-    const [points] = serverCorePoints({ ...first!, server });
+    const [points] = counterPoints({ ...first!, server }, 'cpuSecondsTotal');
     expect(points).toEqual(Object.entries(cores).map(([sec, value]) => [Number(sec), value]));
   });
 });

@@ -4,9 +4,8 @@ import type { RunResult } from '../../src/bench/result/result.ts';
 import { outagesOf } from '../../src/checks/run/outages.ts';
 import { judgeRun } from '../../src/checks/verdicts/run-verdict.ts';
 import { type VerdictDocument, verdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
-import { renderAnswer } from '../../src/report/answer-text.ts';
 import type { ReportInput } from '../../src/report/report-input.ts';
-import { wholeAnswerOf } from '../../src/report/run-answer.ts';
+import { renderRun } from '../../src/report/run-text.ts';
 import { sampleResult, type Scenario } from './sample-result.ts';
 
 export function reportOf(result: RunResult): ReportInput {
@@ -21,9 +20,9 @@ export function reportOf(result: RunResult): ReportInput {
   };
 }
 
-/** What the terminal shows. */
+/** What the terminal shows with `--all`. */
 export function renderText(input: ReportInput, { width } = { width: 100 }): string {
-  return renderAnswer(wholeAnswerOf(input), { width, all: false });
+  return renderRun(input, { width, all: true });
 }
 
 /** `verdict.json` */

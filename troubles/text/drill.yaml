@@ -1,12 +1,14 @@
 # The results of a failure drill and of an upgrade rehearsal. src/troubles/template.ts describes the syntax.
 noWriteLost: no acknowledged write was lost
 caughtUp: 'all members caught up within {time}'
-writesStopped: 'writes stopped for up to {stoppedMs}[, and requests hung for up to {hungMs}]'
+writesStopped: 'writes stopped for up to {stoppedMs}[, and {hang}]'
 neverResumed: writes had not resumed when the load ended
 requestsHung: 'requests hung for up to {hungMs}'
+requestsTimedOut: requests hung until the client's timeout of {timeoutMs}
+problem: 'requests {hasFailures|failed|stalled} after {doing}'
 # {doing} is an event, such as "killing the leader".
 event:
-  stoppedWrites: '{doing} stopped writes for {neverResumed|at least |}{stoppedMs}[, requests hung for up to {hungMs}], and {failures}'
+  stoppedWrites: '{doing} stopped writes for {neverResumed|at least |}{stoppedMs}[, {hang}], and {failures}'
   noFailures: no request failed
   failures: '{failed} {failed|request|requests} failed'
   raisedLatency: '{doing} raised the median latency from {quietMs} to {p50Ms}[, and {impact}]'

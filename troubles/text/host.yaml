@@ -11,6 +11,7 @@ verdict:
   tooSlow: this host is too slow for {workload}
   noLoad: no load was sent, so {workload} is untested
   ready: '{tested} sustains {workload}{isEtcd||; install etcd to test the CPU as well}'
+  measured: 'measured: [put p99 {putMs}, ]fsync p99 {fsyncMs}, {syncs} sequential fsyncs/s ({needed} needed)'
   slowDisk: 'writes will queue under a higher load: the disk completes {syncs} fsyncs per second, with a p99 of {p99Ms}'
 
 table:

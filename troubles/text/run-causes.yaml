@@ -25,8 +25,41 @@ quorumLost:
 election: the leader changed {when}
 defragmentation: '{member} was defragmented {when}, which blocked its requests for {tookMs}'
 compaction:
-  cause: a compaction blocked writes for most of the time {when}
-  remedy: The duration of a compaction grows with the data written since the last one. Lower the write rate, or use a faster disk and CPU.
+  cause: "{isOwn|the workload's own|a} compaction blocked writes for {blockedMs} {when}[, with {faults} major page faults]"
+  remedy: The duration of a compaction grows with the data written since the last one. Compact more often, lower the write rate, or use a faster disk and CPU.
+snapshot:
+  cause: '{member} streamed a snapshot for {tookMs} {when}'
+  remedy: Take backups from a follower, at a quiet time. If a member received the snapshot, find out why that member fell behind.
+pageFaults:
+  cause: '{member} had to read its memory pages from disk: {faults} major page faults {when}[, at its memory limit of {limitBytes}]'
+  raiseLimit: Raise the memory limit in {file}, so that the database fits into the page cache.
+  keepCached: 'Give the host enough memory to cache the database.[ If it has enough, and drops idle pages anyway, start etcd with {flag}.]'
+
+# A resource that was saturated for as long as the load fell short.
+cpuLimit:
+  cause: '{member} was throttled in {throttledShare} of the scheduler periods, at its CPU limit of {cores} {cores|core|cores}'
+  remedy: Raise or remove the CPU limit in {file}.
+ioLimit:
+  iops: '{member} used {used} of the {max} {isWrite|write|read} IOPS that its cgroup allows'
+  bandwidth: '{member} {isWrite|wrote|read} {usedBytes}/s, and its cgroup allows {maxBytes}/s'
+  remedy: Raise or remove the I/O limit in {file}.
+hostCpu:
+  cause: 'the CPUs were saturated throughout ({usage})[, and the disk was {diskShare} busy]'
+  moreCores: Use a host with more cores.
+  remedy: '{remedy} At {cpuMs} of CPU time per request, this load needs about {cores} cores for the {members|server|members together} (an estimate).'
+serverCpu:
+  cause: '{member} used {cores} cores, and can run on only {cpus} {cpus|CPU|CPUs}'
+  remedy: Give the server more CPUs. If its host has more, check its CPU affinity and GOMAXPROCS.
+singleThread:
+  cause: one thread of {member} was running {busyShare} of the time, although other CPUs had idle time
+  remedy: Use a CPU with faster cores, or lower the rate. More cores will not help.
+busyDisk:
+  cause: '{member} spent {busyShare} of the time in {what}s[, which took {meanMs} on average][; the disk completed {writes} writes/s and {writtenBytes}/s]'
+  remedy: Check the IOPS and bandwidth limits of the volume, or use a faster disk.
+peerLatency:
+  cause: a round trip between the members takes {roundTripMs}, and the mean response took {meanMs}
+  remedy: 'Every write and linearizable read waits for a quorum. {isSimulated|Lower network.rtt|Place the members closer together}[, or send more than {clients} requests at a time].'
+
 networkStall:
   cause: all traffic between the members was blocked for {mostMs} {when}
   remedy: No action is needed. The workload injects these stalls (network.stall).

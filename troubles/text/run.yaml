@@ -24,7 +24,7 @@ server:
   walFsync: WAL fsync
   backendCommit: backend commit
   diskUnknown: '{what} was not measured during the load'
-  diskLatency: 'p99 was typically {medianMs}, and at worst {maxMs}[, but {volatile} is not a disk]'
+  diskLatency: '{what} p99 was typically {medianMs}, and at worst {maxMs}[, but {volatile} is not a disk]'
   storageUnknown: 'unknown: bench did not start this server'
   volatileStorage: the data was on {storage}, so this run does not measure a disk
   volatileRemedy: Repeat the run with --out on the file system that the cluster will use.
@@ -53,7 +53,8 @@ cpu:
 
 requests:
   noErrors: no errors in {total} {total|request|requests}
-  failed: '{errors} of {total} {total|request|requests} failed ({codes})'
+  failed: '{errors} of {total} {total|request|requests} failed ({codes})[, and {unsent} more {unsent|was|were} never sent]'
+  unsent: '{unsent} of {total} requests {unsent|was|were} never sent because all clients were busy'
   failedWith: '{errors} of {total} {total|request|requests} failed, {errorShare}: {reasons}[ and {more} other {more|message|messages}]'
   closedLoop: 'closed loop: {clients} {clients|client|clients} can send {maxPerSec} when a response takes {meanMs}'
   someClientsBusy: 'on average, {busyShare} of {clients} {clients|client|clients} were waiting for a response'

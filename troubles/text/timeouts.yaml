@@ -33,6 +33,7 @@ bound: 'with an election timeout of {timeoutMs}, this host had no spurious elect
 tooShort: the run was too short to say anything about spurious elections
 needsConfirmation: 'a change to {timeoutMs} needs a confirmation run of at least {stable}, which --quick skips'
 hostFirst: 'all members shared this host. Before you change a real cluster, check that it has spurious elections too, and look for a slow disk or a saturated CPU'
+thinMargin: 'an election timeout of {timeoutMs} has too little margin: it must be {factor} times the longest heartbeat gap ({gapMs}), because a longer run would see longer gaps'
 longerGap: 'in the {variant} variant, one gap between heartbeats lasted {gapMs}, which could trigger an election with a timeout of {timeoutMs}'
 noBundle: 'this run knows nothing about the stalls of your real cluster. To include them, save a bundle with "bench check --bundle FILE", and repeat the run with --stalls-from FILE'
 otherZones: 'if your members are in different zones, add their round-trip time, for example --set network.rtt=2ms'
@@ -80,7 +81,7 @@ result:
   stalls: cluster stalls
   roundTrip: round trip too long
   elections: spurious elections
-  gap: gap too long
+  gap: too little margin
   chosen: recommended
   candidate: unconfirmed
   stable: stable here

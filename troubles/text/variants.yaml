@@ -40,7 +40,7 @@ disk:
   description: 'disk {name}: {directory}, {fileSystem} on {device} ({options})'
   wal:
     higher: 'Move the WAL to disk {disk}, which gives {result}'
-    lower: 'Keep the WAL with the data: a WAL on disk {disk} gives {result}'
+    lower: 'Keep the WAL with the data: a WAL on disk {disk} is slower, with {result}'
     unclear: 'Not sure yet whether a WAL on disk {disk} is worthwhile: {result}'
     small: 'A WAL on disk {disk} makes little difference: {result}'
     fails: 'With the WAL on disk {disk}, the workload misses its thresholds: {result}'

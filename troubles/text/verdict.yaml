@@ -12,14 +12,44 @@ server:
 load:
   PASS: '{server} sustains workload {workload}{isLocal| on this host|}{isClose|, with little headroom|}[, in a test of only {shortMs}]'
   MEASURED: '{tested} was measured; workload {workload} has no thresholds to pass or fail'
-  FAIL: '{server} does not sustain workload {workload}{isLocal| on this host|}'
+  FAIL: '{server} does not sustain workload {workload}{isLocal| on this host|}[: {problem}]'
   INVALID: 'the load generator or its host distorted this run, so the result says nothing about {tested}'
   INCONCLUSIVE: 'this run does not show whether {server} sustains workload {workload}{isLocal| on this host|}'
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
+ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s{isLocal| on this host|}[: {problem}]'
+# By the id of the cause.
+problems:
+  host-cpu: the CPUs are the bottleneck
+  server-cpu: its CPUs are the bottleneck
+  cpu-quota: its CPU limit is the bottleneck
+  single-thread: one thread is the bottleneck
+  disk-iops: its IOPS limit is the bottleneck
+  disk-bandwidth: its disk bandwidth limit is the bottleneck
+  wal-fsync-latency: WAL fsyncs are slow
+  backend-commit-latency: backend commits are slow
+  other-writers: other processes keep the disk busy
+  page-faults: it waits for page faults
+  network: the network is slow
+  peer-latency: the round trip between the members is too long
+  network-stall: the simulated network stalled
+  clients: the workload has too few clients
+  overload: it is saturated, but the bottleneck was not found
+  short-timeout: the request timeout is too short
+  compaction: a compaction stalled requests
+  defragmentation: a defragmentation blocked requests
+  snapshot: requests stalled during a snapshot
+  slow-watchers: watch events fell behind
+  quorum-lost: it lost quorum
+  leader-changes: the leader changed
+  member-down: a member went down
+  member-restarted: a member restarted
+  member-silent: a member stopped responding
+  member-cut: client connections were closed
+  member-slow: one member is slow
 drill:
   PASS: '{tested} survives this drill{isClose|, with little headroom|}'
-  FAIL: '{tested} fails this drill'
+  FAIL: '{tested} fails this drill[: {problem}]'
   INCONCLUSIVE: 'this run does not show whether {tested} survives the drill'
 notRecovered: '{tested} meets the thresholds of this drill, but bench could not confirm that the cluster recovered'
 passedWithErrors: '{tested} meets the thresholds, but some requests failed'
@@ -34,11 +64,16 @@ several:
   CLEANUP FAILED: keys written by this run may remain
 allFailed: no target sustains this workload
 noTarget: no target was measured
-notes:
-  reliablePass: 'the warnings do not put this pass in doubt: the problems that they report can only make results worse'
-  etcdMayFail: 'etcd itself may still fail: it needs more CPU than the built-in server'
-  notEtcd: this run did not test etcd, which needs more CPU than the built-in server
-  testEtcd: add --target etcd to test etcd
+estimate:
+  note: '{estimate}. To measure etcd, use --target {target}'
+  general: this run did not test etcd, which needs an estimated {ratio} times the CPU time of the built-in server at high rates
+  cores: '{outlook}: an estimated {cores} cores for {perSec} ({ratio} times as much as the built-in server), with {available} available'
+  outlook:
+    short: etcd would probably need more CPU than this host has
+    close: etcd may need more CPU than this host has
+    enough: etcd would probably have enough CPU
+noMetrics: 'disk latency and leader changes were not checked on every member: {reason}'
+maintenance: the {count||longest }{kind} took {tookMs} on the server
 because: 'cause: {cause}'
 during: 'while {condition}'
 interrupted:
@@ -91,6 +126,8 @@ repeat:
   passed: the load was repeated, and met all thresholds
   undisturbed: the load was repeated without disturbance
   notPassed: the load was repeated, and did not pass either
+  unfinished: the load was repeated, but the repeat did not finish
+  otherCause: 'Run the workload again before you change anything: the repeat also failed, but without this cause[ ({cause})].'
   transientCause: No action is needed, because the problem did not recur when the load was repeated.
 # What to do about a run that did not pass, if no cause has a remedy.
 remedy:
@@ -108,7 +145,10 @@ remedy:
   missingRounds: Find out from the output of the run why rounds are missing.
   idleHost: Repeat the run on an otherwise idle host with dedicated CPUs.
   longer: Use a longer --duration.
-  drill: 'See in the HTML report which event the failed or slow requests followed. If writes stopped for too long, compare election timeouts with bench run timeouts.'
+  drill:
+    defragmentation: A member serves no requests during a defragmentation. Move its clients to the other members first, and defragment one member at a time.
+    election: Writes stop until a new leader is elected. To see whether that can be faster, run bench run timeouts.
+    other: See in the HTML report which event the failed or slow requests followed.
   unknown:
     noMetrics: 'The cause was not found, because the server metrics could not be read. Make /metrics reachable from this host, so that bench can measure fsync latency and leader changes.'
     cluster: "The cause was not found. Next, measure the members' hosts: run bench check on each member while this workload runs."

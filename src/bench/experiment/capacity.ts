@@ -1,6 +1,6 @@
 /** The search for the highest rate at which a target keeps a goal, such as a p99 below 50 ms. */
 import { latencyOf, measuredPhases, rateOf } from '../result/run-summary.ts';
-import { compactionStalls, summarizeMembers, summarizeServer, whileMeasured } from '../result/server-summary.ts';
+import { compactionShare, summarizeMembers, summarizeServer, whileMeasured } from '../result/server-summary.ts';
 import { largestKnown, medianKnown } from '../measure/statistics.ts';
 import type { BusyParts, Probe, RateSearch, RoundResult } from '../result/result.ts';
 import type { Goal, Workload } from '../workload/workload.ts';
@@ -108,7 +108,7 @@ export function busyParts(rounds: readonly RoundResult[]): BusyParts {
     walFsyncP99Ms: walFsyncP99Ms?.median ?? null,
     backendCommitP99Ms: backendCommitP99Ms?.median ?? null,
     peerRoundTripMs: largestKnown(members.map(({ peerRoundTripMs }) => peerRoundTripMs)),
-    compactionFraction: largestKnown(rounds.map((round) => compactionStalls(round).fraction)),
+    compactionFraction: largestKnown(rounds.map(compactionShare)),
   };
 }
 

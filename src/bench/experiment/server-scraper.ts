@@ -7,6 +7,7 @@ import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { Route } from '../../collect/server-calls.ts';
 import { type Exposition, type Histogram, histogramQuantile, histogramSince } from '../../metrics/exposition.ts';
+import { readMajorFaults } from '../../metrics/program-meter.ts';
 import { Scraper } from '../../metrics/scrape.ts';
 import type { ScrapeFailure, ServerSample, ServerSeries } from '../result/result.ts';
 import { SmallCalls } from './small-calls.ts';
@@ -27,8 +28,9 @@ export class ServerScraper {
     });
   }
 
-  start(): void {
-    for (const member of this.#members) member.smallCalls.start();
+  /** `pids` are those of the members on this host, in the order of the endpoints. */
+  start(pids: readonly (number | null)[] = []): void {
+    this.#members.forEach((member, i) => member.start(pids[i] ?? null));
     this.#timer = setInterval(() => void this.scrapeAll(), intervalMs);
   }
 
@@ -47,11 +49,12 @@ export class ServerScraper {
 }
 
 class MemberSeries {
-  readonly smallCalls: SmallCalls;
+  readonly #smallCalls: SmallCalls;
   readonly #endpoint: Endpoint;
   readonly #scraper: Scraper;
   readonly #samples: ServerSample[] = [];
   readonly #failures: ScrapeFailure[] = [];
+  #pid: number | null = null;
   #last: Exposition | null = null;
   #reason: string | null = null;
   #underWay: Promise<Exposition | null> | null = null;
@@ -59,7 +62,12 @@ class MemberSeries {
   constructor(endpoint: Endpoint, scraper: Scraper, smallCalls: SmallCalls) {
     this.#endpoint = endpoint;
     this.#scraper = scraper;
-    this.smallCalls = smallCalls;
+    this.#smallCalls = smallCalls;
+  }
+
+  start(pid: number | null): void {
+    this.#pid = pid;
+    this.#smallCalls.start();
   }
 
   scrape(): Promise<Exposition | null> {
@@ -78,7 +86,7 @@ class MemberSeries {
   }
 
   close(): void {
-    this.smallCalls.close();
+    this.#smallCalls.close();
     this.#scraper.close();
   }
 
@@ -94,9 +102,10 @@ class MemberSeries {
       return null;
     }
     if (scraped.repeated) return exposition; // otherwise the report would show a second in which nothing happened
-    const smallCallMs = this.smallCalls.takeFastestMs();
+    const smallCallMs = this.#smallCalls.takeFastestMs();
+    const majorFaultsTotal = this.#pid === null ? null : readMajorFaults(this.#pid);
     if (this.#samples.length < samplesMax)
-      this.#samples.push({ ...serverSample(nowMs(), exposition, this.#last), smallCallMs });
+      this.#samples.push({ ...serverSample(nowMs(), exposition, this.#last), smallCallMs, majorFaultsTotal });
     this.#last = exposition;
     return exposition;
   }
@@ -123,6 +132,12 @@ export function serverSample(atMs: number, now: Exposition, before: Exposition |
     isLeader: flag(now, 'etcd_server_is_leader'),
     defragSecondsTotal: now.value('etcd_disk_backend_defrag_duration_seconds_sum'),
     compactionPauseMsTotal: now.value('etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds_sum'),
+    compactionMsTotal: now.value('etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_sum'),
+    snapshotSecondsTotal: now.value('etcd_disk_backend_snapshot_duration_seconds_sum'),
+    walFsyncsTotal: now.value(`${walFsync}_count`),
+    walFsyncSecondsTotal: now.value(`${walFsync}_sum`),
+    backendCommitSecondsTotal: now.value(`${backendCommit}_sum`),
+    cpusMax: now.value('go_sched_gomaxprocs_threads'),
     dbSizeBytes: now.value('etcd_mvcc_db_total_size_in_bytes'),
     rssBytes: now.value('process_resident_memory_bytes'),
     cpuSecondsTotal: now.value('process_cpu_seconds_total'),

@@ -16,6 +16,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Schedule } from '../plan/arrival.ts';
 import type { RequestEncoder } from '../plan/request-encoder.ts';
+import { unsentMessage } from '../result/unsent.ts';
 import { Clients, type ClientSetup } from './clients.ts';
 import type { PhaseMeters } from './live-meters.ts';
 import { type AcknowledgedPuts, PhaseRecorder, PutLog, type RecorderReport } from './recorder.ts';
@@ -357,7 +358,7 @@ export class LaneRun {
    */
   #failWaiting(nowUs: number): void {
     const patienceUs = this.#stop === null ? 0 : this.#timeoutUs;
-    while (this.#waiting > 0) this.#giveUpNext(nowUs, patienceUs, 'not sent before the timeout: all clients were busy');
+    while (this.#waiting > 0) this.#giveUpNext(nowUs, patienceUs, unsentMessage);
   }
 
   #giveUpNext(nowUs: number, patienceUs: number, why: string): void {

@@ -13,6 +13,7 @@ import type { TimeBucket, Timeline } from '../measure/timeline.ts';
 import { operationKinds } from '../plan/operations/operations.ts';
 import { clusterActions, memberActions, type Goal, type Variant, type Workload } from '../workload/workload.ts';
 import { clusterStalls } from './cluster-stalls.ts';
+import { processUsage } from './process-usage.ts';
 import { upgradeResult } from './upgrade-result.ts';
 
 export type { EncodedHistogram, LatencySummary, TimeBucket, Timeline };
@@ -324,6 +325,13 @@ const serverSample = z.object({
   defragSecondsTotal: numberOrNull,
   /** For how long the batches of compactions have blocked writes. */
   compactionPauseMsTotal: numberOrNull.optional(),
+  /** Counted at the end of a compaction, and of a snapshot that the member streams to a client or a peer. */
+  ...each(numberOrNull.optional(), 'compactionMsTotal', 'snapshotSecondsTotal'),
+  ...each(numberOrNull.optional(), 'walFsyncsTotal', 'walFsyncSecondsTotal', 'backendCommitSecondsTotal'),
+  /** Page faults that waited for the disk. Only for a process on this host. */
+  majorFaultsTotal: numberOrNull.optional(),
+  /** GOMAXPROCS, which etcd reports since 3.6. */
+  cpusMax: numberOrNull.optional(),
   ...each(numberOrNull, 'dbSizeBytes', 'rssBytes', 'cpuSecondsTotal'),
   /** When the process started, in Unix time of the server's clock. It changes with a restart. */
   startedAtSeconds: numberOrNull,
@@ -353,6 +361,8 @@ const serverSeries = z.object({
   samples: z.array(serverSample),
   /** Scrapes with no response or a malformed one. */
   failures: z.array(scrapeFailure),
+  /** For each measured phase. Only for a process on this host. */
+  process: z.array(processUsage).optional(),
 });
 export type ServerSeries = Frozen<typeof serverSeries>;
 

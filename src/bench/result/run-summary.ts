@@ -8,8 +8,10 @@ import { sum } from '../../base/sum.ts';
 import { type CurvePoint, type LatencySummary, mergeHistograms, percentileCurve } from '../measure/histogram.ts';
 import { known, largestKnown, meanRate, medianKnown, totalKnown } from '../measure/statistics.ts';
 import { failedByEvent, hungByEvent } from './failed-by-event.ts';
+import { type Maintenance, notableMaintenance } from './maintenance.ts';
 import type { EncodedHistogram, OperationResult, PhaseResult, RoundResult, RunResult, ServerSeries } from './result.ts';
 import { targetLabels } from './target-labels.ts';
+import { countUnsent, errorsByBucket, type ErrorsByBucket } from './unsent.ts';
 import { summarizeWatch, type WatchSummary } from './watch-summary.ts';
 import {
   increments,
@@ -43,6 +45,8 @@ export interface TargetSummary {
   readonly runningPerSec: number | null;
   readonly completed: number;
   readonly errors: number;
+  /** The errors that never found a free client. They count as DeadlineExceeded. */
+  readonly unsent: number;
   /** The number of errors by status. */
   readonly errorsByCode: Readonly<Record<string, number>>;
   /** The share of errors among all requests that have ended, 0 to 1; null without any. */
@@ -87,6 +91,9 @@ export interface TargetCurves {
   readonly leaderChangesMs: readonly number[];
   /** The members in that round. */
   readonly members: readonly MemberSummary[];
+  readonly maintenance: readonly Maintenance[];
+  /** For each phase of that round. */
+  readonly errors: readonly ErrorsByBucket[];
   /** The failed requests of each event in that round. */
   readonly failedByEvent: readonly number[];
   /** For how long requests hung at most, in ms; null if none was answered. */
@@ -122,6 +129,8 @@ export function curvesOf(result: RunResult, summary: TargetSummary): TargetCurve
     achievedPerSec: roundsOf(result, summary.target).map((round) => achievedPerSec(measuredPhases(round))),
     leaderChangesMs: [...new Set(series.flatMap(namesLeader ? newLeaders : countedChanges))].sort((a, b) => a - b),
     members: round === undefined ? [] : summarizeMembers(round),
+    maintenance: round === undefined ? [] : notableMaintenance(round),
+    errors: round?.phases.map(errorsByBucket) ?? [],
     failedByEvent: round === undefined ? [] : failedByEvent(round, result.workload.requestTimeoutMs),
     hungByEvent: round === undefined ? [] : hungByEvent(round),
     latency: percentileCurve(summary.latency),
@@ -184,6 +193,7 @@ function summarizeTarget(target: string, rounds: readonly RoundResult[]): Omit<T
     operations: summarizeOperations(byRound),
     measuredMs: sum(phases, (phase) => phase.elapsedMs),
     runningPerSec: meanRate(byRound.map(runningPerSec)),
+    unsent: sum(phases, countUnsent),
     errorsByCode,
     errorFraction: completed + errors === 0 ? null : errors / (completed + errors),
     fromRelease: mergeHistograms(phases.map((phase) => phase.fromRelease)),

@@ -4,6 +4,7 @@
  * median and a maximum.
  */
 import { maxOf } from '../../base/extremes.ts';
+import { sum } from '../../base/sum.ts';
 import { largestKnown, medianKnown, known, totalKnown } from '../measure/statistics.ts';
 import type { RoundResult, ServerResult, ServerSample, ServerSeries } from './result.ts';
 
@@ -92,7 +93,7 @@ function appliedAt(samples: readonly ServerSample[], atMs: number): number | nul
 }
 
 type Numeric = 'walFsyncP99Ms' | 'backendCommitP99Ms' | 'proposalsPending';
-type Counter = 'leaderChangesTotal' | 'proposalsFailedTotal' | 'cpuSecondsTotal' | 'compactionPauseMsTotal';
+export type Counter = Extract<keyof ServerSample, `${string}Total`>;
 
 /** `rounds` are the rounds of one target. */
 export function summarizeServer(rounds: readonly RoundResult[]): ServerSummary {
@@ -118,30 +119,22 @@ export function serverCpuUsPerOp({ cpuUsPerOpFromProc, cpuUsPerOp }: ServerResul
 }
 
 /** By how much a counter rose between two scrapes. */
-interface CounterStep {
+export interface CounterStep {
   readonly fromMs: number;
   readonly toMs: number;
   readonly by: number;
 }
 
-export interface CompactionStalls {
-  readonly spans: readonly CounterStep[];
-  readonly totalMs: number;
-  /** Of the measured time. */
-  readonly fraction: number;
-}
-
-/** The measured seconds in which a compaction blocked writes at least half of the time, on the member that has the most of them. */
-export function compactionStalls(round: RoundResult): CompactionStalls {
-  const lengthOf = (steps: readonly CounterStep[]): number =>
-    steps.reduce((ms, step) => ms + step.toMs - step.fromMs, 0);
-  const members = round.server.series.map(({ samples }) => {
+/** The share of the measured time in which a compaction blocked writes more often than not, on the worst member. */
+export function compactionShare(round: RoundResult): number {
+  const lengthOf = (steps: readonly CounterStep[]): number => sum(steps, ({ fromMs, toMs }) => toMs - fromMs);
+  const shares = round.server.series.map(({ samples }) => {
     const steps = counterSteps(samples, 'compactionPauseMsTotal');
     const measured = steps.filter(({ fromMs, toMs }) => wasMeasured(round, fromMs, toMs));
-    const spans = measured.filter(({ fromMs, toMs, by }) => by >= (toMs - fromMs) / 2);
-    return { spans, totalMs: lengthOf(spans), fraction: lengthOf(spans) / Math.max(1, lengthOf(measured)) };
+    const blocked = measured.filter(({ fromMs, toMs, by }) => by >= (toMs - fromMs) / 2);
+    return lengthOf(blocked) / Math.max(1, lengthOf(measured));
   });
-  return members.toSorted((a, b) => b.totalMs - a.totalMs)[0] ?? { spans: [], totalMs: 0, fraction: 0 };
+  return maxOf(shares, 0);
 }
 
 /** All increases of a counter. If it falls, the server was restarted and it counts from 0. */

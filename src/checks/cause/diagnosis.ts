@@ -16,7 +16,7 @@ import type { Abnormal } from '../diagnosis/observation.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { diskFigures } from '../run/server-checks.ts';
 import { lastingCause, type RunCause } from '../verdict.ts';
-import { slowCompaction } from './compaction-suspect.ts';
+import { reachedLimits, saturatedResources } from './ceiling-suspects.ts';
 import { heldUpBy } from './excuse.ts';
 import { faultSuspects } from './fault-suspects.ts';
 import { generatorStops } from './hindrances.ts';
@@ -30,10 +30,12 @@ import {
   slowNetwork,
   slowWatchers,
 } from './load-suspects.ts';
+import { maintenanceSuspects, snapshots } from './maintenance-suspects.ts';
 import { memberSuspects, networkStalls } from './member-suspects.ts';
+import { pageFaults } from './memory-suspects.ts';
 import { refusalSuspects } from './refusals.ts';
 import { fullHost, slowDisk, slowLocalWal, standstill, stolenCpu } from './resource-suspects.ts';
-import { joined, sharedMs, whenWords } from '../run/span.ts';
+import { joined, secondMs, sharedMs, type Span, whenWords } from '../run/span.ts';
 import type { CauseContext, Suspect } from './suspect.ts';
 import { type Breach, clientsWereBusy, countOf, lateSeconds, type Trouble, troubleOf } from './trouble.ts';
 
@@ -49,11 +51,15 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
   refusalSuspects,
   faultSuspects,
   shortTimeout,
-  (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
   networkStalls,
+  maintenanceSuspects,
+  reachedLimits,
   memberSuspects,
-  slowCompaction,
+  snapshots,
   slowNetwork,
+  pageFaults,
+  saturatedResources,
+  (context) => (context.summary.model === 'closed' ? [] : fewClients(context)),
   slowLocalWal,
   (context) => fullHost(context),
   slowDisk,
@@ -70,8 +76,9 @@ const suspectsOf: readonly ((context: CauseContext) => readonly Suspect[])[] = [
  */
 const eventSuspectsOf: typeof suspectsOf = [
   faultSuspects,
+  maintenanceSuspects,
+  reachedLimits,
   memberSuspects,
-  slowCompaction,
   (context) => fullHost(context, Infinity),
   slowDisk,
   slowWatchers,
@@ -90,6 +97,22 @@ export function diagnose(evidence: RunEvidence, breaches: readonly Breach[]): Di
     finders.flatMap((find) => find(context)),
   );
   return { causes, why: explanation(context, causes) };
+}
+
+/** The events of a drill explain its stalls, but not a shortfall that began before them. */
+export function diagnoseDrill(evidence: RunEvidence, breaches: readonly Breach[]): Diagnosis {
+  const trouble = troubleOf(evidence, breaches);
+  const context = { ...evidence, trouble, queued: clientsWereBusy(evidence, trouble) };
+  const precedesEvents = ({ round, fromMs }: Span): boolean => {
+    const [first] = evidence.rounds.find((each) => each.round === round)?.drill?.events ?? [];
+    return fromMs + 2 * secondMs < (first?.fromMs ?? 0);
+  };
+  const ceilings = [...reachedLimits(context), ...saturatedResources(context)];
+  const causes = causesOf(
+    context,
+    ceilings.filter(({ spans }) => spans.some(precedesEvents)),
+  );
+  return { causes, why: causes.length === 0 ? [] : explanation(context, causes) };
 }
 
 /** Explains why bench itself was late. */
@@ -159,6 +182,7 @@ function causesOf(context: CauseContext, suspects: readonly Suspect[]): readonly
       ...joined(suspect.spans).map(({ fromMs, toMs }) => ({ fromMs, toMs }))[0],
       shares: shares.filter(({ share }) => share > explainedShareMin),
       confidence,
+      isCeiling: suspect.isCeiling === true,
     });
   }
   return causes;

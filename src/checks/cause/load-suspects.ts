@@ -29,14 +29,18 @@ const promptReplyMs = 20;
 export function fewClients(context: CauseContext): readonly Suspect[] {
   if (!context.queued || (context.summary.service.summary.mean ?? Infinity) > promptReplyMs) return [];
   const words = text.fewClients(clientLimit(context));
-  return [{ ...always, id: 'clients', explains: waitsForClient, words, remedy: runRules.clients.remedy }];
+  return [
+    { ...always, id: 'clients', isCeiling: true, explains: waitsForClient, words, remedy: runRules.clients.remedy },
+  ];
 }
 
 export function overload(context: CauseContext): readonly Suspect[] {
   if (!context.queued) return [];
   const [achievedPerSec, { clients }] = [context.summary.achievedPerSec ?? 0, context.workload];
   const words = text.overload.cause({ achievedPerSec, clients, isNetworkKnown: isWayKnown(context) });
-  return [{ ...always, id: 'overload', explains: waitsForClient, words, remedy: text.overload.remedy }];
+  return [
+    { ...always, id: 'overload', isCeiling: true, explains: waitsForClient, words, remedy: text.overload.remedy },
+  ];
 }
 
 function waitsForClient(trouble: Trouble): boolean {

@@ -1,10 +1,9 @@
-/** Suspects in the cluster: members that were down, a lost quorum, elections, defragmentations. */
+/** Suspects in the cluster: members that were down, a lost quorum, elections. */
 import type { ServerSample } from '../../bench/result/result.ts';
 import { increments } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
-import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
-import { describeOutage, type Outage, outagesOf } from '../run/outages.ts';
+import { describeOutage, type Outage, unexplainedOutages } from '../run/outages.ts';
 import { sharedMs, type Span, whenWords } from '../run/span.ts';
 import { isRefusal } from './refusals.ts';
 import { type CauseContext, concerns, shortage, type Suspect, waitedDuring } from './suspect.ts';
@@ -14,17 +13,16 @@ import type { Trouble } from './trouble.ts';
 const serverTimeoutMs = 7_000;
 
 export function memberSuspects(context: CauseContext): readonly Suspect[] {
-  const outages = context.rounds.flatMap(outagesOf);
+  const outages = context.rounds.flatMap(unexplainedOutages);
   return [
     ...lostQuorum(context, outages),
-    ...defragmentations(context),
     ...outages.map((outage) => unavailableMember(context, outage)),
     ...elections(context),
   ];
 }
 
 /** An outage does not explain a request that the server rejected with a reason. */
-function blockedDuring(trouble: Trouble, spans: readonly Span[]): boolean {
+export function blockedDuring(trouble: Trouble, spans: readonly Span[]): boolean {
   return !isRefusal(trouble) && waitedDuring(trouble, spans);
 }
 
@@ -95,30 +93,5 @@ function elections({ rounds }: CauseContext): readonly Suspect[] {
 function leaderless(samples: readonly ServerSample[]): readonly Pick<Span, 'fromMs' | 'toMs'>[] {
   return samples.flatMap(({ hasLeader, atMs }, i) =>
     hasLeader === false ? { fromMs: samples[i - 1]?.atMs ?? atMs, toMs: samples[i + 1]?.atMs ?? atMs } : [],
-  );
-}
-
-function defragmentations({ rounds }: CauseContext): readonly Suspect[] {
-  const series = rounds.flatMap(({ round, server }) => server.series.map((each) => ({ ...each, round })));
-  return series.flatMap(({ round, endpoint, samples }) =>
-    samples.slice(1).flatMap((sample, i) => {
-      const before = samples[i]!;
-      const tookMs = ((sample.defragSecondsTotal ?? 0) - (before.defragSecondsTotal ?? 0)) * 1e3;
-      if (tookMs <= 0) return [];
-      const spans = [{ round, fromMs: before.atMs - tookMs, toMs: sample.atMs }]; // it is counted when it finishes
-      const led = before.isLeader !== false;
-      const member = text.roles[led ? 'leader' : 'member']({ endpoint });
-      const words = text.defragmentation({ member, tookMs, when: whenWords(spans, rounds) });
-      const explains = (trouble: Trouble): boolean =>
-        concerns(trouble, { endpoint, led }) && trouble.waitedMs < 2 * tookMs && blockedDuring(trouble, spans);
-      return {
-        id: 'defragmentation',
-        member: endpoint,
-        spans,
-        explains,
-        words,
-        remedy: troubles.defragmentation.remedy,
-      };
-    }),
   );
 }

@@ -10,7 +10,7 @@ import { diskWriters } from '../run/other-programs.ts';
 import { type DiskFigure, diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { describePeriod, overlaps, samplesOf, secondMs, sharedMs, type Span, withSpans } from '../run/span.ts';
 import { fullHostWaitMs, stoppedRemedy } from './hindrances.ts';
-import { type CauseContext, shortage, type Shortage, type Suspect } from './suspect.ts';
+import { type CauseContext, mayHaveLed, shortage, type Shortage, type Suspect } from './suspect.ts';
 import { generatorDelays } from './trouble.ts';
 
 /** Bench itself was paused: by a signal, by the host, or by its garbage collection. */
@@ -76,7 +76,7 @@ function measuredSamples<T extends { readonly atMs: number }>(round: RoundResult
 }
 
 /** A write waits for the current fsync and then for its own, and the same again on a follower. */
-const syncsPerWrite = 4;
+export const syncsPerWrite = 4;
 
 /** `minMs`: shorter fsyncs and commits are ignored, even if they are above etcd's recommendation. */
 export function slowDisk(context: CauseContext, minMs = 0): readonly Suspect[] {
@@ -111,8 +111,7 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
   return shortage(context, slow, {
     id: writers === null ? rule.id : 'other-writers',
     member: endpoint,
-    // A member that does not report its role may be the leader.
-    led: rounds.some((round) => samplesOf(round, endpoint).some(({ isLeader }) => isLeader !== false)),
+    led: mayHaveLed(context, endpoint),
     words: ({ mostMs, when }) => text.slowDisk({ writers, what, member, p99Ms: mostMs / syncsPerWrite, when, limitMs }),
     remedy: writers === null ? rule.remedy : machineRules['other-writers'].remedy,
   });

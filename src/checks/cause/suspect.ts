@@ -1,8 +1,9 @@
 /** A possible cause of failed or late requests, and which of them it explains. */
 import { median } from '../../bench/measure/statistics.ts';
 import { sum } from '../../base/sum.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
 import type { RunEvidence } from '../run/run-check.ts';
-import { overlaps, phasesOf, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
+import { overlaps, phasesOf, samplesOf, sharedMs, slotOf, type Span, whenWords } from '../run/span.ts';
 import { type Trouble, isTimeout } from './trouble.ts';
 
 export interface Suspect {
@@ -12,6 +13,8 @@ export interface Suspect {
   readonly member: string | null;
   /** When it happened; empty for the whole time. */
   readonly spans: readonly Span[];
+  /** A resource that was saturated during a sustained shortfall. */
+  readonly isCeiling?: boolean;
   /** Whether these requests failed or waited because of it. */
   explains(trouble: Trouble): boolean;
   /** Follows "because". */
@@ -40,6 +43,15 @@ export function waitedDuring(trouble: Trouble, spans: readonly Span[]): boolean 
 /** Whether these requests may have waited for this member: they were sent to it, or it was the leader. */
 export function concerns(trouble: Trouble, { endpoint, led }: { endpoint: string | null; led: boolean }): boolean {
   return led || trouble.endpoint === endpoint || trouble.endpoint === null;
+}
+
+/** A member that does not report its role may be the leader. */
+export function mayHaveLed({ rounds }: CauseContext, endpoint: string): boolean {
+  return rounds.some((round) => samplesOf(round, endpoint).some(({ isLeader }) => isLeader !== false));
+}
+
+export function memberName({ target }: CauseContext, endpoint: string): string {
+  return target.endpoints.length === 1 ? text.server : text.roles.member({ endpoint });
 }
 
 /** A time in which a resource was short, and how long a request may have waited for it. */

@@ -1,6 +1,7 @@
 /** The requests that broke a threshold, when they waited, and for which member. A cause has to explain them. */
 import type { PhaseResult, RoundResult, TimeBucket, Timeline } from '../../bench/result/result.ts';
 import { sum } from '../../base/sum.ts';
+import { errorsByBucket, isUnsent, unsentMessage } from '../../bench/result/unsent.ts';
 import type { RunEvidence } from '../run/run-check.ts';
 import { overlaps, type Phase, phasesOf, secondMs, slotOf, type Span } from '../run/span.ts';
 
@@ -104,9 +105,17 @@ export function lateSeconds(rounds: readonly RoundResult[]): readonly Trouble[] 
 
 function failedRequests(phase: Phase, timeoutMs: number): Trouble[] {
   if (phase.failures.length === 0) return failuresByCode(phase, timeoutMs);
-  return phase.failures.flatMap(({ endpoint, code, message, seconds }) =>
-    seconds.map(({ second, count }) => failure(slotOf(phase, second), timeoutMs, { endpoint, code, message, count })),
-  );
+  const sent = phase.failures
+    .filter((each) => !isUnsent(each))
+    .flatMap(({ endpoint, code, message, seconds }) =>
+      seconds.map(({ second, count }) => failure(slotOf(phase, second), timeoutMs, { endpoint, code, message, count })),
+    );
+  const unsent = errorsByBucket(phase).unsent.flatMap((count, i): Trouble[] => {
+    const due = slotOf(phase, i, phase.timeline.bucketMs);
+    const error = { endpoint: null, code: 'DeadlineExceeded', message: unsentMessage };
+    return count === 0 ? [] : [{ ...due, ...error, kind: 'failed', count, waitedMs: timeoutMs }];
+  });
+  return [...sent, ...unsent];
 }
 
 type Failed = Pick<Trouble, 'endpoint' | 'code' | 'message' | 'count'>;

@@ -17,12 +17,15 @@ export type Interval = Pick<RatioInterval, 'low' | 'high'>;
 /** A difference within this factor is small. */
 export const smallFactor = 1.1;
 
-/** `higher` and `lower` need the whole interval beyond `margin`. A narrow interval across the margin is `small`. */
+/**
+ * `higher` needs the whole interval beyond `margin`, the gain that is worth a change. No loss is worth one, so a certain loss is
+ * `lower` unless it is certainly within the margin. A narrow interval across the margin is `small`.
+ */
 export function effectOf(interval: Interval | null, margin = 1): Effect {
   const { low = null, high = null } = interval ?? {};
   if (low === null || high === null) return 'unclear';
   if (low > margin) return 'higher';
-  if (high < 1 / margin) return 'lower';
+  if (high < 1 && low < 1 / margin) return 'lower';
   const isSmall = (low >= 1 / smallFactor && high <= smallFactor) || high / low <= smallFactor;
   return isSmall ? 'small' : 'unclear';
 }

@@ -69,7 +69,7 @@ export function rejectionOf(setting: TimeoutFigures, stalls: ClusterStalls | nul
 }
 
 /** The smallest ratio of the timeout to the longest gap between heartbeats. A near miss is no reason to leave the defaults. */
-function gapMarginOf(setting: TimeoutFigures): number {
+export function gapMarginOf(setting: TimeoutFigures): number {
   if (isDefault(setting)) return 1;
   // A longer run sees longer gaps.
   return isShorter(setting) && !setting.confirmed ? 3 : 1.5;

@@ -8,6 +8,7 @@ import { text as variantText } from '../../troubles/text/variants.gen.ts';
 import type { Recommendation, TradeOff } from '../verdict.ts';
 import {
   chooseTimeouts,
+  gapMarginOf,
   historyMsMin,
   isShorter,
   objectionTo,
@@ -186,7 +187,9 @@ function limitsOf({ chosen, settings, stalls }: Sweep): readonly string[] {
   if (chosen === null) return [];
   const { timeoutMs } = chosen;
   const longer = settings.filter((each) => each.timeoutMs > timeoutMs && (each.gapMs ?? 0) > timeoutMs);
+  const thin = settings.findLast((each) => rejectionOf(each, stalls) === 'gap' && gapMarginOf(each) > 1);
   return [
+    ...(thin === undefined ? [] : [text.thinMargin({ ...thin, gapMs: thin.gapMs!, factor: gapMarginOf(thin) })]),
     ...longer.map(({ name, gapMs }) => text.longerGap({ variant: name, gapMs: gapMs!, timeoutMs })),
     ...(roundTripOf(chosen, stalls) === 0 ? [text.otherZones] : []),
   ];

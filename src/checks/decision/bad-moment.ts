@@ -7,7 +7,7 @@ import type { RunResult } from '../../bench/result/result.ts';
 import { isExcused } from '../cause/excuse.ts';
 import { generatorStops, hindranceCause, type LoadOnHost, neighbours } from '../cause/hindrances.ts';
 import { troubleOf, type Load } from '../cause/trouble.ts';
-import type { TargetVerdict } from '../verdict.ts';
+import { hasHeld, type TargetVerdict } from '../verdict.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { brokenLimits, judgeThresholds } from '../run/thresholds.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
@@ -99,18 +99,26 @@ export function secondDecides(
 }
 
 /** Why the load was repeated, and how the repeat went. */
-export function describeRepeat(first: LoadOnHost, [, second]: readonly TargetVerdict[]): readonly string[] {
-  const { passed, undisturbed, notPassed, fewSeconds } = text.repeat;
-  const outcome = second?.verdict === 'PASS' ? passed : second?.verdict === 'MEASURED' ? undisturbed : notPassed;
+export function describeRepeat(
+  first: LoadOnHost,
+  [, second]: readonly TargetVerdict[],
+  { rounds }: Load,
+): readonly string[] {
+  const { passed, undisturbed, notPassed, unfinished, fewSeconds } = text.repeat;
+  const failed = rounds.length > 0 && rounds.every(({ earlyEnd }) => earlyEnd === null) ? notPassed : unfinished;
+  const outcome = second?.verdict === 'PASS' ? passed : second?.verdict === 'MEASURED' ? undisturbed : failed;
   return [text.repeat.first({ reason: whyAgain(first) ?? fewSeconds }), outcome];
 }
 
 /** The verdict of the first attempt, without remedies for causes that did not recur in the repeat. */
 export function dropAdviceForTransientCauses([first, second]: readonly TargetVerdict[]): TargetVerdict {
-  const steady = new Set(second?.causes.map(({ id }) => id));
-  const remedy = text.repeat.transientCause;
+  // A repeat that was interrupted or disturbed does not show that the problem is gone.
+  if (second === undefined || !(hasHeld(second.verdict) || second.verdict === 'FAIL')) return first!;
+  const steady = new Set(second.causes.map(({ id }) => id));
+  const remedy =
+    second.verdict === 'FAIL' ? text.repeat.otherCause({ cause: second.causes[0]?.words }) : text.repeat.transientCause;
   const causes = first!.causes.map((cause) => (steady.has(cause.id) ? cause : { ...cause, remedy }));
-  if (second?.verdict !== 'PASS') return { ...first!, causes };
+  if (second.verdict !== 'PASS') return { ...first!, causes };
   return {
     ...first!,
     causes,

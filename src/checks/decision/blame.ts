@@ -2,7 +2,7 @@
  * Attributes missed thresholds to the load generator (INVALID), to other processes on the host (INCONCLUSIVE), or to the
  * server (FAIL). One threshold without an excuse is enough for a FAIL.
  */
-import { diagnose, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
+import { diagnose, diagnoseDrill, diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { isExcused } from '../cause/excuse.ts';
 import { crowdingBehind, generatorStops, type Hindrance, hindranceCause, neighbours } from '../cause/hindrances.ts';
 import { lateWords, ranLate } from '../run/generator-checks.ts';
@@ -33,8 +33,7 @@ export function blameFor(failed: readonly Broken[], evidence: RunEvidence): Blam
     return { verdict: 'INVALID', blamed: [], before, ...tracedToOthers(diagnoseGenerator(evidence), evidence) };
   }
   const blamed = ranLate(summary) ? rejected : unexcused;
-  // In a drill the events are the cause.
-  if (workload.events.length > 0) return { verdict: 'FAIL', blamed, causes: [], why: [] };
+  if (workload.events.length > 0) return { verdict: 'FAIL', blamed, ...diagnoseDrill(evidence, blamed) };
   if (rejected.length > 0) return { verdict: 'FAIL', blamed, ...diagnose(evidence, blamed) };
   return blameUnderContention(blamed, evidence, stops);
 }

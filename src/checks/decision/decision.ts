@@ -22,9 +22,10 @@ import { doingWords } from '../../bench/workload/workload.ts';
 import { diagnoseGenerator, type Diagnosis } from '../cause/diagnosis.ts';
 import { faultCause } from '../cause/fault-suspects.ts';
 import type { Finding } from '../check.ts';
-import { lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
+import { hasHeld, lastingCause, type TargetVerdict, type VerdictWord } from '../verdict.ts';
 import { blameFor } from './blame.ts';
 import { drillWords } from './drill-answer.ts';
+import { describeHeadroom } from './headroom.ts';
 import { upgradeDecision, upgradeWords } from './upgrade-answer.ts';
 import { disorderWords, drillsOf, failedEvent, isAfterLoad, lostWords } from '../run/drill-checks.ts';
 import { fellBehind, unsentWords } from '../run/generator-checks.ts';
@@ -58,7 +59,7 @@ interface Decision extends Decided {
   readonly found: readonly Fact[];
 }
 
-export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 'found'> {
+export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 'found' | 'evidence'> {
   const decided = interrupted(evidence) ?? cleanupFailed(evidence) ?? judged(evidence);
   const reported = new Set(decided.found.map(({ about }) => about));
   const others = [
@@ -68,7 +69,24 @@ export function decide(evidence: TargetEvidence): Decided & Pick<TargetVerdict, 
     ...missingParts(evidence),
     ...factAbout('error-rate', failedWords(evidence.summary)),
   ].filter(({ about }) => !reported.has(about));
-  return { ...decided, found: [...decided.found, ...others].map(({ words }) => words) };
+  const found = [...decided.found, ...others];
+  return { ...decided, found: found.map(({ words }) => words), evidence: summarize({ ...decided, found }, evidence) };
+}
+
+/** See `TargetVerdict.evidence`. */
+function summarize({ verdict, found, why, causes }: Decision, evidence: TargetEvidence): readonly string[] {
+  const { thresholds, summary, workload } = evidence;
+  // Only a sentence has the status codes of failed requests.
+  const isInTable = ({ about }: Fact): boolean =>
+    about === 'error-rate'
+      ? summary.errors === summary.unsent
+      : about === 'metrics' || thresholds.some(({ finding, holds }) => finding.id === about && holds !== null);
+  const isExplained =
+    causes.length > 0 && why.length > 0 && causes.every(({ confidence }) => confidence === 'confirmed');
+  const reasons = isExplained ? causes.map(({ words }) => words) : why;
+  const facts = found.filter((fact) => !isInTable(fact)).map(({ words }) => words);
+  if (hasHeld(verdict) && workload.events.length === 0) return [...facts, ...describeHeadroom(evidence)];
+  return verdict === 'FAIL' ? [...reasons, ...facts] : [...facts, ...reasons];
 }
 
 function interrupted(evidence: TargetEvidence): Decision | null {
@@ -286,7 +304,10 @@ function passed(evidence: TargetEvidence): Decision {
   const close = closeThresholds(thresholds, summary).flatMap(({ finding, words }) =>
     factAbout(finding.id, text.thresholds.littleHeadroom({ threshold: words })),
   );
-  return decision(count === 0 ? 'MEASURED' : 'PASS', [...(drilled.length === 0 ? [met] : drilled), ...close]);
+  return decision(count === 0 ? 'MEASURED' : 'PASS', [
+    ...(drilled.length === 0 ? factAbout('metrics', met) : drilled),
+    ...close,
+  ]);
 }
 
 function decision(verdict: VerdictWord, facts: readonly (Fact | string)[], reasons: Partial<Diagnosis> = {}): Decision {

@@ -4,8 +4,9 @@ import type { EventResult, PhaseResult } from '../../bench/result/result.ts';
 import { failedByEvent, hungByEvent } from '../../bench/result/failed-by-event.ts';
 import { measuredPhases } from '../../bench/result/run-summary.ts';
 import { doingWords } from '../../bench/workload/workload.ts';
-import { drillsOf, equalWords, isAfterLoad, loadEndMs, total } from '../run/drill-checks.ts';
+import { disorderWords, drillsOf, equalWords, isAfterLoad, loadEndMs, lostWords, total } from '../run/drill-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
+import { describeMaintenance } from './headroom.ts';
 import { text } from '../../troubles/text/drill.gen.ts';
 import { text as runText } from '../../troubles/text/run.gen.ts';
 
@@ -28,11 +29,44 @@ export function drillWords(evidence: Drilled): readonly string[] {
   const effects = effectsOf(evidence);
   return [
     ...(isComplete(evidence) ? overallImpact(evidence, [...effects.values()]) : []),
-    ...impactOfEvents(effects),
+    ...impactOfEvents(effects, evidence),
+    ...describeMaintenance(evidence),
     ...(lost === 0 && checked === acknowledged && checked > 0 ? [text.noWriteLost] : []),
     ...(checked === 0 && acknowledged > 0 ? [runText.drill.unreadable] : []),
     equal === null ? runText.drill.stillBehind : text.caughtUp({ time: equal }),
   ];
+}
+
+/** For the headline of a failed drill. Wrong data outranks any delay. */
+export function drillProblem(evidence: Drilled): string | null {
+  const { rounds } = evidence;
+  const wrongData = lostWords(rounds) ?? disorderWords(rounds);
+  const worst = worstEffect(evidence);
+  if (wrongData !== null || worst === undefined) return wrongData;
+  return text.problem({ doing: doingWords(worst.event), hasFailures: worst.failed > 0 });
+}
+
+/** A leader that is stopped gracefully hands over without an election. */
+const leaderLosses: readonly EventResult['action'][] = ['kill', 'pause', 'cut'];
+
+export function kindOfWorstEvent(evidence: Drilled): 'defragmentation' | 'election' | 'other' {
+  const { event, stoppedMs = 0 } = worstEffect(evidence) ?? {};
+  if (event?.action === 'defragment') return 'defragmentation';
+  return event?.role === 'leader' && leaderLosses.includes(event.action) && stoppedMs >= stopMsMin
+    ? 'election'
+    : 'other';
+}
+
+function worstEffect(evidence: Drilled): Effect | undefined {
+  const harmful = [...effectsOf(evidence).values()].filter(({ failed, hungMs }) => failed > 0 || hungMs >= stopMsMin);
+  return harmful.sort((a, b) => b.failed - a.failed || b.hungMs - a.hungMs)[0];
+}
+
+/** A wait that the client's timeout cut short says nothing about how long the server was blocked. */
+function describeHang(hungMs: number, { workload: { requestTimeoutMs: timeoutMs }, summary }: Drilled): string | null {
+  if (hungMs < stopMsMin) return null;
+  const timedOut = summary.errors > summary.unsent && hungMs >= timeoutMs && hungMs < 1.1 * timeoutMs;
+  return timedOut ? text.requestsTimedOut({ timeoutMs }) : text.requestsHung({ hungMs });
 }
 
 /** Whether every event took place under load. If not, the worst one may be missing. */
@@ -52,7 +86,8 @@ function atLeast(minMs: number, ms: number): number | null {
 function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly string[] {
   const { summary, workload } = evidence;
   const worst = (of: 'stoppedMs' | 'hungMs') => atLeast(stopMsMin, Math.max(0, ...effects.map((effect) => effect[of])));
-  const [stoppedMs, hungMs, maxMs] = [worst('stoppedMs'), worst('hungMs'), summary.latency.summary.max];
+  const [stoppedMs, maxMs] = [worst('stoppedMs'), summary.latency.summary.max];
+  const hang = describeHang(worst('hungMs') ?? 0, evidence);
   if (effects.some(({ neverResumed }) => neverResumed)) return [text.neverResumed];
   if (workload.events.some(({ member }) => member === 'each') && maxMs !== null) {
     const impact = summary.errors > 0 ? 'errors' : maxMs < stopMsMin ? 'unnoticed' : 'delays';
@@ -61,8 +96,8 @@ function overallImpact(evidence: Drilled, effects: readonly Effect[]): readonly 
   }
   const sides = describePartition(evidence);
   if (sides.length === 0 && effects.filter((effect) => effect.stoppedMs >= stopMsMin).length < 2) return [];
-  if (stoppedMs !== null) return [...sides, text.writesStopped({ stoppedMs, hungMs })];
-  return hungMs === null ? sides : [...sides, text.requestsHung({ hungMs })];
+  if (stoppedMs !== null) return [...sides, text.writesStopped({ stoppedMs, hang })];
+  return hang === null ? sides : [...sides, hang];
 }
 
 /** After a partition begins, responses in flight still arrive for this long. */
@@ -106,6 +141,7 @@ function writesDuring(
 }
 
 interface Effect {
+  readonly event: EventResult;
   readonly stoppedMs: number;
   /** Writes were still stopped when the load ended, so `stoppedMs` is a lower bound. */
   readonly neverResumed: boolean;
@@ -121,21 +157,15 @@ interface Effect {
 /** While there was no stop, a shorter wait may have had another reason. */
 const hungMsMin = 1_000;
 
-function impactOfEvents(effects: ReadonlyMap<string, Effect>): readonly string[] {
+function impactOfEvents(effects: ReadonlyMap<string, Effect>, evidence: Drilled): readonly string[] {
   const harmless: string[] = [];
   const words = [...effects].flatMap(
     ([doing, { stoppedMs, neverResumed, hadWrites, hungMs, failed, p50Ms, quietMs }]) => {
       const failures = failed === 0 ? text.event.noFailures : text.event.failures({ failed });
-      if (stoppedMs >= stopMsMin)
-        return text.event.stoppedWrites({
-          doing,
-          neverResumed,
-          stoppedMs,
-          hungMs: atLeast(stopMsMin, hungMs),
-          failures,
-        });
+      const hang = describeHang(hungMs, evidence);
+      if (stoppedMs >= stopMsMin) return text.event.stoppedWrites({ doing, neverResumed, stoppedMs, hang, failures });
       const known = p50Ms !== null && quietMs !== null;
-      const impact = [...(hungMs < hungMsMin ? [] : [text.requestsHung({ hungMs })]), ...(failed ? [failures] : [])];
+      const impact = [...(hang === null || hungMs < hungMsMin ? [] : [hang]), ...(failed ? [failures] : [])];
       if (known && p50Ms > Math.max(slowerMin * quietMs, quietMs + slowerMsMin))
         return text.event.raisedLatency({ doing, quietMs, p50Ms, impact });
       if (impact.length > 0) return text.event.impact({ doing, impact });
@@ -161,6 +191,7 @@ function effectsOf({ rounds, workload, summary }: Drilled): ReadonlyMap<string, 
       const doing = doingWords(event);
       const before = effects.get(doing);
       effects.set(doing, {
+        event,
         stoppedMs: Math.max(before?.stoppedMs ?? 0, stoppedMs),
         neverResumed: neverResumed || before?.neverResumed === true,
         hadWrites: event.writesStoppedMs !== null,

@@ -5,6 +5,7 @@ import { lacksParts } from '../run/parts-check.ts';
 import { outstandingWords } from '../run/watch-checks.ts';
 import type { TargetVerdict } from '../verdict.ts';
 import { brokenOffBy, type TargetEvidence, tokenExpired } from './decision.ts';
+import { kindOfWorstEvent } from './drill-answer.ts';
 import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
 
 const text = verdictText.remedy;
@@ -39,8 +40,9 @@ function missingEvidence(evidence: TargetEvidence, isContended: boolean): string
 }
 
 /** Names the measurement that is still missing. */
-function unknownCause({ workload, summary, target }: TargetEvidence): string {
-  if (workload.events.length > 0) return text.drill;
+function unknownCause(evidence: TargetEvidence): string {
+  const { workload, summary, target } = evidence;
+  if (workload.events.length > 0) return text.drill[kindOfWorstEvent(evidence)];
   if (summary.server.unavailable !== null) return text.unknown.noMetrics;
   return target.kind === 'endpoints' ? text.unknown.cluster : text.unknown.started;
 }

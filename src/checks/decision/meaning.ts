@@ -5,13 +5,15 @@
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import type { Finding } from '../check.ts';
-import type { VerdictWord } from '../verdict.ts';
+import type { RunCause, TargetVerdict, VerdictWord } from '../verdict.ts';
 import type { TargetEvidence } from './decision.ts';
+import { drillProblem } from './drill-answer.ts';
+import { estimateForEtcd, etcdTargetFor } from './etcd-estimate.ts';
 import { upgradeMeaning, upgradeNotes } from './upgrade-answer.ts';
 import { drillsOf } from '../run/drill-checks.ts';
 import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
-import { closeThresholds, requiredRate } from '../run/thresholds.ts';
+import { closeThresholds, failsRate, requiredRate } from '../run/thresholds.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 
 /** `etcd 3.4.23 on this host`. */
@@ -42,7 +44,10 @@ export function whereOf({ target, rounds }: TargetEvidence): readonly string[] {
 }
 
 /** The sentence for one target. */
-export function meaningOf(verdict: VerdictWord, evidence: TargetEvidence): string {
+export function meaningOf(
+  { verdict, causes }: Pick<TargetVerdict, 'verdict' | 'causes'>,
+  evidence: TargetEvidence,
+): string {
   const ofUpgrade = upgradeMeaning(verdict, evidence);
   if (ofUpgrade !== null) return ofUpgrade;
   const { workload, thresholds, summary } = evidence;
@@ -50,11 +55,26 @@ export function meaningOf(verdict: VerdictWord, evidence: TargetEvidence): strin
   const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
   if (verdict === 'PASS' && !hasRecovered(evidence)) return text.notRecovered(values);
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
-    return text.drill[verdict](values);
+    return text.drill[verdict]({ ...values, problem: problemOf(causes) ?? drillProblem(evidence) });
+  if (verdict === 'FAIL') {
+    const { achievedPerSec, offeredPerSec } = summary;
+    const problem = problemOf(causes);
+    const isCapped = causes[0]?.isCeiling === true && failsRate(thresholds) && summary.phases.length === 0;
+    if (!isCapped || !achievedPerSec || !offeredPerSec) return text.load.FAIL({ ...values, problem });
+    const rates = { achieved: Math.round(achievedPerSec), offered: Math.round(offeredPerSec) };
+    return text.ceiling({ ...values, ...rates, arePuts: isLoadOfCheckPerf(workload), problem });
+  }
   if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
   const roundMs = summary.measuredMs / summary.rounds;
   const shortMs = roundMs < sustainedMsMin ? roundMs : null;
   return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict]({ ...values, shortMs });
+}
+
+const problems: Readonly<Record<string, string>> = text.problems;
+
+/** The cause in a few words. Rejections and errors of the host are short enough as they are. */
+function problemOf([cause]: readonly RunCause[]): string | null {
+  return cause === undefined ? null : (problems[cause.id] ?? cause.words);
 }
 
 /** A shorter load says little about what a server sustains. */
@@ -76,15 +96,12 @@ export function meaningOfAll(verdict: VerdictWord, targets: readonly { readonly 
 /** None for verdicts that say nothing about the target. */
 export function notesOf(verdict: VerdictWord, evidence: TargetEvidence): readonly string[] {
   if (evidence.rounds.some(({ upgrade }) => upgrade !== undefined)) return upgradeNotes(evidence);
-  const { target, result, checked } = evidence;
-  const notes: string[] = [];
-  // A search reports its own confidence.
-  const isPlain = target.variant === undefined && result.search === undefined;
-  if (verdict === 'PASS' && isPlain && checked.some(isSlowdown)) notes.push(text.notes.reliablePass);
-  if (target.kind !== 'embedded' || result.targets.some(({ kind }) => kind === 'etcd')) return notes;
-  if (verdict === 'PASS') notes.push(text.notes.etcdMayFail, text.notes.testEtcd);
-  if (verdict === 'FAIL' || verdict === 'MEASURED') notes.push(text.notes.notEtcd, text.notes.testEtcd);
-  return notes;
+  if (verdict !== 'PASS' && verdict !== 'MEASURED' && verdict !== 'FAIL') return [];
+  const [target, reason] = [etcdTargetFor(evidence), evidence.summary.server.unavailable];
+  return [
+    ...(target === null ? [] : [text.estimate.note({ estimate: estimateForEtcd(evidence), target })]),
+    ...(reason === null ? [] : [text.noMetrics({ reason })]),
+  ];
 }
 
 /** Whether the problem can only have made the figures worse. True for all warnings except failed and missing requests. */
@@ -105,7 +122,9 @@ export function oldToolLines(workload: Workload, summary: TargetSummary): readon
   const { max, stddev } = summary.service.summary;
   const required = requiredRate(workload.thresholds, summary);
   if (required === null || max === null || stddev === null) return [];
-  const failures = Object.entries(summary.errorsByCode).map(([code, count]) => `FAIL: ERROR(${code}) -> ${count}`);
+  // etcdctl has no queue of due requests and no deadline for its puts: it would only have been slow.
+  const errors = Object.entries(summary.errorsByCode).filter(([code]) => code !== 'DeadlineExceeded');
+  const failures = errors.map(([code, count]) => `FAIL: ERROR(${code}) -> ${count}`);
   const rate = summary.achievedPerSec ?? 0;
   const perSec = Math.trunc(rate) + 1; // check perf adds one instead of rounding
   const enough = rate > required;

@@ -5,6 +5,7 @@ import type { RunResult } from '../../bench/result/result.ts';
 import type { Phase, Workload } from '../../bench/workload/workload.ts';
 import type { Recommendation, RunCause, VerdictWord } from '../verdict.ts';
 import { brokenOffBy, isUnclean, tokenExpired, type TargetEvidence } from './decision.ts';
+import { etcdTargetFor } from './etcd-estimate.ts';
 import { isLoadOfCheckPerf } from './meaning.ts';
 import { fellBehind, ranLate } from '../run/generator-checks.ts';
 import { failsRate } from '../run/thresholds.ts';
@@ -52,7 +53,11 @@ function suggest(verdict: VerdictWord, evidence: TargetEvidence, causes: readonl
   switch (verdict) {
     case 'PASS':
     case 'MEASURED':
-      return searchCommand(evidence) ?? otherWorkload(evidence, heavier[shippedLoad(evidence) ?? '']);
+      return (
+        againstEtcd(evidence) ??
+        searchCommand(evidence) ??
+        otherWorkload(evidence, heavier[shippedLoad(evidence) ?? ''])
+      );
     case 'FAIL':
       return afterFail(evidence, causes[0]?.id ?? null);
     case 'INVALID':
@@ -64,6 +69,12 @@ function suggest(verdict: VerdictWord, evidence: TargetEvidence, causes: readonl
     case 'CLEANUP FAILED':
       return removeKeys(evidence);
   }
+}
+
+/** A pass of the built-in server does not yet show that etcd passes. */
+function againstEtcd(evidence: TargetEvidence): string | null {
+  const target = etcdTargetFor(evidence);
+  return target && shellLine(withFlag(evidence.result.command, '--target', target));
 }
 
 /** Problems caused by old Raft log entries, which a Raft snapshot makes obsolete. */

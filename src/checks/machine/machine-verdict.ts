@@ -15,6 +15,7 @@ export function judgeMachine(evidence: MachineEvidence, profile: Profile = profi
   return checkAnswer({
     verdict: wordOf(findings, evidence),
     meaning: meaningOf(evidence, findings),
+    facts: describeMeasurements(evidence),
     checkedAt: evidence.checkedAt,
     causes: diagnoseFindings(
       findings,
@@ -50,10 +51,20 @@ function meaningOf({ loadClass, load }: MachineEvidence, findings: readonly Find
   return text.verdict.ready({ tested, workload, isEtcd });
 }
 
+function describeMeasurements(evidence: MachineEvidence): readonly string[] {
+  if (evidence.disk.length === 0) return [];
+  const { p99Ms: fsyncMs, syncsPerSec } = medianWindow(evidence);
+  const needed = loadClasses[evidence.loadClass].syncsPerSec;
+  return [text.verdict.measured({ putMs: evidence.load?.p99Ms, fsyncMs, syncs: syncsPerSec, needed })];
+}
+
+const diskChecks = ['longest-sync', 'sync-latency', 'sync-rate'];
 /** The causes of a run, with the checks that find the same problem. */
 const explainedBy: Readonly<Record<string, readonly string[]>> = {
-  'wal-fsync-latency': ['longest-sync', 'sync-latency', 'sync-rate'],
-  'backend-commit-latency': ['longest-sync', 'sync-latency', 'sync-rate'],
+  'wal-fsync-latency': diskChecks,
+  'backend-commit-latency': diskChecks,
+  'disk-iops': diskChecks,
+  'disk-bandwidth': diskChecks,
   'host-cpu': ['cores'],
 };
 

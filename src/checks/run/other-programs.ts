@@ -54,6 +54,8 @@ export function diskWriters({ rounds, target }: Pick<RunEvidence, 'rounds' | 'ta
 /** Causes that may disappear on an idle host, unlike a request that is too large. */
 const shortages: readonly string[] = [
   'host-cpu',
+  'server-cpu',
+  'single-thread',
   'other-writers',
   'wal-fsync-latency',
   'backend-commit-latency',

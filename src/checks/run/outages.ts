@@ -2,9 +2,11 @@
  * Finds out when members were down, from the connections of the load and from failed scrapes. A member that answers
  * scrapes but no requests is not down: it waits for a leader, a quorum or its disk.
  */
+import { sum } from '../../base/sum.ts';
+import { maintenanceOf } from '../../bench/result/maintenance.ts';
 import type { RoundResult, ServerSample, ServerSeries } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/run.gen.ts';
-import { samplesOf, type Span, whenWords } from './span.ts';
+import { samplesOf, sharedMs, type Span, whenWords } from './span.ts';
 
 export interface Outage extends Span {
   readonly endpoint: string;
@@ -40,6 +42,16 @@ export function outagesOf(round: RoundResult): readonly Outage[] {
     return grouped([...ofConnections(round, endpoint), ...ofScrapes(series)]).flatMap(
       (signs) => outageOf(signs, round, endpoint) ?? [],
     );
+  });
+}
+
+/** Leaves out the times when a member was silent because it was busy with maintenance. */
+export function unexplainedOutages(round: RoundResult): readonly Outage[] {
+  const maintenance = maintenanceOf(round).map((each) => ({ ...each, round: round.round }));
+  return outagesOf(round).filter((outage) => {
+    const own = maintenance.filter(({ endpoint }) => endpoint === outage.endpoint);
+    const busyMs = sum(own, (each) => Math.min(each.blockedMs, sharedMs(each, outage)));
+    return outage.kind !== 'silent' || busyMs <= (outage.toMs - outage.fromMs) / 2;
   });
 }
 

@@ -38,12 +38,21 @@ function countMessages(rounds: RunEvidence['rounds']): readonly string[] {
 
 /** Null if no request failed. */
 export function failedWords(summary: RunEvidence['summary']): string | null {
-  const { errors, completed } = summary;
-  return errors === 0 ? null : text.requests.failed({ errors, total: completed + errors, codes: countCodes(summary) });
+  const { errors, unsent, completed } = summary;
+  const total = completed + errors;
+  if (errors === unsent) return errors === 0 ? null : text.requests.unsent({ unsent, total });
+  return text.requests.failed({ errors: errors - unsent, total, codes: countCodes(summary), unsent: unsent || null });
 }
 
-function countCodes({ errorsByCode }: RunEvidence['summary']): string {
-  const counts = Object.entries(errorsByCode).map(([code, count]) => `${code} ${formatNumber(count)}`);
+/** The errors by status, without the requests that were never sent. */
+function errorsOfSent({ errorsByCode, unsent }: RunEvidence['summary']): readonly (readonly [string, number])[] {
+  return Object.entries(errorsByCode)
+    .map(([code, count]) => [code, code === 'DeadlineExceeded' ? count - unsent : count] as const)
+    .filter(([, count]) => count > 0);
+}
+
+function countCodes(summary: RunEvidence['summary']): string {
+  const counts = errorsOfSent(summary).map(([code, count]) => `${code} ${formatNumber(count)}`);
   return counts.join(', ');
 }
 

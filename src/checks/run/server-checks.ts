@@ -4,7 +4,7 @@ import { found, foundExcept, known, type Seen, unseen } from '../../collect/seen
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run.gen.ts';
 import { check, warnIf } from '../check.ts';
-import { describeOutage, outagesOf } from './outages.ts';
+import { describeOutage, unexplainedOutages } from './outages.ts';
 import type { RunCheck, RunEvidence } from './run-check.ts';
 
 /** A value from the metrics of all members. `missing` is the reason if their metrics lack it. */
@@ -23,7 +23,7 @@ function outsideDrill<T>({ workload }: RunEvidence, seen: Seen<T>): Seen<T> {
 
 export const members: RunCheck = check({
   ...runRules.members,
-  needs: (evidence) => outsideDrill(evidence, found(evidence.rounds.flatMap(outagesOf))),
+  needs: (evidence) => outsideDrill(evidence, found(evidence.rounds.flatMap(unexplainedOutages))),
   judge: (outages, { rounds, target }) => {
     const described = outages.map((outage) => describeOutage(outage, rounds)).join('; ');
     return warnIf(outages.length > 0, described || text.server.members({ count: target.endpoints.length }));
@@ -58,7 +58,7 @@ export function diskCheck({ rule, what, field }: DiskFigure): RunCheck {
     needs: (evidence) => inMetrics(evidence, evidence.summary.server[field], text.server.diskUnknown({ what })),
     judge: ({ median, max }, { target }) => {
       const volatile = volatileStorage(target);
-      const evidence = text.server.diskLatency({ medianMs: median, maxMs: max, volatile });
+      const evidence = text.server.diskLatency({ what, medianMs: median, maxMs: max, volatile });
       return volatile === null ? warnIf(median > rule.limits.ms, evidence) : { status: 'skip', evidence };
     },
   });

@@ -85,6 +85,8 @@ function jsonTarget(summary: TargetSummary, verdict: string) {
     offeredPerSec: rounded(summary.offeredPerSec, 1),
     achievedPerSec: rounded(summary.achievedPerSec, 1),
     errors: summary.errors,
+    /** The errors that never found a free client. */
+    unsent: summary.unsent,
     latencyMs: latencyOf(summary.latency),
     serviceMs: latencyOf(summary.service),
     // Only if the load has several of them:

@@ -6,7 +6,7 @@ import { text } from '../../troubles/text/verdict.gen.ts';
 import { describeNewer } from '../newer-version.ts';
 
 /** `meaning` is that of the verdict. */
-type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets'>;
+type Judged = Pick<RunVerdict, 'verdict' | 'meaning' | 'comparison' | 'recommendation' | 'targets' | 'subject'>;
 type Headline = Pick<Answer, 'word' | 'meaning' | 'facts' | 'notes'>;
 
 const outcomeWords: Readonly<Record<Outcome, OutcomeWord>> = {
@@ -27,9 +27,10 @@ export function runHeadline(result: RunResult, judged: Judged): Headline {
   return { ...headline, notes: newer === null ? notes : [newer, ...notes] };
 }
 
-function measured({ workload }: RunResult, { verdict, meaning, comparison, targets }: Judged): Headline {
+function measured({ workload }: RunResult, { verdict, meaning, comparison, targets, subject }: Judged): Headline {
   const [target, ...others] = targets;
-  const notes = (target?.notes ?? []).filter((note) => others.every((other) => other.notes.includes(note)));
+  const isShared = (note: string): boolean => others.every((other) => other.notes.includes(note));
+  const notes = subject === null ? (target?.notes ?? []).filter(isShared) : targets[subject]!.notes;
   const facts = target === undefined || others.length > 0 ? comparison : target.facts;
   // What a drill or a load without limits has shown is the answer. The verdict is in the word before it.
   const isDrill = workload.events.length > 0;

@@ -94,8 +94,9 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const [word, code] = regression === undefined ? wordOf(result, serving, recommendation) : gate[regression.outcome];
   const decisive = targets.findIndex((target) => target.verdict === word);
   const paired = again || recommendation !== null ? null : comparePairedRounds(result, sides);
-  const comparison = again ? describeRepeat(evidence[0]!, targets) : (paired?.facts ?? []);
-  const meaning = targets.length === 1 || again ? serving[0]!.meaning : meaningOfAll(word, targets);
+  const comparison = again ? describeRepeat(evidence[0]!, targets, evidence[1]!) : (paired?.facts ?? []);
+  const subject = targets.length === 1 || again ? targets.indexOf(serving[0]!) : null;
+  const meaning = subject === null || word === 'INTERRUPTED' ? meaningOfAll(word, targets) : targets[subject]!.meaning;
   // Saved runs and a gate ask only for the difference. Otherwise a run that did not pass needs advice about that first.
   const isDifference = result.tookTurns === false || result.pairs !== undefined;
   const explainsFailure = recommendation?.noneHolds === true || (word === 'FAIL' && paired?.outcome === 'worse');
@@ -105,7 +106,8 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const advice = remedy ?? (deciding && remedyOfFailure(deciding, seen!, recommendation)) ?? null;
   const next = rerun ? rerunCommand(result, rerun) : deciding && nextCommand(word, seen!, deciding.causes);
   return {
-    ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets }),
+    ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets, subject }),
+    subject,
     ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },
     exitCode: regression === undefined ? exitCodeOf(code, result) : code,
     names: targets.flatMap(({ target, causes }) => [target, ...causes.flatMap(({ members }) => members)]),
@@ -201,7 +203,7 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
     exitCode: byPrecedence.find(([word]) => word === verdict)![1],
     facts: [...found.slice(0, 1), ...why, ...found.slice(1)],
     tested: testedWords(evidence),
-    meaning: meaningOf(verdict, evidence),
+    meaning: meaningOf(decided, evidence),
     where: whereOf(evidence),
     notes: notesOf(verdict, evidence),
     thresholds: evidence.thresholds.map(({ finding }) => finding),

@@ -89,7 +89,7 @@ interface ThrottleSample extends Pick<ThrottleEvidence, 'kind' | 'file' | 'max'>
 }
 
 /** Limits on any device count, because the WAL's device may be stacked on it. Their use shows whether they matter. */
-async function meterThrottle({ host, cgroups }: Target): Promise<Meter<ThrottleEvidence | null>> {
+export async function meterThrottle({ host, cgroups }: Target): Promise<Meter<ThrottleEvidence | null>> {
   const sample = async () => (await Promise.all(cgroups('blkio').map((each) => throttlesOf(host, each)))).flat();
   const keyOf = ({ file, kind, device }: ThrottleSample): string => `${file} ${kind} ${device}`;
   const before = new Map((await sample()).map((each) => [keyOf(each), each.count]));

@@ -1,18 +1,18 @@
 /** The key figures of each target, and how well the load generator kept up. */
 import { formatCount, formatNumber, formatShare } from '../../base/figures.ts';
 import type { OperationSummary, PhaseSummary, TargetSummary } from '../../bench/result/run-summary.ts';
-import { html, type Markup, prose } from '../markup.ts';
+import { html, type Markup, type MarkupValue, prose } from '../markup.ts';
 import { num, part, type Section, table } from '../page-parts.ts';
 import type { ReportInput } from '../report-input.ts';
-import { duration, microseconds, phaseCells, phaseTitles, targetName, unknown } from '../words.ts';
+import { duration, microseconds, operationLabel, phaseCells, phaseTitles, targetName, unknown } from '../words.ts';
 import { type KeyFigure, keyFigures } from './key-figures.ts';
 
 /** Null if no request was measured. */
 export function figuresSection({ result, summaries, curves, verdict }: ReportInput, section: Section): Markup | null {
   if (summaries.every(({ completed, errors }) => completed + errors === 0)) return null;
   const figures = figuresOf(summaries, (summary) => {
-    const { shownRound } = curves[summaries.indexOf(summary)]!;
-    return keyFigures(summary, result.rounds[shownRound]?.server);
+    const i = summaries.indexOf(summary);
+    return keyFigures(summary, result.rounds[curves[i]!.shownRound]?.server, verdict.targets[i]!.thresholds);
   });
   const lead = result.search === undefined ? undefined : verdict.recommendation?.lead;
   return section('Key metrics', lead !== undefined && html`<p class="lead">${lead}</p>`, figures);
@@ -43,7 +43,7 @@ function partsTable(
   const columns = [...(named ? ['target'] : []), what, ...phaseTitles.slice(hidden).map((title) => num(title))];
   const cells = rows.map(({ target, part }) => [
     ...(named ? [targetName(target)] : []),
-    html`${part.name}${conflictNote(part)}`,
+    html`${operationLabel(part.name)}${conflictNote(part)}`,
     ...phaseCells(part).slice(hidden),
   ]);
   return html`<h3 class="target">By ${what}</h3>
@@ -66,9 +66,13 @@ function figuresOf(
   const labels = [...new Set(all.flat().map(({ label }) => label))];
   const rows = labels.map((label) => [
     label,
-    ...all.map((figures) => figures.find((each) => each.label === label)?.value ?? unknown),
+    ...all.map((figures) => figureCell(figures.find((each) => each.label === label))),
   ]);
   return table(['metric', ...summaries.map(({ label }) => num(targetName(label)))], rows, 'tight side-by-side');
+}
+
+function figureCell(figure: KeyFigure | undefined): MarkupValue {
+  return figure?.isBad === true ? html`<b class="bad">${figure.value}</b>` : (figure?.value ?? unknown);
 }
 
 /** The target's name, where there are several to tell apart. */
@@ -131,7 +135,7 @@ function scheduleFigures({ generator }: TargetSummary): readonly KeyFigure[] {
   const behind = generator.behindFraction;
   return [
     { label: 'send delay, p99', value: duration(slip?.p99 ?? null), note: atMost(slip?.max ?? null) },
-    { label: 'never sent', value: share(behind), note: 'more than 1 % makes the run INVALID' },
+    { label: 'skipped by the generator', value: share(behind), note: 'more than 1 % makes the run INVALID' },
     {
       label: 'mean send delay',
       value: duration(slip?.mean ?? null),

@@ -3,6 +3,8 @@ import { formatBytes, formatCount, formatNumber, formatPerSecond, formatShare } 
 import type { ServerResult } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { WatchSummary } from '../../bench/result/watch-summary.ts';
+import type { ThresholdFinding } from '../../checks/verdict.ts';
+import { formatLimit } from '../limit-table.ts';
 import { duration, microseconds, perSecond, roundsRan, unknown } from '../words.ts';
 
 export interface KeyFigure {
@@ -14,15 +16,35 @@ export interface KeyFigure {
 }
 
 /** `shown` is the server's part of the round that the timeline shows. */
-export function keyFigures(summary: TargetSummary, shown: ServerResult | undefined): readonly KeyFigure[] {
-  const { p50, p99, p999, max } = summary.latency.summary;
+export function keyFigures(
+  summary: TargetSummary,
+  shown: ServerResult | undefined,
+  thresholds: readonly ThresholdFinding[],
+): readonly KeyFigure[] {
+  return allFigures(summary, shown).flatMap(({ id, onlyIfFailed = false, ...figure }) => {
+    const failed = thresholds.find((each) => each.id === id && each.status === 'fail');
+    if (failed === undefined) return onlyIfFailed ? [] : figure;
+    const limit = `${failed.figure.bound === 'min' ? 'minimum' : 'limit'} ${formatLimit(failed.figure)}`;
+    return { ...figure, isBad: true, note: figure.note === '' ? limit : `${figure.note}; ${limit}` };
+  });
+}
+
+/** `id` is that of the threshold. */
+type Candidate = KeyFigure & { readonly id?: string; readonly onlyIfFailed?: boolean };
+
+function allFigures(summary: TargetSummary, shown: ServerResult | undefined): readonly Candidate[] {
+  const { p50, p90, p99, p999, max, stddev } = summary.latency.summary;
+  const { errors, unsent } = summary;
   return [
-    { label: 'throughput', value: perSecond(summary.achievedPerSec), note: offeredNote(summary) },
-    { label: 'p50 latency', value: duration(p50), note: '' },
-    { label: 'p99 latency', value: duration(p99), note: '' },
-    { label: 'p99.9 latency', value: duration(p999), note: '' },
-    { label: 'max latency', value: duration(max), note: '' },
-    { label: 'errors', value: formatNumber(summary.errors), note: errorNote(summary), isBad: summary.errors > 0 },
+    { id: 'rate', label: 'throughput', value: perSecond(summary.achievedPerSec), note: offeredNote(summary) },
+    { id: 'latency-p50', label: 'p50 latency', value: duration(p50), note: '' },
+    { id: 'latency-p90', label: 'p90 latency', value: duration(p90), note: '', onlyIfFailed: true },
+    { id: 'latency-p99', label: 'p99 latency', value: duration(p99), note: '' },
+    { id: 'latency-p999', label: 'p99.9 latency', value: duration(p999), note: '' },
+    { id: 'latency-max', label: 'max latency', value: duration(max), note: '' },
+    { id: 'latency-stddev', label: 'standard deviation', value: duration(stddev), note: '', onlyIfFailed: true },
+    countFigure('errors', errors - unsent, summary),
+    ...(unsent === 0 ? [] : [countFigure('never sent', unsent, summary)]),
     ...serverFigures(summary, shown),
     ...(summary.watch === undefined ? [] : eventFigures(summary.watch)),
   ];
@@ -46,11 +68,11 @@ function figure(label: string, measured: readonly [value: string, note: string] 
 }
 
 /** The latency of an event is measured from the scheduled time of its put. */
-function eventFigures({ watchers, eventsPerSec, latency }: WatchSummary): readonly KeyFigure[] {
+function eventFigures({ watchers, eventsPerSec, latency }: WatchSummary): readonly Candidate[] {
   const { p50, p99 } = latency.summary;
   return [
     { label: 'watch events', value: perSecond(eventsPerSec), note: `to ${formatCount(watchers, 'watcher')}` },
-    { label: 'event p99', value: duration(p99), note: `p50 ${duration(p50)}` },
+    { id: 'event-latency-p99', label: 'event p99', value: duration(p99), note: `p50 ${duration(p50)}` },
   ];
 }
 
@@ -65,9 +87,10 @@ function offeredNote(summary: TargetSummary): string {
   return rounds > 1 ? `${offered}, mean of ${roundsRan(summary)}` : offered;
 }
 
-function errorNote({ completed, errors, errorFraction }: TargetSummary): string {
-  const share = errors === 0 || errorFraction === null ? '' : `${formatShare(errorFraction)} `;
-  return `${share}of ${formatNumber(completed + errors)}`;
+function countFigure(label: string, count: number, { completed, errors }: TargetSummary): KeyFigure {
+  const total = completed + errors;
+  const share = count === 0 ? '' : `${formatShare(count / total)} `;
+  return { label, value: formatNumber(count), note: `${share}of ${formatNumber(total)}`, isBad: count > 0 };
 }
 
 function cpuNote({ server: { cpuUsPerOp, cpuUsPerOpFromMetrics } }: TargetSummary): string {

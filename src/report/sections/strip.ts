@@ -2,6 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { formatPerSecond } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
+import type { TargetCurves } from '../../bench/result/run-summary.ts';
 import type { Thresholds } from '../../bench/workload/workload.ts';
 import type { Outage } from '../../checks/run/outages.ts';
 import { latencyLabel } from '../charts/axes.ts';
@@ -24,12 +25,26 @@ export interface Strip {
 }
 
 export type StripId =
-  'latency' | 'events' | 'throughput' | 'failures' | 'members' | 'leader' | 'fsync' | 'commit' | 'database';
+  | 'latency'
+  | 'events'
+  | 'throughput'
+  | 'failures'
+  | 'members'
+  | 'leader'
+  | 'fsync'
+  | 'commit'
+  | 'database'
+  | 'cpu'
+  | 'member-cpu'
+  | 'disk'
+  | 'iops'
+  | 'faults';
 
 /** What the charts of one target need to know. */
 export interface StripInput {
   readonly round: RoundResult;
   readonly outages: readonly Outage[];
+  readonly errors: TargetCurves['errors'];
   /** Of the latency. */
   readonly limits: readonly Limit[];
   readonly cpuCount: number;

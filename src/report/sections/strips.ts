@@ -8,6 +8,7 @@ import { lineChart, type LineChart } from '../charts/time-chart.ts';
 import { memberNames } from '../words.ts';
 import {
   bucketPoints,
+  counterPoints,
   eventPoints,
   hasValues,
   hostPoints,
@@ -15,7 +16,6 @@ import {
   percentilePoints,
   positive,
   ratePoints,
-  serverCorePoints,
   serverPoints,
   valuesOf,
 } from '../timeline-series.ts';
@@ -29,7 +29,7 @@ export function stripsOf(input: StripInput): readonly Strip[] {
     latencyStrip(input),
     eventStrip(round),
     throughputStrip(round),
-    failureStrip(round),
+    failureStrip(input),
     membersStrip(input),
     diskLatencyStrip(round, walFsync),
     diskLatencyStrip(round, backendCommit),
@@ -39,7 +39,9 @@ export function stripsOf(input: StripInput): readonly Strip[] {
     memberCpuStrip(round),
     cpuStrip(input),
     diskStrip(round),
+    iopsStrip(round),
     memoryStrip(round),
+    faultStrip(round),
   ];
   return strips.filter((strip) => strip !== null);
 }
@@ -102,18 +104,25 @@ function throughputStrip(round: RoundResult): Strip {
 }
 
 /** A separate chart, because thousands may fail at once and would flatten the throughput. */
-function failureStrip(round: RoundResult): Strip | null {
-  const errors = ratePoints(round, (bucket) => bucket.errors, 'elapsedMs');
-  const max = maxOf(valuesOf(errors), 0);
+function failureStrip({ round, errors }: StripInput): Strip | null {
+  const lineOf = (name: string, kind: 'failed' | 'unsent', color: string): Line => {
+    const points = ratePoints(round, (_, i, phase) => errors[phase]![kind][i]!, 'elapsedMs');
+    return { name, points: whereNotZero(points), color, width: 2, filled: true };
+  };
+  const [failed, unsent] = [lineOf('failed', 'failed', '--fail'), lineOf('never sent', 'unsent', '--c2')];
+  const lines = [failed, unsent].filter(({ points }) => hasValues(points));
+  const heading = lines.includes(unsent)
+    ? { title: 'Unserved requests', unit: 'per second; unsent requests count when they were due' }
+    : { title: 'Failed requests', unit: 'per second' };
+  return rateStrip({ id: 'failures', ...heading }, lines);
+}
+
+/** Null if all values are 0. */
+function rateStrip(heading: Omit<StripHeading, 'format'>, lines: readonly Line[]): Strip | null {
+  const max = maxOf(valuesOf(...lines.map(({ points }) => points)), 0);
   if (max === 0) return null;
-  return lineStrip(
-    { id: 'failures', title: 'Failed requests', unit: 'per second', format: 'rate' },
-    {
-      lines: [{ name: 'failed', points: whereNotZero(errors), color: '--fail', width: 2, filled: true }],
-      yAxis: linearAxis({ max: max * 1.02, format: countLabel }),
-      height: 100,
-    },
-  );
+  const yAxis = linearAxis({ max: max * 1.02, format: countLabel });
+  return lineStrip({ ...heading, format: 'rate' }, { lines, yAxis, height: 100 });
 }
 
 function latencyStrip({ round, limits }: StripInput): Strip {
@@ -213,11 +222,11 @@ function proposalsStrip(round: RoundResult): Strip | null {
 /** A single server is a line in the chart of its host. */
 function memberCpuStrip(round: RoundResult): Strip | null {
   if (round.server.series.length < 2) return null;
-  const lines = memberLines(round, serverCorePoints(round));
+  const lines = memberLines(round, counterPoints(round, 'cpuSecondsTotal'));
   if (lines.length === 0) return null;
   const max = maxOf(valuesOf(...lines.map((line) => line.points)), 0.1);
   return lineStrip(
-    { title: 'CPU usage by member', unit: 'cores in use', format: 'number' },
+    { id: 'member-cpu', title: 'CPU usage by member', unit: 'cores in use', format: 'number' },
     { lines, yAxis: linearAxis({ max, format: formatNumber }) },
   );
 }
@@ -227,7 +236,9 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   const inCores = (share: number | null): number | null => (share === null ? null : share * cpuCount);
   const lines: readonly Line[] = [
     { name: 'host', points: hostPoints(round, (sample) => inCores(sample.cpuFraction)), color: '--c5', width: 1.5 },
-    ...(single ? [{ name: 'server', points: serverCorePoints(round)[0] ?? [], color: '--c1', width: 2 }] : []),
+    ...(single
+      ? [{ name: 'server', points: counterPoints(round, 'cpuSecondsTotal')[0] ?? [], color: '--c1', width: 2 }]
+      : []),
     {
       name: 'I/O wait',
       points: hostPoints(round, (sample) => inCores(sample.ioWaitFraction)),
@@ -244,6 +255,7 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   );
   return lineStrip(
     {
+      id: 'cpu',
       title: single ? 'CPU' : 'Host CPU',
       unit: `cores in use, out of ${formatNumber(cpuCount)}`,
       format: 'number',
@@ -258,12 +270,24 @@ function diskStrip(round: RoundResult): Strip | null {
   const busy = valuesOf(hostPoints(round, (sample) => sample.diskBusyFraction));
   const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
   return lineStrip(
-    { title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
+    { id: 'disk', title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
     {
       lines: [{ name: 'writes', points: writes, color: '--c2', filled: true }],
       yAxis: bytesAxis(maxOf(valuesOf(writes), 1)),
     },
   );
+}
+
+function iopsStrip(round: RoundResult): Strip | null {
+  const points = hostPoints(round, (sample) => sample.diskWritesPerSec);
+  return rateStrip({ id: 'iops', title: 'Disk write IOPS', unit: 'of the whole device' }, [
+    { name: 'writes', points, color: '--c2' },
+  ]);
+}
+
+function faultStrip(round: RoundResult): Strip | null {
+  const lines = memberLines(round, counterPoints(round, 'majorFaultsTotal'));
+  return rateStrip({ id: 'faults', title: 'Major page faults', unit: 'per second; each waits for a disk read' }, lines);
 }
 
 function databaseStrip(round: RoundResult): Strip | null {

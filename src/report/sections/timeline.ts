@@ -24,7 +24,8 @@ export function timelineSections(input: ReportInput): { readonly key: Markup | n
   if (first === undefined) return { key: null, more: null };
   if (input.curves.length === 1) {
     const ids = keyStripIds(input, first);
-    const key = first.strips.filter(({ id }) => id !== undefined && ids.includes(id));
+    const [latency, ...usual] = first.strips.filter(({ id }) => id !== undefined && ids.includes(id));
+    const key = [...new Set([latency!, ...causeStrips(input, first), ...usual])];
     const more = first.strips.filter((strip) => !key.includes(strip) && strip.id !== 'leader');
     return {
       key: openPart('Timeline', legend(timelines), drawTimeline(key, first.frame, 'key'), missingNotes(first)),
@@ -42,7 +43,15 @@ export function timelineSections(input: ReportInput): { readonly key: Markup | n
   );
   // Lines that share a color cannot be read at a glance.
   if (input.curves.length > targetColors.length) return { key: null, more: part('Timeline', overlaid, separate) };
-  return { key: openPart('Timeline', overlaid), more: part('Timeline of each target', separate) };
+  const ofCauses = timelines.map((each) => {
+    const strips = causeStrips(input, each);
+    return (
+      strips.length > 0 &&
+      html`<h3 class="target">${each.label}</h3>
+        ${drawTimeline(strips, each.frame, `c${each.index}`)}`
+    );
+  });
+  return { key: openPart('Timeline', overlaid, ofCauses), more: part('Timeline of each target', separate) };
 }
 
 /** The round that is shown for one target. */
@@ -59,11 +68,12 @@ interface Timeline {
 
 /** Null if no round of the target got past its preload. */
 function timelineOf({ result, summaries, curves, outages }: ReportInput, index: number): Timeline | null {
-  const { shownRound, members } = curves[index]!;
+  const { shownRound, members, errors } = curves[index]!;
   const round = result.rounds[shownRound];
   if (round === undefined || round.phases.length === 0) return null;
   const strips = stripsOf({
     round,
+    errors,
     outages: outages[shownRound] ?? [],
     limits: latencyLimits(result.workload.thresholds),
     cpuCount: result.environment.cpuCount,
@@ -73,10 +83,30 @@ function timelineOf({ result, summaries, curves, outages }: ReportInput, index: 
   return { index, label: targetName(label), round, roundCount, frame, strips, members };
 }
 
+const stripsByCause: Readonly<Record<string, readonly StripId[]>> = {
+  'host-cpu': ['cpu'],
+  'cpu-steal': ['cpu'],
+  'other-programs': ['cpu'],
+  'cpu-quota': ['member-cpu', 'cpu'],
+  'server-cpu': ['member-cpu', 'cpu'],
+  'single-thread': ['member-cpu', 'cpu'],
+  'disk-iops': ['iops'],
+  'disk-bandwidth': ['disk'],
+  'other-writers': ['disk'],
+  'wal-fsync-latency': ['fsync'],
+  'backend-commit-latency': ['commit'],
+  'page-faults': ['faults'],
+};
+
+function causeStrips({ verdict }: ReportInput, { index, strips }: Timeline): readonly Strip[] {
+  const ids = verdict.targets[index]!.causes.flatMap(({ id }) => stripsByCause[id] ?? []);
+  return strips.filter(({ id }) => id !== undefined && ids.includes(id));
+}
+
 /** Causes that the chart of the members shows. */
 const memberCauses = ['member-down', 'member-restarted', 'member-silent', 'member-cut', 'member-slow', 'quorum-lost'];
 
-/** The charts of every run, and those that show the drill or the diagnosed cause. */
+/** The charts of every run, and those that show a drill or an outage. */
 function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips }: Timeline): readonly StripId[] {
   const causes: readonly string[] = verdict.targets[0]?.causes.map(({ id }) => id) ?? [];
   const isAboutMembers =
@@ -85,8 +115,7 @@ function keyStripIds({ result, verdict, curves, outages }: ReportInput, { strips
     causes.some((id) => memberCauses.includes(id));
   // The chart of the members shows the leader too.
   const leader = isAboutMembers && strips.some(({ id }) => id === 'members') ? 'members' : 'leader';
-  const ids = ['latency', 'events', 'throughput', 'failures', 'fsync', 'database', leader] as const;
-  return causes.includes('backend-commit-latency') ? [...ids, 'commit'] : ids;
+  return ['latency', 'events', 'throughput', 'failures', 'fsync', 'database', leader];
 }
 
 /** A line for each target. A leader change is marked in the color of its target. */
@@ -122,7 +151,7 @@ function legend(timelines: readonly Timeline[]): Markup {
   const sentences = [
     timelines.some((each) => each.roundCount > 1) && `${shown} whose throughput is closest to the mean.`,
     has('warmUps') && 'Gray areas are excluded from the results.',
-    has('events') && 'Dashed lines mark drill events.',
+    has('events') && 'Dashed lines mark drill events and maintenance.',
     has('leaderChanges') && `${isOverlaid ? "Vertical lines in a target's color" : 'Red lines'} mark leader changes.`,
     isOverlaid && isStable && 'There was no leader change.',
     has('stalls') && !isOverlaid && 'Yellow areas mark periods when all traffic between the members was blocked.',

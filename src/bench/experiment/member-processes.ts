@@ -1,0 +1,105 @@
+/** Measures the processes of members on this host. Metrics show neither page faults nor cgroup limits. */
+import { nowMs } from '../../base/clock.ts';
+import { maxOf } from '../../base/extremes.ts';
+import { localHost as host } from '../../collect/host.ts';
+import { etcdAt, hasStartedAt, localEtcds } from '../../collect/local-etcds.ts';
+import { cgroupsOf } from '../../collect/resources/cgroups.ts';
+import { meterCpu } from '../../collect/resources/cpu.ts';
+import { meterThrottle } from '../../collect/resources/disk-time.ts';
+import { meterMemory } from '../../collect/resources/memory.ts';
+import { share } from '../../collect/resources/meter.ts';
+import { sampleThreads } from '../../collect/resources/threads.ts';
+import type { Exposition } from '../../metrics/exposition.ts';
+import type { ProcessUsage } from '../result/process-usage.ts';
+import type { ServerSeries } from '../result/result.ts';
+import type { RunningTarget } from '../targets/target.ts';
+
+/** One pid for each endpoint; null if its process is not visible. `scrapes` are in the same order. */
+export async function findMemberPids(
+  { pids, endpoints, sharesHost }: RunningTarget,
+  scrapes: readonly (Exposition | null)[],
+): Promise<readonly (number | null)[]> {
+  if (pids.length === endpoints.length) return pids;
+  const etcds = sharesHost ? await localEtcds(host) : [];
+  const found = endpoints.map(async (endpoint, i) => {
+    const startedAtSeconds = scrapes[i]?.value('process_start_time_seconds') ?? null;
+    const matches = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
+    const candidates = etcds.filter((_, at) => matches[at]);
+    const etcd = candidates.length > 1 ? (await etcdAt(endpoint, candidates, host)).value : candidates[0];
+    return etcd?.pid ?? null;
+  });
+  return Promise.all(found);
+}
+
+/** Samples only when a phase begins and ends, because a sample reads about a hundred files. */
+export class ProcessMeters {
+  readonly pids: readonly (number | null)[];
+  readonly #phases: Promise<(ProcessUsage | null)[]>[] = [];
+  #running: readonly Promise<ProcessMeter | null>[] = [];
+
+  constructor(pids: readonly (number | null)[]) {
+    this.pids = pids;
+  }
+
+  begin(): void {
+    this.#running = this.pids.map(async (pid) => (pid === null ? null : meterProcess(pid)));
+  }
+
+  end(): void {
+    this.#phases.push(Promise.all(this.#running.map(async (meter) => (await meter)?.() ?? null)));
+    this.#running = [];
+  }
+
+  /** Adds the usage to the series of each member, with times since `zeroMs`. A phase that was interrupted ends now. */
+  async addTo(members: readonly ServerSeries[], zeroMs: number): Promise<readonly ServerSeries[]> {
+    this.end();
+    const phases = await Promise.all(this.#phases);
+    return members.map((series, i) => {
+      const process = phases
+        .flatMap((usages) => usages[i] ?? [])
+        .map((usage) => ({ ...usage, fromMs: usage.fromMs - zeroMs, toMs: usage.toMs - zeroMs }));
+      return process.length === 0 ? series : { ...series, process };
+    });
+  }
+}
+
+/** Returns the usage since the start, on the monotonic clock. Null without /proc, or if the process has exited. */
+type ProcessMeter = () => Promise<ProcessUsage | null>;
+
+async function meterProcess(pid: number): Promise<ProcessMeter> {
+  const target = { host, pid, cgroups: await cgroupsOf(host, pid) };
+  const fromMs = nowMs();
+  const [threadsBefore, cpuMeter, ioMeter, memoryMeter] = await Promise.all([
+    sampleThreads(target),
+    meterCpu(target),
+    meterThrottle(target),
+    meterMemory(target),
+  ]);
+  return async () => {
+    const toMs = nowMs();
+    const window = { seconds: (toMs - fromMs) / 1e3, neighbours: async () => [] };
+    const [threads, { quota, ...cpu }, io, { limit: memory }] = await Promise.all([
+      sampleThreads(target),
+      cpuMeter(window),
+      ioMeter(window),
+      memoryMeter(window),
+    ]);
+    if (threads.size === 0) return null;
+    const threadNs = [...threads].map(([id, { runNs }]) => runNs - (threadsBefore.get(id)?.runNs ?? 0));
+    return {
+      fromMs,
+      toMs,
+      cpuCores: cpu.usedCores,
+      busiestThreadCores: share(maxOf(threadNs) / 1e9, window.seconds),
+      cpus: cpu.cpus,
+      cpusBusyShare: cpu.busyShare + cpu.stealShare,
+      cpuLimit: quota && {
+        file: quota.file,
+        cores: quota.cores,
+        throttledShare: share(quota.throttled, quota.periods),
+      },
+      ioLimit: io && { file: io.file, kind: io.kind, max: io.max, used: io.used },
+      memoryLimit: memory && { file: memory.file, bytes: memory.bytes, hits: memory.hits },
+    };
+  };
+}

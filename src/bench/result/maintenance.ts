@@ -1,0 +1,71 @@
+/**
+ * The compactions, defragmentations and snapshots of a round, as the members timed them. The latency of the request does not
+ * show their cost: etcd acknowledges a compaction before it starts the work.
+ */
+import { sum } from '../../base/sum.ts';
+import type { RoundResult, ServerSample } from './result.ts';
+import { type CounterStep, increments } from './server-summary.ts';
+
+export interface Maintenance {
+  readonly kind: 'compaction' | 'defragmentation' | 'snapshot';
+  readonly endpoint: string;
+  /** It ran within this span, which is only as exact as the scrapes. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly tookMs: number;
+  /** A member serves requests between the batches of a compaction, and during a snapshot. */
+  readonly blockedMs: number;
+}
+
+type Timing = Omit<Maintenance, 'kind' | 'endpoint'>;
+
+/** The longest first. */
+export function maintenanceOf({ server }: RoundResult): readonly Maintenance[] {
+  const all = server.series.flatMap(({ endpoint, samples }) => {
+    const as = (kind: Maintenance['kind']) => (timing: Timing) => ({ kind, endpoint, ...timing });
+    return [
+      ...compactions(samples).map(as('compaction')),
+      ...increments(samples, 'defragSecondsTotal').map(countedAtEnd).map(as('defragmentation')),
+      ...increments(samples, 'snapshotSecondsTotal').map((step) =>
+        as('snapshot')({ ...countedAtEnd(step), blockedMs: 0 }),
+      ),
+    ];
+  });
+  return all.sort((a, b) => b.tookMs - a.tookMs);
+}
+
+/** Clients hardly notice anything shorter. */
+const notableMs = 100;
+const notableMax = 50;
+
+/** For reports, the longest first. All members compact at once, and the slowest one represents them. */
+export function notableMaintenance(round: RoundResult): readonly Maintenance[] {
+  const kept: Maintenance[] = [];
+  for (const each of maintenanceOf(round)) {
+    if (each.tookMs < notableMs || kept.length === notableMax) break;
+    const overlapping = kept.filter(({ fromMs, toMs }) => fromMs < each.toMs && each.fromMs < toMs);
+    if (each.kind !== 'compaction' || overlapping.every(({ kind }) => kind !== each.kind)) kept.push(each);
+  }
+  return kept;
+}
+
+function countedAtEnd({ fromMs, toMs, by: seconds }: CounterStep): Timing {
+  const tookMs = seconds * 1e3;
+  return { fromMs: Math.max(0, fromMs - tookMs), toMs, tookMs, blockedMs: tookMs };
+}
+
+/** etcd counts each batch when it ends, and the total after the last one. Older results have only the batches. */
+function compactions(samples: readonly ServerSample[]): readonly Timing[] {
+  const totals = new Map(increments(samples, 'compactionMsTotal').map(({ toMs, by }) => [toMs, by]));
+  const groups: CounterStep[][] = [];
+  for (const step of increments(samples, 'compactionPauseMsTotal')) {
+    const group = groups.at(-1);
+    if (group?.at(-1)!.toMs === step.fromMs && !totals.has(step.fromMs)) group.push(step);
+    else groups.push([step]);
+  }
+  return groups.map((steps) => {
+    const [{ fromMs }, { toMs }, blockedMs] = [steps[0]!, steps.at(-1)!, sum(steps, ({ by }) => by)];
+    const tookMs = totals.get(toMs) ?? blockedMs;
+    return { fromMs: Math.max(0, Math.min(fromMs, toMs - tookMs)), toMs, tookMs, blockedMs };
+  });
+}

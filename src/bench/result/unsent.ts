@@ -1,0 +1,44 @@
+/**
+ * Requests that were due, but never found a free client. `result.json` counts them as DeadlineExceeded at the moment when the
+ * phase gave up on them, which says nothing about when the server was slow.
+ */
+import { sum } from '../../base/sum.ts';
+import type { PhaseResult, RequestFailure } from './result.ts';
+
+/** Identifies these requests in saved results, so it must not change. */
+export const unsentMessage = 'not sent before the timeout: all clients were busy';
+
+export function isUnsent({ message }: Pick<RequestFailure, 'message'>): boolean {
+  return message === unsentMessage;
+}
+
+export function countUnsent({ failures }: PhaseResult): number {
+  return sum(failures.filter(isUnsent), ({ count }) => count);
+}
+
+/** For each bucket of the timeline: the unsent requests that were due in it, and the other errors that ended in it. */
+export interface ErrorsByBucket {
+  readonly unsent: readonly number[];
+  readonly failed: readonly number[];
+}
+
+export function errorsByBucket(phase: PhaseResult): ErrorsByBucket {
+  const { bucketMs, buckets } = phase.timeline;
+  const failed = buckets.map(({ errors }) => errors);
+  for (const { second, count } of phase.failures.filter(isUnsent).flatMap(({ seconds }) => seconds)) {
+    const until = failed.slice(0, Math.ceil(((second + 1) * 1e3) / bucketMs));
+    takeFromEnd(until, count).forEach((taken, i) => (failed[i]! -= taken));
+  }
+  // Requests are sent in order, so the unsent ones are the last that were due.
+  const due = buckets.map(({ offered }) => offered);
+  return { unsent: takeFromEnd(due, countUnsent(phase)), failed };
+}
+
+/** How many of the last `total` items each count contains. */
+function takeFromEnd(counts: readonly number[], total: number): readonly number[] {
+  let toSkip = sum(counts, Number) - total;
+  return counts.map((count) => {
+    toSkip -= count;
+    return Math.min(count, Math.max(0, -toSkip));
+  });
+}

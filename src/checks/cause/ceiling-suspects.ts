@@ -1,0 +1,166 @@
+/** Suspects for a sustained shortfall (ceiling.ts). test/bottlenecks checks that relieving the first one helps. */
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
+import { known } from '../../bench/measure/statistics.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
+import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
+import { diskWriters } from '../run/other-programs.ts';
+import { diskFigures, volatileStorage } from '../run/server-checks.ts';
+import { overlaps } from '../run/span.ts';
+import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
+import { fullHostWaitMs } from './hindrances.ts';
+import { syncsPerWrite } from './resource-suspects.ts';
+import { type CauseContext, isLate, type Suspect } from './suspect.ts';
+
+interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy'> {
+  readonly member?: string;
+  /** 1 is saturated. */
+  readonly utilization: number;
+}
+
+/** Writes alternate between the CPU and the disk, so neither reaches 100 %. */
+const saturated = 0.85;
+/** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
+const limiting = 0.6;
+
+/** Cgroup limits. They outrank silent members and slow fsyncs, which they cause. */
+export function reachedLimits(context: CauseContext): readonly Suspect[] {
+  return suspects(context, (ceiling) =>
+    [...amongMembers(ceiling, cpuLimit), ...amongMembers(ceiling, ioLimit)].sort(mostUtilizedFirst),
+  );
+}
+
+export function saturatedResources(context: CauseContext): readonly Suspect[] {
+  return suspects(context, (ceiling) => [
+    ...peerLatency(context, ceiling),
+    // An fsync also waits for a CPU, but not for this long.
+    ...amongMembers(ceiling, (member) => (fsyncMs(member) > fullHostWaitMs ? disk(context, ceiling, member) : null)),
+    ...hostCpu(context, ceiling),
+    ...amongMembers(ceiling, (member) => serverCpu(context, member) ?? singleThread(member)),
+    ...amongMembers(ceiling, (member) => disk(context, ceiling, member)),
+  ]);
+}
+
+/** One suspect for each resource, over all rounds and phases. */
+function suspects(context: CauseContext, find: (ceiling: Ceiling) => readonly Bottleneck[]): readonly Suspect[] {
+  const found = ceilingsOf(context).flatMap((ceiling) => find(ceiling).map((each) => ({ ...each, ...ceiling.span })));
+  return [...groupBy(found, ({ id }) => id)].map(([id, spans]) => {
+    const { member = null, words, remedy } = spans[0]!;
+    const explains: Suspect['explains'] = (trouble) => isLate(trouble) && overlaps(trouble, spans);
+    return { id, member, words, remedy, spans, explains, isCeiling: true };
+  });
+}
+
+/** A quorum hides the bottleneck of a minority that serves no clients. */
+function amongMembers({ members }: Ceiling, find: (member: MemberUsage) => Bottleneck | null): readonly Bottleneck[] {
+  const found = members.flatMap((member) => {
+    const bottleneck = find(member);
+    return bottleneck === null ? [] : { ...bottleneck, member: member.endpoint, matters: member.isOnRequestPath };
+  });
+  return found.filter(({ matters }) => matters || found.length >= members.length / 2).sort(mostUtilizedFirst);
+}
+
+function mostUtilizedFirst(a: Bottleneck, b: Bottleneck): number {
+  return b.utilization - a.utilization;
+}
+
+function cpuLimit({ name: member, process }: MemberUsage): Bottleneck | null {
+  const limit = process?.cpuLimit;
+  if (!limit || limit.throttledShare < limiting) return null;
+  const [words, remedy] = [text.cpuLimit.cause({ member, ...limit }), text.cpuLimit.remedy(limit)];
+  return { id: 'cpu-quota', utilization: limit.throttledShare, words, remedy };
+}
+
+function ioLimit({ name: member, process }: MemberUsage): Bottleneck | null {
+  const limit = process?.ioLimit;
+  if (!limit || limit.used < limiting * limit.max) return null;
+  // The kernel counts an operation when it is submitted, which may be before the limit lets it pass.
+  const [max, used, isWrite] = [limit.max, Math.min(limit.max, Math.round(limit.used)), limit.kind.startsWith('w')];
+  const [id, words] = limit.kind.endsWith('iops')
+    ? ['disk-iops', text.ioLimit.iops({ member, isWrite, used, max })]
+    : ['disk-bandwidth', text.ioLimit.bandwidth({ member, isWrite, usedBytes: used, maxBytes: max })];
+  return { id, utilization: used / max, words, remedy: text.ioLimit.remedy(limit) };
+}
+
+/** Only if the test itself fills the host. `fullHost` covers other processes. */
+function hostCpu(context: CauseContext, { phase, members, host }: Ceiling): readonly Bottleneck[] {
+  const { target, environment, summary } = context;
+  const busyShare = host('cpuFraction') ?? 0;
+  const utilization = busyShare + (host('stealFraction') ?? 0);
+  const ownCores = sum(members, ({ perSec }) => perSec('cpuSecondsTotal')) + (phase.generator.cpuCores ?? 0);
+  if (!target.sharesHost || utilization < saturated || ownCores < limiting * environment.cpuCount) return [];
+  const usage = describeCpuUsage(context, summary.generator.hostCpuFraction ?? busyShare);
+  const words = text.hostCpu.cause({ usage, diskShare: target.storage && host('diskBusyFraction') });
+  const cpuMs = (summary.server.cpuUsPerOp ?? 0) / 1e3;
+  const cores = Math.ceil((cpuMs * (summary.offeredPerSec ?? 0)) / 100) / 10;
+  const general = cores > environment.cpuCount ? text.hostCpu.moreCores : cpuRemedy(context);
+  const remedy = cores > ownCores ? text.hostCpu.remedy({ cpuMs, cores, members, remedy: general }) : general;
+  return [{ id: 'host-cpu', utilization, words, remedy }];
+}
+
+/** The CPUs of a remote member, or those to which a local one is pinned. */
+function serverCpu({ environment }: CauseContext, { name, process, samples, perSec }: MemberUsage): Bottleneck | null {
+  const cores = perSec('cpuSecondsTotal');
+  const isPinned = process !== undefined && process.cpus < environment.cpuCount;
+  const cpus = isPinned ? process.cpus : (samples.at(-1)?.cpusMax ?? Infinity);
+  const utilization = isPinned ? process.cpusBusyShare : cores / cpus;
+  if (utilization < saturated) return null;
+  const words = text.serverCpu.cause({ member: name, cores, cpus });
+  return { id: 'server-cpu', utilization, words, remedy: text.serverCpu.remedy };
+}
+
+function singleThread({ name: member, process }: MemberUsage): Bottleneck | null {
+  if (process === undefined || process.busiestThreadCores < saturated || process.cpusBusyShare >= saturated)
+    return null;
+  const words = text.singleThread.cause({ member, busyShare: process.busiestThreadCores });
+  return { id: 'single-thread', utilization: process.busiestThreadCores, words, remedy: text.singleThread.remedy };
+}
+
+function fsyncMs({ perSec }: MemberUsage): number {
+  return (perSec('walFsyncSecondsTotal') * 1e3) / (perSec('walFsyncsTotal') || Infinity);
+}
+
+/** With faster fsyncs, the better remedy is to batch more writes into each. */
+const fsyncMsMin = 5;
+
+/**
+ * A disk whose limit is not visible, such as a cloud volume. Group commit keeps any WAL busy, so its fsyncs must also account
+ * for the response time. A backend commit blocks the apply loop.
+ */
+function disk(context: CauseContext, { meanMs, host }: Ceiling, member: MemberUsage): Bottleneck | null {
+  if (volatileStorage(context.target) !== null || diskWriters(context) !== null) return null;
+  const isCpuFull = context.target.sharesHost && (host('cpuFraction') ?? 0) >= saturated;
+  if (isCpuFull && fsyncMs(member) <= fullHostWaitMs) return null;
+  const isWalSlow = fsyncMs(member) >= Math.max(fsyncMsMin, meanMs / syncsPerWrite);
+  const walShare = isWalSlow ? member.perSec('walFsyncSecondsTotal') : 0;
+  const isWal = walShare >= limiting;
+  const busyShare = Math.min(1, isWal ? walShare : member.perSec('backendCommitSecondsTotal'));
+  if (busyShare < limiting) return null;
+  const { rule, what } = diskFigures[isWal ? 0 : 1];
+  // The sampled disk is that of the server only if bench started it.
+  const device = context.target.storage && {
+    writes: host('diskWritesPerSec'),
+    writtenBytes: host('diskWriteBytesPerSec'),
+  };
+  const values = { member: member.name, busyShare, what, meanMs: isWal ? fsyncMs(member) : null };
+  return {
+    id: rule.id,
+    utilization: busyShare,
+    words: text.busyDisk.cause({ ...values, ...device }),
+    remedy: text.busyDisk.remedy,
+  };
+}
+
+/** A request takes one round trip, and up to two more to reach the leader and to wait for the previous batch. */
+const roundTripsPerRequest = 3;
+
+/** On one host, a measured round trip shows only how busy the members were. Elsewhere the fastest is closest to the network's. */
+function peerLatency({ workload, target, queued }: CauseContext, { members, meanMs }: Ceiling): readonly Bottleneck[] {
+  const measured = known(members.flatMap(({ samples }) => samples.map((each) => each.peerRoundTripMs)));
+  const isSimulated = workload.network !== undefined;
+  const roundTripMs = workload.network?.rttMs ?? (target.sharesHost ? 0 : Math.min(...measured));
+  const utilization = roundTripMs / meanMs;
+  if (members.length < 2 || utilization < 1 / roundTripsPerRequest || utilization > 1) return [];
+  const remedy = text.peerLatency.remedy({ isSimulated, clients: queued ? workload.clients : null });
+  return [{ id: 'peer-latency', utilization, words: text.peerLatency.cause({ roundTripMs, meanMs }), remedy }];
+}

@@ -1,0 +1,82 @@
+/**
+ * Tells a ceiling from a stall. After a stall the server catches up. At a ceiling it falls short for most of a phase, which only
+ * a resource that was saturated for all that time can explain: the worst second of a disk cannot.
+ */
+import { sum } from '../../base/sum.ts';
+import { median, medianKnown } from '../../bench/measure/statistics.ts';
+import type { ProcessUsage } from '../../bench/result/process-usage.ts';
+import type { HostSample, RoundResult, ServerSample } from '../../bench/result/result.ts';
+import { type Counter, counterSteps } from '../../bench/result/server-summary.ts';
+import { overlaps, type Phase, phasesOf, secondMs, sharedMs, slotOf, type Span, withSpans } from '../run/span.ts';
+import { type CauseContext, isLate, memberName } from './suspect.ts';
+import type { Trouble } from './trouble.ts';
+
+/** A phase that fell short, with the typical use of resources in it. */
+export interface Ceiling {
+  readonly phase: Phase;
+  readonly span: Span;
+  /** The mean service time. */
+  readonly meanMs: number;
+  readonly members: readonly MemberUsage[];
+  /** The median of the host's samples; null if unknown. */
+  readonly host: (field: keyof HostSample) => number | null;
+}
+
+export interface MemberUsage {
+  readonly endpoint: string;
+  readonly name: string;
+  /** It led or served clients. Any other member delays requests only if the quorum needs it. */
+  readonly isOnRequestPath: boolean;
+  readonly process: ProcessUsage | undefined;
+  readonly samples: readonly ServerSample[];
+  /** The median increase per second, which one stall does not move; 0 if unknown. */
+  readonly perSec: (counter: Counter) => number;
+}
+
+export function ceilingsOf(context: CauseContext): readonly Ceiling[] {
+  const late = context.trouble.filter(isLate);
+  return context.rounds.flatMap((round) =>
+    phasesOf([round]).flatMap((phase) => {
+      const span = shortfallOf(phase, late);
+      return span === null ? [] : ceilingOf(context, round, phase, span);
+    }),
+  );
+}
+
+/** The share of its seconds in which a sustained shortfall shows. */
+const sustainedShare = 0.7;
+
+/** The whole phase, or a long end of it: a ramp, or a growing database, reaches its ceiling late. */
+function shortfallOf(phase: Phase, late: readonly Trouble[]): Span | null {
+  const seconds = Array.from({ length: Math.ceil(phase.scheduledMs / secondMs) }, (_, i) => slotOf(phase, i));
+  const bad = seconds.filter((second) => overlaps(second, late));
+  if (bad.length === 0) return null;
+  const secondsSinceFirst = seconds.length - seconds.indexOf(bad[0]!);
+  if (bad.length < sustainedShare * Math.max(secondsSinceFirst, Math.min(seconds.length, longEndSeconds))) return null;
+  return { ...bad[0]!, toMs: phase.offsetMs + Math.max(phase.elapsedMs, phase.scheduledMs) };
+}
+
+const longEndSeconds = 15;
+
+function ceilingOf(context: CauseContext, round: RoundResult, phase: Phase, span: Span): Ceiling {
+  const isWithin = (time: Omit<Span, 'round'>): boolean =>
+    sharedMs({ ...time, round: span.round }, span) > (time.toMs - time.fromMs) / 2;
+  const hostSamples = withSpans(span.round, round.host.samples).filter(([, time]) => isWithin(time));
+  const members = round.server.series.map(({ endpoint, samples, process }): MemberUsage => {
+    const sent = sum(phase.members.find((each) => each.endpoint === endpoint)?.sent ?? [], Number);
+    const rates = (counter: Counter): number[] =>
+      counterSteps(samples, counter)
+        .filter(isWithin)
+        .map(({ fromMs, toMs, by }) => (by * secondMs) / (toMs - fromMs));
+    return {
+      endpoint,
+      name: memberName(context, endpoint),
+      isOnRequestPath: sent > 0 || samples.some(({ isLeader }) => isLeader !== false),
+      process: process?.findLast(({ fromMs }) => fromMs < (span.fromMs + span.toMs) / 2),
+      samples,
+      perSec: (counter) => median(rates(counter)) ?? 0,
+    };
+  });
+  const host: Ceiling['host'] = (field) => medianKnown(hostSamples.map(([sample]) => sample[field] ?? null));
+  return { phase, span, meanMs: phase.service.summary.mean ?? 0, members, host };
+}

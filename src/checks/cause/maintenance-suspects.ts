@@ -1,0 +1,76 @@
+/** Suspects for stalls that coincide with a compaction, a defragmentation or a snapshot. */
+import { sum } from '../../base/sum.ts';
+import { type Maintenance, maintenanceOf } from '../../bench/result/maintenance.ts';
+import { compactionShare } from '../../bench/result/server-summary.ts';
+import { troubles } from '../../troubles/table.gen.ts';
+import { text } from '../../troubles/text/run-causes.gen.ts';
+import { overlaps, samplesOf, type Span, whenWords } from '../run/span.ts';
+import { blockedDuring } from './member-suspects.ts';
+import { faultMs, faultsOf, memoryRemedy } from './memory-suspects.ts';
+import { type CauseContext, concerns, memberName, shortage, type Suspect } from './suspect.ts';
+import type { Trouble } from './trouble.ts';
+
+type Operation = Maintenance & Span & { readonly led: boolean };
+
+export function maintenanceSuspects(context: CauseContext): readonly Suspect[] {
+  return [...defragmentations(context), ...compactions(context)];
+}
+
+function operationsOf({ rounds }: CauseContext, kind: Maintenance['kind']): readonly Operation[] {
+  return rounds.flatMap((round) =>
+    maintenanceOf(round)
+      .filter((each) => each.kind === kind)
+      .map((each) => {
+        const before = samplesOf(round, each.endpoint).findLast(({ atMs }) => atMs < each.toMs);
+        return { ...each, round: round.round, led: before?.isLeader !== false };
+      }),
+  );
+}
+
+function defragmentations(context: CauseContext): readonly Suspect[] {
+  return operationsOf(context, 'defragmentation').map((operation) => {
+    const { endpoint, led, tookMs } = operation;
+    const [member, spans] = [text.roles[led ? 'leader' : 'member']({ endpoint }), [operation]];
+    const words = text.defragmentation({ member, tookMs, when: whenWords(spans, context.rounds) });
+    const explains = (trouble: Trouble): boolean =>
+      concerns(trouble, operation) && trouble.waitedMs < 2 * tookMs && blockedDuring(trouble, spans);
+    return { id: 'defragmentation', member: endpoint, spans, explains, words, remedy: troubles.defragmentation.remedy };
+  });
+}
+
+/** If compactions run for more of the time, nothing shows that requests are fast without them. */
+const runShareMax = 0.5;
+/** Page faults are the cause if even the fastest disk would account for this share of the compaction. */
+const faultShareMin = 1 / 3;
+
+function compactions(context: CauseContext): readonly Suspect[] {
+  const { rounds, workload, trouble } = context;
+  if (rounds.some((round) => compactionShare(round) > runShareMax)) return [];
+  const stalls = operationsOf(context, 'compaction').map((each) => ({ ...each, waitMs: each.blockedMs }));
+  const [longest] = stalls.filter((each) => overlaps(each, trouble)).sort((a, b) => b.blockedMs - a.blockedMs);
+  if (longest === undefined) return [];
+  const { endpoint, blockedMs } = longest;
+  const faults = sum(faultsOf(context, endpoint), (step) => (overlaps(step, [longest]) ? step.count : 0));
+  const isPaging = faults * faultMs >= faultShareMin * blockedMs;
+  const isOwn = workload.phases.some(({ mix }) => mix.some(({ op }) => op === 'compact'));
+  // Every member compacts, and the slowest one stands for all.
+  const ofSlowest = stalls.filter((each) => each.round !== longest.round || each.endpoint === endpoint);
+  return shortage(context, ofSlowest, {
+    id: isPaging ? 'page-faults' : 'compaction',
+    words: ({ when }) => text.compaction.cause({ isOwn, blockedMs, when, faults: isPaging ? faults : null }),
+    remedy: isPaging ? memoryRemedy(context, endpoint) : text.compaction.remedy,
+  });
+}
+
+/** A snapshot also follows the outage of a member, so it ranks below outages. */
+export function snapshots(context: CauseContext): readonly Suspect[] {
+  return operationsOf(context, 'snapshot').flatMap(({ endpoint, led, tookMs, ...span }) =>
+    shortage(context, [{ ...span, waitMs: tookMs }], {
+      id: 'snapshot',
+      member: endpoint,
+      led,
+      words: ({ when }) => text.snapshot.cause({ member: memberName(context, endpoint), tookMs, when }),
+      remedy: text.snapshot.remedy,
+    }),
+  );
+}

@@ -1,0 +1,53 @@
+/** What a run against the built-in server implies for etcd, which needs more CPU time for the same requests. */
+import { text as verdictText } from '../../troubles/text/verdict.gen.ts';
+import type { TargetEvidence } from './decision.ts';
+
+const text = verdictText.estimate;
+
+/**
+ * The CPU time of etcd per put, relative to the built-in server (docs/benchmarks.md, "The estimate for etcd"). The built-in
+ * server gains more from batching, so the ratio grows with the rate.
+ */
+const measured = [
+  { perSec: 150, ratio: 1 },
+  { perSec: 1_000, ratio: 1.5 },
+  { perSec: 8_000, ratio: 3 },
+  { perSec: 15_000, ratio: 4 },
+] as const;
+
+/** The ratio depends on the host and the workload, so an estimate within this factor of the available cores decides nothing. */
+const uncertainty = 1.5;
+
+/** The value of `--target` that repeats this run with etcd. Null unless the run tested only the built-in server. */
+export function etcdTargetFor({ result, target }: TargetEvidence): string | null {
+  if (result.targets.some(({ kind }) => kind !== 'embedded')) return null;
+  const members = target.variant?.members ? 1 : target.endpoints.length;
+  return members > 1 ? `etcd:${members}` : 'etcd';
+}
+
+export function estimateForEtcd({ summary, result, environment, rounds }: TargetEvidence): string {
+  const isComparison = result.targets.filter(({ confirms }) => confirms === undefined).length > 1;
+  const { achievedPerSec, offeredPerSec, server, generator } = summary;
+  if (isComparison || !achievedPerSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
+  const ratio = ratioAt(achievedPerSec);
+  const perSec = offeredPerSec ?? achievedPerSec;
+  const cores = (ratio * server.cpuUsPerOp * perSec) / 1e6;
+  const processes = rounds.flatMap((round) => round.server.series.flatMap(({ process = [] }) => process));
+  // The members inherit the cgroup and the CPU affinity of bench.
+  const allowed = processes.flatMap(({ cpus, cpuLimit }) => [cpus, cpuLimit?.cores ?? cpus]);
+  const available = Math.max(0, Math.min(environment.cpuCount, ...allowed) - (generator.cpuCores ?? 0));
+  const outlook = cores > uncertainty * available ? 'short' : uncertainty * cores < available ? 'enough' : 'close';
+  const figures = { cores: rough(cores), available: rough(available), ratio: rough(ratio), perSec };
+  return text.cores({ ...figures, outlook: text.outlook[outlook] });
+}
+
+/** Linear between the measured rates, and constant beyond them. */
+function ratioAt(perSec: number): number {
+  const low = measured.findLast((each) => each.perSec <= perSec) ?? measured[0];
+  const high = measured.find((each) => each.perSec > perSec) ?? low;
+  return low.ratio + ((high.ratio - low.ratio) * (perSec - low.perSec)) / (high.perSec - low.perSec || 1);
+}
+
+function rough(value: number): number {
+  return Number(value.toPrecision(2));
+}

@@ -1,0 +1,19 @@
+/** The evidence for a run that passed: how much of the host it used, and what its maintenance cost. */
+import { groupBy } from '../../base/group-by.ts';
+import { notableMaintenance } from '../../bench/result/maintenance.ts';
+import { text } from '../../troubles/text/verdict.gen.ts';
+import { describeCpuUsage } from '../run/generator-checks.ts';
+import type { RunEvidence } from '../run/run-check.ts';
+
+export function describeHeadroom(evidence: RunEvidence): readonly string[] {
+  const { summary, target } = evidence;
+  const busyShare = target.sharesHost ? summary.generator.hostCpuFraction : null;
+  return [...(busyShare === null ? [] : [describeCpuUsage(evidence, busyShare)]), ...describeMaintenance(evidence)];
+}
+
+/** The server's own duration of the longest operation of each kind. */
+export function describeMaintenance({ rounds }: Pick<RunEvidence, 'rounds'>): readonly string[] {
+  const longestFirst = rounds.flatMap(notableMaintenance).sort((a, b) => b.tookMs - a.tookMs);
+  const kinds = groupBy(longestFirst, ({ kind }) => kind);
+  return [...kinds.values()].map((all) => text.maintenance({ ...all[0]!, count: all.length }));
+}

@@ -1,0 +1,100 @@
+/** Chooses what the terminal shows of a run. `--all` and the HTML report have everything. */
+import { groupBy } from '../base/group-by.ts';
+import type { Table } from '../checks/answer.ts';
+import type { Finding } from '../checks/check.ts';
+import type { TargetVerdict } from '../checks/verdict.ts';
+import { type AnswerTextOptions, renderAnswer } from './answer-text.ts';
+import { limitTable } from './limit-table.ts';
+import type { ReportInput } from './report-input.ts';
+import { figureTable, hadLoad, stageTables, variantTable, wholeAnswerOf } from './run-answer.ts';
+import { renderSummary, type Summary } from './summary-text.ts';
+import { parameterWords, unique } from './words.ts';
+
+export function renderRun(input: ReportInput, options: AnswerTextOptions): string {
+  return options.all ? renderAnswer(wholeAnswerOf(input), options) : renderSummary(summaryOf(input), options.width);
+}
+
+function summaryOf(input: ReportInput): Summary {
+  const { verdict: run, result } = input;
+  const { targets, subject } = run;
+  const shown = subject === null ? targets : [targets[subject]!];
+  const [cause] = run.recommendation === null ? shown.flatMap(({ causes }) => causes) : [];
+  const parameters = result.search === undefined ? parameterWords(result) : null;
+  return {
+    word: run.word ?? run.verdict,
+    headline: run.meaning,
+    evidence: evidenceOf(input),
+    notes: [...run.notes, ...(parameters === null ? [] : [`the workload ran with ${parameters}`])],
+    remedy: run.remedy ?? cause?.remedy ?? null,
+    command: run.next,
+    problems: problemsOf(shown),
+    tables: tablesOf(input),
+    names: run.names,
+  };
+}
+
+function evidenceOf({ verdict: run }: ReportInput): readonly string[] {
+  const { subject, targets, recommendation, comparison, facts, meaning } = run;
+  if (recommendation !== null) return facts;
+  if (subject !== null) return [...targets[subject]!.evidence, ...comparison].filter((fact) => fact !== meaning);
+  const ofTargets = targets.flatMap(({ verdict, label, found, evidence, rehearsal }) => {
+    const isPlainPass = (verdict === 'PASS' || verdict === 'MEASURED') && !evidence.includes(found[0]!) && !rehearsal;
+    return isPlainPass ? [] : `${label} (${verdict}): ${unique([...found.slice(0, 1), ...evidence]).join('; ')}`;
+  });
+  return [...facts, ...ofTargets];
+}
+
+/** The verdict already accounts for these: they make a run INVALID or INCONCLUSIVE if they matter, or show in its numbers. */
+const accountedFor = [
+  'schedule-slip',
+  'gc-pause',
+  'event-loop-lag',
+  'event-reading',
+  'cpu-steal',
+  'host-cpu',
+  'clients',
+  'errors',
+];
+/** Whatever slows a server down also raises these. */
+const effects = ['wal-fsync-latency', 'backend-commit-latency'];
+
+/** One line for each check, with the evidence of the first target that it concerns. */
+function problemsOf(targets: readonly TargetVerdict[]): Summary['problems'] {
+  const problems = targets.flatMap((target) =>
+    target.findings.filter((each) => isIndependent(each, target)).map((each) => ({ ...each, label: target.label })),
+  );
+  return [...groupBy(problems, ({ id }) => id).values()].map(([first, ...others]) => {
+    const { status, evidence, label } = first!;
+    const who = others.length === 0 ? label : `${label}, and ${others.length} more`;
+    return { status, evidence: targets.length === 1 ? evidence : `${evidence} (${who})` };
+  });
+}
+
+function isIndependent({ id, status, remedy, evidence }: Finding, { causes, facts }: TargetVerdict): boolean {
+  if (status === 'pass' || accountedFor.includes(id) || facts.some((fact) => fact.includes(evidence))) return false;
+  if (status === 'skip') return remedy !== null;
+  return !causes.some((cause) => cause.id === id || effects.includes(id));
+}
+
+function tablesOf(input: ReportInput): readonly Table[] {
+  const { summaries, verdict, result } = input;
+  const { recommendation, subject, targets } = verdict;
+  if (recommendation !== null) {
+    const table = variantTable(recommendation);
+    return [result.search === undefined ? table : lastTrials(table)];
+  }
+  if (!hadLoad(input) || summaries.every(({ completed, errors }) => completed + errors === 0))
+    return stageTables(input);
+  const numbers =
+    subject === null ? figureTable(summaries, () => []) : limitTable(summaries[subject]!, targets[subject]!);
+  return [...stageTables(input), numbers];
+}
+
+const trialsMax = 10;
+
+/** A search converges, so its last trials are the ones near the limit. */
+function lastTrials(table: Table): Table {
+  const { rows, chosen = [] } = table;
+  const isShown = (_: unknown, i: number): boolean => chosen[i] === true || i >= rows.length - trialsMax;
+  return { ...table, rows: rows.filter(isShown), chosen: chosen.filter(isShown) };
+}
