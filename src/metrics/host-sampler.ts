@@ -14,6 +14,7 @@ import {
   parseMemoryAvailable,
   parsePressureUs,
 } from './proc-texts.ts';
+import { readProc } from './program-meter.ts';
 
 export interface HostSample {
   readonly atMs: number;
@@ -70,7 +71,7 @@ class ProcSampler implements HostSampler {
   }
 
   async sample(atMs: number): Promise<HostSample> {
-    const reading = await readHost(this.#device);
+    const reading = readHost(this.#device);
     const sample = sampleBetween(this.#before, reading, { atMs, elapsedMs: atMs - this.#beforeMs });
     this.#before = reading;
     this.#beforeMs = atMs;
@@ -122,17 +123,13 @@ function share(before: number | undefined | null, after: number | undefined | nu
   return value === null ? null : Math.min(1, value);
 }
 
-async function readHost(device: string | null): Promise<HostReading> {
-  const names = ['stat', 'meminfo', 'pressure/cpu', 'pressure/io', ...(device === null ? [] : ['diskstats'])];
-  const [stat, meminfo, cpuPressure, ioPressure, diskstats = ''] = await Promise.all(
-    names.map((name) => readFile(`/proc/${name}`, 'utf8').catch(() => '')),
-  );
+function readHost(device: string | null): HostReading {
   return {
-    cpu: parseCpuTimes(stat!),
-    memoryAvailableBytes: parseMemoryAvailable(meminfo!),
-    cpuPressureUs: parsePressureUs(cpuPressure!),
-    ioPressureUs: parsePressureUs(ioPressure!),
-    disk: device === null ? null : parseDiskTimes(diskstats, device),
+    cpu: parseCpuTimes(readProc('/proc/stat')),
+    memoryAvailableBytes: parseMemoryAvailable(readProc('/proc/meminfo')),
+    cpuPressureUs: parsePressureUs(readProc('/proc/pressure/cpu')),
+    ioPressureUs: parsePressureUs(readProc('/proc/pressure/io')),
+    disk: device === null ? null : parseDiskTimes(readProc('/proc/diskstats'), device),
   };
 }
 

@@ -9,6 +9,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { CpuReading } from './other-cpu.ts';
 import {
   parseChildFaults,
+  parseCounter,
   parseCpuTimes,
   parseParentPid,
   parseProcessCpuSeconds,
@@ -152,8 +153,8 @@ export class ProgramMeter {
   #countersOf(pid: string): Counters | null {
     if (this.#ofKernel.has(pid) || pid === String(this.#ownPid)) return null;
     // A child that ends between the two files must be in the faults if it is in the bytes.
-    const writtenBytes = parseWrittenBytes(read(`/proc/${pid}/io`));
-    const stat = read(`/proc/${pid}/stat`);
+    const writtenBytes = parseWrittenBytes(readProc(`/proc/${pid}/io`));
+    const stat = readProc(`/proc/${pid}/stat`);
     const [name, seconds, parentPid] = [parseProcessName(stat), parseProcessCpuSeconds(stat), parseParentPid(stat)];
     if (parentPid === kernelPid) this.#ofKernel.add(pid);
     if (parentPid === this.#ownPid) this.#children.add(Number(pid));
@@ -208,16 +209,17 @@ function add(sum: Used, { seconds, writtenBytes }: Used): void {
 /** For `OtherCpuMeter`. */
 export function readCpu(ownPids: readonly number[]): CpuReading {
   const own = ownPids.flatMap((pid) => {
-    const seconds = parseProcessCpuSeconds(read(`/proc/${pid}/stat`));
+    const seconds = parseProcessCpuSeconds(readProc(`/proc/${pid}/stat`));
     return seconds === null ? [] : [[pid, seconds] as const];
   });
-  return { host: parseCpuTimes(read('/proc/stat')), own: new Map(own) };
+  return { host: parseCpuTimes(readProc('/proc/stat')), own: new Map(own) };
 }
 
 /** Null without /proc, or if the process has exited. */
-export function readMajorFaults(pid: number): number | null {
-  const stat = read(`/proc/${pid}/stat`);
-  return stat === '' ? null : parseStatFields(stat).field(12);
+export function readPaging(pid: number): Record<'majorFaultsTotal' | 'readBytesTotal', number> | null {
+  const [stat, io] = [readProc(`/proc/${pid}/stat`), readProc(`/proc/${pid}/io`)];
+  if (stat === '') return null;
+  return { majorFaultsTotal: parseStatFields(stat).field(12), readBytesTotal: parseCounter(io, 'read_bytes') };
 }
 
 function processIds(): readonly string[] {
@@ -229,7 +231,7 @@ function processIds(): readonly string[] {
 }
 
 /** These files are in memory. To read them one by one takes a tenth of the CPU time that promises would. */
-function read(path: string): string {
+export function readProc(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

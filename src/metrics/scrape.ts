@@ -54,6 +54,8 @@ export interface ScraperOptions {
   readonly timeoutMs?: number;
   /** Default `/metrics`. */
   readonly path?: string;
+  /** Once a whole page has proved valid, only the lines that this global pattern matches are parsed. */
+  readonly lines?: RegExp;
 }
 
 export class Scraper {
@@ -61,12 +63,14 @@ export class Scraper {
   readonly #agent: HttpAgent | JudgingAgent;
   readonly #timeoutMs: number;
   readonly #path: string;
+  readonly #lines: RegExp | undefined;
   #lastText = '';
 
   constructor(target: ScrapeTarget, tls: ScrapeTls | null, options: ScraperOptions = {}) {
     this.#target = target;
     this.#timeoutMs = options.timeoutMs ?? 2_000;
     this.#path = options.path ?? '/metrics';
+    this.#lines = options.lines;
     const agent = { keepAlive: true, maxSockets: 1, maxFreeSockets: 1 };
     this.#agent = target.secure
       ? new JudgingAgent({ ...agent, ...scrapeTlsOptions(target, tls) })
@@ -78,7 +82,8 @@ export class Scraper {
     const signal = AbortSignal.timeout(this.#timeoutMs);
     try {
       const text = await this.#page(signal);
-      const exposition = parseExposition(text, nowMs());
+      const wanted = this.#lines && this.#lastText !== '' ? text.match(this.#lines) : null;
+      const exposition = parseExposition(wanted?.join('\n') ?? text, nowMs());
       const repeated = text === this.#lastText;
       this.#lastText = text;
       return { exposition, reason: null, repeated };

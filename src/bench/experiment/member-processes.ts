@@ -14,35 +14,43 @@ import type { ProcessUsage } from '../result/process-usage.ts';
 import type { ServerSeries } from '../result/result.ts';
 import type { RunningTarget } from '../targets/target.ts';
 
-/** One pid for each endpoint; null if its process is not visible. `scrapes` are in the same order. */
-export async function findMemberPids(
+export interface MemberProcess {
+  readonly pid: number;
+  /** It listens at the endpoint itself, with no proxy or tunnel in between. */
+  readonly isDirect: boolean;
+}
+
+/** One for each endpoint; null if its process is not visible. `scrapes` are in the same order. */
+export async function findMemberProcesses(
   { pids, endpoints, sharesHost }: RunningTarget,
   scrapes: readonly (Exposition | null)[],
-): Promise<readonly (number | null)[]> {
-  if (pids.length === endpoints.length) return pids;
+): Promise<readonly (MemberProcess | null)[]> {
+  if (pids.length === endpoints.length) return pids.map((pid) => ({ pid, isDirect: true }));
   const etcds = sharesHost ? await localEtcds(host) : [];
   const found = endpoints.map(async (endpoint, i) => {
     const startedAtSeconds = scrapes[i]?.value('process_start_time_seconds') ?? null;
     const matches = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
     const candidates = etcds.filter((_, at) => matches[at]);
-    const etcd = candidates.length > 1 ? (await etcdAt(endpoint, candidates, host)).value : candidates[0];
-    return etcd?.pid ?? null;
+    if (candidates.length === 0) return null;
+    const listener = (await etcdAt(endpoint, candidates, host)).value;
+    if (listener !== null) return { pid: listener.pid, isDirect: true };
+    return candidates.length === 1 ? { pid: candidates[0]!.pid, isDirect: false } : null;
   });
   return Promise.all(found);
 }
 
 /** Samples only when a phase begins and ends, because a sample reads about a hundred files. */
 export class ProcessMeters {
-  readonly pids: readonly (number | null)[];
+  readonly processes: readonly (MemberProcess | null)[];
   readonly #phases: Promise<(ProcessUsage | null)[]>[] = [];
   #running: readonly Promise<ProcessMeter | null>[] = [];
 
-  constructor(pids: readonly (number | null)[]) {
-    this.pids = pids;
+  constructor(processes: readonly (MemberProcess | null)[]) {
+    this.processes = processes;
   }
 
   begin(): void {
-    this.#running = this.pids.map(async (pid) => (pid === null ? null : meterProcess(pid)));
+    this.#running = this.processes.map(async (member) => member && meterProcess(member.pid));
   }
 
   end(): void {

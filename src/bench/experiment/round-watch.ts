@@ -18,7 +18,7 @@ import type { Meeting } from '../parts/meeting.ts';
 import { DiskGuard } from '../targets/disk-guard.ts';
 import type { RunningTarget } from '../targets/target.ts';
 import type { Workload } from '../workload/workload.ts';
-import { findMemberPids, ProcessMeters } from './member-processes.ts';
+import { findMemberProcesses, type MemberProcess, ProcessMeters } from './member-processes.ts';
 import { quotaMetric, ServerScraper } from './server-scraper.ts';
 
 /** Ten hours with a sample per second. Later samples are dropped. */
@@ -35,7 +35,7 @@ export interface Watched {
 interface Watching {
   readonly running: RunningTarget;
   readonly disks: DiskGuard;
-  readonly memberPids: readonly (number | null)[];
+  readonly processes: readonly (MemberProcess | null)[];
   readonly quotas: readonly (number | null)[];
   /** The CPU limit of bench and its servers; null without one. */
   readonly limitCores: number | null;
@@ -50,7 +50,7 @@ export class RoundWatch {
   readonly quotas: readonly (number | null)[];
   readonly #scraper: ServerScraper;
   readonly #cpu: CpuMeter;
-  readonly #processes: ProcessMeters;
+  readonly #usage: ProcessMeters;
   readonly #host: HostSampler;
   readonly #hostSamples: HostSample[] = [];
   readonly #programs: ProgramMeter;
@@ -94,7 +94,7 @@ export class RoundWatch {
     return new RoundWatch(scraper, host, {
       running,
       disks,
-      memberPids: await findMemberPids(running, first),
+      processes: await findMemberProcesses(running, first),
       quotas: first.map(quotaMetric),
       limitCores: cpuQuota?.cores ?? null,
       measured: workload.phases.map((phase) => scrapes && !phase.warmUp),
@@ -107,7 +107,7 @@ export class RoundWatch {
     this.#scraper = scraper;
     this.#host = host;
     this.#cpu = new CpuMeter(scraper, about.running.pids);
-    this.#processes = new ProcessMeters(about.memberPids);
+    this.#usage = new ProcessMeters(about.processes);
     this.#disks = about.disks;
     this.#measured = about.measured;
     this.#scrapes = about.scrapes;
@@ -132,7 +132,7 @@ export class RoundWatch {
   /** Call it just before the load begins. */
   start(): void {
     this.#startMs = nowMs();
-    if (this.#scrapes) this.#scraper.start(this.#processes.pids);
+    if (this.#scrapes) this.#scraper.start(this.#usage.processes);
     this.#sampleHost();
     this.#timers = [
       setInterval(() => this.#sampleHost(), this.#host.intervalMs),
@@ -144,13 +144,13 @@ export class RoundWatch {
     this.#zeroMs ??= startMs;
     if (this.#measured[index] !== true) return;
     this.#cpu.begin();
-    this.#processes.begin();
+    this.#usage.begin();
   }
 
   phaseEnd(index: number): void {
     if (this.#measured[index] !== true) return;
     this.#cpu.end();
-    this.#processes.end();
+    this.#usage.end();
   }
 
   /** Call it after the load, with the measured phases. */
@@ -160,7 +160,7 @@ export class RoundWatch {
     const zeroMs = this.#zeroMs === null ? this.#startMs : this.#zeroMs - (phases[0]?.offsetMs ?? 0);
     const cpu = await this.#cpu.perOperation(phases.filter((phase) => !phase.warmUp));
     const { programs, all: others } = this.#programs.finish(nowMs(), programsKept);
-    const series = await this.#processes.addTo((await this.#scraper.finish(zeroMs)).map(withoutPast), zeroMs);
+    const series = await this.#usage.addTo((await this.#scraper.finish(zeroMs)).map(withoutPast), zeroMs);
     const hostSamples = this.#hostSamples.map((sample) => ({ ...sample, atMs: Math.round(sample.atMs - zeroMs) }));
     return {
       zeroMs,

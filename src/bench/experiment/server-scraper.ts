@@ -7,14 +7,18 @@ import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { Route } from '../../collect/server-calls.ts';
 import { type Exposition, type Histogram, histogramQuantile, histogramSince } from '../../metrics/exposition.ts';
-import { readMajorFaults } from '../../metrics/program-meter.ts';
+import { readPaging } from '../../metrics/program-meter.ts';
 import { Scraper } from '../../metrics/scrape.ts';
 import type { ScrapeFailure, ServerSample, ServerSeries } from '../result/result.ts';
+import type { MemberProcess } from './member-processes.ts';
 import { SmallCalls } from './small-calls.ts';
 
 const intervalMs = 1_000;
 /** Ten hours with a sample per second. Later samples are dropped. */
 const samplesMax = 36_000;
+
+/** All that `serverSample` reads, which is a tenth of a page. Parsing the rest would take CPU time from the server. */
+export const sampledLines = /^(?:etcd_disk_(?:wal_fsync|backend_commit)|(?:etcd|process|go_sched)(?!\w*_bucket))_.*/gm;
 
 export class ServerScraper {
   readonly #members: readonly MemberSeries[];
@@ -24,13 +28,14 @@ export class ServerScraper {
   constructor(endpoints: readonly Endpoint[], tls: TlsSettings | null, routes: readonly Route[] = []) {
     this.#members = endpoints.map((endpoint, i) => {
       const to = routes[i] ?? { endpoint, tls };
-      return new MemberSeries(endpoint, new Scraper(to.endpoint, to.tls), new SmallCalls(to.endpoint, to.tls));
+      const scraper = new Scraper(to.endpoint, to.tls, { lines: sampledLines });
+      return new MemberSeries(endpoint, scraper, new SmallCalls(to.endpoint, to.tls));
     });
   }
 
-  /** `pids` are those of the members on this host, in the order of the endpoints. */
-  start(pids: readonly (number | null)[] = []): void {
-    this.#members.forEach((member, i) => member.start(pids[i] ?? null));
+  /** `processes` are those of the members on this host, in the order of the endpoints. */
+  start(processes: readonly (MemberProcess | null)[] = []): void {
+    this.#members.forEach((member, i) => member.start(processes[i] ?? null));
     this.#timer = setInterval(() => void this.scrapeAll(), intervalMs);
   }
 
@@ -65,9 +70,10 @@ class MemberSeries {
     this.#smallCalls = smallCalls;
   }
 
-  start(pid: number | null): void {
-    this.#pid = pid;
-    this.#smallCalls.start();
+  start(process: MemberProcess | null): void {
+    this.#pid = process?.pid ?? null;
+    // Without a network in between, probes would only take CPU time from the member.
+    if (process?.isDirect !== true) this.#smallCalls.start();
   }
 
   scrape(): Promise<Exposition | null> {
@@ -103,9 +109,9 @@ class MemberSeries {
     }
     if (scraped.repeated) return exposition; // otherwise the report would show a second in which nothing happened
     const smallCallMs = this.#smallCalls.takeFastestMs();
-    const majorFaultsTotal = this.#pid === null ? null : readMajorFaults(this.#pid);
+    const paging = this.#pid === null ? null : readPaging(this.#pid);
     if (this.#samples.length < samplesMax)
-      this.#samples.push({ ...serverSample(nowMs(), exposition, this.#last), smallCallMs, majorFaultsTotal });
+      this.#samples.push({ ...serverSample(nowMs(), exposition, this.#last), smallCallMs, ...paging });
     this.#last = exposition;
     return exposition;
   }

@@ -6,6 +6,7 @@ import { nowMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import { HttpStatusError, Scraper } from '../../metrics/scrape.ts';
+import { fastNetworkMs } from '../result/server-summary.ts';
 
 /** Each costs a member about 0.1 ms of CPU. */
 const intervalMs = 100;
@@ -37,7 +38,7 @@ export class SmallCalls {
   }
 
   async #call(): Promise<void> {
-    if (this.#isUnderWay) return;
+    if (this.#isUnderWay || this.#fastestMs < fastNetworkMs) return;
     this.#isUnderWay = true;
     const startMs = nowMs();
     const isAnswered = await this.#scraper.text().then(

@@ -26,6 +26,9 @@ const reserveRecords = 8;
 const estimateMargin = 2;
 /** Half of etcd's default commit interval. */
 export const pollMs = 50;
+/** Polls cost CPU time on both sides, so a member with this much allowance left gets only every tenth. */
+const ampleBytes = 256 * 1024 ** 2;
+const ticksPerRelaxedPoll = 10;
 
 export interface GuardedMember {
   readonly name: string;
@@ -108,8 +111,11 @@ export class QuotaGuard implements QuotaLimit {
   }
 
   watch(written: () => WrittenBytes, onReading: () => void = () => {}): () => void {
+    let ticks = 0;
     const timer = setInterval(() => {
-      for (const member of this.#members) void this.#poll(member, written().acknowledged).then(onReading);
+      const [bytes, pollsAll] = [written(), ticks++ % ticksPerRelaxedPoll === 0];
+      const due = this.#members.filter((member) => pollsAll || this.#allowanceAt(member, bytes) < ampleBytes);
+      for (const member of due) void this.#poll(member, bytes.acknowledged).then(onReading);
     }, pollMs);
     return () => clearInterval(timer);
   }

@@ -316,7 +316,7 @@ const serverSample = z.object({
   backendCommitP99Ms: numberOrNull,
   /** The mean round trip to all peers since the last sample. etcd measures it every 30 s. */
   peerRoundTripMs: numberOrNull,
-  /** The latency of the fastest of ten small probe requests, sent on a dedicated connection. */
+  /** The latency of the fastest of up to ten small probe requests, sent on a dedicated connection. Null without a network. */
   smallCallMs: numberOrNull.optional(),
   ...each(numberOrNull, 'proposalsPending', 'proposalsFailedTotal', 'leaderChangesTotal'),
   hasLeader: flag.nullable(),
@@ -328,8 +328,8 @@ const serverSample = z.object({
   /** Counted at the end of a compaction, and of a snapshot that the member streams to a client or a peer. */
   ...each(numberOrNull.optional(), 'compactionMsTotal', 'snapshotSecondsTotal'),
   ...each(numberOrNull.optional(), 'walFsyncsTotal', 'walFsyncSecondsTotal', 'backendCommitSecondsTotal'),
-  /** Page faults that waited for the disk. Only for a process on this host. */
-  majorFaultsTotal: numberOrNull.optional(),
+  /** Page faults that waited for the disk, and the bytes read from it. Only for a process on this host. */
+  ...each(numberOrNull.optional(), 'majorFaultsTotal', 'readBytesTotal'),
   /** GOMAXPROCS, which etcd reports since 3.6. */
   cpusMax: numberOrNull.optional(),
   ...each(numberOrNull, 'dbSizeBytes', 'rssBytes', 'cpuSecondsTotal'),

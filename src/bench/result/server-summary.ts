@@ -8,6 +8,9 @@ import { sum } from '../../base/sum.ts';
 import { largestKnown, medianKnown, known, totalKnown } from '../measure/statistics.ts';
 import type { RoundResult, ServerResult, ServerSample, ServerSeries } from './result.ts';
 
+/** One probe request within this time rules out a slow network, so the rest of that second needs none. */
+export const fastNetworkMs = 5;
+
 /** The figures of all members of a target; null if unknown. */
 export interface ServerSummary {
   readonly version: string | null;

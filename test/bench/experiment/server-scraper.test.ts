@@ -1,10 +1,12 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ServerScraper } from '../../../src/bench/experiment/server-scraper.ts';
+import { sampledLines, serverSample, ServerScraper } from '../../../src/bench/experiment/server-scraper.ts';
 import { SmallCalls } from '../../../src/bench/experiment/small-calls.ts';
 import { parseEndpoint } from '../../../src/client/endpoint.ts';
+import { parseExposition } from '../../../src/metrics/exposition.ts';
 
 it('a series has no sample of metrics that the server had cached', async () => {
   const cpuSeconds = [1, 1, 3, 3];
@@ -36,4 +38,13 @@ it('measures the round trip to a metrics listener, which has no /version', async
   });
   calls.start();
   await vi.waitFor(() => expect(calls.takeFastestMs()).not.toBeNull(), 4_000);
+});
+
+it('gets the same sample from the selected lines as from whole pages', () => {
+  const pages = ['after', 'before'].map((name) =>
+    readFileSync(new URL(`../../metrics/recorded/etcd-3.4.23-${name}.txt`, import.meta.url), 'utf8'),
+  );
+  const sampleOf = ([now, before]: string[]) => serverSample(0, parseExposition(now!), parseExposition(before!));
+  expect(sampleOf(pages).walFsyncsTotal).toBeGreaterThan(0);
+  expect(sampleOf(pages.map((page) => page.match(sampledLines)!.join('\n')))).toEqual(sampleOf(pages));
 });
