@@ -15,6 +15,7 @@ const common = { ...patience, chaiConfig: { truncateThreshold: 0 }, setupFiles: 
 const inProcess = { ...common, isolate: false, setupFiles: [...common.setupFiles, 'test/tools/property-seed.ts'] };
 const folder = (name: string): string[] => [`test/${name}/**/*.test.ts`];
 const machine = [
+  'test/bottlenecks/matrix.test.ts',
   'test/causes/machine.test.ts',
   'test/causes/incidents.test.ts',
   'test/peers/bench/disk-placement.test.ts',
@@ -74,6 +75,7 @@ export default defineConfig({
             ...['e2e', 'accuracy', 'peers', 'causes', 'kubernetes', 'mutations'].flatMap(folder),
             'test/fuzz/fuzz.test.ts',
             ...integration,
+            ...machine,
           ],
           ...inProcess,
         },

@@ -62,6 +62,10 @@ areas:
     tests:
       - fuzz
       - mutations
+  bottlenecks:
+    etcd: [3.7.4]
+    tests:
+      - bottlenecks/matrix
   accuracy:
     etcd: [3.5.1, 3.6.4, 3.7.4]
     tests:

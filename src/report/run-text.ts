@@ -10,8 +10,14 @@ import { figureTable, hadLoad, stageTables, variantTable, wholeAnswerOf } from '
 import { renderSummary, type Summary } from './summary-text.ts';
 import { parameterWords, unique } from './words.ts';
 
-export function renderRun(input: ReportInput, options: AnswerTextOptions): string {
-  return options.all ? renderAnswer(wholeAnswerOf(input), options) : renderSummary(summaryOf(input), options.width);
+/** Three lines with the paths of the reports follow, which makes 25 and 40. */
+const heights = { plain: 22, experiment: 37 };
+
+export function renderRun(input: ReportInput, { all, width }: AnswerTextOptions): string {
+  if (all) return renderAnswer(wholeAnswerOf(input), { all, width });
+  const { subject, recommendation } = input.verdict;
+  const isPlain = subject !== null && recommendation === null && input.result.workload.events.length === 0;
+  return renderSummary(summaryOf(input), { width, height: isPlain ? heights.plain : heights.experiment });
 }
 
 function summaryOf(input: ReportInput): Summary {
@@ -27,7 +33,7 @@ function summaryOf(input: ReportInput): Summary {
     notes: [...run.notes, ...(parameters === null ? [] : [`the workload ran with ${parameters}`])],
     remedy: run.remedy ?? cause?.remedy ?? null,
     command: run.next,
-    problems: problemsOf(shown),
+    problems: problemsOf(shown, run.facts),
     tables: tablesOf(input),
     names: run.names,
   };
@@ -59,9 +65,12 @@ const accountedFor = [
 const effects = ['wal-fsync-latency', 'backend-commit-latency'];
 
 /** One line for each check, with the evidence of the first target that it concerns. */
-function problemsOf(targets: readonly TargetVerdict[]): Summary['problems'] {
+function problemsOf(targets: readonly TargetVerdict[], facts: readonly string[]): Summary['problems'] {
+  const isStated = ({ evidence }: Finding): boolean => facts.some((fact) => fact.includes(evidence));
   const problems = targets.flatMap((target) =>
-    target.findings.filter((each) => isIndependent(each, target)).map((each) => ({ ...each, label: target.label })),
+    target.findings
+      .filter((each) => isIndependent(each, target) && !isStated(each))
+      .map((each) => ({ ...each, label: target.label })),
   );
   return [...groupBy(problems, ({ id }) => id).values()].map(([first, ...others]) => {
     const { status, evidence, label } = first!;
@@ -70,8 +79,8 @@ function problemsOf(targets: readonly TargetVerdict[]): Summary['problems'] {
   });
 }
 
-function isIndependent({ id, status, remedy, evidence }: Finding, { causes, facts }: TargetVerdict): boolean {
-  if (status === 'pass' || accountedFor.includes(id) || facts.some((fact) => fact.includes(evidence))) return false;
+function isIndependent({ id, status, remedy }: Finding, { causes }: TargetVerdict): boolean {
+  if (status === 'pass' || accountedFor.includes(id)) return false;
   if (status === 'skip') return remedy !== null;
   return !causes.some((cause) => cause.id === id || effects.includes(id));
 }

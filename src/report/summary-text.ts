@@ -22,8 +22,14 @@ export interface Summary {
 
 const indent = ' '.repeat('  Evidence  '.length);
 
-/** Ends with a newline. */
-export function renderSummary(summary: Summary, width: number): string {
+/** Drops the last evidence until the text fits, but never the first, nor a note or a problem. Ends with a newline. */
+export function renderSummary(summary: Summary, screen: { readonly width: number; readonly height: number }): string {
+  const lines = linesOf(summary, screen.width);
+  if (lines.length <= screen.height || summary.evidence.length <= 1) return printable(`${lines.join('\n')}\n`);
+  return renderSummary({ ...summary, evidence: summary.evidence.slice(0, -1) }, screen);
+}
+
+function linesOf(summary: Summary, width: number): readonly string[] {
   const { word, headline, evidence, notes, remedy, command, problems, tables, names } = summary;
   const wrap = (words: string): readonly string[] => wrapText('', sentence(words, names), width - indent.length);
   const explanation = [
@@ -33,12 +39,11 @@ export function renderSummary(summary: Summary, width: number): string {
     ...labelled('Next', [...(remedy === null ? [] : wrap(remedy)), ...(command === null ? [] : [singleLine(command)])]),
   ];
   const others = problems.flatMap((problem) => labelled(problem.status, wrap(problem.evidence)));
-  const lines = [
+  return [
     ...wrapText(`${word}  `, headline, width),
     ...[explanation, others].flatMap((section) => (section.length === 0 ? [] : ['', ...section])),
     ...tables.flatMap((table) => tableLines(table, false)),
   ];
-  return printable(`${lines.join('\n')}\n`);
 }
 
 function labelled(label: string, lines: readonly string[]): readonly string[] {

@@ -6,6 +6,7 @@ import { savedMetrics } from '../../src/bench/result/saved-metrics.ts';
 import { badMoment, decidingLoad } from '../../src/checks/decision/bad-moment.ts';
 import { jsonSummary } from '../../src/checks/verdicts/json-summary.ts';
 import { decidingPart } from '../../src/checks/verdicts/run-verdict.ts';
+import { during, late, runWith } from './cause-cases.ts';
 import { histogram, run } from './run-cases.ts';
 import { documentOf } from '../tools/sample-report.ts';
 
@@ -71,4 +72,18 @@ it.each([
 
 it('decides when it comes again', () => {
   expect(documentOf(twice(once, once))).toMatchObject({ verdict: 'FAIL', exitCode: 1 });
+});
+
+it('draws no conclusion from a repeat that was interrupted', () => {
+  const stalled = runWith({ late, member: during(8, 10)({ walFsyncP99Ms: 900 }) });
+  const earlyEnd = { reason: 'interrupted', words: 'interrupted' } as const;
+  for (const rounds of [[], [{ ...well.rounds[0]!, earlyEnd }]]) {
+    const { verdict, comparison, targets } = documentOf({
+      ...twice(stalled, { ...well, rounds }),
+      interrupted: 'SIGINT',
+    });
+    expect(verdict).toBe('INTERRUPTED');
+    expect(comparison).toMatch(/the repeat did not finish$/);
+    expect(targets[0]!.causes[0]!.remedy).not.toContain('did not recur');
+  }
 });

@@ -31,7 +31,7 @@ snapshot:
   cause: '{member} streamed a snapshot for {tookMs} {when}'
   remedy: Take backups from a follower, at a quiet time. If a member received the snapshot, find out why that member fell behind.
 pageFaults:
-  cause: '{member} had to read its memory pages from disk: {faults} major page faults {when}[, at its memory limit of {limitBytes}]'
+  cause: '{member} had to read its memory pages from disk: {faults} major page faults[ {when}][, at its memory limit of {limitBytes}]'
   raiseLimit: Raise the memory limit in {file}, so that the database fits into the page cache.
   keepCached: 'Give the host enough memory to cache the database.[ If it has enough, and drops idle pages anyway, start etcd with {flag}.]'
 
@@ -43,6 +43,7 @@ ioLimit:
   iops: '{member} used {used} of the {max} {isWrite|write|read} IOPS that its cgroup allows'
   bandwidth: '{member} {isWrite|wrote|read} {usedBytes}/s, and its cgroup allows {maxBytes}/s'
   remedy: Raise or remove the I/O limit in {file}.
+secondLimit: '{remedy}[ That alone may not be enough: {second}.]'
 hostCpu:
   cause: 'the CPUs were saturated throughout ({usage})[, and the disk was {diskShare} busy]'
   moreCores: Use a host with more cores.

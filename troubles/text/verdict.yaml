@@ -67,7 +67,7 @@ noTarget: no target was measured
 estimate:
   note: '{estimate}. To measure etcd, use --target {target}'
   general: this run did not test etcd, which needs an estimated {ratio} times the CPU time of the built-in server at high rates
-  cores: '{outlook}: an estimated {cores} cores for {perSec} ({ratio} times as much as the built-in server), with {available} available'
+  cores: "{outlook}: an estimated {cores} cores for {perSec} ({ratio} times the built-in server's), with {available} available"
   outlook:
     short: etcd would probably need more CPU than this host has
     close: etcd may need more CPU than this host has

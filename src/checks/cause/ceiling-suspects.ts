@@ -9,6 +9,7 @@ import { diskFigures, volatileStorage } from '../run/server-checks.ts';
 import { overlaps } from '../run/span.ts';
 import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
 import { fullHostWaitMs } from './hindrances.ts';
+import { describePaging, memoryRemedy, pagingMs, typicalPagingFactor } from './memory-suspects.ts';
 import { syncsPerWrite } from './resource-suspects.ts';
 import { type CauseContext, isLate, type Suspect } from './suspect.ts';
 
@@ -23,21 +24,25 @@ const saturated = 0.85;
 /** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
 const limiting = 0.6;
 
-/** Cgroup limits. They outrank silent members and slow fsyncs, which they cause. */
+/** Limits of CPU, I/O and memory. They outrank silent members and slow fsyncs, which they cause. */
 export function reachedLimits(context: CauseContext): readonly Suspect[] {
-  return suspects(context, (ceiling) =>
-    [...amongMembers(ceiling, cpuLimit), ...amongMembers(ceiling, ioLimit)].sort(mostUtilizedFirst),
-  );
+  return suspects(context, (ceiling) => {
+    const finders = [cpuLimit, ioLimit, (member: MemberUsage) => memory(context, ceiling, member)];
+    const [first, second] = finders.flatMap((find) => amongMembers(ceiling, find).slice(0, 1)).sort(mostUtilizedFirst);
+    if (first === undefined) return [];
+    // Lifting one of two limits may gain little.
+    return [{ ...first, remedy: text.secondLimit({ remedy: first.remedy, second: second?.words }) }];
+  });
 }
 
 export function saturatedResources(context: CauseContext): readonly Suspect[] {
   return suspects(context, (ceiling) => [
-    ...peerLatency(context, ceiling),
     // An fsync also waits for a CPU, but not for this long.
     ...amongMembers(ceiling, (member) => (fsyncMs(member) > fullHostWaitMs ? disk(context, ceiling, member) : null)),
     ...hostCpu(context, ceiling),
     ...amongMembers(ceiling, (member) => serverCpu(context, member) ?? singleThread(member)),
     ...amongMembers(ceiling, (member) => disk(context, ceiling, member)),
+    ...peerLatency(context, ceiling),
   ]);
 }
 
@@ -80,6 +85,14 @@ function ioLimit({ name: member, process }: MemberUsage): Bottleneck | null {
     ? ['disk-iops', text.ioLimit.iops({ member, isWrite, used, max })]
     : ['disk-bandwidth', text.ioLimit.bandwidth({ member, isWrite, usedBytes: used, maxBytes: max })];
   return { id, utilization: used / max, words, remedy: text.ioLimit.remedy(limit) };
+}
+
+function memory(context: CauseContext, { span }: Ceiling, { endpoint, perSec }: MemberUsage): Bottleneck | null {
+  const utilization = (typicalPagingFactor * pagingMs(perSec('majorFaultsTotal'), perSec('readBytesTotal'))) / 1e3;
+  if (utilization < limiting) return null;
+  const [words, remedy] = [describePaging(context, endpoint, [span]), memoryRemedy(context, endpoint)];
+  // An estimate must not outrank a limit that was measured to be exhausted.
+  return { id: 'page-faults', utilization: Math.min(utilization, saturated), words, remedy };
 }
 
 /** Only if the test itself fills the host. `fullHost` covers other processes. */
@@ -151,8 +164,8 @@ function disk(context: CauseContext, { meanMs, host }: Ceiling, member: MemberUs
   };
 }
 
-/** A request takes one round trip, and up to two more to reach the leader and to wait for the previous batch. */
-const roundTripsPerRequest = 3;
+/** A read on a follower takes two round trips, after up to two for the previous batch. The fifth allows for the work itself. */
+const roundTripsPerRequest = 5;
 
 /** On one host, a measured round trip shows only how busy the members were. Elsewhere the fastest is closest to the network's. */
 function peerLatency({ workload, target, queued }: CauseContext, { members, meanMs }: Ceiling): readonly Bottleneck[] {

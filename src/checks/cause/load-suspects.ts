@@ -2,6 +2,7 @@
 import { maxOf } from '../../base/extremes.ts';
 import { sum } from '../../base/sum.ts';
 import type { PhaseResult } from '../../bench/result/result.ts';
+import { fastNetworkMs } from '../../bench/result/server-summary.ts';
 import { runRules } from '../../troubles/rules.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { clientLimit } from '../run/request-checks.ts';
@@ -68,7 +69,9 @@ export function slowNetwork(context: CauseContext): readonly Suspect[] {
       words: (seen) => text.slowNetwork.cause({ ...seen, member: member ?? text.server }),
       remedy: text.slowNetwork.remedy,
     });
-  const probes = endpoints.map((endpoint) => probeTimes(context, endpoint));
+  const probes = endpoints.map((endpoint) =>
+    probeTimes(context, endpoint).filter(({ waitMs }) => waitMs >= fastNetworkMs),
+  );
   const slow = endpoints.flatMap((endpoint, i) => slowPath(probes[i]!, endpoint));
   return slow.length < endpoints.length ? slow : slowPath(probes.flat(), null);
 }

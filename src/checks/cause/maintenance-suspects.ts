@@ -6,7 +6,7 @@ import { troubles } from '../../troubles/table.gen.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { overlaps, samplesOf, type Span, whenWords } from '../run/span.ts';
 import { blockedDuring } from './member-suspects.ts';
-import { faultMs, faultsOf, memoryRemedy } from './memory-suspects.ts';
+import { faultsOf, memoryRemedy, typicalPagingFactor } from './memory-suspects.ts';
 import { type CauseContext, concerns, memberName, shortage, type Suspect } from './suspect.ts';
 import type { Trouble } from './trouble.ts';
 
@@ -40,8 +40,6 @@ function defragmentations(context: CauseContext): readonly Suspect[] {
 
 /** If compactions run for more of the time, nothing shows that requests are fast without them. */
 const runShareMax = 0.5;
-/** Page faults are the cause if even the fastest disk would account for this share of the compaction. */
-const faultShareMin = 1 / 3;
 
 function compactions(context: CauseContext): readonly Suspect[] {
   const { rounds, workload, trouble } = context;
@@ -50,8 +48,9 @@ function compactions(context: CauseContext): readonly Suspect[] {
   const [longest] = stalls.filter((each) => overlaps(each, trouble)).sort((a, b) => b.blockedMs - a.blockedMs);
   if (longest === undefined) return [];
   const { endpoint, blockedMs } = longest;
-  const faults = sum(faultsOf(context, endpoint), (step) => (overlaps(step, [longest]) ? step.count : 0));
-  const isPaging = faults * faultMs >= faultShareMin * blockedMs;
+  const paging = faultsOf(context, endpoint).filter((step) => overlaps(step, [longest]));
+  const faults = sum(paging, ({ count }) => count);
+  const isPaging = typicalPagingFactor * sum(paging, ({ waitMs }) => waitMs) >= blockedMs;
   const isOwn = workload.phases.some(({ mix }) => mix.some(({ op }) => op === 'compact'));
   // Every member compacts, and the slowest one stands for all.
   const ofSlowest = stalls.filter((each) => each.round !== longest.round || each.endpoint === endpoint);

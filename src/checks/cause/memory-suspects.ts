@@ -3,37 +3,52 @@ import { sum } from '../../base/sum.ts';
 import type { ProcessUsage } from '../../bench/result/process-usage.ts';
 import { increments } from '../../bench/result/server-summary.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
-import { overlaps, samplesOf, type Span } from '../run/span.ts';
-import { type CauseContext, mayHaveLed, memberName, shortage, type Suspect } from './suspect.ts';
+import { describePeriod, overlaps, samplesOf, type Span } from '../run/span.ts';
+import { type CauseContext, mayHaveLed, memberName, type Shortage, shortage, type Suspect } from './suspect.ts';
 
-/** A lower bound of the time that a major fault takes: one read from a fast NVMe disk. */
-export const faultMs = 0.05;
-/** Fewer faults occur whenever a process touches new code or data. */
-const faultsPerSecMin = 500;
+/** A lower bound, from a fast NVMe disk: 50 µs for each read, and 2 GB/s. With readahead, one fault can read megabytes. */
+export function pagingMs(faults: number, readBytes: number): number {
+  return faults === 0 ? 0 : faults * 0.05 + readBytes / 2e6;
+}
+
+/** A typical SSD, and the reclaim that makes room for the pages, take this much longer than the lower bound. */
+export const typicalPagingFactor = 3;
+/** Any process pages this much now and then, when it touches new code or data. */
+const pagingMsMin = 25;
 
 /** The major page faults of a member between its scrapes. */
-export function faultsOf({ rounds }: CauseContext, endpoint: string): readonly (Span & { readonly count: number })[] {
+export function faultsOf(
+  { rounds }: CauseContext,
+  endpoint: string,
+): readonly (Shortage & { readonly count: number })[] {
   return rounds.flatMap((round) => {
-    const steps = increments(samplesOf(round, endpoint), 'majorFaultsTotal');
-    return steps.map(({ by: count, ...span }) => ({ ...span, round: round.round, count }));
+    const samples = samplesOf(round, endpoint);
+    const readBytes = new Map(increments(samples, 'readBytesTotal').map(({ toMs, by }) => [toMs, by]));
+    return increments(samples, 'majorFaultsTotal').map(({ by: count, ...span }) => {
+      return { ...span, round: round.round, count, waitMs: pagingMs(count, readBytes.get(span.toMs) ?? 0) };
+    });
   });
 }
 
 export function pageFaults(context: CauseContext): readonly Suspect[] {
   return context.target.endpoints.flatMap((endpoint) => {
-    const paging = faultsOf(context, endpoint).filter(
-      ({ fromMs, toMs, count }) => count * 1e3 >= faultsPerSecMin * (toMs - fromMs),
-    );
-    const faults = sum(paging, (step) => (overlaps(step, context.trouble) ? step.count : 0));
-    const values = { member: memberName(context, endpoint), faults, limitBytes: limitHit(context, endpoint)?.bytes };
-    const waits = paging.map((step) => ({ ...step, waitMs: step.count * faultMs }));
-    return shortage(context, waits, {
+    const paging = faultsOf(context, endpoint).filter(({ waitMs }) => waitMs >= pagingMsMin);
+    return shortage(context, paging, {
       id: 'page-faults',
       member: endpoint,
       led: mayHaveLed(context, endpoint),
-      words: ({ when }) => text.pageFaults.cause({ ...values, when }),
+      words: ({ spans }) => describePaging(context, endpoint, spans),
       remedy: memoryRemedy(context, endpoint),
     });
+  });
+}
+
+export function describePaging(context: CauseContext, endpoint: string, spans: readonly Span[]): string {
+  return text.pageFaults.cause({
+    member: memberName(context, endpoint),
+    faults: sum(faultsOf(context, endpoint), (step) => (overlaps(step, spans) ? step.count : 0)),
+    when: describePeriod(spans, context.rounds),
+    limitBytes: limitHit(context, endpoint)?.bytes,
   });
 }
 

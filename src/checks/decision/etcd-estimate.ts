@@ -10,9 +10,9 @@ const text = verdictText.estimate;
  */
 const measured = [
   { perSec: 150, ratio: 1 },
-  { perSec: 1_000, ratio: 1.5 },
-  { perSec: 8_000, ratio: 3 },
-  { perSec: 15_000, ratio: 4 },
+  { perSec: 1_000, ratio: 1.3 },
+  { perSec: 8_000, ratio: 2.5 },
+  { perSec: 15_000, ratio: 3.8 },
 ] as const;
 
 /** The ratio depends on the host and the workload, so an estimate within this factor of the available cores decides nothing. */
@@ -37,7 +37,7 @@ export function estimateForEtcd({ summary, result, environment, rounds }: Target
   const allowed = processes.flatMap(({ cpus, cpuLimit }) => [cpus, cpuLimit?.cores ?? cpus]);
   const available = Math.max(0, Math.min(environment.cpuCount, ...allowed) - (generator.cpuCores ?? 0));
   const outlook = cores > uncertainty * available ? 'short' : uncertainty * cores < available ? 'enough' : 'close';
-  const figures = { cores: rough(cores), available: rough(available), ratio: rough(ratio), perSec };
+  const figures = { cores: rough(cores), available: rough(available), ratio: ratio.toFixed(1), perSec };
   return text.cores({ ...figures, outlook: text.outlook[outlook] });
 }
 

@@ -246,7 +246,7 @@ it('without the defaults in the sweep, the next longer timeout is only the best 
 it('a gap that the defaults survive does not rule out a longer timeout', () => {
   const near = { leadership: gapOf(700) };
   const { rows } = recommended(sweep({ 500: { leadership: gapOf(170) }, 1_000: near, 2_000: near }));
-  expect(rows.map(({ cells }) => cells.at(-1))).toEqual(['gap too long', 'recommended', 'stable here']);
+  expect(rows.map(({ cells }) => cells.at(-1))).toEqual(['too little margin', 'recommended', 'stable here']);
 });
 
 it('a variant that did not serve is reported, and does not decide the verdict', () => {

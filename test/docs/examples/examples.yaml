@@ -11,23 +11,18 @@
 run-s:
   command: bench run s
   source: result
-  paragraphs: 3
 run-xl:
   command: bench run xl --target etcd
   source: result
-  paragraphs: 3
 timeouts:
   command: bench run timeouts --target etcd:3 --quick
   source: result
-  paragraphs: 2
 disk-placement:
   command: bench run disk-placement --disk slow=/mnt/slow --disk fast=/mnt/fast --target etcd --quick
   source: result
-  paragraphs: 2
 leader-loss:
   command: bench run leader-loss --target etcd:3
   source: result
-  paragraphs: 2
 gate:
   command: bench run put-max --target etcd@/opt/old/etcd --target etcd@/opt/new/etcd --fail-if-worse 10% --within 4m
   source: result
