@@ -51,7 +51,9 @@ export async function runLimited(scenario: Scenario, disk: string) {
   const directory = mkdtempSync(join(disk, 'run-'));
   const out = join(directory, 'results');
   const { flag, member, proxy } = await openTarget(scenario, join(directory, 'data'));
-  const bench = start(['run', '-', flag, `--out=${out}`], { input: JSON.stringify(workloadOf(scenario)) });
+  const bench = start(['run', '-', flag, '--max-bytes=500MB', `--out=${out}`], {
+    input: JSON.stringify(workloadOf(scenario)),
+  });
   const cgroups = new Map<number, Cgroup>();
   try {
     // Limits begin with the warm-up, so that they do not slow down the start and the preload.

@@ -57,6 +57,7 @@ singleThread:
 busyDisk:
   cause: '{member} spent {busyShare} of the time in {what}s[, which took {meanMs} on average][; the disk completed {writes} writes/s and {writtenBytes}/s]'
   remedy: Check the IOPS and bandwidth limits of the volume, or use a faster disk.
+ruleOutThrottling: "First rule out CPU throttling, which looks the same from here: run bench check --endpoints local on the member's host during the load. {remedy}"
 peerLatency:
   cause: a round trip between the members takes {roundTripMs}, and the mean response took {meanMs}
   remedy: 'Every write and linearizable read waits for a quorum. {isSimulated|Lower network.rtt|Place the members closer together}[, or send more than {clients} requests at a time].'

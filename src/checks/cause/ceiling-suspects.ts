@@ -1,7 +1,7 @@
 /** Suspects for a sustained shortfall (ceiling.ts). test/bottlenecks checks that relieving the first one helps. */
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
-import { known } from '../../bench/measure/statistics.ts';
+import { known, medianKnown } from '../../bench/measure/statistics.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
@@ -10,7 +10,7 @@ import { overlaps } from '../run/span.ts';
 import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
 import { fullHostWaitMs } from './hindrances.ts';
 import { describePaging, memoryRemedy, pagingMs, typicalPagingFactor } from './memory-suspects.ts';
-import { syncsPerWrite } from './resource-suspects.ts';
+import { diskRemedy, syncsPerWrite } from './resource-suspects.ts';
 import { type CauseContext, isLate, type Suspect } from './suspect.ts';
 
 interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy'> {
@@ -23,13 +23,18 @@ interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy'> {
 const saturated = 0.85;
 /** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
 const limiting = 0.6;
+/** Of the response time. The network can then be the bottleneck, or leaves little for anything else to gain. */
+const [networkShareMin, networkShareDominant] = [0.5, 0.75];
+/** At a memory limit, reclaim also waits for writeback, so little paging goes with long waits. */
+const pagingAtLimit = 0.1;
 
 /** Limits of CPU, I/O and memory. They outrank silent members and slow fsyncs, which they cause. */
 export function reachedLimits(context: CauseContext): readonly Suspect[] {
   return suspects(context, (ceiling) => {
-    const finders = [cpuLimit, ioLimit, (member: MemberUsage) => memory(context, ceiling, member)];
+    const finders = [cpuLimit, ioLimit, (member: MemberUsage) => memory(context, ceiling, member, limiting)];
     const [first, second] = finders.flatMap((find) => amongMembers(ceiling, find).slice(0, 1)).sort(mostUtilizedFirst);
     if (first === undefined) return [];
+    if (first.utilization <= saturated && networkShare(context, ceiling) >= networkShareDominant) return [];
     // Lifting one of two limits may gain little.
     return [{ ...first, remedy: text.secondLimit({ remedy: first.remedy, second: second?.words }) }];
   });
@@ -37,12 +42,15 @@ export function reachedLimits(context: CauseContext): readonly Suspect[] {
 
 export function saturatedResources(context: CauseContext): readonly Suspect[] {
   return suspects(context, (ceiling) => [
+    ...peerLatency(context, ceiling),
     // An fsync also waits for a CPU, but not for this long.
     ...amongMembers(ceiling, (member) => (fsyncMs(member) > fullHostWaitMs ? disk(context, ceiling, member) : null)),
+    ...amongMembers(ceiling, (member) =>
+      member.process?.memoryLimit?.hits ? memory(context, ceiling, member, pagingAtLimit) : null,
+    ),
     ...hostCpu(context, ceiling),
     ...amongMembers(ceiling, (member) => serverCpu(context, member) ?? singleThread(member)),
     ...amongMembers(ceiling, (member) => disk(context, ceiling, member)),
-    ...peerLatency(context, ceiling),
   ]);
 }
 
@@ -87,9 +95,14 @@ function ioLimit({ name: member, process }: MemberUsage): Bottleneck | null {
   return { id, utilization: used / max, words, remedy: text.ioLimit.remedy(limit) };
 }
 
-function memory(context: CauseContext, { span }: Ceiling, { endpoint, perSec }: MemberUsage): Bottleneck | null {
+function memory(
+  context: CauseContext,
+  { span }: Ceiling,
+  { endpoint, perSec }: MemberUsage,
+  utilizationMin: number,
+): Bottleneck | null {
   const utilization = (typicalPagingFactor * pagingMs(perSec('majorFaultsTotal'), perSec('readBytesTotal'))) / 1e3;
-  if (utilization < limiting) return null;
+  if (utilization < utilizationMin) return null;
   const [words, remedy] = [describePaging(context, endpoint, [span]), memoryRemedy(context, endpoint)];
   // An estimate must not outrank a limit that was measured to be exhausted.
   return { id: 'page-faults', utilization: Math.min(utilization, saturated), words, remedy };
@@ -160,20 +173,30 @@ function disk(context: CauseContext, { meanMs, host }: Ceiling, member: MemberUs
     id: rule.id,
     utilization: busyShare,
     words: text.busyDisk.cause({ ...values, ...device }),
-    remedy: text.busyDisk.remedy,
+    remedy: diskRemedy(context, member.endpoint, text.busyDisk.remedy),
   };
 }
 
-/** A read on a follower takes two round trips, after up to two for the previous batch. The fifth allows for the work itself. */
-const roundTripsPerRequest = 5;
+/** On average. A follower forwards the request to the leader, and a read also waits for the previous batch of reads. */
+const roundTrips = { write: 1.5, read: 3 };
 
 /** On one host, a measured round trip shows only how busy the members were. Elsewhere the fastest is closest to the network's. */
-function peerLatency({ workload, target, queued }: CauseContext, { members, meanMs }: Ceiling): readonly Bottleneck[] {
+function peerLatency(
+  { workload, target, queued }: CauseContext,
+  { members, meanMs, phase }: Ceiling,
+): readonly Bottleneck[] {
   const measured = known(members.flatMap(({ samples }) => samples.map((each) => each.peerRoundTripMs)));
   const isSimulated = workload.network !== undefined;
   const roundTripMs = workload.network?.rttMs ?? (target.sharesHost ? 0 : Math.min(...measured));
-  const utilization = roundTripMs / meanMs;
-  if (members.length < 2 || utilization < 1 / roundTripsPerRequest || utilization > 1) return [];
+  const trips = sum(phase.operations, ({ op, completed }) => completed * roundTrips[op === 'range' ? 'read' : 'write']);
+  const utilization = (roundTripMs * trips) / phase.completed / meanMs;
+  if (members.length < 2 || !(utilization >= networkShareMin) || roundTripMs > meanMs) return [];
   const remedy = text.peerLatency.remedy({ isSimulated, clients: queued ? workload.clients : null });
   return [{ id: 'peer-latency', utilization, words: text.peerLatency.cause({ roundTripMs, meanMs }), remedy }];
+}
+
+/** The share of the response time that requests spend on the network. */
+function networkShare(context: CauseContext, ceiling: Ceiling): number {
+  const probesMs = ceiling.members.flatMap(({ samples }) => samples.map(({ smallCallMs = null }) => smallCallMs));
+  return (medianKnown(probesMs) ?? 0) / ceiling.meanMs + (peerLatency(context, ceiling)[0]?.utilization ?? 0);
 }

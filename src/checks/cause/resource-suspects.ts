@@ -113,6 +113,14 @@ function slowWrites(context: CauseContext, endpoint: string, figure: DiskFigure,
     member: endpoint,
     led: mayHaveLed(context, endpoint),
     words: ({ mostMs, when }) => text.slowDisk({ writers, what, member, p99Ms: mostMs / syncsPerWrite, when, limitMs }),
-    remedy: writers === null ? rule.remedy : machineRules['other-writers'].remedy,
+    remedy: writers === null ? diskRemedy(context, endpoint, rule.remedy) : machineRules['other-writers'].remedy,
   });
+}
+
+/** A throttled process is also paused during its fsyncs, so metrics alone cannot tell a CPU limit from a slow disk. */
+export function diskRemedy({ target, rounds }: CauseContext, endpoint: string, remedy: string): string {
+  const isVisible = rounds.some(({ server }) =>
+    server.series.some((each) => each.endpoint === endpoint && each.process),
+  );
+  return target.kind !== 'endpoints' || isVisible ? remedy : text.ruleOutThrottling({ remedy });
 }

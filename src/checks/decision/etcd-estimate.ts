@@ -27,10 +27,9 @@ export function etcdTargetFor({ result, target }: TargetEvidence): string | null
 
 export function estimateForEtcd({ summary, result, environment, rounds }: TargetEvidence): string {
   const isComparison = result.targets.filter(({ confirms }) => confirms === undefined).length > 1;
-  const { achievedPerSec, offeredPerSec, server, generator } = summary;
-  if (isComparison || !achievedPerSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
-  const ratio = ratioAt(achievedPerSec);
-  const perSec = offeredPerSec ?? achievedPerSec;
+  const { achievedPerSec: perSec, server, generator } = summary;
+  if (isComparison || !perSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
+  const ratio = ratioAt(perSec);
   const cores = (ratio * server.cpuUsPerOp * perSec) / 1e6;
   const processes = rounds.flatMap((round) => round.server.series.flatMap(({ process = [] }) => process));
   // The members inherit the cgroup and the CPU affinity of bench.
