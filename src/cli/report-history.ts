@@ -39,7 +39,7 @@ export async function reportHistory(path: string, flags: TypedFlags): Promise<nu
   const series = seriesOf(runs);
   const answer = historyAnswer(series);
   const page = join(flags.text('out') ?? path, 'history.html');
-  if (!flags.has('json')) process.stdout.write(renderAnswer(answer, { width: textWidth(), all: false }));
+  if (!flags.has('json')) process.stdout.write(renderAnswer(answer, { width: textWidth(), all: flags.has('all') }));
   const { renderHistoryPage } = await import('../report/history-page.ts'); // takes half a second to load
   const isSaved = await saveFile(page, renderHistoryPage(answer, series, `${toolName} ${toolVersion()}`));
   if (flags.has('json')) process.stdout.write(`${JSON.stringify({ series, page })}\n`);

@@ -93,7 +93,8 @@ export async function judgeAndRender(
   await saveFile(join(directory, 'verdict.json'), `${JSON.stringify(document, null, 2)}\n`);
   if (junit !== null) await saveFile(junit, runJunit(result, verdict, decidingLoad(result, verdict)));
   if (!json) process.stdout.write(renderRun(input, { width: textWidth(), all }));
-  if (!json && !all) process.stdout.write(`\ndetails: ${shellLine(['bench', 'report', directory, '--all'])}\n`);
+  const details = repeatingCommand(['report', directory, '--all'], process.env['npm_command']);
+  if (!json && !all) process.stdout.write(`\ndetails: ${shellLine(details)}\n`);
   const report = join(directory, 'report.html');
   const { renderHtml } = await import('../report/html.ts'); // takes half a second to load, after the verdict is printed
   const isSaved = await saveFile(report, renderHtml(input));

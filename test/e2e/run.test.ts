@@ -76,7 +76,7 @@ describe('a node that dies', () => {
     const ended = await run.ended;
     expect(ended.stdout).toMatch(/^FAIL .*The server exited with signal SIGKILL/s);
     expect(ended.code).toBe(1);
-    expect(ended.stdout).toContain('Cause: the server was killed by an external signal.\n');
+    expect(ended.stdout).toContain('Evidence  The server was killed by an external signal.\n');
     const [round] = (await readResult(await onlyRun(results.path))).rounds;
     expect(round!.faults).toMatchObject([{ kind: 'killed', log: 'embedded-round-1.log' }]);
     expect(round!.earlyEnd).toEqual({ reason: 'server-ended', words: 'the server exited with signal SIGKILL' });

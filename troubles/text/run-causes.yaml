@@ -45,7 +45,7 @@ ioLimit:
   remedy: Raise or remove the I/O limit in {file}.
 secondLimit: '{remedy}[ That alone may not be enough: {second}.]'
 hostCpu:
-  cause: 'the CPUs were saturated throughout ({usage})[, and the disk was {diskShare} busy]'
+  cause: 'the CPUs were saturated {when} ({usage})[, and the disk was {diskShare} busy]'
   moreCores: Use a host with more cores.
   remedy: '{remedy} At {cpuMs} of CPU time per request, this load needs about {cores} cores for the {members|server|members together} (an estimate).'
 serverCpu:

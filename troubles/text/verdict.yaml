@@ -18,6 +18,7 @@ load:
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
 ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s{isLocal| on this host|}[: {problem}]'
+generatorCpus: the load generator's CPUs are the bottleneck
 # By the id of the cause.
 problems:
   host-cpu: the CPUs are the bottleneck
@@ -73,7 +74,7 @@ estimate:
     close: etcd may need more CPU than this host has
     enough: etcd would probably have enough CPU
 noMetrics: 'disk latency and leader changes were not checked on every member: {reason}'
-maintenance: the {count||longest }{kind} took {tookMs} on the server
+maintenance: the {count||longest }{kind} took {tookMs} on the server[, with {faults} major page faults]
 because: 'cause: {cause}'
 during: 'while {condition}'
 interrupted:

@@ -28,12 +28,11 @@ export async function findMemberProcesses(
   if (pids.length === endpoints.length) return pids.map((pid) => ({ pid, isDirect: true }));
   const etcds = sharesHost ? await localEtcds(host) : [];
   const found = endpoints.map(async (endpoint, i) => {
+    const listener = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, host)).value;
+    if (listener !== null) return { pid: listener.pid, isDirect: true };
     const startedAtSeconds = scrapes[i]?.value('process_start_time_seconds') ?? null;
     const matches = await Promise.all(etcds.map(({ pid }) => hasStartedAt(pid, startedAtSeconds, host)));
     const candidates = etcds.filter((_, at) => matches[at]);
-    if (candidates.length === 0) return null;
-    const listener = (await etcdAt(endpoint, candidates, host)).value;
-    if (listener !== null) return { pid: listener.pid, isDirect: true };
     return candidates.length === 1 ? { pid: candidates[0]!.pid, isDirect: false } : null;
   });
   return Promise.all(found);

@@ -15,14 +15,19 @@ export interface Maintenance {
   readonly tookMs: number;
   /** A member serves requests between the batches of a compaction, and during a snapshot. */
   readonly blockedMs: number;
+  /** 0 if unknown. */
+  readonly majorFaults: number;
 }
 
-type Timing = Omit<Maintenance, 'kind' | 'endpoint'>;
+type Timing = Omit<Maintenance, 'kind' | 'endpoint' | 'majorFaults'>;
 
 /** The longest first. */
 export function maintenanceOf({ server }: RoundResult): readonly Maintenance[] {
   const all = server.series.flatMap(({ endpoint, samples }) => {
-    const as = (kind: Maintenance['kind']) => (timing: Timing) => ({ kind, endpoint, ...timing });
+    const faults = increments(samples, 'majorFaultsTotal');
+    const as = (kind: Maintenance['kind']) => (timing: Timing) => {
+      return { kind, endpoint, ...timing, majorFaults: sum(faults, (step) => (overlap(step, timing) ? step.by : 0)) };
+    };
     return [
       ...compactions(samples).map(as('compaction')),
       ...increments(samples, 'defragSecondsTotal').map(countedAtEnd).map(as('defragmentation')),
@@ -43,10 +48,14 @@ export function notableMaintenance(round: RoundResult): readonly Maintenance[] {
   const kept: Maintenance[] = [];
   for (const each of maintenanceOf(round)) {
     if (each.tookMs < notableMs || kept.length === notableMax) break;
-    const overlapping = kept.filter(({ fromMs, toMs }) => fromMs < each.toMs && each.fromMs < toMs);
+    const overlapping = kept.filter((other) => overlap(other, each));
     if (each.kind !== 'compaction' || overlapping.every(({ kind }) => kind !== each.kind)) kept.push(each);
   }
   return kept;
+}
+
+function overlap(a: Pick<Timing, 'fromMs' | 'toMs'>, b: Timing): boolean {
+  return a.fromMs < b.toMs && b.fromMs < a.toMs;
 }
 
 function countedAtEnd({ fromMs, toMs, by: seconds }: CounterStep): Timing {

@@ -6,7 +6,7 @@ import { text } from '../../troubles/text/run-causes.gen.ts';
 import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
 import { diskFigures, volatileStorage } from '../run/server-checks.ts';
-import { overlaps } from '../run/span.ts';
+import { overlaps, whenWords } from '../run/span.ts';
 import { type Ceiling, ceilingsOf, type MemberUsage } from './ceiling.ts';
 import { fullHostWaitMs } from './hindrances.ts';
 import { describePaging, memoryRemedy, pagingMs, typicalPagingFactor } from './memory-suspects.ts';
@@ -109,14 +109,15 @@ function memory(
 }
 
 /** Only if the test itself fills the host. `fullHost` covers other processes. */
-function hostCpu(context: CauseContext, { phase, members, host }: Ceiling): readonly Bottleneck[] {
+function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling): readonly Bottleneck[] {
   const { target, environment, summary } = context;
   const busyShare = host('cpuFraction') ?? 0;
   const utilization = busyShare + (host('stealFraction') ?? 0);
   const ownCores = sum(members, ({ perSec }) => perSec('cpuSecondsTotal')) + (phase.generator.cpuCores ?? 0);
   if (!target.sharesHost || utilization < saturated || ownCores < limiting * environment.cpuCount) return [];
   const usage = describeCpuUsage(context, summary.generator.hostCpuFraction ?? busyShare);
-  const words = text.hostCpu.cause({ usage, diskShare: target.storage && host('diskBusyFraction') });
+  const when = whenWords([span], context.rounds);
+  const words = text.hostCpu.cause({ when, usage, diskShare: target.storage && host('diskBusyFraction') });
   const cpuMs = (summary.server.cpuUsPerOp ?? 0) / 1e3;
   const cores = Math.ceil((cpuMs * (summary.offeredPerSec ?? 0)) / 100) / 10;
   const general = cores > environment.cpuCount ? text.hostCpu.moreCores : cpuRemedy(context);

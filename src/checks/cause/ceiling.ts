@@ -45,18 +45,30 @@ export function ceilingsOf(context: CauseContext): readonly Ceiling[] {
 
 /** The share of its seconds in which a sustained shortfall shows. */
 const sustainedShare = 0.7;
+const longEndSeconds = 15;
+const catchUpRatio = 1.1;
 
 /** The whole phase, or a long end of it: a ramp, or a growing database, reaches its ceiling late. */
 function shortfallOf(phase: Phase, late: readonly Trouble[]): Span | null {
   const seconds = Array.from({ length: Math.ceil(phase.scheduledMs / secondMs) }, (_, i) => slotOf(phase, i));
   const bad = seconds.filter((second) => overlaps(second, late));
-  if (bad.length === 0) return null;
+  if (bad.length === 0 || isCatchingUp(phase, bad)) return null;
   const secondsSinceFirst = seconds.length - seconds.indexOf(bad[0]!);
   if (bad.length < sustainedShare * Math.max(secondsSinceFirst, Math.min(seconds.length, longEndSeconds))) return null;
   return { ...bad[0]!, toMs: phase.offsetMs + Math.max(phase.elapsedMs, phase.scheduledMs) };
 }
 
-const longEndSeconds = 15;
+/** The backlog of a stall saturates the server too, but at more than the offered rate. */
+function isCatchingUp(phase: Phase, seconds: readonly Span[]): boolean {
+  const { bucketMs, buckets } = phase.timeline;
+  const indexAt = (ms: number): number => Math.round(ms - phase.offsetMs) / bucketMs;
+  const ratios = seconds.flatMap(({ fromMs, toMs }) => {
+    const own = buckets.slice(Math.floor(indexAt(fromMs)), Math.ceil(indexAt(toMs)));
+    const offered = sum(own, (bucket) => bucket.offered);
+    return offered === 0 ? [] : sum(own, ({ completed }) => completed) / offered;
+  });
+  return (median(ratios) ?? 0) > catchUpRatio;
+}
 
 function ceilingOf(context: CauseContext, round: RoundResult, phase: Phase, span: Span): Ceiling {
   const isWithin = (time: Omit<Span, 'round'>): boolean =>

@@ -47,16 +47,15 @@ function compactions(context: CauseContext): readonly Suspect[] {
   const stalls = operationsOf(context, 'compaction').map((each) => ({ ...each, waitMs: each.blockedMs }));
   const [longest] = stalls.filter((each) => overlaps(each, trouble)).sort((a, b) => b.blockedMs - a.blockedMs);
   if (longest === undefined) return [];
-  const { endpoint, blockedMs } = longest;
+  const { endpoint, blockedMs, majorFaults } = longest;
   const paging = faultsOf(context, endpoint).filter((step) => overlaps(step, [longest]));
-  const faults = sum(paging, ({ count }) => count);
   const isPaging = typicalPagingFactor * sum(paging, ({ waitMs }) => waitMs) >= blockedMs;
   const isOwn = workload.phases.some(({ mix }) => mix.some(({ op }) => op === 'compact'));
   // Every member compacts, and the slowest one stands for all.
   const ofSlowest = stalls.filter((each) => each.round !== longest.round || each.endpoint === endpoint);
   return shortage(context, ofSlowest, {
     id: isPaging ? 'page-faults' : 'compaction',
-    words: ({ when }) => text.compaction.cause({ isOwn, blockedMs, when, faults: isPaging ? faults : null }),
+    words: ({ when }) => text.compaction.cause({ isOwn, blockedMs, when, faults: isPaging ? majorFaults : null }),
     remedy: isPaging ? memoryRemedy(context, endpoint) : text.compaction.remedy,
   });
 }

@@ -11,9 +11,19 @@ export function describeHeadroom(evidence: RunEvidence): readonly string[] {
   return [...(busyShare === null ? [] : [describeCpuUsage(evidence, busyShare)]), ...describeMaintenance(evidence)];
 }
 
+const notableFaults = 1_000;
+
 /** The server's own duration of the longest operation of each kind. */
 export function describeMaintenance({ rounds }: Pick<RunEvidence, 'rounds'>): readonly string[] {
   const longestFirst = rounds.flatMap(notableMaintenance).sort((a, b) => b.tookMs - a.tookMs);
   const kinds = groupBy(longestFirst, ({ kind }) => kind);
-  return [...kinds.values()].map((all) => text.maintenance({ ...all[0]!, count: all.length }));
+  return [...kinds.values()].map((all) => {
+    const { kind, tookMs, majorFaults } = all[0]!;
+    return text.maintenance({
+      kind,
+      tookMs,
+      count: all.length,
+      faults: majorFaults < notableFaults ? null : majorFaults,
+    });
+  });
 }

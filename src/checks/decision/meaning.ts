@@ -3,7 +3,7 @@
  * `etcdctl check perf` would have printed.
  */
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import type { SizeSpec, Workload } from '../../bench/workload/workload.ts';
+import type { Phase, SizeSpec, Workload } from '../../bench/workload/workload.ts';
 import type { Finding } from '../check.ts';
 import type { RunCause, TargetVerdict, VerdictWord } from '../verdict.ts';
 import type { TargetEvidence } from './decision.ts';
@@ -55,25 +55,35 @@ export function meaningOf(
   const values = { ...serverOf(evidence), tested: testedWords(evidence), workload: workload.name, isClose };
   if (verdict === 'PASS' && !hasRecovered(evidence)) return text.notRecovered(values);
   if (workload.events.length > 0 && (verdict === 'PASS' || verdict === 'FAIL' || verdict === 'INCONCLUSIVE'))
-    return text.drill[verdict]({ ...values, problem: problemOf(causes) ?? drillProblem(evidence) });
-  if (verdict === 'FAIL') {
-    const { achievedPerSec, offeredPerSec } = summary;
-    const problem = problemOf(causes);
-    const isCapped = causes[0]?.isCeiling === true && failsRate(thresholds) && summary.phases.length === 0;
-    if (!isCapped || !achievedPerSec || !offeredPerSec) return text.load.FAIL({ ...values, problem });
-    const rates = { achieved: Math.round(achievedPerSec), offered: Math.round(offeredPerSec) };
-    return text.ceiling({ ...values, ...rates, arePuts: isLoadOfCheckPerf(workload), problem });
-  }
+    return text.drill[verdict]({ ...values, problem: problemOf(causes, evidence) ?? drillProblem(evidence) });
+  if (verdict === 'FAIL') return failureHeadline(causes, evidence);
   if (verdict === 'PASS' && summary.errors > 0) return text.passedWithErrors(values);
   const roundMs = summary.measuredMs / summary.rounds;
   const shortMs = roundMs < sustainedMsMin ? roundMs : null;
   return verdict === 'INTERRUPTED' ? text.load.INTERRUPTED : text.load[verdict]({ ...values, shortMs });
 }
 
+function failureHeadline(causes: readonly RunCause[], evidence: TargetEvidence): string {
+  const { workload, thresholds, summary } = evidence;
+  const values = { ...serverOf(evidence), workload: workload.name, problem: problemOf(causes, evidence) };
+  const [achieved, offered] = [Math.round(summary.achievedPerSec ?? 0), Math.round(summary.offeredPerSec ?? 0)];
+  // The mean of a ramp, or of several phases, is not a rate that the server sustains.
+  const isSteady = summary.phases.length === 0 && workload.phases.every((phase) => phase.warmUp || hasFixedRate(phase));
+  const isCapped = causes[0]?.isCeiling === true && failsRate(thresholds) && isSteady && achieved < offered;
+  return isCapped
+    ? text.ceiling({ ...values, achieved, offered, arePuts: isLoadOfCheckPerf(workload) })
+    : text.load.FAIL(values);
+}
+
+function hasFixedRate({ arrival }: Phase): boolean {
+  return arrival.model === 'open' && arrival.fromPerSec === arrival.toPerSec;
+}
+
 const problems: Readonly<Record<string, string>> = text.problems;
 
 /** The cause in a few words. Rejections and errors of the host are short enough as they are. */
-function problemOf([cause]: readonly RunCause[]): string | null {
+function problemOf([cause]: readonly RunCause[], { target }: TargetEvidence): string | null {
+  if (cause?.id === 'host-cpu' && !target.sharesHost) return text.generatorCpus;
   return cause === undefined ? null : (problems[cause.id] ?? cause.words);
 }
 
@@ -145,10 +155,9 @@ export function oldToolLines(workload: Workload, summary: TargetSummary): readon
 export function isLoadOfCheckPerf({ keys, values, phases, watchers, events }: Workload): boolean {
   const has = (size: SizeSpec, bytes: number): boolean => size.kind === 'fixed' && size.bytes === bytes;
   const arePuts = phases.every(
-    ({ arrival, mix }) =>
-      arrival.model === 'open' &&
-      arrival.fromPerSec === arrival.toPerSec &&
-      mix.every(({ op, ...how }) => op === 'put' && !('lease' in how) && !('prefix' in how)),
+    (phase) =>
+      hasFixedRate(phase) &&
+      phase.mix.every(({ op, ...how }) => op === 'put' && !('lease' in how) && !('prefix' in how)),
   );
   return arePuts && has(keys.sizeBytes, 256) && has(values, 1024) && watchers === undefined && events.length === 0;
 }

@@ -72,6 +72,7 @@ async function outputOf(action: () => Promise<void>): Promise<string> {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   vi.setSystemTime(now);
   vi.stubEnv('TZ', 'UTC');
+  vi.stubEnv('npm_command', undefined);
   process.chdir(directory);
   try {
     await action();

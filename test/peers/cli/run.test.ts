@@ -31,8 +31,10 @@ describe('--target etcd', () => {
     const load = ['--duration', '3s', ...noWarmUp];
     const ended = await bench('run', workload('s'), '--target', 'etcd', ...load, '--out', out.path);
     const [verdict] = /^[A-Z]+/.exec(ended.stdout)!;
-    expect(ended.stdout).toMatch(/^[A-Z]+  [^:].*\bTest setup: data on\s+\S+/s);
-    expect(ended.stdout).toContain('etcdctl check perf would have printed');
+    expect(ended.stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+    const details = await bench('report', await onlyRun(out.path), '--all');
+    expect(details.stdout).toMatch(/^[A-Z]+  [^:].*\bTest setup: data on\s+\S+/s);
+    expect(details.stdout).toContain('etcdctl check perf would have printed');
     expect(ended.code).toBe(judged.get(verdict));
     expect(ended.stderr).toContain('--quota-backend-bytes=8589934592');
     const run = await onlyRun(out.path);

@@ -1,0 +1,32 @@
+/** Diagnoses the runs that matrix.test.ts saved, each with the cause that was relieved and whether that helped. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { parseResult } from '../../src/bench/result/result-file.ts';
+import { renderRun } from '../../src/report/run-text.ts';
+import { reportOf } from '../tools/sample-report.ts';
+
+const folder = new URL('../golden/bottlenecks/', import.meta.url);
+const records = readdirSync(folder).map((name) => {
+  const json = gunzipSync(readFileSync(new URL(name, folder))).toString();
+  return { name, ...(JSON.parse(json) as { cause?: string; helped?: boolean; result: object }) };
+});
+
+it.each(records)('$name fits on a screen, and keeps a cause whose relief helped', ({ name, cause, helped, result }) => {
+  const report = reportOf(parseResult(JSON.stringify(result), name));
+  expect(renderRun(report, { width: 100, all: false }).trimEnd().split('\n').length).toBeLessThanOrEqual(22);
+  if (helped) expect(report.verdict.targets[0]!.causes[0]?.id).toBe(cause);
+});
+
+it('does not advise a faster disk for a CPU-throttled member on another host, before throttling is ruled out', () => {
+  const asRemote = (key: string, value: unknown) =>
+    key === 'process' ? undefined : key === 'kind' && (value === 'etcd' || value === 'embedded') ? 'endpoints' : value;
+  const causes = records
+    .filter(({ cause }) => cause === 'cpu-quota')
+    .flatMap(
+      ({ name, result }) => reportOf(parseResult(JSON.stringify(result, asRemote), name)).verdict.targets[0]!.causes,
+    )
+    .filter(({ id }) => /fsync|commit/.test(id));
+  expect(causes).not.toEqual([]);
+  for (const { remedy } of causes) expect(remedy).toMatch(/^First rule out CPU throttling/);
+});

@@ -1,0 +1,72 @@
+/** The ceilings and stalls that test/bottlenecks does not produce. */
+import { expect, it } from 'vitest';
+import type { ProcessUsage } from '../../src/bench/result/process-usage.ts';
+import { documentOf } from '../tools/sample-report.ts';
+import { late, runWith, type Scene } from './cause-cases.ts';
+
+const always = [0, 20] as const;
+const unlimited = { cpuLimit: null, ioLimit: null, memoryLimit: null };
+const idle = {
+  ...unlimited,
+  fromMs: 0,
+  toMs: 20e3,
+  cpuCores: 0.2,
+  busiestThreadCores: 0.1,
+  cpus: 64,
+  cpusBusyShare: 0.2,
+};
+const throttled = { cpuLimit: { file: 'cpu.max', cores: 1, throttledShare: 0.9 } };
+
+function causeOf(scene: Scene, usage: Partial<ProcessUsage> = {}, version = '3.7.4') {
+  const result = runWith(scene);
+  const rounds = result.rounds.map(({ server, ...round }) => {
+    const series = server.series.map((each) => ({ ...each, process: [{ ...idle, ...usage }] }));
+    return { ...round, server: { ...server, version, series } };
+  });
+  return documentOf({ ...result, rounds }).targets[0]!.causes[0];
+}
+
+it.each([
+  ['cpu-quota', throttled],
+  ['single-thread', { busiestThreadCores: 0.97 }],
+  ['server-cpu', { cpus: 1, cpusBusyShare: 0.99 }],
+])('%s explains a ceiling, but not a stall', (id, usage) => {
+  expect(causeOf({ late: always }, usage)?.id).toBe(id);
+  expect(causeOf({ late }, usage)).toBeUndefined();
+});
+
+it('does not take the backlog of a stall for a ceiling', () => {
+  const { timeline } = runWith({ late: always }).rounds[0]!.phases[0]!;
+  const buckets = timeline.buckets.map((bucket, i) => ({ ...bucket, completed: i < 4 ? 0 : 125 }));
+  expect(causeOf({ late: always, phase: { timeline: { ...timeline, buckets } } }, throttled)).toBeUndefined();
+});
+
+it('blames a busy WAL only if its fsyncs account for the response time', () => {
+  const member = (second: number) => ({ walFsyncSecondsTotal: 0.95 * second, walFsyncsTotal: 100 * second });
+  expect(causeOf({ late: always, replyMs: 25, member })?.id).toBe('wal-fsync-latency');
+  expect(causeOf({ late: always, replyMs: 300, member })?.id).not.toBe('wal-fsync-latency');
+});
+
+it('names a snapshot that overlaps a stall', () => {
+  expect(causeOf({ late, member: (second) => ({ snapshotSecondsTotal: second < 9 ? 0 : 2 }) })?.id).toBe('snapshot');
+});
+
+function compaction(faults: number): Scene {
+  const done = (second: number) => Math.min(1, Math.max(0, (second - 6) / 3));
+  return { late, member: (at) => ({ compactionPauseMsTotal: 2_700 * done(at), majorFaultsTotal: faults * done(at) }) };
+}
+
+it('blames page faults for a compaction only if they account for its duration', () => {
+  expect(causeOf(compaction(300))?.id).toBe('compaction');
+  expect(causeOf(compaction(49_539))?.id).toBe('page-faults');
+  expect(causeOf(compaction(49_539))?.words).toMatch(/2\.7 s .* 49,539 major page faults/);
+});
+
+it.each([
+  ['3.7.4', null, '--memory-mlock'],
+  ['3.5.36', null, '--experimental-memory-mlock'],
+  ['3.4.23', null, undefined],
+  ['3.7.4', { file: 'memory.max', bytes: 1e9, hits: 0 }, undefined],
+])('advises etcd %s with the memory limit %j to use %s', (version, memoryLimit, flag) => {
+  expect(/--\S*mlock/.exec(causeOf(compaction(49_539), { memoryLimit }, version)!.remedy)?.[0]).toBe(flag);
+});
