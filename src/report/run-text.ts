@@ -3,6 +3,7 @@ import { groupBy } from '../base/group-by.ts';
 import type { Table } from '../checks/answer.ts';
 import type { Finding } from '../checks/check.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
+import { text } from '../troubles/text/verdict.gen.ts';
 import { type AnswerTextOptions, renderAnswer } from './answer-text.ts';
 import { limitTable } from './limit-table.ts';
 import type { ReportInput } from './report-input.ts';
@@ -25,12 +26,13 @@ function summaryOf(input: ReportInput): Summary {
   const { targets, subject } = run;
   const shown = subject === null ? targets : [targets[subject]!];
   const [cause] = run.recommendation === null ? shown.flatMap(({ causes }) => causes) : [];
+  const notes = run.notes.filter((note) => note !== text.reliablePass); // it refers to warnings that only --all shows
   const parameters = result.search === undefined ? parameterWords(result) : null;
   return {
     word: run.word ?? run.verdict,
     headline: run.meaning,
     evidence: evidenceOf(input),
-    notes: [...run.notes, ...(parameters === null ? [] : [`the workload ran with ${parameters}`])],
+    notes: [...notes, ...(parameters === null ? [] : [`the workload ran with ${parameters}`])],
     remedy: run.remedy ?? cause?.remedy ?? null,
     command: run.next,
     problems: problemsOf(shown, run.facts),

@@ -65,6 +65,7 @@ several:
   CLEANUP FAILED: keys written by this run may remain
 allFailed: no target sustains this workload
 noTarget: no target was measured
+reliablePass: 'the warnings do not put this pass in doubt: the problems that they report can only make results worse'
 estimate:
   note: '{estimate}. To measure etcd, use --target {target}'
   general: this run did not test etcd, which needs an estimated {ratio} times the CPU time of the built-in server at high rates

@@ -108,7 +108,10 @@ export function notesOf(verdict: VerdictWord, evidence: TargetEvidence): readonl
   if (evidence.rounds.some(({ upgrade }) => upgrade !== undefined)) return upgradeNotes(evidence);
   if (verdict !== 'PASS' && verdict !== 'MEASURED' && verdict !== 'FAIL') return [];
   const [target, reason] = [etcdTargetFor(evidence), evidence.summary.server.unavailable];
+  // A search reports its own confidence.
+  const isPlain = evidence.target.variant === undefined && evidence.result.search === undefined;
   return [
+    ...(verdict === 'PASS' && isPlain && evidence.checked.some(isSlowdown) ? [text.reliablePass] : []),
     ...(target === null ? [] : [text.estimate.note({ estimate: estimateForEtcd(evidence), target })]),
     ...(reason === null ? [] : [text.noMetrics({ reason })]),
   ];
