@@ -17,7 +17,7 @@ const intervalMs = 1_000;
 /** Ten hours with a sample per second. Later samples are dropped. */
 const samplesMax = 36_000;
 
-/** All that `serverSample` reads, which is a tenth of a page. Parsing the rest would take CPU time from the server. */
+/** Must match every metric that `serverSample` reads. Parsing the rest would take CPU time from the server. */
 export const sampledLines = /^(?:etcd_disk_(?:wal_fsync|backend_commit)|(?:etcd|process|go_sched)(?!\w*_bucket))_.*/gm;
 
 export class ServerScraper {

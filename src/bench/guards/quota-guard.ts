@@ -26,7 +26,7 @@ const reserveRecords = 8;
 const estimateMargin = 2;
 /** Half of etcd's default commit interval. */
 export const pollMs = 50;
-/** Polls cost CPU time on both sides, so a member with this much allowance left gets only every tenth. */
+/** Polls cost CPU time on both sides, so a member with this much allowance left is polled less often. */
 const ampleBytes = 256 * 1024 ** 2;
 const ticksPerRelaxedPoll = 10;
 

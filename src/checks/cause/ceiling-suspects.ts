@@ -23,9 +23,11 @@ interface Bottleneck extends Pick<Suspect, 'id' | 'words' | 'remedy'> {
 const saturated = 0.85;
 /** A cgroup limit applies to periods of 100 ms, so it delays bursts long before the mean reaches it. */
 const limiting = 0.6;
-/** Of the response time. The network can then be the bottleneck, or leaves little for anything else to gain. */
-const [networkShareMin, networkShareDominant] = [0.5, 0.75];
-/** At a memory limit, reclaim also waits for writeback, so little paging goes with long waits. */
+/** The network can be the bottleneck if it takes this share of the response time. */
+const networkShareMin = 0.5;
+/** Above this share of the response time on the network, lifting another limit gains little. */
+const networkShareDominant = 0.75;
+/** At a memory limit, less paging is enough to suspect it: the estimate leaves out the waits for reclaim. */
 const pagingAtLimit = 0.1;
 
 /** Limits of CPU, I/O and memory. They outrank silent members and slow fsyncs, which they cause. */

@@ -11,7 +11,7 @@ export function pagingMs(faults: number, readBytes: number): number {
   return faults === 0 ? 0 : faults * 0.05 + readBytes / 2e6;
 }
 
-/** A typical SSD, and the reclaim that makes room for the pages, take this much longer than the lower bound. */
+/** Scales `pagingMs` to a typical SSD, including page reclaim. Fitted to test/bottlenecks on one host, not measured directly. */
 export const typicalPagingFactor = 3;
 /** Any process pages this much now and then, when it touches new code or data. */
 const pagingMsMin = 25;
