@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { formatDurationMs } from '../base/duration.ts';
 import type { Answer } from '../checks/answer.ts';
+import { text } from '../troubles/text/verdict.gen.ts';
 import { html, type Markup, type MarkupValue, trusted } from './markup.ts';
 import type { ReportInput } from './report-input.ts';
 import { drillSection } from './sections/drill.ts';
@@ -119,8 +120,15 @@ function page(input: ReportInput): Markup {
 function overviewOf(run: ReportInput['verdict']): Answer {
   const [target, ...others] = run.targets;
   if (target === undefined || others.length > 0 || run.recommendation !== null) return run;
-  const facts = [...target.evidence.filter((fact) => fact !== run.meaning), ...run.notes];
-  return { ...run, facts, notes: run.facts.filter((fact) => !facts.some((shown) => fact.includes(shown))) };
+  const facts = [
+    ...target.evidence.filter((fact) => fact !== run.meaning),
+    ...run.notes.filter((note) => note !== text.reliablePass),
+  ];
+  return {
+    ...run,
+    facts,
+    notes: [...run.facts, ...run.notes].filter((fact) => !facts.some((shown) => fact.includes(shown))),
+  };
 }
 
 function loadSections(input: ReportInput): Record<'open' | 'collapsed', readonly MarkupValue[]> {

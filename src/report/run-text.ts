@@ -70,11 +70,10 @@ const effects = ['wal-fsync-latency', 'backend-commit-latency'];
 function problemsOf(targets: readonly TargetVerdict[], facts: readonly string[]): Summary['problems'] {
   const isStated = ({ evidence }: Finding): boolean => facts.some((fact) => fact.includes(evidence));
   const problems = targets.flatMap((target) =>
-    target.findings
-      .filter((each) => isIndependent(each, target) && !isStated(each))
-      .map((each) => ({ ...each, label: target.label })),
+    target.findings.filter((each) => isIndependent(each, target)).map((each) => ({ ...each, label: target.label })),
   );
-  return [...groupBy(problems, ({ id }) => id).values()].map(([first, ...others]) => {
+  const unstated = [...groupBy(problems, ({ id }) => id).values()].filter((same) => !same.some(isStated));
+  return unstated.map(([first, ...others]) => {
     const { status, evidence, label } = first!;
     const who = others.length === 0 ? label : `${label}, and ${others.length} more`;
     return { status, evidence: targets.length === 1 ? evidence : `${evidence} (${who})` };

@@ -1,5 +1,6 @@
 /** The series of one round, as points over the seconds since its start. The point of a bucket is at its middle. */
 import { formatDurationMs } from '../base/duration.ts';
+import { groupBy } from '../base/group-by.ts';
 import type {
   EventResult,
   HostSample,
@@ -123,7 +124,14 @@ export function percentilePoints(round: RoundResult, of: (bucket: TimeBucket) =>
   });
 }
 
-/** The same of the events at all watchers, by the time at which they came. */
+/** The highest point of about each second. At full resolution, the lines of several targets hide each other. */
+export function peaks(round: RoundResult, points: readonly Point[]): readonly Point[] {
+  const stepSec = ratePointMs(round) / 1e3;
+  const steps = groupBy(points, ([atSec]) => Math.floor(atSec / stepSec));
+  return [...steps.values()].map((step) => step.reduce((a, b) => ((b[1] ?? 0) > (a[1] ?? 0) ? b : a)));
+}
+
+/** A value of each bucket of watch events, by their arrival time. */
 export function eventPoints(round: RoundResult, of: (bucket: TimeBucket) => number | null): readonly Point[] {
   return round.phases.flatMap(({ offsetMs, events }) => {
     const { bucketMs = 0, buckets = [] } = events?.timeline ?? {};

@@ -145,7 +145,8 @@ export function operationLabel(name: string): string {
 
 /** Keeps the end: names of one cluster tend to differ there. */
 function shortened(name: string, lengthMax = memberNameMax): string {
-  return name.length <= lengthMax ? name : `…${name.slice(1 - lengthMax)}`;
+  if (name.length <= lengthMax) return name;
+  return `…${name.slice(1 - lengthMax).replace(/^.*?, /, ' ')}`; // not in the middle of a setting
 }
 
 /** `2026-03-14 09:26 UTC`; what is no ISO instant stays as it is. */

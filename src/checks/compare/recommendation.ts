@@ -155,9 +155,9 @@ function recommendDisk(figures: readonly VariantFigures[]): Draft | null {
   return {
     advice: (apart === undefined ? text.disk.neighbour[speedup.effect] : text.disk.wal[outcome])(values),
     details: [
+      ...(shouldMove ? [ways['move-wal']] : []), // first, because a full screen drops the last details
       ...others.map((each) => `${each.variant.name}: ${compared(each, base)}`),
       ...describeDisks(figures),
-      ...(shouldMove ? [ways['move-wal']] : []),
     ],
     unsettled: outcome === 'unclear' ? [speedup] : [],
     ...tableOf(figures, base, shouldMove ? apart : outcome === 'lower' ? base : null),

@@ -23,7 +23,8 @@ export function keyFigures(
 ): readonly KeyFigure[] {
   return allFigures(summary, shown).flatMap(({ id, onlyIfFailed = false, ...figure }) => {
     const failed = thresholds.find((each) => each.id === id && each.status === 'fail');
-    if (failed === undefined) return onlyIfFailed ? [] : figure;
+    const isWithinLimit = thresholds.some((each) => each.id === id && each.status === 'pass');
+    if (failed === undefined) return onlyIfFailed ? [] : isWithinLimit ? { ...figure, isBad: false } : figure;
     const limit = `${failed.figure.bound === 'min' ? 'minimum' : 'limit'} ${formatLimit(failed.figure)}`;
     return { ...figure, isBad: true, note: figure.note === '' ? limit : `${figure.note}; ${limit}` };
   });
@@ -43,7 +44,7 @@ function allFigures(summary: TargetSummary, shown: ServerResult | undefined): re
     { id: 'latency-p999', label: 'p99.9 latency', value: duration(p999), note: '' },
     { id: 'latency-max', label: 'max latency', value: duration(max), note: '' },
     { id: 'latency-stddev', label: 'standard deviation', value: duration(stddev), note: '', onlyIfFailed: true },
-    countFigure('errors', errors - unsent, summary),
+    { ...countFigure('errors', errors - unsent, summary), ...(errors > unsent && { id: 'error-rate' }) },
     ...(unsent === 0 ? [] : [countFigure('never sent', unsent, summary)]),
     ...serverFigures(summary, shown),
     ...(summary.watch === undefined ? [] : eventFigures(summary.watch)),

@@ -15,7 +15,8 @@ export function picture(input: ReportInput): Markup | null {
   const { narrowing } = verdict;
   if (result.pairs !== undefined) return narrowing && titled(narrowing.title, narrowing.legend, pairsChart(narrowing));
   const tradeOff = verdict.recommendation?.tradeOff ?? null;
-  if (tradeOff !== null) return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
+  // Variants of similar speed would overlap in a scatter plot, so they get a row each.
+  if (tradeOff?.x.unit === 'ms') return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;
   if (summaries.length > 1) return verdict.dots && dotPicture(verdict.dots);
   return result.search === undefined
     ? null

@@ -13,6 +13,7 @@ import {
   hasValues,
   hostPoints,
   leadSpans,
+  peaks,
   percentilePoints,
   positive,
   ratePoints,
@@ -60,7 +61,14 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
       .map(({ name, color, round }): Line => ({ name, color, points: of(round) }))
       .filter((line) => hasValues(line.points));
   const rates = linesOf((round) => ratePoints(round, (bucket) => bucket.completed, 'elapsedMs'));
-  const latencies = linesOf((round) => positive(bucketPoints(round, (bucket) => bucket.p99Ms)));
+  const latencies = linesOf((round) =>
+    positive(
+      peaks(
+        round,
+        bucketPoints(round, (bucket) => bucket.p99Ms),
+      ),
+    ),
+  );
   const events = linesOf((round) => positive(eventPoints(round, (bucket) => bucket.p99Ms)));
   const syncs = linesOf((round) => positive(largest(serverPoints(round, (sample) => sample.walFsyncP99Ms))));
   const sizes = linesOf((round) => largest(serverPoints(round, (sample) => sample.dbSizeBytes)));
@@ -70,7 +78,7 @@ export function overlaidStrips(targets: readonly Overlaid[]): readonly Strip[] {
     return lines.length === 0 ? null : lineStrip({ ...words, format: 'ms' }, { lines, yAxis, height: 160 });
   };
   const strips = [
-    logStrip({ id: 'latency', title: 'Latency', unit: 'p99, log scale' }, latencies),
+    logStrip({ id: 'latency', title: 'Latency', unit: 'peaks of the p99, log scale' }, latencies),
     logStrip({ id: 'events', title: 'Watch event latency', unit: 'p99 over all watchers, log scale' }, events),
     lineStrip(
       { id: 'throughput', title: 'Throughput', unit: `requests per second${cut}`, format: 'rate' },
