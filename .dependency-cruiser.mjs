@@ -36,6 +36,7 @@ export default {
       'record',
       'targets',
       'experiment',
+      'remote',
     ),
     ...inOrder('checks', ...checkFolders),
     {

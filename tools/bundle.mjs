@@ -18,6 +18,7 @@ const entries = [
   'bench/load/lane-thread',
   'bench/load/pacer-thread',
   'bench/load/watchers/watch-thread',
+  'bench/remote/agent-main',
   'bench/targets/peer-thread',
   'node/disk/sync-thread',
   'node/disk/lmdb-writer-thread',

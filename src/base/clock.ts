@@ -11,6 +11,11 @@ export function nowMs(): number {
   return seconds * 1e3 + nanoseconds / 1e6;
 }
 
+/** Converts a time of the monotonic clock, so that another host can use it. */
+export function toUnixMs(monotonicMs: number): number {
+  return Date.now() - nowMs() + monotonicMs;
+}
+
 /** Resolves after `ms`, or early (without error) when `signal` aborts. */
 export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -2,6 +2,7 @@
 import type { RatioInterval } from '../bench/measure/statistics.ts';
 import type { Answer, Cause, Table } from './answer.ts';
 import type { Finding } from './check.ts';
+import type { HostComparison } from './compare/hosts.ts';
 
 /**
  * MEASURED: the workload sets no thresholds. INVALID: the generator or its machine disturbed the run. INCONCLUSIVE: the
@@ -182,6 +183,8 @@ export interface RunVerdict extends Answer {
   readonly subject: number | null;
   /** What the comparison rests on; null if there is none, or if another picture says more. */
   readonly dots: Dots | null;
+  /** Only with `--ssh` or `--kube`. */
+  readonly placement?: HostComparison;
   /** Only of a gate that has a pair. */
   readonly narrowing: Narrowing | null;
 }

@@ -11,7 +11,7 @@ import { ExitCode, Failure, systemReason } from '../base/failure.ts';
 import { formatCount } from '../base/figures.ts';
 import { makeDirectories } from '../base/files.ts';
 import { shellLine } from '../base/shell-line.ts';
-import { type ClusterTls, clusterTls } from '../bench/targets/cluster-certificates.ts';
+import { type SavedTls, clusterTls } from '../bench/targets/cluster-certificates.ts';
 import { isFree } from '../bench/targets/ports.ts';
 import { checkBackup } from '../bench/targets/restore-backup.ts';
 import { embeddedKind, etcdKind } from '../bench/targets/server-kind.ts';
@@ -127,7 +127,7 @@ function madeDirectory(path: string): string {
   }
 }
 
-function introduction({ members }: StartedCluster, heading: string, tls: ClusterTls | undefined): string {
+function introduction({ members }: StartedCluster, heading: string, tls: SavedTls | undefined): string {
   const urls = members.map(({ url }) => url);
   const { name, pid } = members.at(-1)!;
   return `${heading}
@@ -154,7 +154,7 @@ function plainCommands(urls: readonly string[]): readonly string[] {
 }
 
 /** Whole lines, which work in any terminal, and the variables that make them short. */
-function secureCommands(urls: readonly string[], { caFile, client }: ClusterTls): readonly string[] {
+function secureCommands(urls: readonly string[], { caFile, client }: SavedTls): readonly string[] {
   const settings = { endpoints: urls.join(','), cacert: caFile, cert: client.certFile, key: client.keyFile };
   const flags = Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
   const variables = Object.entries(settings).map(([name, value]) => `ETCDCTL_${name.toUpperCase()}=${value}`);
@@ -165,7 +165,7 @@ function secureCommands(urls: readonly string[], { caFile, client }: ClusterTls)
   ];
 }
 
-function scrapeLines(urls: readonly string[], tls: ClusterTls | undefined): readonly string[] {
+function scrapeLines(urls: readonly string[], tls: SavedTls | undefined): readonly string[] {
   const targets = `  - targets: [${urls.map((url) => `'${new URL(url).host}'`).join(', ')}]`;
   if (tls === undefined) return [targets];
   const { caFile, client } = tls;

@@ -44,6 +44,19 @@ const accessFlags = group(connection, [
 /** For commands that connect to one cluster. */
 const connectionFlags = [...group(connection, [endpoints]), ...accessFlags];
 
+/** The name in deploy/Dockerfile. */
+export const defaultImage = 'quorumbench';
+export const defaultEtcdImage = 'registry.k8s.io/etcd:3.6.4-0';
+
+const kubeconfigFlags = [
+  { name: 'context', value: 'NAME', help: 'With --kube: the kubeconfig context. Default: the current context.' },
+  {
+    name: 'kubeconfig',
+    value: 'FILE',
+    help: 'With --kube: the kubeconfig file. Default: the one that kubectl uses.',
+  },
+];
+
 export const runFlags: readonly Flag[] = [
   ...group('Choose the target', [
     {
@@ -62,6 +75,63 @@ export const runFlags: readonly Flag[] = [
       value: 'NAME=DIR',
       repeatable: true,
       help: 'A disk to test: NAME is its label in the report, and DIR is a directory on that disk. Repeat the flag for each disk. Used by workloads that compare disks, such as disk-placement.',
+    },
+  ]),
+  ...group('Start the members on other hosts', [
+    {
+      name: 'ssh',
+      value: 'HOSTS',
+      help: 'Start one temporary member on each of these comma-separated hosts, through your ssh. Nothing needs to be installed there.',
+    },
+    { name: 'dir', value: 'DIR', help: 'With --ssh: a directory on the disk to test. Default: /var/tmp.' },
+    {
+      name: 'addresses',
+      value: 'IP,…',
+      help: 'With --ssh: the address of each member. Default: the address at which ssh reaches its host.',
+    },
+    { name: 'load-from', value: 'HOST', help: 'With --ssh: send the load from this ssh host. Default: from here.' },
+    {
+      name: 'kube',
+      value: null,
+      help: 'Start the members and the load generator as temporary pods, through your kubectl or oc.',
+    },
+    ...kubeconfigFlags,
+    { name: 'namespace', short: 'n', value: 'NAME', help: 'With --kube: the namespace for the pods. Short form: -n.' },
+    {
+      name: 'storage-class',
+      value: 'NAME',
+      repeatable: true,
+      help: 'With --kube: the StorageClass to test. Repeat the flag to compare several.',
+    },
+    {
+      name: 'volume-size',
+      value: 'SIZE',
+      help: 'With --kube: the size of each volume, on which its speed may depend. Default: 10Gi.',
+    },
+    {
+      name: 'node-selector',
+      value: 'LABEL=VALUE',
+      help: 'With --kube: run the members on these nodes, even if they are tainted.',
+    },
+    {
+      name: 'etcd-image',
+      value: 'NAME',
+      help: `With --kube: the image for --target etcd. Default: ${defaultEtcdImage}.`,
+    },
+    {
+      name: 'port',
+      value: 'N',
+      help: 'The client port of the members. The peer port is the next one. Default: 23790.',
+    },
+    {
+      name: 'node',
+      value: 'PATH',
+      help: 'The Node.js binary to upload to hosts that have none. Default: the one that runs bench.',
+    },
+    {
+      name: 'yes',
+      value: null,
+      help: 'Do not ask before creating pods, or before using a host that already runs etcd.',
     },
   ]),
   ...accessFlags,
@@ -160,9 +230,13 @@ export const runFlags: readonly Flag[] = [
     {
       name: 'manifest',
       value: null,
-      help: 'With --parts: do not run the workload, but print a Kubernetes Job that starts one pod per load generator.',
+      help: 'Do not run the workload. With --parts, print a Kubernetes Job that starts one pod per load generator. With --kube, print what the run would create.',
     },
-    { name: 'image', value: 'NAME', help: 'With --manifest: container image of the pods. Default: quorumbench.' },
+    {
+      name: 'image',
+      value: 'NAME',
+      help: `With --manifest or --kube: container image of the pods. Default: ${defaultImage}.`,
+    },
     {
       name: 'secret',
       value: 'NAME',
@@ -280,12 +354,7 @@ export const checkFlags: readonly Flag[] = [
       value: null,
       help: "Check the control plane's etcd through your kubectl or oc. No object is created or changed.",
     },
-    { name: 'context', value: 'NAME', help: 'With --kube: the kubeconfig context. Default: the current context.' },
-    {
-      name: 'kubeconfig',
-      value: 'FILE',
-      help: 'With --kube: the kubeconfig file. Default: the one that kubectl uses.',
-    },
+    ...kubeconfigFlags,
     {
       name: 'namespace',
       short: 'n',

@@ -1,6 +1,6 @@
 /**
  * The rule for a load on a machine where somebody's etcd runs. `bench check` sounds as if it only looked, so it asks before it
- * loads the disk, and without a terminal needs `--yes`. `bench run` is a load, so it goes on, and says who feels it.
+ * loads the disk, and without a terminal needs `--yes`. A local `bench run` only warns.
  */
 import { createInterface } from 'node:readline/promises';
 import { ExitCode, Failure } from '../base/failure.ts';
@@ -20,14 +20,13 @@ export function neighbourWords(etcds: readonly LocalEtcd[]): string | null {
 export async function whyNoTest(etcds: readonly LocalEtcd[]): Promise<string | null> {
   const neighbours = neighbourWords(etcds);
   if (neighbours === null) return null;
-  const isAgreed =
-    process.stdin.isTTY &&
-    process.stderr.isTTY &&
-    (await isYes(`${neighbours} and may slow down during the disk test.`));
+  const isAgreed = await isConfirmed(`${neighbours} and may slow down during the disk test.\nRun the disk test now?`);
   return isAgreed ? null : `${neighbours} and could be slowed down by the test`;
 }
 
-async function isYes(words: string): Promise<boolean> {
+/** False without a terminal. */
+export async function isConfirmed(question: string): Promise<boolean> {
+  if (!process.stdin.isTTY || !process.stderr.isTTY) return false;
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   const left = new AbortController();
   let isInterrupted = false;
@@ -37,9 +36,7 @@ async function isYes(words: string): Promise<boolean> {
       isInterrupted = true;
       lines.close();
     });
-  const answer = await lines
-    .question(`${words}\nRun the disk test now? [y/N] `, { signal: left.signal })
-    .catch(() => '');
+  const answer = await lines.question(`${question} [y/N] `, { signal: left.signal }).catch(() => '');
   lines.close();
   if (isInterrupted) throw new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted });
   return /^y(es)?$/i.test(answer.trim());

@@ -4,7 +4,7 @@ import { nowMs } from '../base/clock.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
 import type { Typed } from './flags.ts';
-import type { Interrupts } from './interrupts.ts';
+import { hostLost, type Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { channelOf, experimentEvents, type Run } from './run-load.ts';
@@ -15,13 +15,24 @@ import { ask } from './run-questions.ts';
 /** `pool` has the threads for the load. Returns the exit code. */
 export async function runCommand(typed: Typed, interrupts: Interrupts, pool: ThreadPool): Promise<number> {
   const plan = await planRun(typed);
+  if (plan.placement?.kind === 'kubernetes' && typed.flags.has('manifest')) {
+    process.stdout.write((await import('./run-placement.ts')).manifestFor(plan.placement));
+    return 0;
+  }
   // Until here a signal just ends the process. There is nothing to clean up, and reading a file may block.
   interrupts.watch();
   const ends: End[] = [];
   try {
     await checkPlan(plan, interrupts.stop);
     const run = await open(plan, pool, ends, interrupts.stop);
-    return await measureAndTell(run, interrupts);
+    if (plan.placement === null) return await measureAndTell(run, interrupts);
+    const { openPlacement } = await import('./run-placement.ts');
+    const remote = await openPlacement(plan.placement, { signal: interrupts.stop, defer: (end) => ends.push(end) });
+    remote.lost.addEventListener('abort', () => interrupts.note(hostLost));
+    // Whatever else went wrong follows from a lost host.
+    return await measureAndTell({ ...run, ...plan.placeOn(remote), remote }, interrupts).finally(() =>
+      remote.lost.throwIfAborted(),
+    );
   } finally {
     await endAll(ends).finally(() => interrupts.release());
   }

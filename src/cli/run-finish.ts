@@ -44,7 +44,7 @@ export async function resultOf(run: Run, outcome: ExperimentOutcome, interrupted
     workloadFile: run.options.workloadFile,
     overrides: overridesAsGiven(run.options.overrides),
     // Called after the load, because it starts a dozen short processes.
-    environment: await environment(fingerprintMs),
+    environment: run.remote?.generator?.environment ?? (await environment(fingerprintMs)),
     targets,
     rounds,
     roundsAsked: run.rounds,

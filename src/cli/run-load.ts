@@ -1,4 +1,5 @@
 /** A run with all its settings, and how it sends one load. */
+import { cpus } from 'node:os';
 import {
   type ExperimentEvents,
   type ExperimentOutcome,
@@ -8,7 +9,9 @@ import {
 import type { RunMeters } from '../bench/load/live-meters.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import type { ClusterStalls } from '../bench/result/cluster-stalls.ts';
-import type { RateSearch } from '../bench/result/result.ts';
+import type { PlacementSurvey } from '../bench/result/placement.ts';
+import type { Environment, RateSearch } from '../bench/result/result.ts';
+import type { Placement } from '../bench/targets/placement.ts';
 import type { Log, Target } from '../bench/targets/target.ts';
 import type { Experiment, Workload } from '../bench/workload/workload.ts';
 import type { ChannelSettings } from '../client/channel.ts';
@@ -58,6 +61,22 @@ export interface Run {
   readonly metrics: MetricsListener | null;
   /** This process sends one part of the load; undefined if it sends all. */
   readonly part?: PartOfRun | undefined;
+  /** Undefined without `--ssh` and `--kube`. */
+  readonly remote?: RemoteRun | undefined;
+}
+
+export interface RemoteRun {
+  readonly placement: Placement;
+  readonly survey: PlacementSurvey;
+  /** Aborts with a Failure when the connection to any host is lost. */
+  readonly lost: AbortSignal;
+  /** Null if this process sends the load. */
+  readonly generator: { readonly environment: Environment; readonly runExperiment: typeof runExperiment } | null;
+}
+
+/** The CPUs of the load generator's host. */
+export function generatorCpus({ remote }: Run): number {
+  return remote?.generator?.environment.cpuCount ?? cpus().length;
 }
 
 /** Who looks on while a load is sent, and who may end it. */
@@ -69,7 +88,7 @@ export interface Watchers {
 
 /** Runs all rounds, without output about the result. */
 export function sendLoad(run: Run, { meters, events, interrupts }: Watchers): Promise<ExperimentOutcome> {
-  return runExperiment(specOf(run, meters), events, interrupts);
+  return (run.remote?.generator?.runExperiment ?? runExperiment)(specOf(run, meters), events, interrupts);
 }
 
 export function specOf(run: Run, meters: RunMeters | undefined): ExperimentSpec {

@@ -8,16 +8,16 @@ import { Failure } from '../base/failure.ts';
 import { checkGuards } from '../bench/guards/preflight.ts';
 import { jobName, manifestOf, type PartsJob, type SecretFlag } from '../bench/parts/manifest.ts';
 import { partsMax, refuseUnfit } from '../bench/parts/parts-rules.ts';
+import { withoutCompaction } from '../bench/workload/compaction.ts';
 import { parseExperiment, readWorkloadText } from '../bench/workload/workload-file.ts';
 import { prefixesOf, type Workload } from '../bench/workload/workload.ts';
 import type { Endpoint } from '../client/endpoint.ts';
+import { defaultImage } from './command-flags.ts';
 import { withNamedCluster } from './connection-options.ts';
 import type { Typed, TypedFlags } from './flags.ts';
 import { printLine, tellWaiting } from './output.ts';
 import { readRunOptions, wholeNumber } from './run-options.ts';
 
-/** The name in deploy/Dockerfile. */
-const defaultImage = 'quorumbench';
 /** The name in deploy/check. */
 const defaultSecret = 'etcd-client';
 
@@ -70,7 +70,7 @@ export async function partsJob({ positional, flags }: Typed): Promise<PartsJob> 
   refuseLoopback(endpoints);
   if (options.workloadFile === '-') tellWaiting('the workload');
   const { text, path } = await readWorkloadText(options.workloadFile);
-  const experiment = parseExperiment(text, path, options.overrides);
+  const experiment = withoutCompaction(parseExperiment(text, path, options.overrides));
   const { workload } = experiment;
   const count = wholeNumber('--parts', parts, { min: 1, max: partsMax });
   refuseUnfit(experiment, count);

@@ -15,6 +15,7 @@ import type { Run } from './run-load.ts';
 export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts): Promise<void> {
   const { variables, options, experiment, metrics } = run;
   interrupts.stop.addEventListener('abort', () => {
+    if (run.remote?.lost.aborted) return;
     log.info(`${interrupts.reason}: stopping the load and deleting its keys; interrupt again to skip the cleanup`);
   });
   if (variables.length > 0) log.info(`using environment variables: ${variables.join(', ')}`);
@@ -22,7 +23,9 @@ export async function tellBeforehand(run: Run, log: Log, interrupts: Interrupts)
     log.info('ETCDCTL_ENDPOINTS is ignored: to benchmark that cluster, add --endpoints env');
   for (const line of experiment?.leftOut ?? []) log.info(`skipped: ${line}`);
   const neighbours =
-    options.cluster === null && process.stderr.isTTY ? neighbourWords(await localEtcds(localHost)) : null;
+    options.cluster === null && !run.remote && process.stderr.isTTY
+      ? neighbourWords(await localEtcds(localHost))
+      : null;
   if (neighbours !== null) log.info(`${neighbours} and may slow down during this run`);
   if (metrics !== null) log.info(`serving metrics at ${metrics.url}`);
 }

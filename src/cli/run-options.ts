@@ -131,6 +131,50 @@ export function readPart(flags: TypedFlags, environment: NodeJS.ProcessEnv): Par
   return { part, parts, runId };
 }
 
+const placementFlags = {
+  ssh: ['dir', 'addresses', 'load-from', 'port', 'node', 'yes'],
+  kube: [
+    'context',
+    'kubeconfig',
+    'namespace',
+    'storage-class',
+    'volume-size',
+    'node-selector',
+    'etcd-image',
+    'port',
+    'node',
+    'yes',
+  ],
+};
+const localOnly = [
+  'endpoints',
+  'discovery-srv',
+  'to',
+  'data',
+  'raft-snapshot',
+  'fail-if-worse',
+  'part',
+  'parts',
+  'secret',
+];
+const conflicts = {
+  ssh: [...localOnly, 'kube', 'manifest', 'image'],
+  kube: [...localOnly, 'disk', 'metrics-listen'],
+  'load-from': ['metrics-listen'],
+};
+
+/** Throws a Failure for a flag that needs `--ssh` or `--kube`, or does not work with them. */
+export function checkPlacementFlags(flags: TypedFlags): void {
+  for (const name of flags.names) {
+    const needed = Object.entries(placementFlags).flatMap(([owner, own]) => (own.includes(name) ? owner : []));
+    if (needed.length > 0 && !needed.some((owner) => flags.has(owner)))
+      throw new Failure('USAGE', `--${name} needs --${needed.join(' or --')}`);
+    const [other] =
+      Object.entries(conflicts).find(([owner, refused]) => flags.has(owner) && refused.includes(name)) ?? [];
+    if (other !== undefined) throw new Failure('USAGE', `--${name} cannot be used with --${other}`);
+  }
+}
+
 /** One pair with its servers' start, and what a result has room for. */
 const withinMs = { min: 15_000, max: turnsMsMax };
 

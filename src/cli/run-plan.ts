@@ -9,12 +9,13 @@ import { chooseTargets } from '../bench/targets/targets.ts';
 import { withoutCompaction } from '../bench/workload/compaction.ts';
 import { isUpgrade } from '../bench/workload/upgrade-event.ts';
 import { parseExperiment, readWorkloadText } from '../bench/workload/workload-file.ts';
-import { type Experiment, networkOf } from '../bench/workload/workload.ts';
+import { type Disk, type Experiment, networkOf } from '../bench/workload/workload.ts';
 import type { Endpoint } from '../client/endpoint.ts';
 import { readUser, withNamedCluster } from './connection-options.ts';
 import type { Typed } from './flags.ts';
 import { tellWaiting } from './output.ts';
-import { channelOf, type Run } from './run-load.ts';
+import { fitToPlacement, type PlacementOptions, readPlacement } from './placement-options.ts';
+import { channelOf, type RemoteRun, type Run } from './run-load.ts';
 import { readRunOptions, type RunOptions } from './run-options.ts';
 import type { SearchedParameter } from './run-search-parameter.ts';
 
@@ -23,13 +24,17 @@ const comparedRounds = 5;
 
 export type RunPlan = Omit<Run, 'startedAt' | 'directory' | 'pool' | 'metrics' | 'part'> & {
   readonly experiment: Experiment;
+  /** Null for local members. Otherwise the experiment and its targets are provisional, until `placeOn` replaces them. */
+  readonly placement: PlacementOptions | null;
+  placeOn(remote: RemoteRun): Pick<Run, 'experiment' | 'targets'>;
 };
 
 /** Throws a Failure for the first mistake. */
 export async function planRun(typed: Typed): Promise<RunPlan> {
   const { positional, flags, words } = await withNamedCluster(typed, process.env);
-  const options = await readRunOptions(positional, flags);
-  const readWith = await workloadReader(options);
+  const placement = flags.has('ssh') || flags.has('kube') ? readPlacement(flags) : null;
+  const options = { ...(await readRunOptions(positional, flags)), ...(placement && { targets: placement.targets }) };
+  const readWith = await workloadReader(options, placement);
   const { asked, targets } = await withTargets(readWith([]), options, words);
   const parameter = options.search === null ? undefined : await parameterOf(options.search, asked, readWith);
   if ((asked.goal !== null || parameter !== undefined) && targets.length > 1)
@@ -43,24 +48,48 @@ export async function planRun(typed: Typed): Promise<RunPlan> {
   const { stallsFrom } = options;
   const stalls =
     stallsFrom === null ? undefined : await (await import('./run-stalls.ts')).readStalls(stallsFrom, asked);
-  const usual = options.cluster !== null && targets.length > 1 ? comparedRounds : 1;
   return {
-    ...{ options, experiment: asked, workload: asked.workload, parameter, stalls, targets, words },
-    rounds: options.gate === null ? (options.rounds ?? asked.rounds ?? usual) : 1,
+    ...{ options, experiment: asked, workload: asked.workload, parameter, stalls, targets, words, placement },
+    placeOn: (remote) => {
+      const experiment = readWith([], remote.survey.hosts[0]!.disks);
+      return { experiment, targets: targetsOf(experiment, options, remote) };
+    },
+    rounds:
+      options.gate === null ? (options.rounds ?? asked.rounds ?? defaultRounds(asked, targets, options, placement)) : 1,
     variables: flags.variables,
     user: await readUser(flags, process.env),
   };
 }
 
-/** The workload with more overrides. */
-type WorkloadReader = (set: readonly string[]) => Experiment;
+function defaultRounds(
+  { goal, workload }: Experiment,
+  targets: readonly Target[],
+  { cluster, search }: RunOptions,
+  placement: PlacementOptions | null,
+): number {
+  if (placement === null) return cluster !== null && targets.length > 1 ? comparedRounds : 1;
+  if (goal !== null || search !== null || workload.events.length > 0) return 1;
+  // Each member leads one round, and a comparison needs three for its interval.
+  return Math.max(placement.size, targets.length > 1 ? 3 : 1);
+}
 
-async function workloadReader({ workloadFile, overrides, disks, cluster }: RunOptions): Promise<WorkloadReader> {
-  const found = await readDisks(disks);
+/** The workload with more overrides, or with the disks as a remote host has described them. */
+type WorkloadReader = (set: readonly string[], disks?: readonly Disk[]) => Experiment;
+
+async function workloadReader(
+  { workloadFile, overrides, disks, cluster }: RunOptions,
+  placement: PlacementOptions | null,
+): Promise<WorkloadReader> {
+  const found =
+    placement?.disks.map((disk) => ({ ...disk, device: '', fileSystem: '', options: '' })) ?? (await readDisks(disks));
   if (workloadFile === '-') tellWaiting('the workload');
   const { text, path } = await readWorkloadText(workloadFile);
-  return (set) => {
-    const parsed = parseExperiment(text, path, { ...overrides, set: [...overrides.set, ...set] }, found);
+  return (set, described = found) => {
+    const named = described.filter(({ name }) => name !== '');
+    const parsed = parseExperiment(text, path, { ...overrides, set: [...overrides.set, ...set] }, named, {
+      anyWorkload: placement !== null,
+    });
+    if (placement !== null) return fitToPlacement(parsed, placement);
     return cluster === null ? parsed : withoutCompaction(parsed);
   };
 }
@@ -78,7 +107,7 @@ async function withTargets(
   return { asked: read, targets: targetsOf(read, options) };
 }
 
-function targetsOf({ workload, variants }: Experiment, options: RunOptions): readonly Target[] {
+function targetsOf({ workload, variants }: Experiment, options: RunOptions, remote?: RemoteRun): readonly Target[] {
   const isDrill = networkOf(workload) !== null || workload.events.length > 0;
   const clusters = clustersOf(options);
   const metrics = options.cluster?.metrics;
@@ -89,6 +118,7 @@ function targetsOf({ workload, variants }: Experiment, options: RunOptions): rea
     variants,
     isDrill,
     random: Math.random,
+    placement: remote?.placement,
   });
   if (clusters.length === 0 || workload.tls !== true) return targets;
   throw new Failure('TARGET', '"tls: true" in a workload applies only to servers that bench starts', {
@@ -106,10 +136,14 @@ async function parameterOf(name: string, asked: Experiment, readWith: WorkloadRe
 }
 
 /** Throws a Failure for a load that would do harm, and for a target that is not there, before another one gets a load. */
-export async function checkPlan({ options, workload, targets, user }: RunPlan, signal: AbortSignal): Promise<void> {
+export async function checkPlan(
+  { options, workload, targets, user, placement }: RunPlan,
+  signal: AbortSignal,
+): Promise<void> {
   const disposable = options.cluster === null;
   for (const load of [workload, ...targets.flatMap(({ variant }) => variant?.workload ?? [])])
     checkGuards({ workload: load, parent: options.prefix, maxBytes: options.maxBytes, disposable });
+  if (placement !== null) return;
   for (const target of targets) await target.check();
   if (targets.length === 1) return;
   try {

@@ -28,7 +28,7 @@ async function sendPlanned(run: Run, watchers: Watchers): Promise<ExperimentOutc
   if (watchers.interrupts.stop.aborted) return outcome;
   if (!isSingleLoad(run)) return confirmation(run, outcome, watchers);
   const { repeated } = await import('./run-repeat.ts');
-  return repeated(outcome, run.workload, watchers.events.log, () => sendLoad(run, withoutNews(watchers)));
+  return repeated(outcome, run, watchers.events.log, () => sendLoad(run, withoutNews(watchers)));
 }
 
 function tries(watchers: Watchers): Send {
@@ -63,7 +63,7 @@ async function confirmation(
     const title = `${variant.name} ${slice}`;
     events.log.info(`${title}: running without injected failures`);
     const choice = { targets: run.options.targets, clusters: [], isDrill: false, random: Math.random };
-    const targets = chooseTargets({ ...choice, variants: [variant] });
+    const targets = chooseTargets({ ...choice, variants: [variant], placement: run.remote?.placement });
     const titled = { ...events, onProgress: (_: string, load: LoadProgress) => events.onProgress(title, load) };
     return sendLoad({ ...run, targets, rounds: 1 }, { meters: undefined, events: titled, interrupts });
   };

@@ -2,7 +2,6 @@
  * `--search PARAMETER`: the highest value of a parameter at which the workload keeps its own thresholds. Each try reads the
  * workload anew with another value, and gets new servers: one that has held a larger value keeps its size and its history.
  */
-import { cpus } from 'node:os';
 import { formatDurationMs } from '../base/duration.ts';
 import { Failure, messageOf } from '../base/failure.ts';
 import { nearestWords } from '../base/nearest-words.ts';
@@ -19,7 +18,7 @@ import { isExcused } from '../checks/cause/excuse.ts';
 import { generatorStops } from '../checks/cause/hindrances.ts';
 import { badMoment, hinderedWords } from '../checks/decision/bad-moment.ts';
 import { brokenLimits, errorFractionMax } from '../checks/run/thresholds.ts';
-import type { Run } from './run-load.ts';
+import { generatorCpus, type Run } from './run-load.ts';
 import { type RateFound, searchOn, type Send, withinBytes } from './run-search.ts';
 
 const tryMs = 20_000;
@@ -81,7 +80,7 @@ export async function searchParameter(
     loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
     lengthAt: () => tryMs,
     measure: (load) => sendLoad(load, run.targets),
-    judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }),
+    judge: (outcome, at) => judge(outcome, { value: at!, workload: run.workload }, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code !== 'INTERRUPTED' ? messageOf(thrown) : null),
     onProbe: (probe) => log.info(probeWords(parameter, probe)),
   });
@@ -123,7 +122,7 @@ interface Tried {
 /** Ends of which the target is the reason. */
 const endsByTarget: ReadonlySet<string> = new Set(['server-ended', 'connections-lost', 'preload-failed']);
 
-function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged | null {
+function judge(outcome: ExperimentOutcome, { value, workload }: Tried, cpuCount: number): Judged | null {
   const [round] = outcome.rounds;
   const [summary] = summarizeRun({ ...outcome, roundsAsked: 1 });
   if (outcome.failure !== null || round === undefined || summary === undefined) return null;
@@ -150,7 +149,7 @@ function judge(outcome: ExperimentOutcome, { value, workload }: Tried): Judged |
     ...(wasOnlyLate && { wasOnlyLate }),
     busy: busyParts(outcome.rounds),
   };
-  const onHost = { ...load, target: outcome.targets[0]!, environment: { cpuCount: cpus().length } };
+  const onHost = { ...load, target: outcome.targets[0]!, environment: { cpuCount } };
   const hadBadMoment = !probe.holds && (badMoment({ ...load, workload }) ?? hinderedWords(onHost)) !== null;
   return { probe, hadBadMoment };
 }

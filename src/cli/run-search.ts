@@ -1,5 +1,4 @@
 /** Searches for the highest rate within a goal. Each try is a separate load, and all tries share `--max-bytes`. */
-import { cpus } from 'node:os';
 import { utf8 } from '../base/bytes.ts';
 import { nowMs } from '../base/clock.ts';
 import { formatDurationMs } from '../base/duration.ts';
@@ -13,7 +12,7 @@ import { plannedBytes } from '../bench/plan/planned-bytes.ts';
 import type { Probe } from '../bench/result/result.ts';
 import type { Goal, Workload } from '../bench/workload/workload.ts';
 import { slowedByOthers } from '../bench/result/other-users.ts';
-import type { Run } from './run-load.ts';
+import { generatorCpus, type Run } from './run-load.ts';
 
 /** Sends one load, and says which one is the first. */
 export type Send = (run: Run, isFirst: boolean) => Promise<ExperimentOutcome>;
@@ -39,15 +38,15 @@ type OnTarget = 'climbs' | 'disturbedBy' | 'refusal' | 'usedUp' | 'nowMs' | 'onN
 
 /** What both searches do in the same way. `nameOf` has the words for a value. */
 export function searchOn(
-  { targets }: Run,
+  run: Run,
   log: Log,
   nameOf: (value: number | null) => string,
 ): Pick<SearchSpec<ExperimentOutcome>, OnTarget> {
   let isFirst = true;
   return {
-    climbs: targets[0]!.kind !== 'endpoints',
+    climbs: run.targets[0]!.kind !== 'endpoints',
     disturbedBy: ({ rounds: [round], targets: [target] }) =>
-      round === undefined || target === undefined ? null : slowedByOthers(round, target, cpus().length),
+      round === undefined || target === undefined ? null : slowedByOthers(round, target, generatorCpus(run)),
     refusal: (thrown) => (thrown instanceof Failure && thrown.code === 'HEADROOM' ? messageOf(thrown) : null),
     usedUp: ({ rounds: [round] }) => (round?.earlyEnd?.reason === 'bound-used-up' ? round.earlyEnd.words : null),
     nowMs,

@@ -7,7 +7,7 @@ import { ThreadPool } from '../bench/load/load-threads.ts';
 import { lanesOfPart } from '../bench/parts/parts-rules.ts';
 import type { Typed } from './flags.ts';
 import type { Interrupts } from './interrupts.ts';
-import { readGate, readPart } from './run-options.ts';
+import { checkPlacementFlags, readGate, readPart } from './run-options.ts';
 
 /** Returns the exit code. */
 export async function startRun(typed: Typed, interrupts: Interrupts): Promise<number> {
@@ -16,13 +16,14 @@ export async function startRun(typed: Typed, interrupts: Interrupts): Promise<nu
     return ExitCode.usage;
   }
   const { flags } = typed;
+  checkPlacementFlags(flags);
   readGate(flags); // it goes with none of the other ways below
   if (['to', 'data', 'raft-snapshot'].some((name) => flags.has(name))) {
     const { checkUpgradeFlags, leavesNetwork, runInOwnNetwork } = await import('./run-upgrade.ts');
     checkUpgradeFlags(flags);
     if (leavesNetwork(flags)) return runInOwnNetwork(typed, interrupts);
   }
-  if (flags.has('manifest')) return (await import('./run-manifest.ts')).manifestCommand(typed);
+  if (flags.has('manifest') && !flags.has('kube')) return (await import('./run-manifest.ts')).manifestCommand(typed);
   const part = readPart(flags, process.env);
   if (part !== null && flags.has('junit'))
     throw new Failure('USAGE', '--junit cannot be used with a single part, which has no verdict', {

@@ -1,5 +1,5 @@
 /**
- * Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. They stay in its process
+ * Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. By default they stay in its process
  * group, because ssh and login plugins ask their questions on the controlling terminal.
  */
 import {
@@ -13,8 +13,11 @@ import type { Readable } from 'node:stream';
 const running = new Set<ChildProcess>();
 
 /** Emits `error` with the code ENOENT if the program is not in PATH. */
-export function startProgram([program, ...args]: readonly string[]): ChildProcessWithoutNullStreams {
-  const child = spawn(program!, args, { env: userEnvironment() });
+export function startProgram(
+  [program, ...args]: readonly string[],
+  { detached = false } = {},
+): ChildProcessWithoutNullStreams {
+  const child = spawn(program!, args, { env: userEnvironment(), detached });
   child.stdin?.on('error', () => {}); // the exit code says more than EPIPE
   return tracked(child);
 }

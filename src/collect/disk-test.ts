@@ -27,6 +27,8 @@ export interface DiskWindow {
 export interface DiskTestOptions {
   /** The test creates this file. The caller removes it. */
   readonly path: string;
+  /** Default: the size of a WAL segment. */
+  readonly fileBytes?: number;
   readonly windows: number;
   readonly windowMs: number;
   /** Samples the device of the file. */
@@ -37,14 +39,14 @@ export interface DiskTestOptions {
   onWindow(nth: number): void;
 }
 
-/** The size of a segment of etcd's log. */
-const fileBytes = 64 * 1024 * 1024;
+const segmentBytes = 64 * 1024 * 1024;
 const zeros = new Uint8Array(1024 * 1024);
 const append = new Uint8Array(2_048).fill(0x5a);
 /** The event loop runs this often, so that an interrupt is noticed. */
 const turnMs = 50;
 
 export async function testDisk(options: DiskTestOptions): Promise<DiskWindow[]> {
+  const { fileBytes = segmentBytes } = options;
   const file = openSync(options.path, 'w');
   try {
     for (let at = 0; at < fileBytes; at += zeros.length) writeSync(file, zeros, 0, zeros.length, at);
@@ -60,7 +62,8 @@ export async function testDisk(options: DiskTestOptions): Promise<DiskWindow[]> 
   }
 }
 
-async function testWindow(file: number, { windowMs, sampler, signal }: DiskTestOptions): Promise<DiskWindow> {
+async function testWindow(file: number, options: DiskTestOptions): Promise<DiskWindow> {
+  const { windowMs, sampler, signal, fileBytes = segmentBytes } = options;
   const startMs = nowMs();
   await sampler.sample(startMs);
   const ownBefore = writtenBytes();

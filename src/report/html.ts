@@ -12,6 +12,7 @@ import { drillSection } from './sections/drill.ts';
 import { breakdownSection, figuresSection, generatorSection } from './sections/figures.ts';
 import { failuresSection, findingsSection, thresholdsSection } from './sections/findings.ts';
 import { comparisonSection, percentileSection } from './sections/percentiles.ts';
+import { hostsSection } from './sections/hosts.ts';
 import { partsSection } from './sections/parts.ts';
 import { picture } from './sections/picture.ts';
 import { adviceOf, contextLine, nextSteps } from './sections/next-steps.ts';
@@ -106,7 +107,7 @@ function page(input: ReportInput): Markup {
       ${masthead(input)}
       <main>
         ${sizing === null ? verdictSection(overviewOf(answer)) : sizingSection(sizing, input)}
-        ${hasLoad && picture(input)} ${tables.map((each) => answerTable(each, 'tight wraps'))}
+        ${hasLoad && picture(input)} ${tables.map((each) => answerTable(each, 'tight wraps'))} ${hostsSection(input)}
         ${hasAdvice && nextSteps(input)} ${open} ${!hasAdvice && nextSteps(input)} ${hasLoad && contextLine(input)}
         ${collapsed} ${result.pairs === undefined && findingsSection(input)} ${environmentSection(input)}
         ${workloadSection(input)} ${commandSection(input)}

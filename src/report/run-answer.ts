@@ -4,6 +4,7 @@ import { formatList, formatNumber } from '../base/figures.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Answer, Block, Table } from '../checks/answer.ts';
 import type { Recommendation, TargetVerdict } from '../checks/verdict.ts';
+import { hostTables } from './host-table.ts';
 import type { ReportInput } from './report-input.ts';
 import {
   duration,
@@ -25,7 +26,7 @@ import { text } from '../troubles/text/variants.gen.ts';
 /** For `--all`: with the remedies, the setting and the figures, which the page shows in parts of their own. */
 export function wholeAnswerOf(input: ReportInput): Answer {
   const { result, verdict: answer, summaries } = input;
-  const { recommendation, targets } = answer;
+  const { recommendation, targets, placement } = answer;
   const load = parameterWords(result);
   const causes = recommendation === null && targets.length === 1 ? targets[0]!.causes : [];
   const isNamed = targets.length > 1;
@@ -41,9 +42,10 @@ export function wholeAnswerOf(input: ReportInput): Answer {
         ];
   return {
     ...answer,
+    facts: [...answer.facts, ...(placement ? [...placement.warnings, ...placement.notes] : [])],
     causes: causes.map((cause) => ({ ...cause, words: '' })), // the facts have told them
     notes: [...answer.notes, ...(load === null ? [] : [`with ${load}`]), ...setupNotes(targets)],
-    blocks: [...answer.blocks, ...blocks],
+    blocks: [...answer.blocks, ...blocks, ...hostTables(answer)],
   };
 }
 

@@ -5,6 +5,7 @@ import type { Finding } from '../checks/check.ts';
 import type { TargetVerdict } from '../checks/verdict.ts';
 import { text } from '../troubles/text/verdict.gen.ts';
 import { type AnswerTextOptions, renderAnswer } from './answer-text.ts';
+import { hostTables } from './host-table.ts';
 import { limitTable } from './limit-table.ts';
 import type { ReportInput } from './report-input.ts';
 import { figureTable, hadLoad, stageTables, variantTable, wholeAnswerOf } from './run-answer.ts';
@@ -16,8 +17,9 @@ const heights = { plain: 22, experiment: 37 };
 
 export function renderRun(input: ReportInput, { all, width }: AnswerTextOptions): string {
   if (all) return renderAnswer(wholeAnswerOf(input), { all, width });
-  const { subject, recommendation } = input.verdict;
-  const isPlain = subject !== null && recommendation === null && input.result.workload.events.length === 0;
+  const { subject, recommendation, placement } = input.verdict;
+  const isPlain =
+    !placement && subject !== null && recommendation === null && input.result.workload.events.length === 0;
   return renderSummary(summaryOf(input), { width, height: isPlain ? heights.plain : heights.experiment });
 }
 
@@ -32,11 +34,18 @@ function summaryOf(input: ReportInput): Summary {
     word: run.word ?? run.verdict,
     headline: run.meaning,
     evidence: evidenceOf(input),
-    notes: [...notes, ...(parameters === null ? [] : [`the workload ran with ${parameters}`])],
+    notes: [
+      ...notes,
+      ...(run.placement?.notes ?? []),
+      ...(parameters === null ? [] : [`the workload ran with ${parameters}`]),
+    ],
     remedy: run.remedy ?? cause?.remedy ?? null,
     command: run.next,
-    problems: problemsOf(shown, run.facts),
-    tables: tablesOf(input),
+    problems: [
+      ...(run.placement?.warnings ?? []).map((evidence) => ({ status: 'warn' as const, evidence })),
+      ...problemsOf(shown, run.facts),
+    ],
+    tables: [...tablesOf(input), ...hostTables(run).slice(0, 1)],
     names: run.names,
   };
 }

@@ -14,8 +14,7 @@ import { PutRequest } from '../../build/api/gen/etcdserverpb/kv.js';
 import { Maintenance } from '../../build/api/methods.js';
 import { median, pairedRatio } from '../../build/bench/measure/statistics.js';
 import { findProgram } from '../../build/bench/targets/child-server.js';
-import { etcdKind } from '../../build/bench/targets/server-kind.js';
-import { StartedTarget } from '../../build/bench/targets/started-target.js';
+import { chooseTargets } from '../../build/bench/targets/targets.js';
 import { Client } from '../../build/client/client.js';
 import { defaultChannelSettings } from '../../build/client/connect.js';
 import { parseProcessCpuSeconds } from '../../build/metrics/proc-texts.js';
@@ -154,14 +153,7 @@ function lastLine(path) {
   return readFileSync(path, 'utf8').trim().split('\n').at(-1);
 }
 
-const target = new StartedTarget({
-  name: 'etcd',
-  kind: 'etcd',
-  variant: null,
-  members: 1,
-  random: Math.random,
-  open: () => etcdKind(null, 'bench:peers'),
-});
+const [target] = chooseTargets({ targets: ['etcd'], clusters: [], variants: [], isDrill: false, random: Math.random });
 
 let server = '';
 

@@ -2,8 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ChildServer, cleanEnvironment } from '../../build/bench/targets/child-server.js';
+import { ChildServer } from '../../build/bench/targets/child-server.js';
 import { freePorts } from '../../build/bench/targets/ports.js';
+import { cleanEnvironment } from '../../build/bench/targets/server-process.js';
 
 const ownMain = join(import.meta.dirname, '../../dist/cli/main.js');
 /** A restart with a million keys takes minutes. */

@@ -27,7 +27,7 @@ server:
   diskLatency: '{what} p99 was typically {medianMs}, and at worst {maxMs}[, but {volatile} is not a disk]'
   storageUnknown: 'unknown: bench did not start this server'
   volatileStorage: the data was on {storage}, so this run does not measure a disk
-  volatileRemedy: Repeat the run with --out on the file system that the cluster will use.
+  volatileRemedy: Repeat the run with --out (or --dir, for --ssh) on the file system that the cluster will use.
   networkStorage: the data was on {storage}, a network file system
 
 generator:

@@ -65,6 +65,7 @@ help:
   generator: send the load from a separate host, with --endpoints
   generatorCpu: 'the saturated CPU is on the host that runs bench: send the load from a larger host'
   cpu: 'add cores, or give each member its own host: in this run, the members and bench share one host'
+  memberCpu: give the members more cores, or raise their CPU limit
   disk: give each member a dedicated disk with lower fsync latency
   compaction: 'lower the write rate, or use a faster disk and CPU: the duration of a compaction grows with the data written since the last one'
   network: reduce the network latency between the members

@@ -11,13 +11,13 @@ advice:
   fixFirst: '{fix}: {stalls}. An election timeout of {timeoutMs} may be a workaround, but it was tested for only {stable}'
   fixOnly: '{fix}: {stalls}. None of the tested timeouts is a safe workaround'
   tooDistant: 'No suitable timeout was found for a peer round trip of {roundTripMs}: etcd needs an election timeout of at least ten round trips. Add longer timeouts to the workload'
-  unstable: "No election timeout at or above etcd's default was stable on this host. Check the host for a slow disk or a saturated CPU"
+  unstable: "No election timeout at or above etcd's default was stable in this run. Check for a slow disk or a saturated CPU"
   onlyShorter: "Not sure yet: no election timeout at or above etcd's default was measured. Keep your current timeouts, and repeat the run with a variant that uses the defaults"
 reason:
   faster: "failover is faster than with etcd's defaults, and your cluster had no stall close to this timeout in {period}"
   unmeasured: "etcd's defaults were not measured"
-  elections: "etcd's defaults caused {elections} spurious {elections|election|elections} on this host"
-  gap: "with etcd's defaults, the leader on this host sent no heartbeat for {gapMs}"
+  elections: "etcd's defaults caused {elections} spurious {elections|election|elections} in this run"
+  gap: "with etcd's defaults, the leader sent no heartbeat for {gapMs}"
   roundTrip: "etcd's default election timeout is less than ten peer round trips of {roundTripMs}"
 fix:
   fsync: 'fix the disk of {member}'
@@ -29,7 +29,7 @@ failover:
 tradeOff:
   faster: 'an election timeout of {shorterMs} fails over {gainMs} sooner than one of {longerMs}, but tolerates a leader stall of only {shorterStallMs} instead of {longerStallMs}'
   notFaster: 'an election timeout of {shorterMs} did not fail over sooner than one of {longerMs}, and tolerates a leader stall of only {shorterStallMs} instead of {longerStallMs}'
-bound: 'with an election timeout of {timeoutMs}, this host had no spurious election in {stable} of load. That shows only that they are rarer than about one every {interval} (95 % confidence)'
+bound: 'with an election timeout of {timeoutMs}, this run had no spurious election in {stable} of load. That shows only that they are rarer than about one every {interval} (95 % confidence)'
 tooShort: the run was too short to say anything about spurious elections
 needsConfirmation: 'a change to {timeoutMs} needs a confirmation run of at least {stable}, which --quick skips'
 hostFirst: 'all members shared this host. Before you change a real cluster, check that it has spurious elections too, and look for a slow disk or a saturated CPU'

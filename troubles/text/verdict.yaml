@@ -4,20 +4,21 @@ server:
   etcd: 'etcd[ {version}]'
   cluster: 'the cluster ({endpoints} endpoints)'
   endpoint: 'the server at {name}'
-  tested: '{server}{isLocal| on this host|}'
+  tested: '{server}[ on {hosts}]'
+  thisHost: this host
   storage: 'data on {storage}'
   volatileStorage: so no disk was tested
   label: '{label} is --target {target}'
 # The headline for one target, by verdict.
 load:
-  PASS: '{server} sustains workload {workload}{isLocal| on this host|}{isClose|, with little headroom|}[, in a test of only {shortMs}]'
+  PASS: '{server} sustains workload {workload}[ on {hosts}]{isClose|, with little headroom|}[, in a test of only {shortMs}]'
   MEASURED: '{tested} was measured; workload {workload} has no thresholds to pass or fail'
-  FAIL: '{server} does not sustain workload {workload}{isLocal| on this host|}[: {problem}]'
+  FAIL: '{server} does not sustain workload {workload}[ on {hosts}][: {problem}]'
   INVALID: 'the load generator or its host distorted this run, so the result says nothing about {tested}'
-  INCONCLUSIVE: 'this run does not show whether {server} sustains workload {workload}{isLocal| on this host|}'
+  INCONCLUSIVE: 'this run does not show whether {server} sustains workload {workload}[ on {hosts}]'
   INTERRUPTED: this run was interrupted
   CLEANUP FAILED: 'keys written by this run may remain in {tested}'
-ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s{isLocal| on this host|}[: {problem}]'
+ceiling: '{server} sustains only {achieved} of {offered} {arePuts|puts|requests}/s[ on {hosts}][: {problem}]'
 generatorCpus: the load generator's CPUs are the bottleneck
 # By the id of the cause.
 problems:

@@ -100,11 +100,21 @@ function probeOf(rounds: readonly RoundResult[], ratePerSec: number | null, goal
 export function busyParts(rounds: readonly RoundResult[]): BusyParts {
   const members = rounds.flatMap(summarizeMembers);
   const { walFsyncP99Ms, backendCommitP99Ms } = summarizeServer(rounds);
-  const host = rounds.flatMap((round) => whileMeasured(round.host.samples, round));
+  const remote = rounds.flatMap(({ server }) =>
+    server.series.flatMap(({ host, process = [] }) => (host ? process : [])),
+  );
+  const diskBusy = (member: number): number | null => {
+    const samples = rounds.flatMap((round) =>
+      whileMeasured((round.server.series[member]?.host ?? round.host).samples, round),
+    );
+    return medianKnown(samples.map(({ diskBusyFraction }) => diskBusyFraction));
+  };
+  const cpuShares = remote.flatMap(({ cpusBusyShare, cpuLimit }) => [cpusBusyShare, cpuLimit?.throttledShare ?? 0]);
   return {
     cpuFraction: largestKnown(rounds.flatMap(measuredPhases).map(({ generator }) => generator.hostCpuFraction)),
     memberCpuCores: largestKnown(members.map(({ cpuCores }) => cpuCores)),
-    diskBusyFraction: medianKnown(host.map(({ diskBusyFraction }) => diskBusyFraction)),
+    ...(remote.length > 0 && { memberCpuFraction: largestKnown(cpuShares) }),
+    diskBusyFraction: largestKnown([0, ...(rounds[0]?.server.series.keys() ?? [])].map(diskBusy)),
     walFsyncP99Ms: walFsyncP99Ms?.median ?? null,
     backendCommitP99Ms: backendCommitP99Ms?.median ?? null,
     peerRoundTripMs: largestKnown(members.map(({ peerRoundTripMs }) => peerRoundTripMs)),

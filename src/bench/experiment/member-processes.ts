@@ -11,7 +11,6 @@ import { share } from '../../collect/resources/meter.ts';
 import { sampleThreads } from '../../collect/resources/threads.ts';
 import type { Exposition } from '../../metrics/exposition.ts';
 import type { ProcessUsage } from '../result/process-usage.ts';
-import type { ServerSeries } from '../result/result.ts';
 import type { RunningTarget } from '../targets/target.ts';
 
 export interface MemberProcess {
@@ -22,11 +21,11 @@ export interface MemberProcess {
 
 /** One for each endpoint; null if its process is not visible. `scrapes` are in the same order. */
 export async function findMemberProcesses(
-  { pids, endpoints, sharesHost }: RunningTarget,
+  { pids, endpoints, sharesHost, remote }: RunningTarget,
   scrapes: readonly (Exposition | null)[],
 ): Promise<readonly (MemberProcess | null)[]> {
   if (pids.length === endpoints.length) return pids.map((pid) => ({ pid, isDirect: true }));
-  const etcds = sharesHost ? await localEtcds(host) : [];
+  const etcds = sharesHost && remote === undefined ? await localEtcds(host) : [];
   const found = endpoints.map(async (endpoint, i) => {
     const listener = etcds.length === 0 ? null : (await etcdAt(endpoint, etcds, host)).value;
     if (listener !== null) return { pid: listener.pid, isDirect: true };
@@ -57,16 +56,15 @@ export class ProcessMeters {
     this.#running = [];
   }
 
-  /** Adds the usage to the series of each member, with times since `zeroMs`. A phase that was interrupted ends now. */
-  async addTo(members: readonly ServerSeries[], zeroMs: number): Promise<readonly ServerSeries[]> {
+  /** The usage of each process in each phase, with times since `zeroMs`. A phase that was interrupted ends now. */
+  async finish(zeroMs: number): Promise<readonly (readonly ProcessUsage[])[]> {
     this.end();
     const phases = await Promise.all(this.#phases);
-    return members.map((series, i) => {
-      const process = phases
+    return this.processes.map((_, i) =>
+      phases
         .flatMap((usages) => usages[i] ?? [])
-        .map((usage) => ({ ...usage, fromMs: usage.fromMs - zeroMs, toMs: usage.toMs - zeroMs }));
-      return process.length === 0 ? series : { ...series, process };
-    });
+        .map((usage) => ({ ...usage, fromMs: usage.fromMs - zeroMs, toMs: usage.toMs - zeroMs })),
+    );
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
-import { nowMs } from '../../base/clock.ts';
+import { nowMs, toUnixMs } from '../../base/clock.ts';
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Route } from '../../collect/server-calls.ts';
 import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
@@ -16,6 +16,7 @@ import { largestKnown, totalKnown } from '../measure/statistics.ts';
 import type { HostSample, HostSeries, PhaseResult, ServerResult, ServerSeries } from '../result/result.ts';
 import type { Meeting } from '../parts/meeting.ts';
 import { DiskGuard } from '../targets/disk-guard.ts';
+import type { HostMonitor, HostRecording } from '../targets/member-host.ts';
 import type { RunningTarget } from '../targets/target.ts';
 import type { Workload } from '../workload/workload.ts';
 import { findMemberProcesses, type MemberProcess, ProcessMeters } from './member-processes.ts';
@@ -35,6 +36,7 @@ export interface Watched {
 interface Watching {
   readonly running: RunningTarget;
   readonly disks: DiskGuard;
+  readonly monitors: readonly HostMonitor[];
   readonly processes: readonly (MemberProcess | null)[];
   readonly quotas: readonly (number | null)[];
   /** The CPU limit of bench and its servers; null without one. */
@@ -48,6 +50,9 @@ interface Watching {
 export class RoundWatch {
   /** The `quotaMetric` of each endpoint. */
   readonly quotas: readonly (number | null)[];
+  /** Aborts when a disk of the servers is nearly full. */
+  readonly diskFull: AbortSignal;
+  readonly #monitors: readonly HostMonitor[];
   readonly #scraper: ServerScraper;
   readonly #cpu: CpuMeter;
   readonly #usage: ProcessMeters;
@@ -94,6 +99,7 @@ export class RoundWatch {
     return new RoundWatch(scraper, host, {
       running,
       disks,
+      monitors: (await running.remote?.monitor()) ?? [],
       processes: await findMemberProcesses(running, first),
       quotas: first.map(quotaMetric),
       limitCores: cpuQuota?.cores ?? null,
@@ -109,6 +115,8 @@ export class RoundWatch {
     this.#cpu = new CpuMeter(scraper, about.running.pids);
     this.#usage = new ProcessMeters(about.processes);
     this.#disks = about.disks;
+    this.#monitors = about.monitors;
+    this.diskFull = AbortSignal.any([about.disks.full, ...about.monitors.map(({ diskFull }) => diskFull)]);
     this.#measured = about.measured;
     this.#scrapes = about.scrapes;
     // Parts that one command has started on this machine are the load, and not other programs.
@@ -124,9 +132,10 @@ export class RoundWatch {
     return limits.length === 0 ? null : Math.min(...limits);
   }
 
-  /** Aborts when a disk of the servers is nearly full. */
-  get diskFull(): AbortSignal {
-    return this.#disks.full;
+  /** The index of a member on the disk that is nearly full. */
+  get fullMember(): number {
+    const remote = this.#monitors.findIndex(({ diskFull }) => diskFull.aborted);
+    return Math.max(0, remote);
   }
 
   /** Call it just before the load begins. */
@@ -145,12 +154,14 @@ export class RoundWatch {
     if (this.#measured[index] !== true) return;
     this.#cpu.begin();
     this.#usage.begin();
+    for (const monitor of this.#monitors) monitor.phaseStart();
   }
 
   phaseEnd(index: number): void {
     if (this.#measured[index] !== true) return;
     this.#cpu.end();
     this.#usage.end();
+    for (const monitor of this.#monitors) monitor.phaseEnd();
   }
 
   /** Call it after the load, with the measured phases. */
@@ -160,7 +171,7 @@ export class RoundWatch {
     const zeroMs = this.#zeroMs === null ? this.#startMs : this.#zeroMs - (phases[0]?.offsetMs ?? 0);
     const cpu = await this.#cpu.perOperation(phases.filter((phase) => !phase.warmUp));
     const { programs, all: others } = this.#programs.finish(nowMs(), programsKept);
-    const series = await this.#usage.addTo((await this.#scraper.finish(zeroMs)).map(withoutPast), zeroMs);
+    const series = await this.#series(zeroMs);
     const hostSamples = this.#hostSamples.map((sample) => ({ ...sample, atMs: Math.round(sample.atMs - zeroMs) }));
     return {
       zeroMs,
@@ -175,6 +186,16 @@ export class RoundWatch {
     };
   }
 
+  async #series(zeroMs: number): Promise<readonly ServerSeries[]> {
+    const scraped = (await this.#scraper.finish(zeroMs)).map(withoutPast);
+    const usages = await this.#usage.finish(zeroMs);
+    const recordings = await Promise.all(this.#monitors.map((each) => each.finish(toUnixMs(zeroMs)).catch(() => null)));
+    return scraped.map((series, i) => {
+      if (recordings[i]) return withRecording(series, recordings[i]);
+      return usages[i]?.length ? { ...series, process: usages[i] } : series;
+    });
+  }
+
   #sampleHost(): void {
     void this.#disks.look();
     this.#programs.look();
@@ -182,6 +203,16 @@ export class RoundWatch {
     const others = this.#otherCpu.sample(readCpu([process.pid, ...this.#serverPids, ...this.#programs.ownPids]));
     void this.#host.sample(nowMs()).then((sample) => this.#hostSamples.push({ ...sample, ...others }));
   }
+}
+
+/** Each scrape gets the latest paging counters, which the member's host samples on its own schedule. */
+function withRecording(series: ServerSeries, { paging, ...recording }: HostRecording): ServerSeries {
+  let latest = 0;
+  const samples = series.samples.map((sample) => {
+    while ((paging[latest + 1]?.atMs ?? Infinity) <= sample.atMs) latest++;
+    return { ...paging[latest], ...sample };
+  });
+  return { ...series, ...recording, samples };
 }
 
 /** Removes samples from before the round, which were only needed for differences. */

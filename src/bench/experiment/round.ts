@@ -4,7 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';
-import { nowMs } from '../../base/clock.ts';
+import { nowMs, toUnixMs } from '../../base/clock.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { ExitCode, Failure, messageOf } from '../../base/failure.ts';
 import type { ChannelSettings } from '../../client/channel.ts';
@@ -23,14 +23,12 @@ import { roundWithoutLoad, upgradeResultOf } from './upgrade-round.ts';
 import { Drill } from './drill.ts';
 import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
-import { readLeadership } from './member-logs.ts';
 import { RoundQuota } from './round-quota.ts';
 import { scrapeRoutes } from './scrape-routes.ts';
 import { announce, targetInfo } from './target-info.ts';
 import { RoundWatch, type Watched } from './round-watch.ts';
 import type { Log, RunningTarget, StartContext, Target } from '../targets/target.ts';
 import type { Meeting } from '../parts/meeting.ts';
-import { serverFaults } from '../targets/server-faults.ts';
 import { longestKeyBytes, networkOf, type Workload } from '../workload/workload.ts';
 
 /** The code of a Failure that is a bug of the load generator. */
@@ -92,8 +90,8 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
     const control = await openControl(running.endpoints, spec.channel, spec.user, spec.context.signal);
     const quota = new RoundQuota();
     try {
-      const leader = spec.target.variant?.leader;
-      if (leader !== undefined) await makeLeader(leader - 1, control, spec.context.signal);
+      const leader = plannedLeader(spec, running);
+      if (leader !== undefined) await makeLeader(leader, control, spec.context.signal);
       return { info, ...(await driveRound(spec, events, { running, control, quota, startedAt })) };
     } finally {
       quota.close();
@@ -106,6 +104,15 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
   } finally {
     await running.stop();
   }
+}
+
+/** Remote members lead in turn, because a quorum hides one slow follower. */
+function plannedLeader(
+  { target: { variant }, round }: RoundSpec,
+  { remote, endpoints }: RunningTarget,
+): number | undefined {
+  if (variant?.leader !== undefined) return variant.leader - 1;
+  return remote && (remote.firstLeader + round) % endpoints.length;
 }
 
 interface Driven {
@@ -205,10 +212,9 @@ async function afterLoad(spec: RoundSpec, driven: Driven, prepared: Prepared, se
   const { drill, plan, watch } = prepared;
   const { zeroMs } = sent.watched;
   const examined = drill === null ? { drill } : await afterDrill(spec, driven, drill, plan, sent);
-  const urls = running.endpoints.map(({ url }) => url);
-  const leadership = urls.length < 2 ? null : await readLeadership(running.logs, urls, zeroMs);
+  const leadership = running.endpoints.length < 2 ? null : await running.leadership(toUnixMs(zeroMs));
   const earlyEnd = earlyEndOf(sent, running.end, watch.diskFull);
-  const faults = await faultsOf(running, watch.diskFull);
+  const faults = await faultsOf(running, watch);
   logEarlyEnd(sent, earlyEnd, spec);
   const network = await networkResult(running, zeroMs, spec.context.log);
   return {
@@ -220,13 +226,10 @@ async function afterLoad(spec: RoundSpec, driven: Driven, prepared: Prepared, se
   };
 }
 
-async function faultsOf(running: RunningTarget, diskFull: AbortSignal): Promise<readonly ServerFault[]> {
-  const { endpoints, logs, directories, end } = running;
-  const why = await running.ends();
-  const servers = logs.map((logPath, i) => ({ endpoint: endpoints[i]!.url, logPath, end: why[i]! }));
-  const faults = await serverFaults(servers, directories, end.aborted);
+async function faultsOf(running: RunningTarget, { diskFull, fullMember }: RoundWatch): Promise<readonly ServerFault[]> {
+  const faults = await running.faults();
   if (!diskFull.aborted || faults.length > 0) return faults;
-  return [{ endpoint: endpoints[0]!.url, kind: 'disk-full', words: String(diskFull.reason) }];
+  return [{ endpoint: running.endpoints[fullMember]!.url, kind: 'disk-full', words: String(diskFull.reason) }];
 }
 
 /** Null if the workload has no events. */

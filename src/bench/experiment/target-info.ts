@@ -15,6 +15,7 @@ export function targetInfo(target: Target, running: RunningTarget, channel: Chan
     serverCommand: running.serverCommand,
     storage: running.storage,
     sharesHost: running.sharesHost,
+    ...(running.remote && { placement: running.remote.survey }),
   };
 }
 
@@ -25,7 +26,9 @@ export function announce(info: TargetInfo, log: Log): void {
   const isCluster = info.endpoints.length > 1;
   const place = (path: string): string => (isCluster ? `under ${dirname(path)}` : `in ${path}`);
   const where =
-    storage === null ? '' : `, data ${place(storage.directory)} (${storage.fileSystem} on ${storage.device})`;
+    storage === null || info.placement !== undefined
+      ? ''
+      : `, data ${place(storage.directory)} (${storage.fileSystem} on ${storage.device})`;
   const program = info.serverCommand.filter((word) => !word.startsWith('--')).join(' ');
   const members = isCluster ? `${info.endpoints.length} members of ` : '';
   log.info(`started ${members}${program} ${quota} at ${info.endpoints.join(',')}${where}`);

@@ -77,38 +77,18 @@ function podSpec(job: PartsJob, file: string) {
         ]),
   ];
   return {
-    restartPolicy: 'Never',
+    ...restrictedPod,
     terminationGracePeriodSeconds: terminationSec,
-    automountServiceAccountToken: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65532,
-      runAsGroup: 65532,
-      fsGroup: 65532, // so that it can read the Secret
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
-    topologySpreadConstraints: ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
-      maxSkew: 1,
-      topologyKey,
-      whenUnsatisfiable: 'ScheduleAnyway',
-      labelSelector: { matchLabels: { 'job-name': name } },
-    })),
-    affinity: {
-      nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: noEtcd }] },
-    },
+    topologySpreadConstraints: spreadOver(name),
+    affinity: generatorAffinity,
     containers: [
       {
         name: 'bench',
         image: job.image,
-        imagePullPolicy: 'IfNotPresent',
         workingDir: '/tmp', // for its results
         args: argumentsOf(job, file).map(literally),
-        securityContext: {
-          allowPrivilegeEscalation: false,
-          readOnlyRootFilesystem: true,
-          capabilities: { drop: ['ALL'] },
-        },
-        resources: { requests: { cpu: '1', memory: '512Mi' }, limits: { memory: '2Gi' } },
+        ...restrictedContainer,
+        resources: generatorResources,
         volumeMounts: mounts.map(({ volume, mountPath }) => ({ name: volume.name, mountPath })),
       },
     ],
@@ -123,6 +103,42 @@ const noEtcd = {
     operator: 'DoesNotExist',
   })),
 };
+
+export const generatorAffinity = {
+  nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: noEtcd }] },
+};
+export const generatorResources = { requests: { cpu: '1', memory: '512Mi' }, limits: { memory: '2Gi' } };
+
+/** Together, these satisfy the restricted Pod Security Standard. */
+export const restrictedPod = {
+  restartPolicy: 'Never',
+  automountServiceAccountToken: false,
+  securityContext: {
+    runAsNonRoot: true,
+    runAsUser: 65532,
+    runAsGroup: 65532,
+    fsGroup: 65532, // so that it can use its volumes
+    seccompProfile: { type: 'RuntimeDefault' },
+  },
+};
+export const restrictedContainer = {
+  imagePullPolicy: 'IfNotPresent',
+  securityContext: {
+    allowPrivilegeEscalation: false,
+    readOnlyRootFilesystem: true,
+    capabilities: { drop: ['ALL'] },
+  },
+};
+
+/** Spreads the pods of a Job over nodes and zones. */
+export function spreadOver(name: string): readonly object[] {
+  return ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
+    maxSkew: 1,
+    topologyKey,
+    whenUnsatisfiable: 'ScheduleAnyway',
+    labelSelector: { matchLabels: { 'job-name': name } },
+  }));
+}
 
 function argumentsOf({ parts, runId, flags, secret }: PartsJob, file: string): string[] {
   return [
@@ -146,8 +162,8 @@ const escaped = /[\x7f-\x9f\u2028\u2029\ufeff]/g;
 const beginsWithTab = /^\s*\t/;
 
 /** Kubernetes reads YAML 1.1, where `on` and `1_000` are no texts without quotes. */
-function yamlOf(content: object): string {
-  const document = new Document(content, { version: '1.1' });
+export function yamlOf(content: object): string {
+  const document = new Document(content, { version: '1.1', aliasDuplicateObjects: false });
   visit(document, {
     Scalar: (_, node) => {
       if (typeof node.value !== 'string') return;

@@ -21,27 +21,30 @@ export interface OtherUsers {
   readonly programs: readonly ProgramUse[];
 }
 
+type Location = Pick<TargetInfo, 'kind' | 'sharesHost' | 'placement'>;
+
+/** The samples of a host leave out the children of the load generator, but count any other server among the other programs. */
+function areChildren({ kind, placement }: Location): boolean {
+  return kind !== 'endpoints' && placement === undefined;
+}
+
 /** Null in results of older releases. */
-export function otherUsers(
-  { host, ...round }: RoundResult,
-  { kind, sharesHost }: Pick<TargetInfo, 'kind' | 'sharesHost'>,
-): OtherUsers | null {
+export function otherUsers({ host, ...round }: RoundResult, target: Location): OtherUsers | null {
   if (host.others === undefined) return null;
   const { cpuCores, writtenBytesPerSec = null } = host.others;
-  // A server that bench has not started is among the programs.
-  const isAmong = kind === 'endpoints' && sharesHost;
+  const isAmong = !areChildren(target) && target.sharesHost;
   const servers = isAmong ? host.programs.filter(({ name }) => name === 'etcd') : [];
   const ownCores = isAmong ? sumOf(summarizeMembers({ host, ...round }).map((member) => member.cpuCores)) : 0;
   const written = (writtenBytesPerSec ?? 0) - sumOf(servers.map((program) => program.writtenBytesPerSec));
   return {
-    cpuCores: Math.max(0, cpuCores - ownCores, unnamedCores({ host, ...round }, { kind, sharesHost })),
+    cpuCores: Math.max(0, cpuCores - ownCores, unnamedCores({ host, ...round }, target)),
     writtenBytesPerSec: writtenBytesPerSec === null ? null : writtenToDisk(Math.max(0, written), host),
     programs: host.programs.filter((program) => !servers.includes(program)),
   };
 }
 
 /** The mean of what others had in the measured phases, also where they have no names. */
-function unnamedCores(round: RoundResult, target: Pick<TargetInfo, 'kind' | 'sharesHost'>): number {
+function unnamedCores(round: RoundResult, target: Location): number {
   const phases = measuredPhases(round);
   const times = otherTimes(round, target).filter(({ fromMs, toMs }) =>
     phases.some(({ offsetMs, elapsedMs }) => toMs > offsetMs && fromMs < offsetMs + elapsedMs),
@@ -60,11 +63,14 @@ interface Time {
  */
 function otherTimes(
   { host: { samples }, server }: RoundResult,
-  { kind, sharesHost }: Pick<TargetInfo, 'kind' | 'sharesHost'>,
+  target: Location,
 ): readonly (Time & { readonly cores: number; readonly fullFraction: number })[] {
-  // Servers that bench has started are left out already.
-  const servers = kind === 'endpoints' ? server.series.map((each) => increments(each.samples, 'cpuSecondsTotal')) : [];
-  if (!sharesHost || (kind === 'endpoints' && servers.length === 0) || servers.some(({ length }) => length === 0))
+  const servers = areChildren(target) ? [] : server.series.map((each) => increments(each.samples, 'cpuSecondsTotal'));
+  if (
+    !target.sharesHost ||
+    (!areChildren(target) && servers.length === 0) ||
+    servers.some(({ length }) => length === 0)
+  )
     return [];
   const serverCores = servers.map(coresBySecond);
   return samples.flatMap(({ atMs: toMs, otherCores, fullFraction }, i) => {
@@ -130,11 +136,7 @@ function diskBytesPerSec({ samples }: RoundResult['host']): number {
 }
 
 /** What others took, if a server would have served more without them; null if not. */
-export function decidedByOthers(
-  round: RoundResult,
-  target: Pick<TargetInfo, 'kind' | 'sharesHost'>,
-  cpuCount: number,
-): string | null {
+export function decidedByOthers(round: RoundResult, target: Location, cpuCount: number): string | null {
   const others = otherUsers(round, target);
   const health = measuredPhases(round).map(({ generator }) => generator);
   const busy = largestKnown(health.map(({ hostCpuFraction }) => hostCpuFraction)) ?? 0;
@@ -161,7 +163,7 @@ const burstShareMin = 0.15;
 /** The samples in which other programs filled the machine, with the share of all CPU time that they took meanwhile. */
 export function crowdedTimes(
   round: RoundResult,
-  target: Pick<TargetInfo, 'kind' | 'sharesHost'>,
+  target: Location,
   cpuCount: number,
 ): readonly (Time & { readonly share: number })[] {
   return otherTimes(round, target).flatMap(({ fromMs, toMs, cores, fullFraction }) => {
@@ -175,11 +177,7 @@ export function crowdedTimes(
 const fullSecondsShareMin = 0.05;
 
 /** As `decidedByOthers`, and also if they filled the machine only for a part of the time. */
-export function slowedByOthers(
-  round: RoundResult,
-  target: Pick<TargetInfo, 'kind' | 'sharesHost'>,
-  cpuCount: number,
-): string | null {
+export function slowedByOthers(round: RoundResult, target: Location, cpuCount: number): string | null {
   const decided = decidedByOthers(round, target, cpuCount);
   const others = otherUsers(round, target);
   if (decided !== null || others === null) return decided;

@@ -13,6 +13,7 @@ import type { TimeBucket, Timeline } from '../measure/timeline.ts';
 import { operationKinds } from '../plan/operations/operations.ts';
 import { clusterActions, memberActions, type Goal, type Variant, type Workload } from '../workload/workload.ts';
 import { clusterStalls } from './cluster-stalls.ts';
+import { placementSurvey } from './placement.ts';
 import { processUsage } from './process-usage.ts';
 import { upgradeResult } from './upgrade-result.ts';
 
@@ -169,6 +170,8 @@ const targetInfo = z.object({
   storage: storage.nullable(),
   /** Whether the server runs on the generator's host. */
   sharesHost: flag,
+  /** Only with `--ssh` or `--kube`. The endpoints then have the names of these hosts, not their addresses. */
+  placement: placementSurvey.optional(),
   /** The variant of this target, if the workload compares variants. */
   variant: variant.optional(),
   /**
@@ -328,7 +331,7 @@ const serverSample = z.object({
   /** Counted at the end of a compaction, and of a snapshot that the member streams to a client or a peer. */
   ...each(numberOrNull.optional(), 'compactionMsTotal', 'snapshotSecondsTotal'),
   ...each(numberOrNull.optional(), 'walFsyncsTotal', 'walFsyncSecondsTotal', 'backendCommitSecondsTotal'),
-  /** Page faults that waited for the disk, and the bytes read from it. Only for a process on this host. */
+  /** Page faults that waited for the disk, and the bytes read from it. Only if bench can see the process. */
   ...each(numberOrNull.optional(), 'majorFaultsTotal', 'readBytesTotal'),
   /** GOMAXPROCS, which etcd reports since 3.6. */
   cpusMax: numberOrNull.optional(),
@@ -353,33 +356,6 @@ const scrapeFailure = z.object({
   waitedMs: number.optional(),
 });
 export type ScrapeFailure = Frozen<typeof scrapeFailure>;
-
-const serverSeries = z.object({
-  endpoint: text,
-  /** Why the endpoint served no metrics; null if it did. */
-  unavailable: textOrNull,
-  samples: z.array(serverSample),
-  /** Scrapes with no response or a malformed one. */
-  failures: z.array(scrapeFailure),
-  /** For each measured phase. Only for a process on this host. */
-  process: z.array(processUsage).optional(),
-});
-export type ServerSeries = Frozen<typeof serverSeries>;
-
-const serverResult = z.object({
-  version: textOrNull,
-  /** The CPU time of all members per completed request in the measured phases; null if these are too short. */
-  cpuUsPerOp: numberOrNull,
-  /** The same from /proc, if bench has started the server. */
-  cpuUsPerOpFromProc: numberOrNull,
-  /** The largest value of any member. */
-  rssBytes: numberOrNull,
-  dbSizeBytesBefore: numberOrNull,
-  dbSizeBytesAfter: numberOrNull,
-  /** One series for each endpoint. Times count from the start of the round. */
-  series: z.array(serverSeries),
-});
-export type ServerResult = Frozen<typeof serverResult>;
 
 const hostSample = z.object({
   atMs: number,
@@ -419,6 +395,35 @@ const hostSeries = z.object({
   others: programUse.omit({ name: true }).optional(),
 });
 export type HostSeries = Frozen<typeof hostSeries>;
+
+const serverSeries = z.object({
+  endpoint: text,
+  /** Why the endpoint served no metrics; null if it did. */
+  unavailable: textOrNull,
+  samples: z.array(serverSample),
+  /** Scrapes with no response or a malformed one. */
+  failures: z.array(scrapeFailure),
+  /** For each measured phase. Only if bench can see the process. */
+  process: z.array(processUsage).optional(),
+  /** Only for a member that bench has started on another host. */
+  host: hostSeries.optional(),
+});
+export type ServerSeries = Frozen<typeof serverSeries>;
+
+const serverResult = z.object({
+  version: textOrNull,
+  /** The CPU time of all members per completed request in the measured phases; null if these are too short. */
+  cpuUsPerOp: numberOrNull,
+  /** The same from /proc, if bench has started the server. */
+  cpuUsPerOpFromProc: numberOrNull,
+  /** The largest value of any member. */
+  rssBytes: numberOrNull,
+  dbSizeBytesBefore: numberOrNull,
+  dbSizeBytesAfter: numberOrNull,
+  /** One series for each endpoint. Times count from the start of the round. */
+  series: z.array(serverSeries),
+});
+export type ServerResult = Frozen<typeof serverResult>;
 
 const cleanupResult = z.object({
   keysRemoved: number,
@@ -625,6 +630,8 @@ const busyParts = z.object({
   cpuFraction: numberOrNull,
   /** The highest CPU usage of any member. */
   memberCpuCores: numberOrNull,
+  /** For remote members: the highest utilization of a member's CPUs, or share of throttled periods. */
+  memberCpuFraction: numberOrNull.optional(),
   diskBusyFraction: numberOrNull,
   /** On the slowest member. */
   walFsyncP99Ms: numberOrNull,

@@ -1,17 +1,11 @@
-/**
- * Starts, watches and stops a server process, with its output in a log file. It has its own session, so that a Ctrl-C
- * goes only to bench, which then stops it. If bench is killed, the server's stdin ends, or on Linux the kernel sends it
- * a SIGKILL.
- *
- * Promises: it only signals its own process, with SIGKILL last. `stop` ends in limited time and can be called again.
- */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, constants, fstatSync, openSync } from 'node:fs';
+/** Starts, watches and stops one server process. `stop` takes limited time, and can be called again. */
+import { constants, statSync } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import { nowMs, sleep } from '../../base/clock.ts';
-import { messageOf } from '../../base/failure.ts';
+import { thisHost } from './member-host.ts';
 import { logEnd } from './server-faults.ts';
+import type { ChildCommand, ServerProcess } from './server-process.ts';
 
 /** The time between SIGTERM and SIGKILL. etcd ends within 1 s unless its disk hangs. */
 const graceMs = 5_000;
@@ -21,54 +15,26 @@ const pollMs = 20;
 /** Go writes what each goroutine did below the reason of a crash. */
 const logTailBytes = 1_048_576;
 
-export interface ChildCommand {
-  readonly program: string;
-  readonly args: readonly string[];
-  readonly environment: NodeJS.ProcessEnv;
-  readonly logPath: string;
-  /** The server ends by itself when its stdin ends, with `stop` or with bench. */
-  readonly endsWithStdin: boolean;
-}
-
 export class ChildServer {
-  readonly #child: ChildProcess;
+  readonly #child: ServerProcess;
   readonly #logPath: string;
   /** Where its lines begin in the log. A restarted server continues the same file. */
   readonly #logStart: number;
-  readonly #end = new AbortController();
 
   /** Starts the process. Call `waitUntil` to wait until it is ready. */
-  static async start(command: ChildCommand): Promise<ChildServer> {
-    const byKernel = process.platform === 'linux' && !command.endsWithStdin;
-    const setpriv = byKernel ? await findProgram('setpriv') : null;
-    return new ChildServer(command, setpriv);
+  static async start(command: ChildCommand, host = thisHost): Promise<ChildServer> {
+    const logStart = statSync(command.logPath, { throwIfNoEntry: false })?.size ?? 0;
+    return new ChildServer(await host.spawn(command), command.logPath, logStart);
   }
 
-  private constructor(command: ChildCommand, setpriv: string | null) {
-    this.#logPath = command.logPath;
-    const log = openSync(command.logPath, 'a', 0o644);
-    this.#logStart = fstatSync(log).size;
-    // setpriv replaces itself by the program, so the pid stays the same. The kernel sends the signal when bench ends
-    // (prctl(2)).
-    const [program, args] =
-      setpriv === null
-        ? [command.program, command.args]
-        : [setpriv, ['--pdeathsig', 'KILL', '--', command.program, ...command.args]];
-    this.#child = spawn(program, args, {
-      stdio: [command.endsWithStdin ? 'pipe' : 'ignore', log, log],
-      env: command.environment,
-      detached: true,
-    });
-    closeSync(log);
-    this.#child.stdin?.once('error', () => {}); // both sides may close it at the same time
-    this.#child.once('error', (error) => this.#end.abort(messageOf(error)));
-    this.#child.once('exit', (code, signal) =>
-      this.#end.abort(code === null ? `signal ${String(signal)}` : `exit code ${code}`),
-    );
+  private constructor(child: ServerProcess, logPath: string, logStart: number) {
+    this.#child = child;
+    this.#logPath = logPath;
+    this.#logStart = logStart;
   }
 
   get pid(): number | null {
-    return this.#child.pid ?? null;
+    return this.#child.pid;
   }
 
   /** How it has ended (`exit code 1`, `signal SIGKILL`); null while it runs. */
@@ -78,7 +44,7 @@ export class ChildServer {
 
   /** Aborts when the process ends. The reason says how. */
   get end(): AbortSignal {
-    return this.#end.signal;
+    return this.#child.end;
   }
 
   /** Polls `ready` until it is true. Returns false if the process ends, after `timeoutMs`, or if `signal` aborts. */
@@ -93,7 +59,7 @@ export class ChildServer {
 
   /** Does nothing after the end of the process. */
   signal(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    this.#child.signal(signal);
   }
 
   /**
@@ -101,22 +67,25 @@ export class ChildServer {
    * At the end of stdin the server also removes its data, even if bench is killed meanwhile.
    */
   async stop(): Promise<void> {
-    if (this.end.aborted) return;
-    if (this.#child.stdin === null) this.#child.kill('SIGTERM');
-    else this.#child.stdin.end();
-    this.#child.kill('SIGCONT'); // a stopped process gets no other signal
+    this.#child.terminate();
+    this.#child.signal('SIGCONT'); // a stopped process gets no other signal
     await this.leave();
   }
 
   /** Waits for a server that was told to end, and then kills it. Its data stay. */
   async leave(): Promise<void> {
-    if (this.end.aborted || (await this.#endsWithin(graceMs))) return;
-    this.#child.kill('SIGKILL');
+    if (!(await this.#endsWithin(graceMs))) this.#child.signal('SIGKILL');
     await this.#endsWithin(killMs);
+    await this.syncLog();
+  }
+
+  async syncLog(): Promise<void> {
+    await this.#child.syncLog?.();
   }
 
   /** The last lines that it has logged, which say why it ended or did not start. */
-  logTail(): Promise<readonly string[]> {
+  async logTail(): Promise<readonly string[]> {
+    await this.syncLog();
     return logEnd(this.#logPath, this.#logStart, logTailBytes);
   }
 
@@ -124,11 +93,6 @@ export class ChildServer {
     await sleep(ms, this.end);
     return this.end.aborted;
   }
-}
-
-/** Removes ETCD_* variables. etcd also reads its flags from them, so the user's shell would change the measurement. */
-export function cleanEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^ETCD(CTL)?_/i.test(name)));
 }
 
 /** The full path of a program. Looks in PATH unless `name` has a slash. Null if there is no executable file. */

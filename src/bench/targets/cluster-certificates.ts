@@ -17,9 +17,12 @@ export interface ClusterTls {
   readonly caFile: string;
   /** All members share it. */
   readonly member: Pair & Certificate;
-  readonly client: Pair;
   /** For clients within bench. */
   readonly settings: TlsSettings;
+}
+
+export interface SavedTls extends ClusterTls {
+  readonly client: Pair;
 }
 
 /** Longer than anybody keeps a cluster to try things on. */
@@ -28,7 +31,7 @@ const validDays = 10 * 365;
 const clientName = 'root';
 
 /** Takes the certificates in `directory`, or makes them. That of the members is for this machine and `hosts`. */
-export async function clusterTls(directory: string, hosts: readonly string[] = []): Promise<ClusterTls> {
+export async function clusterTls(directory: string, hosts: readonly string[] = []): Promise<SavedTls> {
   const [ca, member, client] = ['ca', 'member', 'client'].map((name) => {
     return { certFile: join(directory, `${name}.crt`), keyFile: join(directory, `${name}.key`) };
   }) as [Pair, Pair, Pair];
@@ -39,6 +42,23 @@ export async function clusterTls(directory: string, hosts: readonly string[] = [
     member: { ...member, certPem: await text(member.certFile), keyPem: await text(member.keyFile) },
     client,
     settings: { caPem: caPem!, certPem: certPem!, keyPem: keyPem!, serverName: null, insecureSkipVerify: false },
+  };
+}
+
+/** Only the members' files are saved, with `save`. The key of the CA never leaves this process. */
+export async function throwawayTls(
+  hosts: readonly string[],
+  save: (path: string, pem: string) => Promise<unknown>,
+): Promise<ClusterTls> {
+  const { certificateAuthority } = await import('../../base/certificates.ts');
+  const authority = await certificateAuthority(validDays);
+  const [member, client] = await Promise.all([authority.issue('member', hosts), authority.issue(clientName, [])]);
+  const [caFile, certFile, keyFile] = ['tls/ca.crt', 'tls/member.crt', 'tls/member.key'];
+  await Promise.all([save(caFile, authority.certPem), save(certFile, member.certPem), save(keyFile, member.keyPem)]);
+  return {
+    caFile,
+    member: { ...member, certFile, keyFile },
+    settings: { caPem: authority.certPem, ...client, serverName: null, insecureSkipVerify: false },
   };
 }
 

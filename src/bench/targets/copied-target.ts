@@ -15,6 +15,7 @@ import { clusterTls } from './cluster-certificates.ts';
 import { bytesOf } from '../../collect/data-files.ts';
 import { type Copies, type Copy, makeCopy } from './copies.ts';
 import { refuseFullDisks } from './disk-guard.ts';
+import { locateLocally } from './local-placement.ts';
 import { hostOf, type OwnNetwork, portOf } from './own-network.ts';
 import { freePorts } from './ports.ts';
 import type { ServerKind } from './server-kind.ts';
@@ -84,8 +85,11 @@ export class CopiedTarget implements Target {
     const { plan, remove } = await this.#prepare(copies, context, isAlone);
     try {
       const starting = StartedCluster.start({ ...plan, kind: await open(), disposable: true }, context.signal);
-      const around = { tls: plan.tls, network: null, hasOneDisk: true, afterStop: remove };
-      return await runningCluster(await starting.catch(blameOldProgram), around);
+      return await runningCluster(
+        await starting.catch(blameOldProgram),
+        { tls: plan.tls, locate: locateLocally },
+        remove,
+      );
     } catch (thrown) {
       await remove();
       throw thrown;

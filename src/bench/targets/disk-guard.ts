@@ -35,19 +35,21 @@ export async function refuseFullDisks(directories: readonly string[], dataBytes:
 }
 
 /** The load ends when less is left than this, or than a tenth of what was there when it began. */
-const keptBytes = 128 * 1024 ** 2;
+const defaultKeptBytes = 128 * 1024 ** 2;
 const keptShare = 0.1;
 
 export class DiskGuard {
   readonly #rooms: readonly DiskRoom[];
+  readonly #keptBytes: number;
   readonly #full = new AbortController();
 
   /** Call it when the servers run. `directories` have their data. */
-  static async open(directories: readonly string[]): Promise<DiskGuard> {
-    return new DiskGuard(await roomsUnder(directories));
+  static async open(directories: readonly string[], keptBytes = defaultKeptBytes): Promise<DiskGuard> {
+    return new DiskGuard(await roomsUnder(directories), keptBytes);
   }
 
-  private constructor(rooms: readonly DiskRoom[]) {
+  private constructor(rooms: readonly DiskRoom[], keptBytes: number) {
+    this.#keptBytes = keptBytes;
     this.#rooms = rooms;
   }
 
@@ -60,7 +62,7 @@ export class DiskGuard {
   async look(): Promise<void> {
     for (const { directory, freeBytes: atStart } of this.#rooms) {
       const left = (await roomUnder(directory))?.freeBytes ?? Infinity;
-      if (left >= Math.min(keptBytes, keptShare * atStart)) continue;
+      if (left >= Math.min(this.#keptBytes, keptShare * atStart)) continue;
       this.#full.abort(`only ${formatBytes(left)} free`);
     }
   }

@@ -2,7 +2,7 @@
  * `--disk NAME=DIR`: folders on different disks, for the data and the WAL of variants. All problems are reported before
  * anything starts.
  */
-import { readFile, readlink, rmdir, mkdtemp, stat } from 'node:fs/promises';
+import { readFile, readlink, realpath, rmdir, mkdtemp, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Failure, systemReason } from '../../base/failure.ts';
 import { mountOf } from '../../metrics/proc-texts.ts';
@@ -33,19 +33,29 @@ export async function readDisks(texts: readonly string[]): Promise<readonly Disk
   }));
 }
 
+export function parseDiskFlag(text: string): Pick<Disk, 'name' | 'directory'> {
+  const [, name, directory] = /^([A-Za-z][\w-]{0,30})=(.+)$/s.exec(text) ?? [];
+  if (name !== undefined && directory !== undefined) return { name, directory };
+  throw failure(text, 'expected NAME=DIR', 'for example, use --disk a=/var/lib/etcd');
+}
+
+/** `wholeDevice` is the same for all partitions of a disk. */
+export async function describeDisk(
+  directory: string,
+): Promise<Omit<Disk, 'name' | 'directory'> & { readonly wholeDevice: string }> {
+  const mount = mountOf(await realpath(directory), await readFile('/proc/self/mountinfo', 'utf8').catch(() => ''));
+  const { source: device = 'unknown device', fileSystem = 'unknown', options = '', deviceId } = mount ?? {};
+  const wholeDevice = await wholeDeviceOf(deviceId ?? `dev ${(await stat(directory)).dev}`);
+  return { device, fileSystem, options, wholeDevice };
+}
+
 async function readDisk(text: string): Promise<Disk & { readonly wholeDevice: string }> {
-  const [, name, typed] = /^([A-Za-z][\w-]{0,30})=(.+)$/s.exec(text) ?? [];
-  if (name === undefined || typed === undefined)
-    throw failure(text, 'expected NAME=DIR', 'for example, use --disk a=/var/lib/etcd');
+  const { name, directory: typed } = parseDiskFlag(text);
   const directory = resolve(typed);
   try {
-    const found = await stat(directory);
-    if (!found.isDirectory()) throw failure(text, 'not a directory');
+    if (!(await stat(directory)).isDirectory()) throw failure(text, 'not a directory');
     await proveWritable(directory);
-    const mount = mountOf(directory, await readFile('/proc/self/mountinfo', 'utf8').catch(() => ''));
-    const { source: device = 'unknown device', fileSystem = 'unknown', options = '', deviceId } = mount ?? {};
-    const wholeDevice = await wholeDeviceOf(deviceId ?? `dev ${found.dev}`);
-    return { name, directory, device, fileSystem, options, wholeDevice };
+    return { name, directory, ...(await describeDisk(directory)) };
   } catch (thrown) {
     throw thrown instanceof Failure ? thrown : failure(text, systemReason(thrown));
   }

@@ -9,8 +9,9 @@ import { promisify } from 'node:util';
 import { Failure, messageOf, systemReason } from '../../base/failure.ts';
 import { isAtLeast, isBetween, minorVersionOf } from '../../base/version.ts';
 import { readSnapshot } from '../../bolt/snapshot.ts';
-import { cleanEnvironment, findProgram } from './child-server.ts';
+import { findProgram } from './child-server.ts';
 import type { ServerKind } from './server-kind.ts';
+import { cleanEnvironment } from './server-process.ts';
 
 /** Throws a Failure BACKUP if the file cannot be restored. */
 export async function checkBackup(path: string): Promise<void> {

@@ -19,19 +19,28 @@ export interface ServerKind {
   readonly takesBackups: boolean;
 }
 
+/** The server of a `--target`. */
+export interface ServerChoice {
+  readonly kind: 'etcd' | 'embedded';
+  /** Of an etcd binary on this host; null to look in PATH. */
+  readonly path: string | null;
+  /** For messages: `--target etcd:3`. */
+  readonly flag: string;
+}
+
+export async function findLocalServer({ kind, path, flag }: ServerChoice): Promise<ServerKind> {
+  return kind === 'embedded' ? embeddedKind() : etcdKind(path, flag);
+}
+
+export function etcdAt(program: string): ServerKind {
+  const shownProgram = [basename(program)];
+  return { title: 'etcd', program, firstArguments: [], shownProgram, endsWithStdin: false, takesBackups: false };
+}
+
 /** `path` is the program; null to look in PATH. `flag` is for messages. Throws a Failure ETCD_MISSING. */
 export async function etcdKind(path: string | null, flag: string): Promise<ServerKind> {
   const program = await findProgram(path ?? 'etcd');
-  if (program !== null) {
-    return {
-      title: 'etcd',
-      program,
-      firstArguments: [],
-      shownProgram: [basename(program)],
-      endsWithStdin: false,
-      takesBackups: false,
-    };
-  }
+  if (program !== null) return etcdAt(program);
   const [why, remedy] =
     path === null
       ? [

@@ -1,23 +1,21 @@
 /**
- * Starts a cluster of one or more members on 127.0.0.1, with a process for each member, and waits until all are
- * healthy.
+ * Starts a cluster of one or more members, with a process for each, and waits until all are healthy.
  *
  * Promises: it stops only its own processes, which get no ETCD_* variables. The data of a disposable cluster are
  * removed at its end, also if bench is killed and the server ends with its stdin. Logs stay.
  */
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { sleep } from '../../base/clock.ts';
 import { ExitCode, Failure } from '../../base/failure.ts';
 import { interrupted } from '../../client/control.ts';
 import type { UpgradeFault } from '../result/upgrade-result.ts';
-import { ChildServer, cleanEnvironment } from './child-server.ts';
+import { ChildServer } from './child-server.ts';
 import type { ClusterTls } from './cluster-certificates.ts';
+import { type MemberHost, thisHost } from './member-host.ts';
 import { restoreForEtcd } from './restore-backup.ts';
 import { faultIn, type ServerEnd } from './server-faults.ts';
 import type { ServerKind } from './server-kind.ts';
-import { servesReads } from './serves-reads.ts';
 import type { MemberControls, MemberStart } from './target.ts';
 
 /** More do not fit the ports of `bench cluster`. etcd's documentation advises against more than seven. */
@@ -44,6 +42,8 @@ const politeStopMs = 30_000;
 
 export interface MemberPlace {
   readonly name: string;
+  /** Default: this host. */
+  readonly host?: MemberHost | undefined;
   /**
    * The server creates it, and bench does not, so that nothing is left if bench is killed before the start. Its parent
    * exists.
@@ -152,8 +152,8 @@ export class StartedCluster implements MemberControls {
 
   /** In the order of the places. */
   get members(): readonly StartedMember[] {
-    return this.#plan.places.map(({ name, clientPort }, i) => {
-      return { name, url: this.#clientUrl(clientPort), pid: this.#children[i]!.pid };
+    return this.#plan.places.map((place, i) => {
+      return { name: place.name, url: this.#clientUrl(place), pid: this.#children[i]!.pid };
     });
   }
 
@@ -185,6 +185,12 @@ export class StartedCluster implements MemberControls {
   /** Why each member has ended; null if it runs, if a drill has ended it, or if nothing says why. */
   ends(): Promise<readonly (ServerEnd | null)[]> {
     return Promise.all(this.#children.map((child) => this.#whyEnded(child)));
+  }
+
+  /** The paths of the members' logs, with everything that they have logged so far. */
+  async logs(): Promise<readonly string[]> {
+    await Promise.all(this.#children.map((child) => child.syncLog()));
+    return this.places.map(({ logPath }) => logPath);
   }
 
   async #whyEnded(child: ChildServer): Promise<ServerEnd | null> {
@@ -248,16 +254,14 @@ export class StartedCluster implements MemberControls {
   async #startChild(place: MemberPlace, flags: readonly string[] = []): Promise<ChildServer> {
     const { disposable } = this.#plan;
     const kind = this.#kinds.get(place) ?? this.#plan.kind;
-    const child = await ChildServer.start({
+    const command = {
       program: kind.program,
       args: [...kind.firstArguments, ...this.#argumentsOf(place), ...flags],
-      environment: {
-        ...cleanEnvironment(process.env),
-        ...(kind.endsWithStdin ? { BENCH_EXIT_WITH_STDIN: disposable ? place.dataDirectory : '1' } : {}),
-      },
+      environment: kind.endsWithStdin ? { BENCH_EXIT_WITH_STDIN: disposable ? place.dataDirectory : '1' } : {},
       logPath: place.logPath,
       endsWithStdin: kind.endsWithStdin,
-    });
+    };
+    const child = await ChildServer.start(command, place.host);
     child.end.addEventListener('abort', () => void this.#onEnd(place, child), { once: true });
     return child;
   }
@@ -277,16 +281,17 @@ export class StartedCluster implements MemberControls {
     return [...memberArguments(place, places, tls !== undefined), ...secured, ...flags];
   }
 
-  #clientUrl(port: number): string {
-    return urlOf(port, this.#plan.tls !== undefined);
+  #clientUrl({ clientPort, host }: MemberPlace): string {
+    return urlOf(clientPort, this.#plan.tls !== undefined, host);
   }
 
   /** Throws a Failure if the member does not become healthy. */
   async #untilHealthy(index: number, signal: AbortSignal): Promise<void> {
     const { kind, places, isReady, readyTimeoutMs: timeoutMs = readyTimeoutMs } = this.#plan;
-    const { name, clientPort, logPath } = places[index]!;
+    const { name, logPath, host = thisHost } = places[index]!;
     const child = this.#children[index]!;
-    const probe = (): Promise<boolean> => servesReads(this.#clientUrl(clientPort), this.#plan.tls?.settings ?? null);
+    const probe = (): Promise<boolean> =>
+      host.servesReads(this.#clientUrl(places[index]!), this.#plan.tls?.settings ?? null);
     if (await child.waitUntil(isReady ?? probe, timeoutMs, signal)) return;
     const tail = await child.logTail();
     const who = places.length === 1 ? kind.title : `${kind.title} ${name}`;
@@ -304,8 +309,9 @@ export class StartedCluster implements MemberControls {
 
 /** Never rejects. */
 async function removeData(places: readonly MemberPlace[]): Promise<void> {
-  const directories = places.flatMap(({ dataDirectory, walDirectory }) => [dataDirectory, walDirectory ?? []].flat());
-  const removed = directories.map((directory) => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
+  const removed = places.flatMap(({ dataDirectory, walDirectory = [], host = thisHost }) =>
+    [dataDirectory, walDirectory].flat().map((directory) => host.remove(directory)),
+  );
   await Promise.allSettled(removed);
 }
 
@@ -313,6 +319,7 @@ async function removeData(places: readonly MemberPlace[]): Promise<void> {
 export function memberArguments(
   {
     name,
+    host,
     dataDirectory,
     walDirectory,
     clientPort,
@@ -320,12 +327,14 @@ export function memberArguments(
     peerListenPort = peerPort,
     peerUrls,
   }: Omit<MemberPlace, 'logPath'>,
-  all: readonly Pick<MemberPlace, 'name' | 'peerPort' | 'peerUrls'>[],
+  all: readonly Pick<MemberPlace, 'name' | 'host' | 'peerPort' | 'peerUrls'>[],
   isSecure = false,
 ): string[] {
-  const url = (port: number): string => urlOf(port, isSecure);
+  const url = (port: number): string => urlOf(port, isSecure, host);
   const founders = all.flatMap((member) =>
-    (member.peerUrls?.advertised ?? [url(member.peerPort)]).map((each) => `${member.name}=${each}`),
+    (member.peerUrls?.advertised ?? [urlOf(member.peerPort, isSecure, member.host)]).map(
+      (each) => `${member.name}=${each}`,
+    ),
   );
   return [
     `--name=${name}`,
@@ -355,8 +364,8 @@ export function memberNames(count: number): readonly string[] {
   return count === 1 ? ['default'] : Array.from({ length: count }, (_, i) => `infra${i + 1}`);
 }
 
-function urlOf(port: number, isSecure: boolean): string {
-  return `${isSecure ? 'https' : 'http'}://127.0.0.1:${port}`;
+function urlOf(port: number, isSecure: boolean, host = thisHost): string {
+  return `${isSecure ? 'https' : 'http'}://${host.address}:${port}`;
 }
 
 /** `ended` is null if the server still runs. `tail` is the end of its log. */

@@ -6,11 +6,11 @@
 import type { TlsSettings } from '../../client/channel.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { MetricsFinder } from '../../collect/metrics-finder.ts';
-import type { Storage, TargetInfo } from '../result/result.ts';
+import type { Leadership, ServerFault, Storage, TargetInfo } from '../result/result.ts';
 import type { UpgradeFault, UpgradeResult, UpgradeStage } from '../result/upgrade-result.ts';
 import type { NetworkPlan, Variant } from '../workload/workload.ts';
+import type { RemoteMembers } from './member-host.ts';
 import type { PeerNetwork } from './peer-network.ts';
-import type { ServerEnd } from './server-faults.ts';
 import type { ServerKind } from './server-kind.ts';
 
 export interface Target {
@@ -90,14 +90,15 @@ export interface RunningTarget {
   readonly serverCommand: readonly string[] | null;
   readonly storage: Storage | null;
   readonly sharesHost: boolean;
-  /** The pids of the members that bench has started, in the order of the endpoints. */
+  /** The pids of the members that bench has started on this host, in the order of the endpoints. */
   readonly pids: readonly number[];
-  /** The log files of the same members. */
-  readonly logs: readonly string[];
   /** The folders with their data. */
   readonly directories: readonly string[];
-  /** Why each of them has ended; null if it runs, if a drill has ended it, or if nothing says why. */
-  ends(): Promise<readonly (ServerEnd | null)[]>;
+  /** Only for members that bench has started on other hosts. */
+  readonly remote?: RemoteMembers | undefined;
+  /** From the server logs, with times since `zeroUnixMs`. Null without logs. */
+  leadership(zeroUnixMs: number): Promise<Leadership | null>;
+  faults(): Promise<readonly ServerFault[]>;
   /** Aborts when the last member that bench has started ends. The reason says how (`signal SIGKILL`). */
   readonly end: AbortSignal;
   /** Null for a cluster that bench has not started. */

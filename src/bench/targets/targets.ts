@@ -7,7 +7,8 @@ import { networkInterfaces } from 'node:os';
 import { Failure } from '../../base/failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { MetricsFinder } from '../../collect/metrics-finder.ts';
-import { embeddedKind, etcdKind } from './server-kind.ts';
+import { localPlacement } from './local-placement.ts';
+import type { Placement } from './placement.ts';
 import { membersMax } from './started-cluster.ts';
 import { StartedTarget, type StartedTargetSpec } from './started-target.ts';
 import type { RunningTarget, Target } from './target.ts';
@@ -29,6 +30,8 @@ export interface TargetChoice {
   readonly isDrill: boolean;
   /** Returns a number in [0, 1). */
   readonly random: () => number;
+  /** Default: this host. */
+  readonly placement?: Placement | undefined;
 }
 
 /** Throws a Failure TARGET. The same target may be given twice, to measure the noise. */
@@ -67,26 +70,31 @@ export function chooseTargets(choice: TargetChoice): Target[] {
     ...choice.clusters.map(
       (endpoints, index) => new EndpointsTarget(endpoints, uniqueName(running, index), choice.metrics),
     ),
-    ...typed.map((text, index) => targetOf(text, { name: uniqueName(typed, index), variant: null }, choice.random)),
+    ...typed.map((text, index) => targetOf(text, { name: uniqueName(typed, index), variant: null }, choice)),
   ];
 }
 
 /** Variants allow only one `--target`, because a run makes one comparison. */
-function variantTargets({ targets, variants, random }: TargetChoice): Target[] {
+function variantTargets(choice: TargetChoice): Target[] {
+  const { targets, variants } = choice;
   const [text = 'embedded:3', second] = targets;
   if (second !== undefined) {
     const remedy = `run it once with --target ${text} and once with --target ${second}`;
     throw new Failure('TARGET', 'a workload with variants accepts only one --target', { remedy });
   }
-  return variants.map((variant) => targetOf(text, { name: variant.name, variant }, random));
+  return variants.map((variant) => targetOf(text, { name: variant.name, variant }, choice));
 }
 
-function targetOf(text: string, named: Pick<Target, 'name' | 'variant'>, random: () => number): Target {
-  return new StartedTarget({ ...named, ...serverOf(text), random });
+function targetOf(text: string, named: Pick<Target, 'name' | 'variant'>, choice: TargetChoice): Target {
+  return new StartedTarget({
+    ...named,
+    ...serverOf(text),
+    placement: choice.placement ?? localPlacement(choice.random),
+  });
 }
 
 /** `etcd`, `etcd@PATH`, `etcd:3`, `etcd:3@PATH`, `embedded`, `embedded:3`. Throws a Failure TARGET. */
-export function serverOf(text: string): Pick<StartedTargetSpec, 'kind' | 'members' | 'open'> {
+export function serverOf(text: string): Pick<StartedTargetSpec, 'server' | 'members'> {
   const [, kind, count = '1', path = null] = /^(embedded|etcd)(?::(\d+))?(?:@(.+))?$/s.exec(text) ?? [];
   const members = Number(count);
   if (kind === undefined || (kind === 'embedded' && path !== null)) {
@@ -98,9 +106,7 @@ export function serverOf(text: string): Pick<StartedTargetSpec, 'kind' | 'member
   if (members % 2 === 0 || members > membersMax) {
     throw new Failure('TARGET', `--target "${text}": a cluster must have 3, 5, 7 or ${membersMax} members`);
   }
-  return kind === 'embedded'
-    ? { kind, members, open: async () => embeddedKind() }
-    : { kind: 'etcd', members, open: () => etcdKind(path, `--target ${text}`) };
+  return { members, server: { kind: kind === 'embedded' ? kind : 'etcd', path, flag: `--target ${text}` } };
 }
 
 /** `etcd`, and `etcd#2` for the second one. */
@@ -138,9 +144,9 @@ export class EndpointsTarget implements Target {
       storage: null,
       sharesHost: this.#endpoints.some(isOnThisHost),
       pids: [],
-      logs: [],
       directories: [],
-      ends: () => Promise.resolve([]),
+      leadership: async () => null,
+      faults: async () => [],
       end: new AbortController().signal,
       members: null,
       network: null,

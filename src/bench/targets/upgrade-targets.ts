@@ -7,8 +7,8 @@ import { isAtLeast } from '../../base/version.ts';
 import { CopiedTarget } from './copied-target.ts';
 import type { Copies } from './copies.ts';
 import type { OwnNetwork } from './own-network.ts';
-import { embeddedKind, etcdKind, type ServerKind } from './server-kind.ts';
-import { cleanEnvironment } from './child-server.ts';
+import { embeddedKind, etcdKind, findLocalServer, type ServerKind } from './server-kind.ts';
+import { cleanEnvironment } from './server-process.ts';
 import type { Release, RunningTarget, StartContext, Target, Upgrade } from './target.ts';
 import { chooseTargets, serverOf } from './targets.ts';
 
@@ -28,12 +28,13 @@ export function upgradeTargets(typed: readonly string[], choice: UpgradeChoice, 
   if (copies === null) {
     const targets = texts.map((text) => text.replace(/^(etcd|embedded)(?=@|$)/, '$1:3'));
     return chooseTargets({ targets, clusters: [], variants: [], isDrill: true, random }).map(
-      (target, i) => new UpgradeTarget(target, serverOf(targets[i]!).open, choice),
+      (target, i) => new UpgradeTarget(target, () => findLocalServer(serverOf(targets[i]!).server), choice),
     );
   }
   assert(network !== null, 'copies run in a network of their own');
   const name = texts[0]!;
-  const { kind, members, open } = serverOf(name);
+  const { server, members } = serverOf(name);
+  const [kind, open] = [server.kind, () => findLocalServer(server)];
   if (texts.length > 1 || kind !== 'etcd' || (members !== 1 && members !== copies.copies.length))
     throw new Failure('TARGET', '--data needs exactly one --target: the etcd version that wrote the data', {
       remedy: 'use --target etcd@/path/to/etcd',

@@ -216,13 +216,40 @@ export function roundTripFault({ name, flags, workload }: Variant): string | nul
 export type PlacedPlan = Omit<VariantPlan, Places> & Pick<Variant, Places>;
 type Places = 'data' | 'wal' | 'memberDisks';
 
+export function usesDisks(entries: readonly VariantFile[]): boolean {
+  return entries.some(({ data, wal, memberDisks }) => (data ?? wal ?? memberDisks) !== undefined);
+}
+
+/** For a workload that does not mention disks: several disks become its variants, and a single one is simply used. */
+export function onEachDisk(
+  plans: readonly VariantPlan[],
+  disks: readonly Disk[],
+  isSearch: boolean,
+): readonly PlacedPlan[] {
+  if (disks.length < 2) return placeOnDisks(plans, [], []);
+  if (plans.length > 0 || isSearch)
+    throw new Failure('DISK', 'this workload cannot also compare disks or StorageClasses', {
+      remedy: 'run it once for each',
+    });
+  return disks.map((data) => ({
+    name: data.name,
+    data,
+    entry: 0,
+    members: null,
+    flags: {},
+    set: {},
+    wal: null,
+    neighbour: null,
+  }));
+}
+
 /** Throws a Failure DISK if one is missing, or if no variant uses a given one. */
 export function placeOnDisks(
   plans: readonly VariantPlan[],
   disks: readonly Disk[],
   entries: readonly VariantFile[],
 ): readonly PlacedPlan[] {
-  const placing = entries.some(({ data, wal, memberDisks }) => (data ?? wal ?? memberDisks) !== undefined);
+  const placing = usesDisks(entries);
   if (placing && disks.length === 0) {
     throw new Failure('DISK', 'this workload compares disks: name them with --disk NAME=DIR', {
       remedy: 'for example: --disk a=/var/lib/etcd --disk b=/mnt/nvme',

@@ -22,7 +22,15 @@ import {
 } from './workload-overrides.ts';
 import { computed, meantParameter, parameterProblems } from './parameters.ts';
 import { brokenRules, type Problem } from './workload-rules.ts';
-import { type PlacedPlan, placeOnDisks, planVariants, roundTripFault, variantProblems } from './variants.ts';
+import {
+  type PlacedPlan,
+  onEachDisk,
+  placeOnDisks,
+  usesDisks,
+  planVariants,
+  roundTripFault,
+  variantProblems,
+} from './variants.ts';
 import { workloadSchema } from './workload-schema.ts';
 import { toWorkload } from './workload-values.ts';
 import type { Disk, Experiment, Variant, Workload } from './workload.ts';
@@ -70,13 +78,15 @@ export function parseExperiment(
   path: string,
   overrides: OverrideTexts = noOverrides,
   disks: readonly Disk[] = [],
+  /** Whether a workload that does not mention disks accepts them too. */
+  { anyWorkload = false } = {},
 ): Experiment {
   const { source, data, file, workload } = parse(text, path, overrides);
-  const plans = planVariants(
-    file.variants,
-    disks.map(({ name }) => name),
-  );
-  const placed = placeOnDisks(plans, disks, file.variants);
+  const names = disks.map(({ name }) => name);
+  const placed =
+    anyWorkload && !usesDisks(file.variants)
+      ? onEachDisk(planVariants(file.variants, []), disks, file.goal !== undefined)
+      : placeOnDisks(planVariants(file.variants, names), disks, file.variants);
   const all = placed.map((plan) => variantOf(plan, data, { source, name: workload.name }));
   const variants = all.filter((variant) => roundTripFault(variant) === null);
   const leftOut = all.flatMap((variant) => roundTripFault(variant) ?? []);

@@ -2,6 +2,7 @@
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { known, medianKnown } from '../../bench/measure/statistics.ts';
+import { quorumRoundTripMs } from '../../bench/result/placement.ts';
 import { text } from '../../troubles/text/run-causes.gen.ts';
 import { cpuRemedy, describeCpuUsage } from '../run/generator-checks.ts';
 import { diskWriters } from '../run/other-programs.ts';
@@ -119,7 +120,11 @@ function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling)
   if (!target.sharesHost || utilization < saturated || ownCores < limiting * environment.cpuCount) return [];
   const usage = describeCpuUsage(context, summary.generator.hostCpuFraction ?? busyShare);
   const when = whenWords([span], context.rounds);
-  const words = text.hostCpu.cause({ when, usage, diskShare: target.storage && host('diskBusyFraction') });
+  const words = text.hostCpu.cause({
+    when,
+    usage,
+    diskShare: target.placement ? null : target.storage && host('diskBusyFraction'),
+  });
   const cpuMs = (summary.server.cpuUsPerOp ?? 0) / 1e3;
   const cores = Math.ceil((cpuMs * (summary.offeredPerSec ?? 0)) / 100) / 10;
   const general = cores > environment.cpuCount ? text.hostCpu.moreCores : cpuRemedy(context);
@@ -128,11 +133,14 @@ function hostCpu(context: CauseContext, { phase, span, members, host }: Ceiling)
 }
 
 /** The CPUs of a remote member, or those to which a local one is pinned. */
-function serverCpu({ environment }: CauseContext, { name, process, samples, perSec }: MemberUsage): Bottleneck | null {
+function serverCpu(
+  { environment, target }: CauseContext,
+  { name, process, samples, perSec }: MemberUsage,
+): Bottleneck | null {
   const cores = perSec('cpuSecondsTotal');
-  const isPinned = process !== undefined && process.cpus < environment.cpuCount;
-  const cpus = isPinned ? process.cpus : (samples.at(-1)?.cpusMax ?? Infinity);
-  const utilization = isPinned ? process.cpusBusyShare : cores / cpus;
+  const hasOwnCpus = process !== undefined && (!target.sharesHost || process.cpus < environment.cpuCount);
+  const cpus = hasOwnCpus ? process.cpus : (samples.at(-1)?.cpusMax ?? Infinity);
+  const utilization = hasOwnCpus ? process.cpusBusyShare : cores / cpus;
   if (utilization < saturated) return null;
   const words = text.serverCpu.cause({ member: name, cores, cpus });
   return { id: 'server-cpu', utilization, words, remedy: text.serverCpu.remedy };
@@ -156,9 +164,10 @@ const fsyncMsMin = 5;
  * A disk whose limit is not visible, such as a cloud volume. Group commit keeps any WAL busy, so its fsyncs must also account
  * for the response time. A backend commit blocks the apply loop.
  */
-function disk(context: CauseContext, { meanMs, host }: Ceiling, member: MemberUsage): Bottleneck | null {
+function disk(context: CauseContext, { meanMs }: Ceiling, member: MemberUsage): Bottleneck | null {
+  const { host } = member;
   if (volatileStorage(context.target) !== null || diskWriters(context) !== null) return null;
-  const isCpuFull = context.target.sharesHost && (host('cpuFraction') ?? 0) >= saturated;
+  const isCpuFull = (context.target.sharesHost || context.target.placement) && (host('cpuFraction') ?? 0) >= saturated;
   if (isCpuFull && fsyncMs(member) <= fullHostWaitMs) return null;
   const isWalSlow = fsyncMs(member) >= Math.max(fsyncMsMin, meanMs / syncsPerWrite);
   const walShare = isWalSlow ? member.perSec('walFsyncSecondsTotal') : 0;
@@ -190,7 +199,9 @@ function peerLatency(
 ): readonly Bottleneck[] {
   const measured = known(members.flatMap(({ samples }) => samples.map((each) => each.peerRoundTripMs)));
   const isSimulated = workload.network !== undefined;
-  const roundTripMs = workload.network?.rttMs ?? (target.sharesHost ? 0 : Math.min(...measured));
+  const leader = members.findIndex(({ samples }) => samples.at(-1)?.isLeader);
+  const surveyedMs = target.placement && quorumRoundTripMs(target.placement, leader);
+  const roundTripMs = workload.network?.rttMs ?? surveyedMs ?? (target.sharesHost ? 0 : Math.min(...measured));
   const trips = sum(phase.operations, ({ op, completed }) => completed * roundTrips[op === 'range' ? 'read' : 'write']);
   const utilization = (roundTripMs * trips) / phase.completed / meanMs;
   if (members.length < 2 || !(utilization >= networkShareMin) || roundTripMs > meanMs) return [];

@@ -5,7 +5,7 @@
 import { sum } from '../../base/sum.ts';
 import { median, medianKnown } from '../../bench/measure/statistics.ts';
 import type { ProcessUsage } from '../../bench/result/process-usage.ts';
-import type { HostSample, RoundResult, ServerSample } from '../../bench/result/result.ts';
+import type { HostSample, HostSeries, RoundResult, ServerSample } from '../../bench/result/result.ts';
 import { type Counter, counterSteps } from '../../bench/result/server-summary.ts';
 import { overlaps, type Phase, phasesOf, secondMs, sharedMs, slotOf, type Span, withSpans } from '../run/span.ts';
 import { type CauseContext, isLate, memberName } from './suspect.ts';
@@ -29,6 +29,8 @@ export interface MemberUsage {
   readonly isOnRequestPath: boolean;
   readonly process: ProcessUsage | undefined;
   readonly samples: readonly ServerSample[];
+  /** As `Ceiling.host`, but of its own host if that was sampled. */
+  readonly host: Ceiling['host'];
   /** The median increase per second, which one stall does not move; 0 if unknown. */
   readonly perSec: (counter: Counter) => number;
 }
@@ -73,8 +75,11 @@ function isCatchingUp(phase: Phase, seconds: readonly Span[]): boolean {
 function ceilingOf(context: CauseContext, round: RoundResult, phase: Phase, span: Span): Ceiling {
   const isWithin = (time: Omit<Span, 'round'>): boolean =>
     sharedMs({ ...time, round: span.round }, span) > (time.toMs - time.fromMs) / 2;
-  const hostSamples = withSpans(span.round, round.host.samples).filter(([, time]) => isWithin(time));
-  const members = round.server.series.map(({ endpoint, samples, process }): MemberUsage => {
+  const typical = (series: HostSeries): Ceiling['host'] => {
+    const within = withSpans(span.round, series.samples).filter(([, time]) => isWithin(time));
+    return (field) => medianKnown(within.map(([sample]) => sample[field] ?? null));
+  };
+  const members = round.server.series.map(({ endpoint, samples, process, host = round.host }): MemberUsage => {
     const sent = sum(phase.members.find((each) => each.endpoint === endpoint)?.sent ?? [], Number);
     const rates = (counter: Counter): number[] =>
       counterSteps(samples, counter)
@@ -86,9 +91,9 @@ function ceilingOf(context: CauseContext, round: RoundResult, phase: Phase, span
       isOnRequestPath: sent > 0 || samples.some(({ isLeader }) => isLeader !== false),
       process: process?.findLast(({ fromMs }) => fromMs < (span.fromMs + span.toMs) / 2),
       samples,
+      host: typical(host),
       perSec: (counter) => median(rates(counter)) ?? 0,
     };
   });
-  const host: Ceiling['host'] = (field) => medianKnown(hostSamples.map(([sample]) => sample[field] ?? null));
-  return { phase, span, meanMs: phase.service.summary.mean ?? 0, members, host };
+  return { phase, span, meanMs: phase.service.summary.mean ?? 0, members, host: typical(round.host) };
 }

@@ -58,7 +58,7 @@ function recommendBySpeed(result: Measured, figures: readonly VariantFigures[]):
   }
   const { unsettled, ...recommendation } =
     recommendForSlowMember(result, figures) ??
-    (onlyMembersDiffer(figures) ? recommendSize(figures) : recommendDisk(figures)) ??
+    (onlyMembersDiffer(figures) ? recommendSize(result, figures) : recommendDisk(figures)) ??
     recommendFastest(figures);
   if (unsettled.length === 0) return recommendation;
   if (figures.some(isTooShort)) return { ...recommendation, remedy: text.tooShort };
@@ -102,7 +102,7 @@ function recommendFastest(figures: readonly VariantFigures[]): Draft {
 }
 
 /** Recommends the smallest cluster that tolerates a member failure, or else the largest one, and reports the cost of more members. */
-function recommendSize(figures: readonly VariantFigures[]): Draft | null {
+function recommendSize({ targets }: Measured, figures: readonly VariantFigures[]): Draft | null {
   if (figures.some(({ variant }) => variant.members === null)) return null;
   const bySize = figures.toSorted((a, b) => a.variant.members! - b.variant.members!);
   const chosen = bySize.find((each) => faultTolerance(each) > 0) ?? bySize.at(-1)!;
@@ -118,7 +118,7 @@ function recommendSize(figures: readonly VariantFigures[]): Draft | null {
   return {
     advice: text.size.advice(sizeOf(chosen)),
     details: costs.map(({ words }) => words),
-    notes: [text.size.sharedHost],
+    notes: targets.some(({ placement }) => placement) ? [] : [text.size.sharedHost],
     unsettled: costs.filter(isUnclear),
     ...tableOf(figures, base, chosen, { ...tolerance, baseName: sizeOf(base).size }),
   };

@@ -1,13 +1,15 @@
 /** The answer of a search in a few sentences: yes or no, how sure, what limits it, and what would help. */
 import { formatDurationMs } from '../../base/duration.ts';
 import { apartFrom, formatPerSecond, formatShare } from '../../base/figures.ts';
+import { quorumRoundTripMs } from '../../bench/result/placement.ts';
 import type { BusyParts, Probe, RateSearch, TargetInfo } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
 import type { Recommendation, Sizing, TargetVerdict } from '../verdict.ts';
 import { type Carried, carriedOf, valueOf } from '../../bench/result/carried.ts';
 import { text } from '../../troubles/text/search.gen.ts';
 
-export interface SearchedTarget extends Pick<TargetInfo, 'kind'>, Pick<TargetVerdict, 'verdict' | 'tested'> {
+export interface SearchedTarget
+  extends Pick<TargetInfo, 'kind' | 'placement'>, Pick<TargetVerdict, 'verdict' | 'tested'> {
   /** No real or simulated network lies between the members, so a long round trip only shows that they were busy. */
   readonly isOnLoopback?: boolean;
 }
@@ -153,14 +155,16 @@ const tailShare = 0.01;
 function bottleneckOf(
   busy: BusyParts,
   goalMs: number,
-  { kind, isOnLoopback = false }: SearchedTarget,
+  { kind, placement, isOnLoopback = false }: SearchedTarget,
 ): [bottleneck: string, help: string] {
   const { cpuFraction: cpuShare, walFsyncP99Ms: fsyncMs, backendCommitP99Ms: commitMs } = busy;
   const { diskBusyFraction, memberCpuCores, compactionFraction } = busy;
-  const roundTripMs = isOnLoopback ? null : busy.peerRoundTripMs;
+  const roundTripMs = placement ? quorumRoundTripMs(placement) : isOnLoopback ? null : busy.peerRoundTripMs;
   const { bottleneck, help, usage } = text;
+  if (busy.memberCpuFraction && busy.memberCpuFraction >= fullFraction)
+    return [bottleneck.cpu({ cpuShare: busy.memberCpuFraction }), help.memberCpu];
   if (cpuShare !== null && cpuShare >= fullFraction)
-    return [bottleneck.cpu({ cpuShare }), kind === 'endpoints' ? help.generatorCpu : help.cpu];
+    return [bottleneck.cpu({ cpuShare }), kind === 'endpoints' || placement ? help.generatorCpu : help.cpu];
   const fsync = fsyncMs === null ? [] : [usage.fsync({ fsyncMs })];
   if (Math.max(fsyncMs ?? 0, commitMs ?? 0) >= shareOfGoal * goalMs || (diskBusyFraction ?? 0) >= fullFraction) {
     const commit = commitMs === null ? [] : [usage.commit({ commitMs })];

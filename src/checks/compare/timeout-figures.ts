@@ -24,8 +24,9 @@ export interface TimeoutFigures {
   readonly confirmed: boolean;
   /** For how long writes stopped after each loss of the leader. */
   readonly failoversMs: readonly number[];
-  /** The simulated round trip between members; 0 without one. A measured one would only show how busy this host was. */
+  /** The simulated or surveyed round trip between members, or 0. One under load would only show how busy they were. */
   readonly roundTripMs: number;
+  readonly isRemote?: boolean;
 }
 
 /** A variant that does not set the election timeout runs with the default. */
@@ -41,7 +42,11 @@ export function timeoutFigures(result: Measured, figures: readonly VariantFigure
     const readable = rounds.every(({ leadership, drill }) => (leadership ?? null) !== null && drill !== null);
     const confirming = result.targets.find(({ confirms }) => confirms === variant.name)?.name;
     const longer = result.rounds.filter(({ target }) => target === confirming);
-    return readable ? [figuresOf(variant, rounds, longer)] : [];
+    const links = result.targets
+      .find(({ name }) => name === variant.name)
+      ?.placement?.links.filter(({ from }) => from !== null);
+    const remote = links && { isRemote: true, roundTripMs: Math.max(0, ...links.map((link) => link.roundTripMs)) };
+    return readable ? [{ ...figuresOf(variant, rounds, longer), ...remote }] : [];
   });
   return all.length < figures.length || all.length === 0 ? null : all;
 }

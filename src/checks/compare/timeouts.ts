@@ -129,7 +129,7 @@ function detailsOf(sweep: Sweep): readonly string[] {
     ...(candidate === null
       ? []
       : [text.needsConfirmation({ timeoutMs: candidate.timeoutMs, stable: formatPeriod(stableMsMin) })]),
-    ...(rejection === 'elections' || rejection === 'gap' ? [text.hostFirst] : []),
+    ...(!best.isRemote && (rejection === 'elections' || rejection === 'gap') ? [text.hostFirst] : []),
     ...describeTradeOff(best, sweep),
     ...bundle,
     ...(stalls === null ? [] : bundleCaveats(best, stalls)),

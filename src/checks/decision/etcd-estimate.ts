@@ -25,10 +25,10 @@ export function etcdTargetFor({ result, target }: TargetEvidence): string | null
   return members > 1 ? `etcd:${members}` : 'etcd';
 }
 
-export function estimateForEtcd({ summary, result, environment, rounds }: TargetEvidence): string {
+export function estimateForEtcd({ summary, result, environment, rounds, target }: TargetEvidence): string {
   const isComparison = result.targets.filter(({ confirms }) => confirms === undefined).length > 1;
   const { achievedPerSec: perSec, server, generator } = summary;
-  if (isComparison || !perSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
+  if (isComparison || target.placement || !perSec || !server.cpuUsPerOp) return text.general(measured.at(-1)!);
   const ratio = ratioAt(perSec);
   const cores = (ratio * server.cpuUsPerOp * perSec) / 1e6;
   const processes = rounds.flatMap((round) => round.server.series.flatMap(({ process = [] }) => process));

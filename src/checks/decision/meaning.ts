@@ -14,6 +14,7 @@ import { drillsOf } from '../run/drill-checks.ts';
 import { machineWords } from '../run/parts-check.ts';
 import { storageWords, volatileStorage } from '../run/server-checks.ts';
 import { closeThresholds, failsRate, requiredRate } from '../run/thresholds.ts';
+import type { Value } from '../../troubles/template.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 
 /** `etcd 3.4.23 on this host`. */
@@ -22,14 +23,15 @@ export function testedWords(evidence: TargetEvidence): string {
 }
 
 /** Only a server that bench has started is known to be an etcd. The report lists all endpoints elsewhere. */
-function serverOf({ target, summary }: TargetEvidence): { readonly server: string; readonly isLocal: boolean } {
-  const { kind, name, endpoints } = target;
-  if (kind === 'embedded') return { server: text.server.builtIn, isLocal: true };
-  if (kind === 'etcd') return { server: text.server.etcd({ version: summary.server.version }), isLocal: true };
+function serverOf({ target, summary }: TargetEvidence): { readonly server: string; readonly hosts: Value | null } {
+  const { kind, name, endpoints, placement } = target;
+  const hosts = placement?.hosts ?? text.server.thisHost;
+  if (kind === 'embedded') return { server: text.server.builtIn, hosts };
+  if (kind === 'etcd') return { server: text.server.etcd({ version: summary.server.version }), hosts };
   const count = endpoints.length;
   return {
     server: count > 1 ? text.server.cluster({ endpoints: count }) : text.server.endpoint({ name }),
-    isLocal: false,
+    hosts: null,
   };
 }
 

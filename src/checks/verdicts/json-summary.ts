@@ -11,7 +11,7 @@ import { decidingLoad } from '../decision/bad-moment.ts';
 import type { TargetDocument, VerdictDocument } from './verdict-document.ts';
 import type { Recommendation } from '../verdict.ts';
 
-export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause'> {
+export interface JsonSummary extends Pick<VerdictDocument, 'verdict' | 'cause' | 'placement'> {
   /** `variant` is the recommended one, or the better one of saved runs. */
   readonly recommendation?: Pick<
     Recommendation,
@@ -60,6 +60,7 @@ export function jsonSummary(
     ...(deciding === null ? { targets } : { targets: [load(deciding)], otherLoad: load(1 - deciding) }),
     rounds: Math.max(0, ...summaries.map((summary) => summary.rounds)),
     roundsAsked: result.roundsAsked,
+    ...(document.placement && { placement: document.placement }),
     ratio: result.ratios,
     directory,
   };

@@ -38,6 +38,7 @@ import { judgeAll } from '../check.ts';
 import { closeThresholds, judgeThresholds } from '../run/thresholds.ts';
 import { capacityAdvice } from '../compare/capacity.ts';
 import { gateAnswer, narrowingOf } from '../compare/gate.ts';
+import { compareHosts } from '../compare/hosts.ts';
 import { parameterAdvice } from '../compare/parameter.ts';
 import { comparePairedRounds } from '../compare/paired-rounds.ts';
 import { compareSavedRuns, disturbanceOf, type Side } from '../compare/saved-runs.ts';
@@ -105,12 +106,17 @@ export function judgeRun(result: RunResult, summaries: readonly TargetSummary[] 
   const [deciding, seen] = isDifference ? [] : [targets[decisive], evidence[decisive]];
   const advice = remedy ?? (deciding && remedyOfFailure(deciding, seen!, recommendation)) ?? null;
   const next = rerun ? rerunCommand(result, rerun) : deciding && nextCommand(word, seen!, deciding.causes);
+  const placement = compareHosts(result);
   return {
+    ...(placement && { placement }),
     ...runHeadline(result, { verdict: word, meaning, comparison, recommendation, targets, subject }),
     subject,
     ...{ verdict: word, comparison, recommendation, targets, checkedAt: result.startedAt, causes: [], findings: [] },
     exitCode: regression === undefined ? exitCodeOf(code, result) : code,
-    names: targets.flatMap(({ target, causes }) => [target, ...causes.flatMap(({ members }) => members)]),
+    names: [
+      ...targets.flatMap(({ target, causes }) => [target, ...causes.flatMap(({ members }) => members)]),
+      ...(placement?.hosts.map(({ name }) => name) ?? []),
+    ],
     blocks: targets.length > 1 && recommendation === null ? [{ kind: 'targets', targets }] : [],
     dots: pictureOf(result, sides),
     narrowing: narrowingOf(result),

@@ -11,7 +11,10 @@ import {
 } from '../verdict.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 
-export interface VerdictDocument extends Pick<RunVerdict, 'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next'> {
+export interface VerdictDocument extends Pick<
+  RunVerdict,
+  'verdict' | 'meaning' | 'exitCode' | 'remedy' | 'next' | 'placement'
+> {
   readonly formatVersion: number;
   /** The reason for the verdict, with figures. */
   readonly cause: string;
@@ -46,6 +49,7 @@ export function verdictDocument(run: RunVerdict): VerdictDocument {
     ...(recommendation !== null && { recommendation }),
     ...(remedy !== undefined && { remedy }),
     targets: run.targets.map(documentOfTarget),
+    ...(run.placement && { placement: run.placement }),
     next,
   };
 }

@@ -1,11 +1,13 @@
 /** Runs one kubectl process to its end, within limits of time and output. */
 import { shortened, systemCodeOf, systemReason } from '../../base/failure.ts';
-import { startWithStdin } from '../child-programs.ts';
+import { startProgram, startWithStdin } from '../child-programs.ts';
 
 export interface ProcessOptions {
   readonly timeoutMs: number;
   /** Lets a login plugin read the terminal. */
   readonly stdin: 'inherit' | 'ignore';
+  /** Sent to kubectl instead of `stdin`. */
+  readonly input?: string | undefined;
   /** Receives what a login plugin prints while it waits for the user, such as a URL. */
   readonly onPrompt?: (text: string) => void;
 }
@@ -25,7 +27,8 @@ export const stderrCharsMax = 16_384;
 const promptDelayMs = 700;
 
 export function runProcess(words: readonly string[], options: ProcessOptions): Promise<ProcessResult> {
-  const child = startWithStdin(words, options.stdin);
+  const child = options.input === undefined ? startWithStdin(words, options.stdin) : startProgram(words);
+  child.stdin?.end(options.input);
   const chunks: Buffer[] = [];
   let [bytes, stderr, isOver] = [0, '', false];
   return new Promise((resolve) => {

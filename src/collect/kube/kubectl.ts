@@ -115,9 +115,9 @@ export class Kubectl {
   }
 
   /** Returns stdout. The request must be safe to repeat. Throws a KubectlError, or a Failure. */
-  async run(args: readonly string[], timeoutMs = requestTimeoutMs): Promise<string> {
+  async run(args: readonly string[], timeoutMs = requestTimeoutMs, input?: string): Promise<string> {
     for (let attempt = 1; ; attempt++) {
-      const result = await this.#send(args, { timeoutMs, stdin: this.#stdin });
+      const result = await this.#send(args, { timeoutMs, stdin: this.#stdin, input });
       if (result.end === 'success') return result.stdout;
       const error = errorOf(result, timeoutMs);
       const isOutage = error.kind === 'etcd' || error.kind === 'unavailable';

@@ -1,4 +1,4 @@
-/** Logs in with the user's own ssh, and starts a POSIX shell on the host: as root if `sudo -n` allows it. */
+/** Logs in with the user's own ssh, and starts a POSIX shell on the host: by default as root, if `sudo -n` allows it. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { ExitCode, Failure, systemCodeOf } from '../../base/failure.ts';
@@ -37,13 +37,31 @@ const conditionalOptions: readonly (readonly [RegExp, string])[] = [
   [/^connecttimeout none/m, 'ConnectTimeout=15'],
 ];
 
+let lastLogin: Promise<unknown> = Promise.resolve();
+
+/** At a terminal, ssh may ask for a passphrase or a touch, and the prompts of concurrent logins would mix. */
+export function inTurn<T>(attempt: () => Promise<T>): Promise<T> {
+  if (!process.stderr.isTTY) return attempt();
+  const login = lastLogin.then(attempt, attempt);
+  lastLogin = login;
+  return login;
+}
+
+/** ssh leaves an ignored SIGINT alone. Unlike a new session, this lets it still ask for a passphrase. */
+const ignoringCtrlC = ['sh', '-c', 'trap "" INT; exec "$@"', 'sh'];
+
 /** With a `controlPath`, ssh also listens there as a ControlMaster. */
-export async function logIn(destination: string, controlPath: string | null): Promise<Login> {
+export async function logIn(
+  destination: string,
+  controlPath: string | null,
+  { sudo = true, survivesCtrlC = false } = {},
+): Promise<Login> {
   if (!validDestination.test(destination))
     throw new Failure('SSH_DESTINATION', `${JSON.stringify(destination)} is not an ssh destination`, {
       remedy: 'use [user@]host, or an alias from your ssh configuration',
     });
-  const [configuration] = await start(destination, ['-G', '--', destination], /^[^]*^port [^]*/m, 'close').matched;
+  const [configuration] = await start(destination, ['ssh', '-G', '--', destination], /^[^]*^port [^]*/m, 'close')
+    .matched;
   const options = [
     ...fixedOptions,
     ...conditionalOptions.flatMap(([line, option]) => (line.test(configuration) ? option : [])),
@@ -51,7 +69,15 @@ export async function logIn(destination: string, controlPath: string | null): Pr
   ];
   const control = controlPath === null ? [] : ['-S', controlPath.replaceAll('%', '%%')];
   const marker = randomUUID();
-  const words = [...options.flatMap((option) => ['-o', option]), ...control, '--', destination, bootstrap(marker)];
+  const program = survivesCtrlC ? [...ignoringCtrlC, 'ssh'] : ['ssh'];
+  const words = [
+    ...program,
+    ...options.flatMap((option) => ['-o', option]),
+    ...control,
+    '--',
+    destination,
+    bootstrap(marker, sudo),
+  ];
   const { ssh, matched, errors } = start(destination, words, new RegExp(`${marker} (\\d+)( recorded)?\n`), 'data');
   const exited = new Promise<Failure>((resolve) => ssh.once('close', () => resolve(dropped(destination, errors()))));
   const [, uid, recorded] = await matched;
@@ -59,17 +85,18 @@ export async function logIn(destination: string, controlPath: string | null): Pr
 }
 
 /** The login shell may be csh or fish, so the quoted script has no single quote, backslash, `!` or newline. */
-function bootstrap(marker: string): string {
+function bootstrap(marker: string, sudo: boolean): string {
   // To log output, sudo replaces stdout with a pipe of its own. Unlike `sudo -l`, that shows the effective policy.
   const stdout = '"$(readlink /proc/$$/fd/1)"';
   const shell = `echo ${marker} $(id -u) $([ $# -eq 0 ] || [ "$1" = ${stdout} ] || echo recorded); exec sh`;
+  if (!sudo) return `exec sh -c '${shell}'`;
   const canSudo = '[ "$(id -u)" -ne 0 ] && sudo -n sh -c : </dev/null >/dev/null 2>&1';
   return `exec sh -c 'if ${canSudo}; then exec sudo -n sh -c "$0" sh ${stdout}; fi; eval "$0"' '${shell}'`;
 }
 
 /** Starts ssh, and matches its stdout against `expected`: whenever there is more of it, or once it is complete. */
 function start(destination: string, words: readonly string[], expected: RegExp, when: 'data' | 'close') {
-  const ssh = startProgram(['ssh', ...words]);
+  const ssh = startProgram(words);
   let [output, errors] = ['', ''];
   ssh.stderr.on('data', (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-keptCharsMax)));
   // A ProxyCommand that outlives ssh keeps stderr open, which would delay `close`.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Failure } from '../../base/failure.ts';
 import type { Host } from '../host.ts';
 import { Forwarding } from './forwarding.ts';
-import { type Login, logIn } from './login.ts';
+import { inTurn, type Login, logIn } from './login.ts';
 import { remoteDial } from './remote-dial.ts';
 import { remoteFiles } from './remote-files.ts';
 import { resolveName, runProgram } from './remote-programs.ts';
@@ -52,16 +52,6 @@ export async function connectSsh(destination: string): Promise<SshHost> {
     await close();
     throw thrown instanceof Failure ? thrown : new Failure('SSH_LOGIN', `the shell on ${destination} does not respond`);
   }
-}
-
-let lastLogin: Promise<unknown> = Promise.resolve();
-
-/** At a terminal, ssh may ask for a passphrase or a touch, and the prompts of concurrent logins would mix. */
-function inTurn<T>(attempt: () => Promise<T>): Promise<T> {
-  if (!process.stderr.isTTY) return attempt();
-  const login = lastLogin.then(attempt, attempt);
-  lastLogin = login;
-  return login;
 }
 
 /** The control socket is deleted as soon as we are connected to it, so that nothing is left even after SIGKILL. */

@@ -1,6 +1,6 @@
 /** Lines of a real etcd 3.4 (--logger=zap) and of our node. */
 import { expect, it } from 'vitest';
-import { leadershipIn } from '../../../src/bench/experiment/member-logs.ts';
+import { leadershipIn } from '../../../src/bench/targets/member-logs.ts';
 
 const late = 'leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk';
 const log = [

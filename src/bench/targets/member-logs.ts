@@ -3,23 +3,24 @@
  * the round.
  */
 import { readFile } from 'node:fs/promises';
-import { nowMs } from '../../base/clock.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { type Fields, readEtcdLine } from '../../logs/etcd-line.ts';
 import { isTelling, readMessage } from '../../logs/messages.ts';
 import type { Leadership } from '../result/result.ts';
 
-/** `paths` are in the order of the endpoints. `zeroMs` is on the monotonic clock. Null if no log can be read. */
-export async function readLeadership(
-  paths: readonly string[],
-  endpoints: readonly string[],
-  zeroMs: number,
-): Promise<Leadership | null> {
-  const wallZeroMs = Date.now() - nowMs() + zeroMs;
-  const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8').catch(() => '')));
+interface MemberLog {
+  readonly endpoint: string;
+  readonly logPath: string;
+  /** The start of the round, on the member's clock. */
+  readonly zeroUnixMs: number;
+}
+
+/** Null if no log can be read. */
+export async function readLeadership(members: readonly MemberLog[]): Promise<Leadership | null> {
+  const texts = await Promise.all(members.map(({ logPath }) => readFile(logPath, 'utf8').catch(() => '')));
   if (!texts.some((text) => text.startsWith('{') || text.includes('\n{'))) return null;
-  const logs = texts.map((text) => leadershipIn(text, wallZeroMs));
-  const elections = logs.flatMap((each, i) => each.elections.map((atMs) => ({ atMs, endpoint: endpoints[i]! })));
+  const logs = texts.map((text, i) => leadershipIn(text, members[i]!.zeroUnixMs));
+  const elections = logs.flatMap((each, i) => each.elections.map((atMs) => ({ atMs, endpoint: members[i]!.endpoint })));
   const silences = logs.flatMap((each) => each.silences);
   return { elections: elections.sort(byTime), silences: silences.sort(byTime) };
 }

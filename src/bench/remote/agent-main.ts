@@ -1,0 +1,16 @@
+/** The process that serves `agent` on stdin and stdout. Whatever ends the connection also ends the servers. */
+import { untilAborted } from '../../base/clock.ts';
+import { messageOf } from '../../base/failure.ts';
+import { RpcConnection } from '../../base/rpc.ts';
+import { agent } from './agent.ts';
+import { killServers } from './remote-server.ts';
+
+const connection = new RpcConnection('bench', process.stdin, process.stdout, agent);
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => connection.close());
+process.on('uncaughtException', (thrown) => {
+  process.stdout.write(`${messageOf(thrown)}\n`); // the other side reports a line that is not a message
+  connection.close();
+});
+await untilAborted(connection.closed);
+await killServers();
+process.exit();

@@ -1,0 +1,77 @@
+/** What a run can do on a host. Relative paths are in the workspace, which deploy-agent.ts creates and deletes. */
+import { appendFile, mkdir, rm } from 'node:fs/promises';
+import { availableParallelism, networkInterfaces, totalmem } from 'node:os';
+import { dirname, join } from 'node:path';
+import { testDisk } from '../../collect/disk-test.ts';
+import { localHost } from '../../collect/host.ts';
+import { localEtcds } from '../../collect/local-etcds.ts';
+import { cpuQuotaOf } from '../../metrics/cpu-quota.ts';
+import { environment } from '../../metrics/fingerprint.ts';
+import { createHostSampler } from '../../metrics/host-sampler.ts';
+import type { runExperiment } from '../experiment/experiment.ts';
+import type { DiskSurvey } from '../result/placement.ts';
+import { refuseFullDisks } from '../targets/disk-guard.ts';
+import { describeDisk } from '../targets/disks.ts';
+import { thisHost } from '../targets/member-host.ts';
+import { startNeighbour } from '../targets/neighbour.ts';
+import { servesReads } from '../targets/serves-reads.ts';
+import { monitorHost } from './host-monitor.ts';
+import { answerProbes, probeLink } from './link-probe.ts';
+import { spawnInAgent } from './remote-server.ts';
+
+export type Agent = typeof agent;
+
+export const agent = {
+  ...{ facts, environment, versionOf, append },
+  ...{ describeDisk, measureDisk, answerProbes, probeLink },
+  ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
+  remove: (directory: string) => thisHost.remove(directory),
+  runningEtcds: async () => (await localEtcds(localHost)).map(({ pid }) => pid),
+  runExperiment: generateLoad,
+};
+
+async function facts() {
+  return {
+    cores: Math.min(availableParallelism(), (await cpuQuotaOf('self'))?.cores ?? Infinity),
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    bootId: await localHost.read('/proc/sys/kernel/random/boot_id'),
+    addresses: Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address)),
+  };
+}
+
+/** The first line that the command prints; null if it fails. */
+function versionOf(command: readonly string[]): Promise<string | null> {
+  return localHost.run(command, 20_000).then(
+    (output) => String(output).split('\n')[0]!,
+    () => null,
+  );
+}
+
+async function append(path: string, content: string | Buffer, mode: number): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await appendFile(path, content, { mode });
+}
+
+/** The best of three seconds, so that one stall does not single out a host. The load shows the stalls. */
+async function measureDisk(
+  directory: string,
+  signal: AbortSignal,
+): Promise<Pick<DiskSurvey, 'fsyncMeanMs' | 'fsyncP99Ms'>> {
+  const [path, sampler] = [join(directory, 'disk-test'), await createHostSampler(directory)];
+  const plan = { fileBytes: 4 * 2 ** 20, windows: 3, windowMs: 1_000 };
+  const windows = await testDisk({ ...plan, path, sampler, signal, onWindow: () => {} });
+  await rm(path);
+  const best = windows.reduce((a, b) => (b.syncsPerSec > a.syncsPerSec ? b : a));
+  return { fsyncMeanMs: 1e3 / best.syncsPerSec, fsyncP99Ms: best.p99Ms };
+}
+
+type Run = Parameters<typeof runExperiment>;
+
+/** Imports late, because the hosts of members do not have the dependencies. */
+async function generateLoad(spec: Omit<Run[0], 'load' | 'directory'>, events: Run[1], signals: Run[2]) {
+  const [experiment, { runLoad }] = await Promise.all([
+    import('../experiment/experiment.ts'),
+    import('../load/load.ts'),
+  ]);
+  return experiment.runExperiment({ ...spec, load: runLoad, directory: '.' }, events, signals);
+}

@@ -1,0 +1,54 @@
+/** Samples a member and its host from inside the agent, with the meters that a local run uses. */
+import { nowMs, toUnixMs } from '../../base/clock.ts';
+import { createHostSampler } from '../../metrics/host-sampler.ts';
+import { ProgramMeter, readPaging } from '../../metrics/program-meter.ts';
+import { ProcessMeters } from '../experiment/member-processes.ts';
+import type { HostSample } from '../result/result.ts';
+import { DiskGuard } from '../targets/disk-guard.ts';
+import type { HostMonitor, HostRecording } from '../targets/member-host.ts';
+
+/** More than for a local run, because the host may serve others. */
+const reserveBytes = 2 * 2 ** 30;
+/** Ten hours. Later samples are dropped. */
+const samplesMax = 36_000;
+const programsKept = 3;
+
+/** The disk of the first directory is sampled. `clockAheadMs` is relative to the load generator. */
+export async function monitorHost(
+  pid: number,
+  directories: readonly string[],
+  clockAheadMs: number,
+): Promise<HostMonitor> {
+  const sampler = await createHostSampler(directories[0]!);
+  const disks = await DiskGuard.open([...directories, '.'], reserveBytes); // the server log is in the workspace
+  const meters = new ProcessMeters([{ pid, isDirect: true }]);
+  const otherPrograms = new ProgramMeter(nowMs(), process.pid);
+  const samples: HostSample[] = [];
+  const paging: HostRecording['paging'][number][] = [];
+  const sample = async (): Promise<void> => {
+    void disks.look();
+    otherPrograms.look();
+    if (samples.length >= samplesMax) return;
+    paging.push({ atMs: nowMs(), ...readPaging(pid) });
+    samples.push(await sampler.sample(nowMs()));
+  };
+  await sample();
+  const timer = setInterval(() => void sample(), sampler.intervalMs);
+  return {
+    diskFull: disks.full,
+    phaseStart: () => meters.begin(),
+    phaseEnd: () => meters.end(),
+    finish: async (zeroUnixMs) => {
+      clearInterval(timer);
+      const zeroMs = zeroUnixMs + clockAheadMs - toUnixMs(0);
+      const sinceZero = <T extends { readonly atMs: number }>(all: readonly T[]): T[] =>
+        all.map((each) => ({ ...each, atMs: Math.round(each.atMs - zeroMs) })).filter(({ atMs }) => atMs >= 0);
+      const { programs, all: others } = otherPrograms.finish(nowMs(), programsKept);
+      return {
+        host: { source: sampler.source, samples: sinceZero(samples), programs, others },
+        process: (await meters.finish(zeroMs)).flat(),
+        paging: sinceZero(paging),
+      };
+    },
+  };
+}

@@ -1,0 +1,94 @@
+/** Says why the pods of a run are not running yet. */
+export interface Pod {
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly nodeName?: string };
+  readonly status: {
+    readonly podIP?: string;
+    readonly conditions?: readonly Partial<Record<'type' | 'status' | 'message', string>>[];
+    readonly containerStatuses?: readonly {
+      readonly name: string;
+      readonly image: string;
+      readonly state: Partial<
+        Record<'running' | 'waiting' | 'terminated', Partial<Record<'reason' | 'message', string>>>
+      >;
+    }[];
+  };
+}
+
+export interface KubeEvent {
+  readonly involvedObject: { readonly name?: string };
+  readonly type: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface Obstacle {
+  readonly message: string;
+  readonly remedy: string;
+  /** How long after the creation of the Jobs it may still go away. */
+  readonly patienceMs: number;
+}
+
+/** A cloud takes minutes to add a node or to attach a volume. */
+const provisioningMs = 300_000;
+const schedulingMs = 45_000;
+
+export function isRunning({ status }: Pod): boolean {
+  return status.podIP !== undefined && status.containerStatuses?.every(({ state }) => state.running) === true;
+}
+
+/** `events` are those of the run's objects. */
+export function obstacleOf(pods: readonly Pod[], events: readonly KubeEvent[]): Obstacle {
+  const waiting = pods.filter((pod) => !isRunning(pod));
+  const rejection = events.find(({ reason }) => reason === 'FailedCreate');
+  if (rejection !== undefined) {
+    const remedy = "check the namespace's quotas and admission policies; --manifest prints the pods";
+    return { message: `Kubernetes rejected a pod: ${rejection.message}`, remedy, patienceMs: 10_000 };
+  }
+  const [specific] = [
+    ...waiting.flatMap(containerObstacles),
+    ...waiting.flatMap((pod) => schedulingObstacle(pod, events) ?? []),
+  ];
+  const warning = events.findLast(({ type, reason }) => type === 'Warning' && reason !== 'FailedScheduling');
+  const message = `the pods have not started${warning === undefined ? '' : `: ${warning.message}`}`;
+  return specific ?? { message, remedy: "see the namespace's events", patienceMs: provisioningMs };
+}
+
+function containerObstacles({ spec, status }: Pod): readonly Obstacle[] {
+  return (status.containerStatuses ?? []).flatMap(({ name, image, state }) => {
+    const { reason = '', message = reason } = state.waiting ?? state.terminated ?? {};
+    const remedy =
+      name === 'etcd'
+        ? 'pass an image of etcd with --etcd-image'
+        : 'pass an image with a shell and Node.js 20.19 or newer with --image';
+    if (reason.includes('Image'))
+      return { message: `node ${spec.nodeName} cannot pull the image ${image}`, remedy, patienceMs: 0 };
+    const hasFailed = state.terminated !== undefined || reason.endsWith('Error');
+    return hasFailed ? { message: `the image ${image} does not start: ${message}`, remedy, patienceMs: 0 } : [];
+  });
+}
+
+function schedulingObstacle({ metadata, spec, status }: Pod, events: readonly KubeEvent[]): Obstacle | null {
+  if (spec.nodeName !== undefined) return null;
+  const scheduler = status.conditions
+    ?.find(({ type }) => type === 'PodScheduled')
+    ?.message?.replace(/\.? (no new claims|preemption:).*/s, '');
+  const isProvisioning = events.some(({ reason }) =>
+    ['TriggeredScaleUp', 'Nominated', 'Provisioning'].includes(reason),
+  );
+  const patienceMs = isProvisioning ? provisioningMs : schedulingMs;
+  if (scheduler !== undefined && !/volume/i.test(scheduler)) {
+    const remedy = 'free up nodes, or choose those of the members with --node-selector';
+    return { message: `pod ${metadata.name} cannot be scheduled: ${scheduler}`, remedy, patienceMs };
+  }
+  const ofClaims = events.filter(
+    ({ involvedObject: { name }, reason }) => name?.startsWith(`${metadata.name}-`) && !reason.startsWith('WaitFor'),
+  );
+  const why = (ofClaims.findLast(({ type }) => type === 'Warning') ?? ofClaims.at(-1))?.message ?? scheduler;
+  if (why === undefined) return null;
+  return {
+    message: `a volume claim of pod ${metadata.name} is pending: ${why}`,
+    remedy: 'check --storage-class and --volume-size',
+    patienceMs: /^storageclass.* not found$/.test(why) ? 0 : patienceMs,
+  };
+}

@@ -1,0 +1,40 @@
+/**
+ * Runs an experiment on the load generator's host, so that neither requests nor scrapes cross the ssh connection. This process
+ * still starts the members and keeps their logs. The generator's host chooses no program and no path on any other host.
+ */
+import type { ExperimentEvents, ExperimentOutcome, ExperimentSpec, Signals } from '../experiment/experiment.ts';
+import { fileNameOf } from '../result/run-directory.ts';
+import type { MemberControls, Target } from '../targets/target.ts';
+import type { RemoteHost } from './deploy-agent.ts';
+
+export function runExperimentOn(
+  { agent }: RemoteHost,
+  { load: _, directory, ...spec }: ExperimentSpec,
+  events: ExperimentEvents,
+  { stop, abandon }: Signals,
+): Promise<ExperimentOutcome> {
+  const targets = spec.targets.map((target) => exposeTarget(target, directory));
+  return agent.runExperiment({ ...spec, targets }, events, { stop, abandon });
+}
+
+function exposeTarget(target: Target, directory: string): Target {
+  const { name, kind, variant } = target;
+  return {
+    ...{ name, kind, variant },
+    check: () => target.check(),
+    start: async (context) => {
+      const running = await target.start({ ...context, directory, label: fileNameOf(context.label) });
+      return { ...running, members: running.members && exposeMembers(running.members) };
+    },
+  };
+}
+
+function exposeMembers(members: MemberControls): MemberControls {
+  return {
+    places: members.places.map(({ name, dataDirectory, logPath }) => ({ name, dataDirectory, logPath })),
+    signal: (place, signal) => members.signal(place, signal),
+    restart: (place, signal) => members.restart(place, signal),
+    replace: (place, signal) => members.replace(place, signal),
+    faultOf: (place) => members.faultOf(place),
+  };
+}

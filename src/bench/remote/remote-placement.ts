@@ -1,0 +1,118 @@
+/** Places one member on each host of a testbed. The members listen on a real network, so they always require mutual TLS. */
+import { isIPv6 } from 'node:net';
+import { join } from 'node:path';
+import { Failure } from '../../base/failure.ts';
+import { sum } from '../../base/sum.ts';
+import { parseEndpoint } from '../../client/endpoint.ts';
+import { clockAheadMs, type HostSurvey, type PlacementSurvey } from '../result/placement.ts';
+import { type ClusterTls, throwawayTls } from '../targets/cluster-certificates.ts';
+import type { MemberHost } from '../targets/member-host.ts';
+import type { ClusterLocation, ClusterRequest, ClusterSite, Placement } from '../targets/placement.ts';
+import type { ServerChoice, ServerKind } from '../targets/server-kind.ts';
+import type { MemberPlace, StartedCluster } from '../targets/started-cluster.ts';
+import type { Disk } from '../workload/workload.ts';
+import type { RemoteHost } from './deploy-agent.ts';
+import { installServer } from './install-server.ts';
+import { spawnThrough } from './remote-server.ts';
+import type { Testbed } from './survey.ts';
+
+export class RemotePlacement implements Placement {
+  readonly #testbed: Testbed;
+  readonly #survey: PlacementSurvey;
+  readonly #tls: ClusterTls;
+  readonly #servers = new Map<string, ServerKind>();
+
+  static async open(testbed: Testbed, survey: PlacementSurvey): Promise<RemotePlacement> {
+    const agents = testbed.members.map(({ agent }) => agent);
+    // etcd compares a peer's certificate with its source address, which may be that of any interface.
+    const facts = await Promise.all(agents.map((agent) => agent.facts()));
+    const addresses = facts.flatMap((each, i) => [testbed.members[i]!.address, ...each.addresses]);
+    const tls = await throwawayTls(addresses, (path, pem) =>
+      Promise.all(agents.map((agent) => agent.append(path, pem, 0o600))),
+    );
+    return new RemotePlacement(testbed, survey, tls);
+  }
+
+  private constructor(testbed: Testbed, survey: PlacementSurvey, tls: ClusterTls) {
+    this.#testbed = testbed;
+    this.#survey = survey;
+    this.#tls = tls;
+  }
+
+  async findServer(server: ServerChoice): Promise<ServerKind> {
+    const kind = this.#servers.get(server.flag) ?? (await installServer(server, this.#testbed.members));
+    this.#servers.set(server.flag, kind);
+    return kind;
+  }
+
+  async prepare(request: ClusterRequest): Promise<ClusterSite> {
+    const hosts = this.#testbed.members.slice(0, request.members);
+    const places = await Promise.all(hosts.map((host, i) => this.#placeOn(host, i, request)));
+    return { places, tls: this.#tls, locate: async (cluster) => this.#locate(cluster, request) };
+  }
+
+  async #placeOn(host: RemoteHost, member: number, request: ClusterRequest): Promise<MemberPlace> {
+    const { name, agent } = host;
+    const { kind, disks, directoryName, ports } = this.#testbed;
+    const { memberDisks, data, wal, neighbour } = request.variant ?? {};
+    const ownDirectory = ({ directory }: Pick<Disk, 'directory'>): string => `${directory}/${directoryName}`;
+    const directory = ownDirectory(memberDisks?.[member] ?? data ?? disks[0]!);
+    await agent.refuseFullDisks([directory], request.dataBytes).catch((thrown: unknown) => {
+      if (!(thrown instanceof Failure) || thrown.code !== 'DISK_FULL') throw thrown;
+      const remedy = kind === 'ssh' ? 'free up space, or choose a directory on another disk' : 'raise --volume-size';
+      throw new Failure(thrown.code, `on ${name}, ${thrown.message}`, { remedy });
+    });
+    if (neighbour) {
+      const running = await agent.startNeighbour(neighbour, directory);
+      request.defer(() => running.stop().catch(() => {}));
+    }
+    return {
+      ...{ name, ...ports, host: memberHostOf(host) },
+      dataDirectory: `${directory}/data`,
+      walDirectory: wal ? `${ownDirectory(wal)}/wal` : undefined,
+      logPath: join(request.directory, `${request.label}-${name}.log`),
+    };
+  }
+
+  #locate({ members, places }: StartedCluster, { variant }: ClusterRequest): ClusterLocation {
+    const survey = { ...this.#survey, hosts: this.#survey.hosts.slice(0, places.length) };
+    const disks = survey.hosts.map(
+      (host) => host.disks.find(({ name }) => name === variant?.data?.name) ?? host.disks[0]!,
+    );
+    // The report must say so if any member had no disk.
+    const { directory, fileSystem, device } = disks.find((disk) => disk.fileSystem === 'tmpfs') ?? disks[0]!;
+    const monitor = ({ dataDirectory, walDirectory = dataDirectory }: MemberPlace, i: number) =>
+      this.#testbed.members[i]!.agent.monitorHost(
+        members[i]!.pid!,
+        [walDirectory, dataDirectory],
+        clockAheadMs(survey, i),
+      );
+    return {
+      // `url` is only for messages, in which users look for the names of their hosts.
+      endpoints: members.map(({ name, url }, i) => ({
+        ...parseEndpoint(url),
+        url: `https://${name}:${places[i]!.clientPort}`,
+      })),
+      storage: variant?.memberDisks ? null : { directory, fileSystem, device },
+      sharesHost: survey.hosts.every(({ machine }) => machine === 0),
+      ...{ pids: [], directories: [], network: null },
+      remote: { survey, firstLeader: likelyWeakest(survey), monitor: () => Promise.all(places.map(monitor)) },
+    };
+  }
+}
+
+function memberHostOf({ address, agent }: RemoteHost): MemberHost {
+  return {
+    address: isIPv6(address) ? `[${address}]` : address,
+    spawn: (command) => spawnThrough(agent.spawn, command),
+    servesReads: agent.servesReads,
+    remove: agent.remove,
+  };
+}
+
+/** A run with one round, such as a trial of a search, should see the worst leader. */
+function likelyWeakest({ hosts, links }: PlacementSurvey): number {
+  const delayMs = ({ name, disks }: HostSurvey): number =>
+    disks[0]!.fsyncMeanMs + sum(links, ({ from, roundTripMs }) => (from === name ? roundTripMs : 0)) / hosts.length;
+  return hosts.indexOf(hosts.toSorted((a, b) => a.cores - b.cores || delayMs(b) - delayMs(a))[0]!);
+}

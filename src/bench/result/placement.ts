@@ -1,0 +1,67 @@
+/** The part of `result.json` that describes remote hosts, as measured before the load. */
+import { z } from 'zod';
+
+const [text, number] = [z.string(), z.number()];
+
+const diskSurvey = z.object({
+  /** That of `--disk` or `--storage-class`; '' for the only directory. */
+  name: text,
+  directory: text,
+  device: text,
+  fileSystem: text,
+  options: text,
+  /** Of a 2 KiB write and its fdatasync. */
+  fsyncMeanMs: number,
+  fsyncP99Ms: number,
+});
+export type DiskSurvey = z.output<typeof diskSurvey>;
+
+const hostSurvey = z.object({
+  /** The ssh host, or the pod's node. */
+  name: text,
+  address: text,
+  /** The CPUs that a member may use, or its cgroup's limit if that is lower. */
+  cores: number,
+  memoryBytes: number,
+  /** Hosts with the same number share a kernel. The load generator's is 0. */
+  machine: number,
+  disks: z.array(diskSurvey).readonly(),
+});
+export type HostSurvey = z.output<typeof hostSurvey>;
+
+const linkSurvey = z.object({
+  /** Host names; null for the load generator. */
+  from: text.nullable(),
+  to: text,
+  /** The fastest one, which a busy host does not inflate. */
+  roundTripMs: number,
+  /** The largest request that arrived. */
+  large: z.object({ bytes: number, ms: number }).nullable(),
+  /** The clock of `to` minus that of `from`, to within half of the round trip. */
+  clockAheadMs: number,
+});
+export type LinkSurvey = z.output<typeof linkSurvey>;
+
+export const placementSurvey = z.object({
+  kind: z.enum(['ssh', 'kubernetes']),
+  /** The load generator's host; null for the one on which the command ran. */
+  generator: text.nullable(),
+  /** In the order of the endpoints. */
+  hosts: z.array(hostSurvey).readonly(),
+  links: z.array(linkSurvey).readonly(),
+});
+export type PlacementSurvey = z.output<typeof placementSurvey>;
+
+/** How far the clock of a member is ahead of the load generator's. */
+export function clockAheadMs({ hosts, links }: PlacementSurvey, member: number): number {
+  return links.find(({ from, to }) => from === null && to === hosts[member]?.name)?.clockAheadMs ?? 0;
+}
+
+/** How long the leader waits for a quorum, on the network alone. Without `leader`, the longest for any member. */
+export function quorumRoundTripMs({ hosts, links }: PlacementSurvey, leader?: number): number {
+  const waits = hosts.map(({ name }) => {
+    const toPeers = links.filter(({ from, to }) => from === name && hosts.some((host) => host.name === to));
+    return toPeers.map(({ roundTripMs }) => roundTripMs).sort((a, b) => a - b)[(hosts.length >> 1) - 1] ?? 0;
+  });
+  return waits[leader ?? -1] ?? Math.max(...waits);
+}

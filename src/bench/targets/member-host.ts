@@ -1,0 +1,49 @@
+/** What a cluster and a round need from the host of a member. All of it can cross an RPC connection. */
+import { rm } from 'node:fs/promises';
+import type { TlsSettings } from '../../client/channel.ts';
+import type { PlacementSurvey } from '../result/placement.ts';
+import type { HostSeries, ServerSample } from '../result/result.ts';
+import type { ProcessUsage } from '../result/process-usage.ts';
+import { type ChildCommand, type ServerProcess, spawnServer } from './server-process.ts';
+import { servesReads } from './serves-reads.ts';
+
+export interface MemberHost {
+  /** The address on which a member listens, as in a URL. */
+  readonly address: string;
+  /** `logPath` is on the caller's host. */
+  spawn(command: ChildCommand): Promise<ServerProcess>;
+  servesReads(url: string, tls: TlsSettings | null): Promise<boolean>;
+  remove(directory: string): Promise<void>;
+}
+
+export const thisHost: MemberHost = {
+  address: '127.0.0.1',
+  spawn: spawnServer,
+  servesReads,
+  remove: (directory) => rm(directory, { recursive: true, force: true, maxRetries: 5 }),
+};
+
+/** What a round needs to know about members on other hosts. The arrays are in the order of the endpoints. */
+export interface RemoteMembers {
+  readonly survey: PlacementSurvey;
+  /** The member that leads in the first round. The others follow in turn. */
+  readonly firstLeader: number;
+  monitor(): Promise<readonly HostMonitor[]>;
+}
+
+/** Samples one member and its host, and keeps the samples there until the load has ended. */
+export interface HostMonitor {
+  /** See `DiskGuard.full`. */
+  readonly diskFull: AbortSignal;
+  /** Called for measured phases. */
+  phaseStart(): void;
+  phaseEnd(): void;
+  /** Times count from `zeroUnixMs`, on the load generator's clock. */
+  finish(zeroUnixMs: number): Promise<HostRecording>;
+}
+
+export interface HostRecording {
+  readonly host: HostSeries;
+  readonly process: readonly ProcessUsage[];
+  readonly paging: readonly Pick<ServerSample, 'atMs' | 'majorFaultsTotal' | 'readBytesTotal'>[];
+}

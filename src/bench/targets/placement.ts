@@ -1,0 +1,31 @@
+/** Where the members of a temporary cluster run: on this host (local-placement.ts), or on ssh hosts or pods (../remote). */
+import type { Variant } from '../workload/workload.ts';
+import type { ClusterTls } from './cluster-certificates.ts';
+import type { ServerChoice, ServerKind } from './server-kind.ts';
+import type { MemberPlace, StartedCluster } from './started-cluster.ts';
+import type { RunningTarget, StartContext } from './target.ts';
+
+export interface Placement {
+  /** Finds or uploads the server's binary. Throws a Failure if it cannot run there. */
+  findServer(server: ServerChoice): Promise<ServerKind>;
+  /** Throws a Failure if the cluster does not fit. */
+  prepare(request: ClusterRequest): Promise<ClusterSite>;
+}
+
+export interface ClusterRequest extends StartContext {
+  readonly members: number;
+  readonly variant: Variant | null;
+  /** Registers a cleanup, which runs after the cluster has stopped or failed to start. */
+  readonly defer: (cleanup: () => void | Promise<void>) => void;
+}
+
+export interface ClusterSite {
+  readonly places: readonly MemberPlace[];
+  readonly tls: ClusterTls | undefined;
+  locate(cluster: StartedCluster): Promise<ClusterLocation>;
+}
+
+export type ClusterLocation = Pick<
+  RunningTarget,
+  'endpoints' | 'storage' | 'sharesHost' | 'pids' | 'directories' | 'network' | 'remote'
+>;

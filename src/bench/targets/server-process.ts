@@ -1,0 +1,65 @@
+/**
+ * Spawns a server on this host, with its output in a log file. The server has its own session, so that Ctrl-C reaches only
+ * bench. If bench is killed, the server's stdin closes, or on Linux the kernel kills it.
+ */
+import { spawn } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import { messageOf } from '../../base/failure.ts';
+import { localHost } from '../../collect/host.ts';
+
+export interface ChildCommand {
+  readonly program: string;
+  readonly args: readonly string[];
+  /** In addition to the host's variables. */
+  readonly environment: NodeJS.ProcessEnv;
+  readonly logPath: string;
+  /** The server exits by itself when its stdin closes. */
+  readonly endsWithStdin: boolean;
+}
+
+export interface ServerProcess {
+  readonly pid: number | null;
+  /** Aborts when the process exits. The reason is `exit code 1` or `signal SIGKILL`. */
+  readonly end: AbortSignal;
+  /** Does nothing after the exit. */
+  signal(signal: NodeJS.Signals): void;
+  /** Closes its stdin or sends SIGTERM. */
+  terminate(): void;
+  /** Brings `logPath` up to date, for a process on another host. Never rejects. */
+  syncLog?(): Promise<void>;
+}
+
+export async function spawnServer(command: ChildCommand): Promise<ServerProcess> {
+  const [program, ...args] = [...(command.endsWithStdin ? [] : await dieWithParent()), command.program];
+  const log = openSync(command.logPath, 'a', 0o644);
+  const child = spawn(program, [...args, ...command.args], {
+    stdio: [command.endsWithStdin ? 'pipe' : 'ignore', log, log],
+    env: { ...cleanEnvironment(process.env), ...command.environment },
+    detached: true,
+  });
+  closeSync(log);
+  const end = new AbortController();
+  child.stdin?.once('error', () => {}); // both sides may close it at the same time
+  child.once('error', (error) => end.abort(messageOf(error)));
+  child.once('exit', (code, signal) => end.abort(code === null ? `signal ${String(signal)}` : `exit code ${code}`));
+  return {
+    pid: child.pid ?? null,
+    end: end.signal,
+    signal: (signal) => void child.kill(signal),
+    terminate: () => void (child.stdin === null ? child.kill('SIGTERM') : child.stdin.end()),
+  };
+}
+
+/** setpriv execs the program, so the pid stays the same. That of busybox, and of util-linux before 2.33, lacks the option. */
+function dieWithParent(): Promise<readonly string[]> {
+  const prefix = ['setpriv', '--pdeathsig', 'KILL', '--'];
+  return localHost.run([...prefix, 'true'], 5_000).then(
+    () => prefix,
+    () => [],
+  );
+}
+
+/** Removes ETCD_* variables. etcd also reads its flags from them, so the user's shell would change the measurement. */
+export function cleanEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^ETCD(CTL)?_/i.test(name)));
+}

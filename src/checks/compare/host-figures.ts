@@ -1,0 +1,58 @@
+/** What the survey and the load have shown of each remote host. */
+import { sum } from '../../base/sum.ts';
+import { largestKnown, medianKnown } from '../../bench/measure/statistics.ts';
+import type { HostSurvey, LinkSurvey, PlacementSurvey } from '../../bench/result/placement.ts';
+import type { RoundResult, ServerSeries } from '../../bench/result/result.ts';
+import { type Counter, counterSteps, summarizeMembers, whileMeasured } from '../../bench/result/server-summary.ts';
+
+/** Unknown values are null. */
+export interface HostFigures extends HostSurvey {
+  /** To and from its peers. */
+  readonly links: readonly LinkSurvey[];
+  readonly generatorLink: LinkSurvey | null;
+  /** In its busiest round. */
+  readonly usedCores: number | null;
+  readonly throttledShare: number | null;
+  /** In its calmest round, because leading makes any host busier. */
+  readonly cpusBusyShare: number | null;
+  /** The median of the rounds' means. */
+  readonly walFsyncMs: number | null;
+  /** The cluster's results in the rounds that this host led from start to end. */
+  readonly asLeader: { readonly perSec: number | null; readonly p99Ms: number | null } | null;
+}
+
+export function hostFigures({ hosts, links }: PlacementSurvey, all: readonly RoundResult[]): readonly HostFigures[] {
+  return hosts.map((host, i) => {
+    const rounds = all.filter(({ server }) => i < server.series.length);
+    const usages = rounds.flatMap(({ server }) => server.series[i]!.process ?? []);
+    const led = rounds.filter((round) => summarizeMembers(round).every((member, at) => member.led === (at === i)));
+    const own = links.filter(({ from, to }) => from === host.name || to === host.name);
+    return {
+      ...host,
+      links: own.filter(({ from }) => from !== null),
+      generatorLink: own.find(({ from }) => from === null) ?? null,
+      usedCores: largestKnown(rounds.map((round) => summarizeMembers(round)[i]!.cpuCores)),
+      throttledShare: largestKnown(usages.map(({ cpuLimit }) => cpuLimit?.throttledShare ?? 0)),
+      cpusBusyShare: usages.length === 0 ? null : Math.min(...usages.map((usage) => usage.cpusBusyShare)),
+      walFsyncMs: medianKnown(rounds.map((round) => meanFsyncMs(round.server.series[i]!, round))),
+      asLeader: led.length === 0 ? null : resultsOf(led),
+    };
+  });
+}
+
+function meanFsyncMs({ samples }: ServerSeries, round: RoundResult): number | null {
+  const increase = (counter: Counter): number =>
+    sum(counterSteps(whileMeasured(samples, round), counter), ({ by }) => by);
+  const fsyncs = increase('walFsyncsTotal');
+  return fsyncs === 0 ? null : (increase('walFsyncSecondsTotal') * 1e3) / fsyncs;
+}
+
+/** The p99 is that of the worst phase. */
+function resultsOf(rounds: readonly RoundResult[]): HostFigures['asLeader'] {
+  const phases = rounds.flatMap((round) => round.phases.filter(({ warmUp }) => !warmUp));
+  const elapsedMs = sum(phases, (phase) => phase.elapsedMs);
+  return {
+    perSec: elapsedMs === 0 ? null : (sum(phases, ({ completed }) => completed) * 1e3) / elapsedMs,
+    p99Ms: largestKnown(phases.map(({ latency }) => latency.summary.p99)),
+  };
+}

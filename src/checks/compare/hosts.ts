@@ -1,0 +1,152 @@
+/**
+ * Compares the hosts of a run. A host is weak only if one of its resources is several times worse than the best host's. The
+ * cluster's results under each leader are shown but not judged, because one round each cannot tell a difference from noise.
+ */
+import { groupBy } from '../../base/group-by.ts';
+import type { LinkSurvey, PlacementSurvey } from '../../bench/result/placement.ts';
+import type { RunResult } from '../../bench/result/result.ts';
+import { text } from '../../troubles/text/hosts.gen.ts';
+import { type HostFigures, hostFigures } from './host-figures.ts';
+
+export interface HostComparison extends Pick<PlacementSurvey, 'generator'> {
+  readonly hosts: readonly HostFigures[];
+  readonly weak: readonly (Weakness & { readonly host: string })[];
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+}
+
+interface Weakness {
+  readonly resource: 'cpu' | 'disk' | 'network';
+  readonly why: string;
+}
+
+/** A time is clearly worse if it is this many times the other, and longer by enough to matter to a put. */
+const factor = 3;
+const gapsMs = { idleFsync: 2, loadedFsync: 10, roundTrip: 1, largeRequest: 50 };
+const throttledShareMin = 0.25;
+const busyShares = { high: 0.85, low: 0.5 };
+/** etcd warns above this. */
+const clockOffsetMsMax = 1_000;
+
+/** Null for local members, and for saved runs, which may have used different hosts. */
+export function compareHosts({ targets, rounds, workload, tookTurns }: RunResult): HostComparison | null {
+  const [survey] = targets.flatMap(({ placement }) => placement ?? []).sort((a, b) => b.hosts.length - a.hosts.length);
+  if (survey === undefined || tookTurns === false) return null;
+  // A paused member seems to have a slow disk.
+  const isDrill = workload.events.length > 0;
+  const isPlain = !isDrill && targets.filter(({ confirms }) => confirms === undefined).length === 1;
+  const hosts = hostFigures(survey, rounds).map((host) =>
+    isPlain ? host : { ...host, walFsyncMs: null, asLeader: null },
+  );
+  const links = survey.links.filter(({ from }) => from !== null);
+  const weak = hosts.flatMap((host) => {
+    const weakness = weaknessOf(host, hosts, links);
+    return weakness === null ? [] : { ...weakness, host: host.name };
+  });
+  const differences = [
+    ...weak.map((each) => text.weakest({ ...each, isOnly: weak.length === 1 })),
+    ...(weak.some(({ resource }) => resource === 'network') ? [] : slowLink(links)),
+  ];
+  const neverLed = isPlain ? hosts.filter(({ asLeader }) => asLeader === null) : [];
+  const notes = [
+    ...(differences.length === 0 && hosts.length > 1 ? [text.alike] : []),
+    ...(neverLed.length > 0 && rounds.length < hosts.length ? [text.neverLed({ hosts: neverLed })] : []),
+    ...sharedMachines(survey),
+  ];
+  return { generator: survey.generator, hosts, weak, warnings: [...differences, ...clockOffset(links)], notes };
+}
+
+/** A shortage of CPU comes first, because it also lengthens fsyncs and large requests. */
+function weaknessOf(host: HostFigures, all: readonly HostFigures[], links: readonly LinkSurvey[]): Weakness | null {
+  const candidates = [
+    ['cpu', cpuShortage(host, all) ?? (host.cores < 1 ? fewCores(host, all) : null)],
+    ['disk', slowDisk(host, all)],
+    ['network', slowLinks(host, links)],
+    ['cpu', fewCores(host, all)],
+  ] as const;
+  for (const [resource, why] of candidates) if (why !== null) return { resource, why };
+  return null;
+}
+
+function cpuShortage(
+  { cores, throttledShare, cpusBusyShare }: HostFigures,
+  all: readonly HostFigures[],
+): string | null {
+  if (throttledShare === null || cpusBusyShare === null) return null;
+  if (throttledShare >= throttledShareMin && all.some((other) => other.cores > cores))
+    return text.weakness.throttled({ cores, throttledShare });
+  const [other, otherShare] = lowest(all, (each) => each.cpusBusyShare);
+  const isBusier = cpusBusyShare >= busyShares.high && otherShare <= busyShares.low;
+  return isBusier && other?.asLeader ? text.weakness.busy({ busyShare: cpusBusyShare, other, otherShare }) : null;
+}
+
+function fewCores({ cores }: HostFigures, all: readonly HostFigures[]): string | null {
+  const other = all.find((each) => each.cores >= 2 * cores);
+  return other === undefined ? null : text.weakness.cores({ cores, other, otherCores: other.cores });
+}
+
+function slowDisk({ disks, walFsyncMs }: HostFigures, all: readonly HostFigures[]): string | null {
+  for (const [i, { name: disk, fsyncMeanMs: ownMs }] of disks.entries()) {
+    const [other, otherMs] = lowest(all, (each) =>
+      each.disks[i]?.fileSystem === 'tmpfs' ? null : each.disks[i]?.fsyncMeanMs,
+    );
+    if (other && isWorse(ownMs, otherMs, 'idleFsync')) return text.weakness.disk({ disk, ownMs, other, otherMs });
+  }
+  const [ownMs, other, otherMs] = [walFsyncMs ?? 0, ...lowest(all, (each) => each.walFsyncMs)];
+  return other && isWorse(ownMs, otherMs, 'loadedFsync') ? text.weakness.loadedDisk({ ownMs, other, otherMs }) : null;
+}
+
+/** A bandwidth limit may apply to one direction only. */
+function slowLinks({ name, links: own }: HostFigures, all: readonly LinkSurvey[]): string | null {
+  const compare = (links: readonly LinkSurvey[], kind: 'roundTrip' | 'largeRequest') => {
+    const timeOf = (link: LinkSurvey): number | undefined => (kind === 'roundTrip' ? link.roundTripMs : link.large?.ms);
+    const [[best, ownMs], [other, otherMs]] = [
+      lowest(links, timeOf),
+      lowest(
+        all.filter((link) => !own.includes(link)),
+        timeOf,
+      ),
+    ];
+    return best && other && isWorse(ownMs, otherMs, kind) ? { ownMs, otherMs, others: endsOf(other) } : null;
+  };
+  const delay = compare(own, 'roundTrip');
+  if (delay !== null) return text.weakness.roundTrip(delay);
+  const directions = [...groupBy(own, ({ from }) => from === name).values()];
+  const [limit] = directions.flatMap((links) => compare(links, 'largeRequest') ?? []);
+  return limit === undefined ? null : text.weakness.bandwidth(limit);
+}
+
+/** A link that is slow although each of its hosts has a fast one. */
+function slowLink(links: readonly LinkSurvey[]): readonly string[] {
+  const sorted = links.toSorted((a, b) => a.roundTripMs - b.roundTripMs);
+  const [best, worst] = [sorted[0], sorted.at(-1)];
+  if (!best || !worst || !isWorse(worst.roundTripMs, best.roundTripMs, 'roundTrip')) return [];
+  return [
+    text.slowLink({ hosts: endsOf(worst), ownMs: worst.roundTripMs, others: endsOf(best), otherMs: best.roundTripMs }),
+  ];
+}
+
+function clockOffset(links: readonly LinkSurvey[]): readonly string[] {
+  const [link] = links.toSorted((a, b) => b.clockAheadMs - a.clockAheadMs);
+  if (link === undefined || link.clockAheadMs - link.roundTripMs / 2 <= clockOffsetMsMax) return [];
+  return [text.clock({ ahead: link.to, behind: link.from!, offsetMs: link.clockAheadMs })];
+}
+
+function sharedMachines({ hosts }: PlacementSurvey): readonly string[] {
+  const machines = groupBy([...hosts, { name: text.generator, machine: 0 }], ({ machine }) => machine);
+  return [...machines.values()].filter(({ length }) => length > 1).map((same) => text.oneMachine({ hosts: same }));
+}
+
+function isWorse(ownMs: number, otherMs: number, kind: keyof typeof gapsMs): boolean {
+  return ownMs >= factor * otherMs && ownMs - otherMs >= gapsMs[kind];
+}
+
+/** The item with the lowest known value, and that value. */
+function lowest<T>(items: readonly T[], valueOf: (item: T) => number | null | undefined): [T | undefined, number] {
+  const value = Math.min(...items.map((item) => valueOf(item) ?? Infinity));
+  return [items.find((item) => valueOf(item) === value), value];
+}
+
+function endsOf({ from, to }: LinkSurvey): readonly string[] {
+  return [from!, to].sort();
+}

@@ -1,0 +1,145 @@
+/** Reads the flags of `bench run --ssh` and `--kube`, and refuses what remote members cannot do. Connects to nothing. */
+import { isIP } from 'node:net';
+import { Failure } from '../base/failure.ts';
+import { formatCount } from '../base/figures.ts';
+import { type PodPlan, volumePath } from '../bench/remote/pod-manifest.ts';
+import type { SshHosts } from '../bench/remote/ssh-shells.ts';
+import type { Testbed } from '../bench/remote/survey.ts';
+import { parseDiskFlag } from '../bench/targets/disks.ts';
+import { membersMax } from '../bench/targets/started-cluster.ts';
+import { serverOf } from '../bench/targets/targets.ts';
+import { isUpgrade } from '../bench/workload/upgrade-event.ts';
+import { type Experiment, networkOf, type Workload } from '../bench/workload/workload.ts';
+import type { KubectlOptions } from '../collect/kube/kubectl.ts';
+import { defaultEtcdImage, defaultImage } from './command-flags.ts';
+import type { TypedFlags } from './flags.ts';
+import { wholeNumber } from './run-options.ts';
+
+export type PlacementOptions = Pick<Testbed, 'disks' | 'ports'> & {
+  /** The number of hosts for members. */
+  readonly size: number;
+  /** The values of `--target`, each with its number of members. */
+  readonly targets: readonly string[];
+  /** The Node.js binary to upload. */
+  readonly node: string;
+  readonly isConfirmed: boolean;
+} & (({ readonly kind: 'ssh' } & SshHosts) | ({ readonly kind: 'kubernetes' } & KubeOptions));
+
+type KubeOptions = KubectlOptions & Omit<PodPlan, 'name' | 'members'>;
+
+const etcdPorts = [2379, 2380, 2381];
+
+export function readPlacement(flags: TypedFlags): PlacementOptions {
+  const where = flags.has('ssh') ? readSsh(flags) : readKube(flags);
+  const clientPort = wholeNumber('--port', flags.text('port') ?? '23790', { min: 1_024, max: 65_534 });
+  const ports = { clientPort, peerPort: clientPort + 1 };
+  if (Object.values(ports).some((port) => etcdPorts.includes(port)))
+    throw usage(`--port ${clientPort} would occupy one of etcd's usual ports`, 'choose another one');
+  for (const field of ['name', 'directory'] as const) refuseDuplicates(where.disks.map((disk) => disk[field]));
+  return { ...where, ports, node: flags.text('node') ?? process.execPath, isConfirmed: flags.has('yes') };
+}
+
+function readSsh(flags: TypedFlags) {
+  const [destinations, addresses] = [listOf(flags, 'ssh'), listOf(flags, 'addresses')];
+  const size = destinations.length;
+  if (size % 2 === 0 || size > membersMax)
+    throw usage(`--ssh names ${formatCount(size, 'host')}`, `name one for each member: 1, 3, 5, 7 or ${membersMax}`);
+  if (flags.has('addresses') && (addresses.length !== size || !addresses.every(isHostAddress)))
+    throw usage('--addresses needs one IP address for each host', 'list them in the order of --ssh');
+  for (const values of [destinations, addresses]) refuseDuplicates(values);
+  const targets = targetsWith(size, flags);
+  const other = targets.find((target) => serverOf(target).members !== size);
+  if (other !== undefined)
+    throw usage(
+      `--target ${other} does not match the ${formatCount(size, 'host')} of --ssh`,
+      'omit the number of members',
+    );
+  if (flags.has('dir') && flags.has('disk')) throw usage('--dir cannot be used with --disk', 'remove one of them');
+  const disks = flags.has('disk')
+    ? flags.all('disk').map(parseDiskFlag)
+    : [{ name: '', directory: flags.text('dir') ?? '/var/tmp' }];
+  const relative = disks.find(({ directory }) => !/^\/\P{Cc}*$/u.test(directory));
+  if (relative !== undefined)
+    throw usage(`"${relative.directory}" is not an absolute path`, 'name a directory on the hosts, such as /var/lib');
+  return { kind: 'ssh', size, targets, disks, destinations, addresses, loadFrom: flags.text('load-from') } as const;
+}
+
+function isHostAddress(address: string): boolean {
+  return isIP(address) !== 0 && !/^[0.:]+$/.test(address);
+}
+
+function readKube(flags: TypedFlags) {
+  const targets = targetsWith(3, flags);
+  const servers = targets.map(serverOf);
+  const storageClasses = flags.has('storage-class')
+    ? matching(flags, 'storage-class', /^[a-z\d][a-z\d.-]*$/, 'gp3')
+    : [''];
+  const [selector] = matching(flags, 'node-selector', /^([\w./-]+=[\w.-]*(,(?!$)|$))+$/, 'pool=etcd');
+  const needsImage = servers.some(({ server }) => server.kind === 'etcd' && server.path === null);
+  return {
+    kind: 'kubernetes',
+    size: Math.max(...servers.map(({ members }) => members)),
+    ...{ targets, storageClasses },
+    disks: storageClasses.map((name, i) => ({ name, directory: volumePath(i) })),
+    ...{ context: flags.text('context'), kubeconfig: flags.text('kubeconfig') },
+    namespace: matching(flags, 'namespace', /^[a-z\d][a-z\d-]*$/, 'bench')[0] ?? null,
+    volumeSize: matching(flags, 'volume-size', /^[1-9]\d*[MGT]i?$/, '100Gi')[0] ?? '10Gi',
+    nodeSelector:
+      selector === undefined
+        ? null
+        : Object.fromEntries(selector.split(',').map((label) => label.split('=') as [string, string])),
+    image: flags.text('image') ?? defaultImage,
+    etcdImage: needsImage ? (flags.text('etcd-image') ?? defaultEtcdImage) : null,
+  } as const;
+}
+
+/** `etcd@PATH` becomes `etcd:3@PATH`. */
+function targetsWith(members: number, flags: TypedFlags): readonly string[] {
+  const targets = flags.has('target') ? flags.all('target') : ['embedded'];
+  return targets.map((target) => target.replace(/^(etcd|embedded)(?=@|$)/, `$1:${members}`));
+}
+
+/** Throws a Failure if the experiment needs local members. */
+export function fitToPlacement(experiment: Experiment, { kind, size }: PlacementOptions): Experiment {
+  const { workload, variants } = experiment;
+  const flag = kind === 'ssh' ? '--ssh' : '--kube';
+  for (const each of [workload, ...variants.map((variant) => variant.workload)]) {
+    const feature = localFeatureOf(each);
+    if (feature !== null)
+      throw usage(`workload ${workload.name} ${feature}, which works only with local members`, `remove ${flag}`);
+  }
+  // Variants have a single member so that local members do not share a disk. Here each host has its own.
+  if (variants.length > 0 && variants.every(({ members, memberDisks }) => members === 1 && memberDisks === undefined))
+    return { ...experiment, variants: variants.map((variant) => ({ ...variant, members: size })) };
+  const needed = Math.max(workload.events.length > 0 ? 3 : 1, ...variants.map(({ members }) => members ?? 1));
+  if (needed <= size) return experiment;
+  throw usage(
+    `workload ${workload.name} needs ${needed} members`,
+    kind === 'ssh' ? `name ${needed} hosts in --ssh` : `use --target etcd:${needed}`,
+  );
+}
+
+function localFeatureOf(workload: Workload): string | null {
+  if (networkOf(workload) !== null) return 'simulates a network';
+  if (workload.events.some(isUpgrade)) return 'rehearses an upgrade';
+  return workload.events.some(({ action }) => action === 'neighbour') ? 'has a "neighbour" event' : null;
+}
+
+function listOf(flags: TypedFlags, name: string): readonly string[] {
+  return flags.text(name)?.match(/[^,\s]+/g) ?? [];
+}
+
+function matching(flags: TypedFlags, name: string, pattern: RegExp, example: string): readonly string[] {
+  const invalid = flags.all(name).find((text) => !pattern.test(text));
+  if (invalid !== undefined) throw usage(`--${name} "${invalid}" is not valid`, `use a value such as ${example}`);
+  return flags.all(name);
+}
+
+function refuseDuplicates(values: readonly string[]): void {
+  const twice = values.find((value, i) => values.indexOf(value) < i);
+  if (twice !== undefined) throw usage(`${twice} is named twice`, 'name it only once');
+}
+
+function usage(message: string, remedy: string): Failure {
+  return new Failure('USAGE', message, { remedy });
+}

@@ -1,0 +1,50 @@
+/** The remote hosts of a run, side by side. */
+import { formatBytes, formatNumber } from '../base/figures.ts';
+import type { Table } from '../checks/answer.ts';
+import type { HostFigures } from '../checks/compare/host-figures.ts';
+import type { RunVerdict } from '../checks/verdict.ts';
+import { text } from '../troubles/text/hosts.gen.ts';
+import { duration, perSecond } from './words.ts';
+
+const { column } = text;
+
+type Column = readonly [title: string, cell: (host: HostFigures) => string];
+
+/** Empty for local members. The first table has the results, and the second the hardware. */
+export function hostTables({ placement }: RunVerdict): readonly Table[] {
+  if (placement === undefined) return [];
+  const { hosts, generator } = placement;
+  const perDisk = (title: string, cell: (disk: HostFigures['disks'][number]) => string): Column[] =>
+    hosts[0]!.disks.map(({ name }, i, all) => [
+      all.length > 1 ? `${title} ${name}` : title,
+      ({ disks }) => cell(disks[i]!),
+    ]);
+  const results: Column[] = [
+    [column.cores, ({ usedCores, cores }) => `${usedCores?.toFixed(1) ?? '?'} of ${formatNumber(cores)}`],
+    ...perDisk(column.idleFsync, ({ fsyncMeanMs }) => duration(fsyncMeanMs)),
+    [column.walFsync, ({ walFsyncMs }) => duration(walFsyncMs)],
+    [
+      column.peers,
+      ({ links }) => duration(links.length === 0 ? null : Math.min(...links.map((link) => link.roundTripMs))),
+    ],
+    [column.generator, ({ generatorLink }) => duration(generatorLink?.roundTripMs ?? null)],
+    [column.leaderRate, ({ asLeader }) => perSecond(asLeader?.perSec ?? null)],
+    [column.leaderP99, ({ asLeader }) => duration(asLeader?.p99Ms ?? null)],
+  ];
+  const hardware: Column[] = [
+    [column.memory, ({ memoryBytes }) => formatBytes(memoryBytes)],
+    [column.clock, ({ generatorLink }) => `${formatNumber(generatorLink?.clockAheadMs ?? 0)} ms`],
+    ...perDisk(column.disk, ({ directory, fileSystem, device }) => `${directory}, ${fileSystem} on ${device}`),
+  ];
+  return [tableOf(text.title({ generator }), results, hosts), tableOf(text.hardware, hardware, hosts)];
+}
+
+function tableOf(title: string, all: readonly Column[], hosts: readonly HostFigures[]): Table {
+  const columns = all.filter(([, cell]) => hosts.some((host) => cell(host) !== duration(null)));
+  return {
+    ...{ kind: 'table', of: 'results', title },
+    columns: [column.host, ...columns.map(([heading]) => heading)],
+    rows: hosts.map((host) => [host.name, ...columns.map(([, cell]) => cell(host))]),
+    minor: [column.walFsync],
+  };
+}

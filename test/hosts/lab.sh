@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Four ssh hosts and a laptop in namespaces of this machine, with no route out. Needs root and cgroup v1.
+#
+#   lab.sh up DIR                  start, print "ready", and remove everything when stdin closes
+#   lab.sh on DIR HOST COMMAND...  run COMMAND as root on h1 to h4 (192.0.2.1 to 4), or on laptop
+#
+# Each host has its own processes, cgroups, /var/tmp and two loop devices, /mnt/a and /mnt/b. It has neither Node.js nor etcd.
+set -euo pipefail
+self=$(realpath "$0")
+action=$1 lab=$2
+shift 2
+hosts=(h1 h2 h3 h4)
+cgroups() { echo /sys/fs/cgroup/{cpu,cpuacct,blkio}/"${lab##*/}-$1"; }
+
+on() { nsenter -t "$(<"$lab/$1.pid")" -n -m -p -u --wdns="$lab" env PATH="$lab/bin:$PATH" "${@:2}"; }
+
+# PID 1 of a host.
+init() {
+  hostname "$1"
+  ip link set lo up
+  [ "$1" != laptop ] || { touch "$lab/$1.ready" && while :; do sleep 3600; done; }
+  for group in $(cgroups "$1"); do mkdir -p "$group" && echo 0 >"$group/cgroup.procs"; done
+  for path in /mnt /run /var/tmp; do mount -t tmpfs tmpfs $path; done
+  for disk in a b; do
+    truncate --size=4G "$lab/$1.$disk" && mkfs.ext4 -qF -E lazy_journal_init=1 "$lab/$1.$disk"
+    mkdir /mnt/$disk && mount -o loop,noinit_itable "$lab/$1.$disk" /mnt/$disk
+    rmdir /mnt/$disk/lost+found && chmod 1777 /mnt/$disk
+  done
+  mkdir /run/{sshd,etc,work} && mount -t overlay overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work /etc
+  for user in guest ops; do useradd -l -M -d / -p '*' $user; done
+  echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
+  echo "127.0.0.1 localhost $1" >/etc/hosts
+  for path in /usr/{,local/}bin/{node,etcd}; do [ ! -f "$path" ] || mount --bind /dev/null "$path"; done
+  /usr/sbin/sshd -f /dev/null -h "$lab/host" -o "AuthorizedKeysFile=$lab/user.pub" -o StrictModes=no
+  touch "$lab/$1.ready"
+  while :; do sleep 3600; done
+}
+
+start() {
+  unshare -nmpu --kill-child --mount-proc "$self" init "$lab" "$1" </dev/null &
+  until [ -e "$lab/$1.ready" ]; do kill -0 $! && sleep 0.05 || exit; done
+  pgrep -P $! >"$lab/$1.pid"
+}
+
+down() {
+  set +e
+  cat "$lab"/*.pid | xargs kill -KILL
+  wait
+  for host in "${hosts[@]}"; do cgroups "$host" | xargs rmdir; done
+  rm -r "$lab"
+}
+
+up() {
+  trap down EXIT
+  chmod 755 "$lab" && mkdir "$lab/bin"
+  for key in host user; do ssh-keygen -qt ed25519 -N '' -f "$lab/$key"; done
+  echo "* $(<"$lab/host.pub")" >"$lab/known_hosts"
+  printf '%s\n' 'User guest' "IdentityFile $lab/user" "UserKnownHostsFile $lab/known_hosts" >"$lab/config"
+  printf '#!/bin/sh\nexec /usr/bin/ssh -F %s "$@"\n' "$lab/config" >"$lab/bin/ssh" && chmod +x "$lab/bin/ssh"
+  start laptop
+  on laptop sh -ec 'ip link add switch address 02:00:00:00:00:01 up type bridge; ip address add 192.0.2.100/24 dev switch'
+  for host in "${hosts[@]}"; do
+    start "$host"
+    printf 'Host %s\nHostName 192.0.2.%s\n' "$host" "${host#h}" >>"$lab/config"
+    ip link add "$host" netns "$(<"$lab/laptop.pid")" type veth peer name eth0 netns "$(<"$lab/$host.pid")"
+    on laptop ip link set "$host" master switch up
+    on "$host" sh -ec "ip address add 192.0.2.${host#h}/24 dev eth0; ip link set eth0 up"
+  done
+  echo ready
+  cat >/dev/null
+}
+
+"$action" "$@"

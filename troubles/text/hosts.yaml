@@ -1,0 +1,30 @@
+# The comparison of hosts in `bench run --ssh` and `--kube`. src/troubles/template.ts describes the syntax.
+weakest: '{host} is {isOnly|the weakest host|a weak host}: {why}'
+alike: no host stands out in CPU, disk or network
+weakness:
+  throttled: 'its CPU limit of {cores} {cores|core|cores} throttled the member in {throttledShare} of the scheduler periods'
+  cores: 'it has {cores} CPU {cores|core|cores}, and {other} has {otherCores}'
+  busy: 'its CPUs were {busyShare} busy, and those of {other} {otherShare}'
+  disk: 'an fsync on its idle disk[ {disk}] takes {ownMs}, and {otherMs} on {other}'
+  loadedDisk: 'under load, a WAL fsync on its disk took {ownMs}, and {otherMs} on {other}'
+  roundTrip: 'a network round trip to its peers takes at least {ownMs}, and {otherMs} between {others}'
+  bandwidth: 'its network links need at least {ownMs} for a large request, and {otherMs} between {others}'
+slowLink: 'a network round trip between {hosts} takes {ownMs}, and {otherMs} between {others}'
+clock: 'the clock of {ahead} is {offsetMs} ahead of that of {behind}: check their time synchronization'
+oneMachine: '{hosts} share one machine, so they compete for its resources'
+generator: the load generator
+neverLed: '{hosts} did not lead a round, and a quorum can hide a slow follower'
+title: 'Hosts[, with the load from {generator}]'
+column:
+  host: host
+  cores: cores used
+  idleFsync: idle fsync
+  walFsync: WAL fsync
+  peers: peer RTT
+  generator: load RTT
+  leaderRate: as leader
+  leaderP99: p99
+  memory: memory
+  clock: clock offset
+  disk: disk
+hardware: Hardware
