@@ -72,7 +72,7 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: [
-            ...['e2e', 'accuracy', 'peers', 'causes', 'kubernetes', 'mutations'].flatMap(folder),
+            ...['e2e', 'accuracy', 'peers', 'causes', 'hosts', 'kubernetes', 'mutations'].flatMap(folder),
             'test/fuzz/fuzz.test.ts',
             ...integration,
             ...machine,
@@ -120,6 +120,8 @@ export default defineConfig({
           ...common,
         },
       },
+      // `bench run --ssh`, on hosts in namespaces.
+      { test: { name: 'hosts', include: folder('hosts'), fileParallelism: false, ...common, testTimeout: 600_000 } },
       // A real three-node kubeadm cluster, shared by all files.
       {
         test: {

@@ -21,6 +21,7 @@ ci:
     - peers/cli/prometheus-targets
     - peers/browser/report
     - peers/cli/slow-disk
+    - hosts/run
     - kubernetes/laptop
     # Durability.
     - peers/node/disk-failure
@@ -122,6 +123,15 @@ areas:
       - peers/cli/slow-disk
       - peers/cli/starved
       - peers/cli/terminal
+  ssh-experiments:
+    etcd: [3.7.4]
+    tests:
+      - hosts/experiments
+      - hosts/overhead
+  ssh-run:
+    etcd: [3.7.4]
+    tests:
+      - hosts
   space:
     etcd: [3.5.1, 3.5.36, 3.6.4, 3.6.17, 3.7.4]
     tests:
@@ -165,6 +175,10 @@ areas:
       - peers/cli/prometheus-targets
       - peers/cli/watch*
       - peers/cli/who
+  kube-run:
+    etcd: [3.6.4]
+    tests:
+      - kubernetes/run
   kube-repair:
     etcd: [3.6.4]
     tests:

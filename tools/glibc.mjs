@@ -6,9 +6,9 @@ import { join } from 'node:path';
 const debian = { bullseye: '2.31', bookworm: '2.36', trixie: '2.41' };
 
 /** The newest that any file below needs, such as `2.38`. */
-export function neededGlibc(folder) {
+export function neededGlibc(folder, files = /(^|\/)node$|\.node$|\.so(\.\d+)*$/) {
   const minors = readdirSync(folder, { recursive: true })
-    .filter((path) => /(^|\/)node$|\.node$|\.so(\.\d+)*$/.test(path) && statSync(join(folder, path)).isFile())
+    .filter((path) => files.test(path) && statSync(join(folder, path)).isFile())
     .flatMap((path) => [...readFileSync(join(folder, path), 'latin1').matchAll(/\0GLIBC_2\.(\d+)(?=[\0.])/g)])
     .map(([, minor]) => Number(minor));
   return `2.${Math.max(0, ...minors)}`;

@@ -47,18 +47,18 @@ const manifests = ['deploy/check', 'deploy/node', 'deploy/rbac'];
 const staging = mkdtempSync(join(tmpdir(), `${name}-package-`));
 const root = join(staging, name);
 
-// In an empty root there is no `dirname`, so the shell does it. Node's own libraries go to its children too, except
-// for the user's kubectl and ssh (src/collect/child-programs.ts).
+// An empty root has no `dirname`. The bundled C++ libraries need a recent glibc, so they are only for hosts without their own.
+// Node's children inherit them, except for the user's kubectl and ssh (src/collect/child-programs.ts).
 const start = `#!/bin/sh
 here=\${0%/*}
 [ "$here" = "$0" ] && here=.
 [ -d "$here/node_modules/${name}" ] && [ -x "$here/node" ] || { here=$(readlink -f "$0"); here=\${here%/*}; } # a link elsewhere
 BENCH_PROGRAM=\${0##*/}
 export BENCH_PROGRAM
-BENCH_USER_LD_LIBRARY_PATH=\${LD_LIBRARY_PATH-}
-export BENCH_USER_LD_LIBRARY_PATH
-LD_LIBRARY_PATH="$here/lib\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
-export LD_LIBRARY_PATH
+if ! output=$("$here/node" --version 2>&1); then
+  export BENCH_USER_LD_LIBRARY_PATH="\${LD_LIBRARY_PATH-}"
+  export LD_LIBRARY_PATH="$here/lib\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+fi
 exec "$here/node" "$here/node_modules/${name}/dist/cli/main.js" "$@"
 `;
 
@@ -111,7 +111,10 @@ try {
     console.error(
       `krew manifest: ${writeKrewManifest({ directory: dirname(archive), name, version, baseUrl: values.url })}`,
     );
-    console.error(`For Linux with glibc ${glibc} or newer:`);
+    const [node, server] = [/^node$/, /node$/].map((files) => neededGlibc(root, files));
+    console.error(
+      `For Linux with glibc ${node} or newer (${server} for the built-in server, ${glibc} without libstdc++):`,
+    );
     console.log(archive);
   } else {
     console.error(fault);

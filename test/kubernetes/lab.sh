@@ -3,6 +3,7 @@
 #
 #   lab.sh up                   start cp1..cp3 (192.0.2.11..13) and the load balancer api.lab:6443 (192.0.2.1)
 #   lab.sh on NODE COMMAND...   run COMMAND as root on that node, or on `laptop`, which reaches only api.lab and sshd
+#   lab.sh add_bench_image      import the image quorumbench, with only busybox and Node.js
 #   lab.sh logs                 print the state and the latest logs of all nodes
 #   lab.sh down                 kill all processes of the lab, and remove its cgroups and files
 #   lab.sh supervise            up, then print "ready" or "failed", then down as soon as stdin closes
@@ -181,13 +182,15 @@ init_node() {
 # --- Start-up
 
 # build_image NAME JSON_COMMAND BINARY...: an image archive with these binaries and their libraries. Like the real
-# control-plane images, it has no shell.
+# control-plane images, it has no shell, unless $applets names busybox's.
 build_image() {
-  local name=$1 command=$2 dir digest
+  local name=$1 command=$2 dir digest applet
   shift 2
   dir=$(mktemp -d -p "$lab")
   mkdir -p "$dir"/rootfs/{usr/local/bin,tmp,etc} "$lab/images"
   cp -L "$@" "$dir/rootfs/usr/local/bin"
+  for applet in ${applets:-}; do ln -s busybox "$dir/rootfs/usr/local/bin/$applet"; done
+  [ -z "${applets:-}" ] || ln -s usr/local/bin "$dir/rootfs/bin"
   { ldd "$@" /bin/true 2>/dev/null || true; } | grep -oP '\s\K/\S+' | sort -u | xargs cp -L --parents -t "$dir/rootfs"
   tar -C "$dir/rootfs" -cf "$dir/layer.tar" .
   digest=$(openssl dgst -sha256 -r "$dir/layer.tar" | cut -c-64)
@@ -330,6 +333,12 @@ start_node() {
   } | nsenter -t "$(pid_of "cp$number")" -n ip -batch -
 }
 
+add_bench_image() {
+  local node
+  applets=$(busybox --list | grep -vx busybox) build_image docker.io/library/quorumbench:latest '["sh"]' $(command -v busybox node)
+  for node in cp1 cp2 cp3; do (on $node ctr -n k8s.io images import "$lab/images/quorumbench:latest.tar" >/dev/null); done
+}
+
 import_images() {
   local archive
   for archive in "$lab"/images/*.tar; do (on "$1" ctr -n k8s.io images import "$archive" >/dev/null); done
@@ -443,7 +452,7 @@ supervise() {
 
 [[ $KUBERNETES_LAB =~ ^[A-Za-z0-9_-]+$ ]] || fail 'KUBERNETES_LAB must be a name of letters, digits, "-" and "_"'
 case ${1:-} in
-  up | on | logs | down | supervise) "$@" ;;
+  up | on | add_bench_image | logs | down | supervise) "$@" ;;
   _init_hub | _init_laptop | _init_node) "${1#_}" "${@:2}" ;;
-  *) sed -n '2,12s/^# \?//p' "$self" && exit 2 ;;
+  *) sed -n '2,13s/^# \?//p' "$self" && exit 2 ;;
 esac

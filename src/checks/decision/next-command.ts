@@ -20,7 +20,7 @@ const backOff = 0.8;
 
 /** The command as one line for a shell. Never the same command again, unless the user interrupted it. */
 export function nextCommand(verdict: VerdictWord, named: TargetEvidence, causes: readonly RunCause[]): string | null {
-  const command = withoutName(named.result);
+  const command = repeatable(named.result);
   const next = suggest(verdict, { ...named, result: { ...named.result, command } }, causes);
   return verdict !== 'INTERRUPTED' && next !== null && haveSameWords(next, shellLine(command)) ? null : next;
 }
@@ -28,12 +28,12 @@ export function nextCommand(verdict: VerdictWord, named: TargetEvidence, causes:
 /** The run that should settle a comparison. Not for a user's own cluster, where bench does not suggest more load. */
 export function rerunCommand(result: RunResult, { flag, value }: NonNullable<Recommendation['rerun']>): string | null {
   const canRepeat = result.targets.every(({ kind }) => kind !== 'endpoints') && result.workloadFile !== '-';
-  return canRepeat ? shellLine(withFlag(withoutName(result), flag, value)) : null;
+  return canRepeat ? shellLine(withFlag(repeatable(result), flag, value)) : null;
 }
 
-/** `--name` belongs to the run that has ended. */
-function withoutName({ command }: RunResult): readonly string[] {
-  return withoutFlag(command, '--name');
+/** `--name` and the consent of `--yes` belong to the run that has ended. */
+function repeatable({ command }: RunResult): readonly string[] {
+  return withoutFlag(command, '--name').filter((word) => word !== '--yes');
 }
 
 /** Setting a flag to the value that it has only moves it to the end. */

@@ -15,8 +15,19 @@ import { syncPath } from '../../base/files.ts';
 import { tables, type Table } from '../ports.ts';
 import { crc32c } from '../../base/crc32c.ts';
 
+export const { open, getLastVersion } = loadLmdb();
+
 /** The CommonJS build: it is one file, and its ES modules take 40 ms longer to load, in each of two threads. */
-export const { open, getLastVersion } = createRequire(import.meta.url)('lmdb') as typeof Lmdb;
+function loadLmdb(): typeof Lmdb {
+  try {
+    return createRequire(import.meta.url)('lmdb') as typeof Lmdb;
+  } catch (thrown) {
+    if (!/GLIBC_[\d.]+' not found/.test(messageOf(thrown))) throw thrown;
+    throw new Failure('GLIBC', 'the built-in server needs glibc 2.34 or newer', {
+      remedy: 'use etcd on this host, or "bench check --no-load"',
+    });
+  }
+}
 
 /** A page of 16 KiB holds eleven records of 256 B + 1 KiB. One of 4 KiB holds two and leaves a third of it empty. */
 export const pageSizeBytes = 16_384;

@@ -56,6 +56,8 @@ function storageOf({ storage }: TargetInfo): string | null {
 }
 
 function generatorPlace({ targets }: RunResult): string {
+  const placement = targets[0]?.placement;
+  if (placement !== undefined) return `on ${placement.generator ?? 'the host that ran bench'}`;
   const shared = targets.filter((target) => target.sharesHost).length;
   if (shared === 0) return 'on a separate host';
   return shared === targets.length ? 'on the same host as the server' : 'on the same host as some of the targets';

@@ -1,7 +1,7 @@
 /** The charts of a timeline, from the client's view down to the host. A chart without data is left out. */
 import { maxOf } from '../../base/extremes.ts';
 import { formatNumber, formatShare } from '../../base/figures.ts';
-import type { RoundResult } from '../../bench/result/result.ts';
+import type { HostSample, HostSeries, RoundResult } from '../../bench/result/result.ts';
 import { bytesAxis, countLabel, latencyLabel, linearAxis, logAxis } from '../charts/axes.ts';
 import { withRoomForName, type Line, type Point } from '../charts/line.ts';
 import { lineChart, type LineChart } from '../charts/time-chart.ts';
@@ -240,10 +240,15 @@ function memberCpuStrip(round: RoundResult): Strip | null {
 }
 
 function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
-  const single = round.server.series.length < 2;
+  const single = round.server.series.length < 2 && !isRemote(round);
   const inCores = (share: number | null): number | null => (share === null ? null : share * cpuCount);
   const lines: readonly Line[] = [
-    { name: 'host', points: hostPoints(round, (sample) => inCores(sample.cpuFraction)), color: '--c5', width: 1.5 },
+    {
+      name: isRemote(round) ? 'load host' : 'host',
+      points: hostPoints(round, (sample) => inCores(sample.cpuFraction)),
+      color: '--c5',
+      width: 1.5,
+    },
     ...(single
       ? [{ name: 'server', points: counterPoints(round, 'cpuSecondsTotal')[0] ?? [], color: '--c1', width: 2 }]
       : []),
@@ -272,25 +277,40 @@ function cpuStrip({ round, cpuCount }: StripInput): Strip | null {
   );
 }
 
+function isRemote({ server }: RoundResult): boolean {
+  return server.series.some(({ host }) => host !== undefined);
+}
+
+/** A line for the disk of each remote member, or one for that of this host. */
+function diskLines(round: RoundResult, field: keyof HostSample, filled = false): readonly Line[] {
+  const pointsOf = (host: HostSeries): readonly Point[] =>
+    hostPoints({ ...round, host }, (sample) => sample[field] ?? null);
+  if (!isRemote(round)) return [{ name: 'writes', points: pointsOf(round.host), color: '--c2', filled }];
+  return memberLines(
+    round,
+    round.server.series.map(({ host }) => (host ? pointsOf(host) : [])),
+  );
+}
+
 function diskStrip(round: RoundResult): Strip | null {
-  const writes = hostPoints(round, (sample) => sample.diskWriteBytesPerSec);
-  if (!hasValues(writes)) return null;
-  const busy = valuesOf(hostPoints(round, (sample) => sample.diskBusyFraction));
+  const valuesIn = (lines: readonly Line[]): readonly number[] => lines.flatMap(({ points }) => valuesOf(points));
+  const [lines, busy] = [
+    diskLines(round, 'diskWriteBytesPerSec', true),
+    valuesIn(diskLines(round, 'diskBusyFraction')),
+  ];
+  if (valuesIn(lines).length === 0) return null;
   const note = busy.length === 0 ? '' : `; peak device utilization ${formatShare(maxOf(busy))}`;
   return lineStrip(
     { id: 'disk', title: 'Disk writes', unit: `bytes per second${note}`, format: 'bytes' },
-    {
-      lines: [{ name: 'writes', points: writes, color: '--c2', filled: true }],
-      yAxis: bytesAxis(maxOf(valuesOf(writes), 1)),
-    },
+    { lines, yAxis: bytesAxis(maxOf(valuesIn(lines), 1)) },
   );
 }
 
 function iopsStrip(round: RoundResult): Strip | null {
-  const points = hostPoints(round, (sample) => sample.diskWritesPerSec);
-  return rateStrip({ id: 'iops', title: 'Disk write IOPS', unit: 'of the whole device' }, [
-    { name: 'writes', points, color: '--c2' },
-  ]);
+  return rateStrip(
+    { id: 'iops', title: 'Disk write IOPS', unit: 'of the whole device' },
+    diskLines(round, 'diskWritesPerSec'),
+  );
 }
 
 function faultStrip(round: RoundResult): Strip | null {

@@ -181,7 +181,7 @@ it('a run begins with a member down, and says so', async () => {
     const endpoints = members.map(({ url }) => url).join(',');
     const run = await bench('run', 's', '--endpoints', endpoints, '--out', out.path, '--duration', '1s');
     expect(run.stderr).toContain(`${members[victim]!.url} is unreachable (connection refused)`);
-    expect(run.stdout).toMatch(/error-rate +0,/);
+    expect(run.stdout).toMatch(/errors +0 %/);
   } finally {
     await restart(victim);
     await out.remove();

@@ -128,7 +128,16 @@ describe.skipIf(isRefused())(`the package${isRefused() ? ': mount is refused her
       .map((path) => run('objdump', '-p', path))
       .join('');
     const minors = [...symbols.matchAll(/GLIBC_2\.(\d+)/g)].map(([, minor]) => Number(minor));
-    expect(readFileSync(join(root, 'said'), 'utf8')).toContain(`with glibc 2.${Math.max(...minors)} or newer`);
+    expect(readFileSync(join(root, 'said'), 'utf8')).toContain(`2.${Math.max(...minors)} without libstdc++`);
+  });
+
+  it("prefers the host's C++ libraries, which fit its glibc", () => {
+    const { stderr } = spawnSync(join(root, 'quorumbench/bench'), ['--version'], {
+      encoding: 'utf8',
+      env: { LD_DEBUG: 'libs' },
+    });
+    expect(stderr).toContain('libstdc++');
+    expect(stderr).not.toContain('quorumbench/lib');
   });
 
   it('finds the etcd of a control plane, and says why it takes no writes', async () => {

@@ -97,7 +97,7 @@ it('says which part was killed, came late, or was slow, and leaves no key', asyn
     expect(ended.map(({ code }) => code)).toEqual([0, null, 0, 0]);
     expect(await begun()).toBe(0);
     const lines = ended.map(({ stdout, stderr }) => stderr + stdout).join('');
-    const report = await start(['report', '-', '--out', out.path], { input: lines }).ended;
+    const report = await start(['report', '-', '--all', '--out', out.path], { input: lines }).ended;
     expect(report.stdout).toContain('part 2');
     expect(report.stdout).toContain('part 4');
     const { parts: told } = (await resultIn(out.path)).rounds[0]!;

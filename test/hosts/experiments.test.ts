@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import { limitDisk, members, run, useLab } from './lab.ts';
+
+useLab();
+
+const hosts = '--ssh h1,h2,h3 --target etcd';
+
+it('does not tell equal hosts apart under xl', async () => {
+  const { text } = await run(`xl ${hosts} --dir /mnt/a --duration 4s`);
+  expect(text).toContain('No host stands out');
+});
+
+it('compares timeouts by the logs of the members', async () => {
+  const { text, read } = await run(`timeouts ${hosts} --dir /mnt/a --quick`);
+  expect(text).toContain('tolerated stall');
+  expect(text).not.toMatch(/this host|network\.rtt/);
+  const { leadership, drill } = read('result.json').rounds[2]!;
+  const sincePauseMs = leadership!.elections.map(({ atMs }) => atMs - drill!.events[0]!.fromMs);
+  expect(sincePauseMs.filter((ms) => ms > 0 && ms < 4_000)).not.toEqual([]);
+});
+
+it('compares disks on all hosts', async () => {
+  for (const host of members) limitDisk(host, '/mnt/a', 60);
+  const { text, read } = await run(`disk-placement ${hosts} --disk hdd=/mnt/a --disk ssd=/mnt/b --quick --rounds 3`);
+  expect(text).toMatch(/Disk ssd: \/mnt\/b, ext4 on \/dev\/loop/);
+  expect(Number(/All on ssd: ([\d.]+) times/.exec(text)?.[1])).toBeGreaterThan(1.5);
+  expect(read('result.json').targets[0]!.endpoints).toHaveLength(3);
+});
+
+it('searches for the capacity', async () => {
+  const { read } = await run(
+    `capacity ${hosts} --dir /mnt/a --quick --set phases[0].duration=1s --set phases[1].duration=5s`,
+  );
+  expect(read('result.json').search!.probes).toContainEqual(expect.objectContaining({ holds: true }));
+});
+
+it('kills, pauses and stops a leader of the built-in server, from another host', async () => {
+  const { read } = await run('leader-loss --ssh h1,h2,h3 --load-from h4 --dir /mnt/a');
+  const events = ['kill', 'pause', 'stop'].map((action) => ({
+    action,
+    error: null,
+    toMs: expect.any(Number) as unknown,
+  }));
+  expect(read('result.json').rounds[0]!.drill).toMatchObject({
+    events,
+    lost: 0,
+    equalAfterMs: expect.any(Number) as unknown,
+  });
+});

@@ -1,0 +1,109 @@
+/** Drives the ssh hosts of lab.sh. A fault lasts until the end of its test. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import type { RunResult } from '../../src/bench/result/result.ts';
+import type { VerdictDocument } from '../../src/checks/verdicts/verdict-document.ts';
+import { main, start } from '../tools/bench.ts';
+import { etcd37 } from '../tools/releases.ts';
+
+export const members = ['h1', 'h2', 'h3'];
+const script = join(import.meta.dirname, 'lab.sh');
+let lab = '';
+
+export function useLab() {
+  let stop = async () => {};
+  beforeAll(async () => {
+    lab = mkdtempSync(join(tmpdir(), 'hosts-'));
+    stop = await startUntilStopped(['up', lab]);
+  });
+  afterAll(() => stop());
+}
+
+/** For a command that prints "ready", and exits when its stdin closes. */
+async function startUntilStopped(args: string[]) {
+  const child = spawn(script, args, { detached: true });
+  const exited = once(child, 'exit');
+  let stderr = '';
+  child.stderr.on('data', (chunk) => (stderr += chunk));
+  const [line]: unknown[] = await Promise.race([once(child.stdout, 'data'), exited]);
+  expect(String(line), stderr).toContain('ready');
+  return async () => {
+    child.stdin.end();
+    await exited;
+  };
+}
+
+export function on(host: string, command: string) {
+  return execFileSync(script, ['on', lab, host, 'bash', '-ec', command], { encoding: 'utf8' }).trim();
+}
+
+/** Starts `bench run` on the laptop, in a process group of its own. Only the laptop has etcd. */
+export function startRun(args: string) {
+  const program = [script, 'on', lab, 'laptop', 'setsid', 'sh', '-c', 'echo $$ >bench; exec "$@"', 'sh'];
+  const env = { ...process.env, PATH: `${dirname(etcd37.etcd)}:${process.env['PATH']}` };
+  const { child, ended } = start([process.execPath, main, 'run', ...args.split(' ')], { program, env });
+  let stderr = '';
+  child.stderr!.on('data', (chunk) => (stderr += chunk));
+  return {
+    ended,
+    untilLoading: () => expect.poll(() => stderr, { timeout: 60_000 }).toContain('warm-up'),
+    ctrlC: () => on('laptop', 'kill -INT -- -$(<bench)'),
+    kill: () => on('laptop', 'kill -KILL $(<bench)'),
+  };
+}
+
+type Files = { 'result.json': RunResult; 'verdict.json': VerdictDocument };
+
+/** Runs to the end, and checks that nothing is left. `text` is stdout without line breaks. */
+export async function run(args: string) {
+  const ended = await startRun(args).ended;
+  expect(leftovers(), ended.stderr).toEqual([]);
+  if (process.env['SHOW']) console.log(args, `\n${ended.stdout || ended.stderr}`);
+  const read = <Name extends keyof Files>(name: Name) => {
+    const report = /^report: (.*)/m.exec(ended.stdout)?.[1] ?? expect.fail(ended.stderr);
+    return JSON.parse(readFileSync(join(lab, dirname(report), name), 'utf8')) as Files[Name];
+  };
+  return { ...ended, text: ended.stdout.replace(/\s+/g, ' '), read };
+}
+
+/** The files and processes of the lab's users. sshd keeps its own process until TCP notices a cut connection. */
+export function leftovers() {
+  const list = 'find /var/tmp /mnt -name "quorumbench*" -prune; ps -o comm= -u guest,ops | grep -v sshd || true';
+  return [...members, 'h4'].flatMap((host) => (on(host, list).match(/.+/g) ?? []).map((each) => `${host}: ${each}`));
+}
+
+export function change(host: string, command: string, undo: string) {
+  on(host, command);
+  onTestFinished(() => void on(host, undo));
+}
+
+function limit(host: string, file: string, value: string, unlimited: string) {
+  const path = `/sys/fs/cgroup/${file.split('.')[0]}/${basename(lab)}-${host}/${file}`;
+  writeFileSync(path, value);
+  onTestFinished(() => writeFileSync(path, unlimited));
+}
+
+export function limitCpu(host: string, cores: number) {
+  limit(host, 'cpu.cfs_quota_us', String(cores * 1e5), '-1');
+}
+
+export function limitDisk(host: string, directory: string, iops: number) {
+  const device = on(host, `findmnt --noheadings --output MAJ:MIN ${directory}`);
+  limit(host, 'blkio.throttle.write_iops_device', `${device} ${iops}`, `${device} 0`);
+}
+
+/** Drops the incoming packets that match an nftables expression. */
+export function drop(host: string, match: string) {
+  const table = `table inet test { chain input { type filter hook input priority 0; ${match} drop; }; }`;
+  change(host, `nft '${table}'`, 'nft delete table inet test');
+}
+
+export async function delayToPeers(host: string, ms: number) {
+  const peers = members.filter((each) => each !== host).map((each) => `192.0.2.${each.slice(1)}`);
+  const source = readFileSync(join(import.meta.dirname, 'delay.py'), 'utf8');
+  onTestFinished(await startUntilStopped(['on', lab, host, '/usr/bin/python3', '-c', source, String(ms), ...peers]));
+}
