@@ -71,11 +71,11 @@ it('asks before it uses a host that runs etcd, and leaves that etcd alone', asyn
 });
 
 it('stops before it fills a disk', async () => {
-  change('h1', 'mkdir /mnt/small; mount -t tmpfs -o size=400m tmpfs /mnt/small', 'umount /mnt/small');
+  change('h1', 'mkdir /mnt/small; mount -t tmpfs -o size=480m tmpfs /mnt/small', 'umount /mnt/small');
   const hosts = '--ssh h1 --target etcd --dir /mnt/small --rounds 1';
   expect((await run(`xl ${hosts}`)).stderr).toMatch(/on h1, the disk of .* free, but the server needs/);
-  const { read } = await run(`put-max ${hosts} --duration 100s --clients 4 --connections 2 --set values.size=4KiB`);
-  expect(read('result.json').rounds[0]!.earlyEnd!.words).toContain('the disk was almost full');
+  const { text } = await run(`put-max ${hosts} --duration 100s --clients 4 --connections 2 --set values.size=4KiB`);
+  expect(text).toMatch(/the disk was almost full.*only \d{3}[.\d]* MiB free/);
 });
 
 it.each([

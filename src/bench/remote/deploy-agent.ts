@@ -30,7 +30,7 @@ export interface RemoteHost {
 }
 
 /** Node.js, etcd and this package take about 200 MiB. The rest is for server logs, and for the host. */
-const workspaceKiBMin = 512 * 1_024;
+const workspaceKiBMin = 768 * 1_024;
 const stepMsMax = 2 * silenceMsMax;
 
 const hasRecentNode = `node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
@@ -118,7 +118,7 @@ function agentScript(
     receive payload ${sizes(uploads.payload)}
     if [ -e node ]; then chmod +x node; else ln -s "$(command -v node)" node; fi
     error=$(./node -e ${quote(unpackScript)} 2>&1 </dev/null) ||
-      fail "Node.js does not run ($(echo "$error" | head -n 1)); ${nodeRemedy}"
+      fail "Node.js does not run ($(echo "\${error:-no error message}" | head -n 1)); ${nodeRemedy}"
     echo ready
     ./node dist/bench/remote/agent-main.js
     exit`;

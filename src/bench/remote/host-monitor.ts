@@ -4,11 +4,9 @@ import { createHostSampler } from '../../metrics/host-sampler.ts';
 import { ProgramMeter, readPaging } from '../../metrics/program-meter.ts';
 import { ProcessMeters } from '../experiment/member-processes.ts';
 import type { HostSample } from '../result/result.ts';
-import { DiskGuard } from '../targets/disk-guard.ts';
+import { DiskGuard, remoteReserve } from '../targets/disk-guard.ts';
 import type { HostMonitor, HostRecording } from '../targets/member-host.ts';
 
-/** More than for a local run, because the host may serve others. */
-const reserveBytes = 2 * 2 ** 30;
 /** Ten hours. Later samples are dropped. */
 const samplesMax = 36_000;
 const programsKept = 3;
@@ -20,7 +18,7 @@ export async function monitorHost(
   clockAheadMs: number,
 ): Promise<HostMonitor> {
   const sampler = await createHostSampler(directories[0]!);
-  const disks = await DiskGuard.open([...directories, '.'], reserveBytes); // the server log is in the workspace
+  const disks = await DiskGuard.open([...directories, '.'], remoteReserve); // the server log is in the workspace
   const meters = new ProcessMeters([{ pid, isDirect: true }]);
   const otherPrograms = new ProgramMeter(nowMs(), process.pid);
   const samples: HostSample[] = [];

@@ -6,6 +6,7 @@ import { sum } from '../../base/sum.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { clockAheadMs, type HostSurvey, type PlacementSurvey } from '../result/placement.ts';
 import { type ClusterTls, throwawayTls } from '../targets/cluster-certificates.ts';
+import { remoteReserve } from '../targets/disk-guard.ts';
 import type { MemberHost } from '../targets/member-host.ts';
 import type { ClusterLocation, ClusterRequest, ClusterSite, Placement } from '../targets/placement.ts';
 import type { ServerChoice, ServerKind } from '../targets/server-kind.ts';
@@ -57,7 +58,7 @@ export class RemotePlacement implements Placement {
     const { memberDisks, data, wal, neighbour } = request.variant ?? {};
     const ownDirectory = ({ directory }: Pick<Disk, 'directory'>): string => `${directory}/${directoryName}`;
     const directory = ownDirectory(memberDisks?.[member] ?? data ?? disks[0]!);
-    await agent.refuseFullDisks([directory], request.dataBytes).catch((thrown: unknown) => {
+    await agent.refuseFullDisks([directory], request.dataBytes, remoteReserve).catch((thrown: unknown) => {
       if (!(thrown instanceof Failure) || thrown.code !== 'DISK_FULL') throw thrown;
       const remedy = kind === 'ssh' ? 'free up space, or choose a directory on another disk' : 'raise --volume-size';
       throw new Failure(thrown.code, `on ${name}, ${thrown.message}`, { remedy });
