@@ -118,13 +118,27 @@ interface LoadOptions {
 /** A load that failed beside others is sent again, up to this often in all: once is enough to show that it is carried. */
 const loadsMax = 4;
 
-/** The result of `bench run CLASS --duration 30s`. */
+/** Null if there is no etcd, and the host is too old for the built-in server. */
+async function findServer(progress: Progress): Promise<string | null> {
+  if ((await findProgram('etcd')) !== null) return 'etcd';
+  try {
+    await import('../node/disk/lmdb-environment.ts');
+    return 'embedded';
+  } catch (thrown) {
+    if (!(thrown instanceof Failure)) throw thrown;
+    progress.line(`warning: ${thrown.line}`);
+    return null;
+  }
+}
+
+/** The result of `bench run CLASS --duration 30s`; null without a server. */
 async function tryLoad(
   { loadClass, loadTime, directory, quiet }: LoadOptions,
   progress: Progress,
   interrupts: Interrupts,
-): Promise<LoadEvidence> {
-  const target = (await findProgram('etcd')) === null ? 'embedded' : 'etcd';
+): Promise<LoadEvidence | null> {
+  const target = await findServer(progress);
+  if (target === null) return null;
   const words = ['run', loadClass, '--target', target, '--duration', loadTime, '--out', directory];
   const { positional, flags } = parseWords(words.slice(1), runFlags);
   const options = await readRunOptions(positional, flags);

@@ -22,9 +22,9 @@ function loadLmdb(): typeof Lmdb {
   try {
     return createRequire(import.meta.url)('lmdb') as typeof Lmdb;
   } catch (thrown) {
-    if (!/GLIBC_[\d.]+' not found/.test(messageOf(thrown))) throw thrown;
+    if (!/GLIBC(XX)?_[\d.]+' not found/.test(messageOf(thrown))) throw thrown;
     throw new Failure('GLIBC', 'the built-in server needs glibc 2.34 or newer', {
-      remedy: 'use etcd on this host, or "bench check --no-load"',
+      remedy: 'install etcd on this host',
     });
   }
 }
