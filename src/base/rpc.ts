@@ -9,6 +9,8 @@ import { ExitCode, Failure, messageOf, shortened } from './failure.ts';
 
 /** A cut connection may never report an error, so each side gives up after this long without a byte. */
 export const silenceMsMax = 30_000;
+/** The reason of a received signal that aborts because the connection has closed. */
+export const connectionLost = 'a lost connection';
 const heartbeatMs = 2_000;
 /** The result of a ten-hour round with nine members takes about half of this. */
 const lineCharsMax = 400 * 2 ** 20;
@@ -68,7 +70,7 @@ export class RpcConnection {
     clearInterval(this.#heartbeat);
     this.#output.end();
     this.#closed.abort(failure);
-    for (const signal of this.#signals.values()) signal.abort('a lost connection');
+    for (const signal of this.#signals.values()) signal.abort(connectionLost);
     for (const call of this.#calls.values()) call.reject(failure);
   }
 

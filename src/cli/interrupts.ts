@@ -8,6 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { ExitCode, Failure, systemCodeOf } from '../base/failure.ts';
+import type { connectionLost } from '../base/rpc.ts';
 
 /** How often to check for a new parent. */
 const parentPollMs = 100;
@@ -20,13 +21,12 @@ export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 /** The other reasons, as shown to the user. */
 export const parentEnd = 'the exit of the parent process';
 export const stdinEnd = 'the end of stdin';
-export const hostLost = 'a lost connection';
 /** An uncaught error. The data in memory may be wrong. */
 export const internalError = 'an internal error';
 
 /** A closed type, because a node flushes its data after every reason except `internalError`. */
 export type InterruptReason =
-  NodeJS.Signals | typeof parentEnd | typeof stdinEnd | typeof hostLost | typeof internalError;
+  NodeJS.Signals | typeof parentEnd | typeof stdinEnd | typeof connectionLost | typeof internalError;
 
 /** Ends a command that was interrupted before it had a result. */
 export function interrupted(): Failure {

@@ -1,10 +1,11 @@
 /** `bench run`, from its flags to its exit code. Each step has a file of its own. */
 import { tmpdir } from 'node:os';
 import { nowMs } from '../base/clock.ts';
+import { connectionLost } from '../base/rpc.ts';
 import type { ThreadPool } from '../bench/load/load-threads.ts';
 import { dropIfEmpty, makeRunDirectory } from '../bench/result/run-directory.ts';
 import type { Typed } from './flags.ts';
-import { hostLost, type Interrupts } from './interrupts.ts';
+import type { Interrupts } from './interrupts.ts';
 import { printLine } from './output.ts';
 import { Progress, stderrSink } from './progress.ts';
 import { channelOf, experimentEvents, type Run } from './run-load.ts';
@@ -28,7 +29,7 @@ export async function runCommand(typed: Typed, interrupts: Interrupts, pool: Thr
     if (plan.placement === null) return await measureAndTell(run, interrupts);
     const { openPlacement } = await import('./run-placement.ts');
     const remote = await openPlacement(plan.placement, { signal: interrupts.stop, defer: (end) => ends.push(end) });
-    remote.lost.addEventListener('abort', () => interrupts.note(hostLost));
+    remote.lost.addEventListener('abort', () => interrupts.note(connectionLost));
     // Whatever else went wrong follows from a lost host.
     return await measureAndTell({ ...run, ...plan.placeOn(remote), remote }, interrupts).finally(() =>
       remote.lost.throwIfAborted(),
@@ -73,7 +74,10 @@ async function measureAndTell(run: Run, interrupts: Interrupts): Promise<number>
   const events = experimentEvents(terminal, run.options.json || (run.part !== undefined && !process.stderr.isTTY));
   const meters = await run.metrics?.serve(run);
   await tellBeforehand(run, events.log, interrupts);
-  const { outcome, ...found } = await ask(run, { meters, events, interrupts }).finally(() => terminal.clear());
+  const { outcome: all, ...found } = await ask(run, { meters, events, interrupts }).finally(() => terminal.clear());
+  // The last round cannot tell a lost connection from a failed member.
+  const outcome = run.remote?.lost.aborted ? { ...all, rounds: all.rounds.slice(0, -1), failure: null } : all;
+  if (outcome.rounds.length === 0) run.remote?.lost.throwIfAborted();
   if (run.part !== undefined)
     return (await import('./run-part.ts')).finishPart(run, run.part, outcome, interrupts.reason);
   const { finishRun } = await import('./run-finish.ts'); // only now, because it takes long

@@ -43,7 +43,7 @@ it('leaves nothing after a cut connection, and does not blame etcd', async () =>
   await untilClean();
   const { code, stdout, stderr } = await ended;
   expect(stderr).toMatch(/the connection to h2 was lost.*\n$/);
-  expect(stdout).toMatch(/^INTERRUPTED/);
+  expect(stdout + stderr).not.toMatch(/full|exited|down/);
   expect(code).toBe(6);
 });
 

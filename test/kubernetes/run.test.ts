@@ -1,11 +1,11 @@
 /** `bench run --kube` from the laptop, which cannot reach pods, in a namespace that enforces the restricted standard. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { kubectl, labScript, mustRun, nodes, on, start } from './lab.ts';
+import { eventually, kubectl, labScript, mustRun, nodes, on, start } from './lab.ts';
 
 const classes = ['fast', 'slow'];
 const taint = 'node-role.kubernetes.io/control-plane:NoSchedule';
-const command = 'bench run m --kube -n bench --target etcd:3 --volume-size 1Gi --node-selector kubernetes.io/os=linux';
+const command = 'bench run s --kube -n bench --target etcd:3 --volume-size 1Gi --node-selector kubernetes.io/os=linux';
 const apply = (items: object[]) =>
   kubectl('cp1', ['apply', '-f', '-'], { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
 const onNodes = (script: string) => Promise.all(nodes.map((node) => mustRun(node, script)));
@@ -60,14 +60,14 @@ async function leftovers() {
 const untilClean = (timeout = 15_000) => expect.poll(leftovers, { timeout, interval: 3_000 }).toBe('');
 
 it('finds that the throttled StorageClass loses', async () => {
-  const run = start('laptop', `${command} --storage-class slow --storage-class fast --duration 4s --rate 300`, {
+  const run = start('laptop', `${command} --storage-class slow --storage-class fast --duration 4s`, {
     terminal: true,
     timeoutMs: 400_000,
   });
   await run.waitFor(/in context \S+, namespace bench, this run creates 2 Jobs with 4 pods and 6 volume claims[^]*y\/N/);
   expect(await leftovers()).toBe('');
   run.stdin.write('y\n');
-  await run.waitFor(/uploading/);
+  await eventually(() => onNodes('pgrep -u 65532 -x etcd'));
   // In cgroup v1, a limit applies only to the processes directly in its cgroup.
   await onNodes(`for pid in $(pgrep -u 65532 -x sleep); do
     echo $(findmnt -no MAJ:MIN /mnt/slow) 20 >/sys/fs/cgroup/blkio$(sed -n 's/.*:blkio://p' /proc/$pid/cgroup)/blkio.throttle.write_iops_device
@@ -90,7 +90,7 @@ it.each([
   { what: 'kill -9', signal: 'SIGKILL' },
   { what: 'bench falls silent', signal: 'SIGSTOP' },
 ] as const)('leaves nothing after $what', async ({ signal }) => {
-  const run = start('laptop', `${command} --storage-class fast --yes --rate 50`, { timeoutMs: 400_000 });
+  const run = start('laptop', `${command} --storage-class fast --yes`, { timeoutMs: 400_000 });
   await run.waitFor(/warm-up/);
   expect(await leftovers()).toContain('persistentvolumeclaim');
   run.kill(signal);

@@ -1,6 +1,6 @@
 /** Measures every disk and link before the load. Throws a Failure for whatever would keep the cluster from working. */
 import { ExitCode, Failure } from '../../base/failure.ts';
-import type { DiskSurvey, LinkSurvey, PlacementSurvey } from '../result/placement.ts';
+import type { DiskSurvey, HostSurvey, LinkSurvey, PlacementSurvey } from '../result/placement.ts';
 import type { Disk } from '../workload/workload.ts';
 import { agent as localAgent } from './agent.ts';
 import type { RemoteHost } from './deploy-agent.ts';
@@ -32,7 +32,32 @@ export async function surveyTestbed(testbed: Testbed, { onProgress, signal }: Se
     const disks = await surveyDisks(host, testbed, signal);
     return { name: host.name, address: host.address, cores, memoryBytes, machine, disks };
   });
-  return { kind, generator: generator?.name ?? null, hosts: await Promise.all(hosts), links };
+  return {
+    kind,
+    generator: generator?.name ?? null,
+    hosts: await recheckSlowDisks(await Promise.all(hosts), testbed, signal),
+    links,
+  };
+}
+
+/** Hosts may share storage or CPUs. A disk that lost the simultaneous test gets a second one alone, and keeps its better result. */
+async function recheckSlowDisks(
+  hosts: readonly HostSurvey[],
+  testbed: Testbed,
+  signal: AbortSignal,
+): Promise<readonly HostSurvey[]> {
+  const rechecked: HostSurvey[] = [];
+  for (const [member, host] of hosts.entries()) {
+    const isSlow = host.disks.some(({ fsyncMeanMs }, i) =>
+      hosts.some(({ disks }) => fsyncMeanMs > 2 * disks[i]!.fsyncMeanMs + 1),
+    );
+    const again = isSlow ? await surveyDisks(testbed.members[member]!, testbed, signal) : host.disks;
+    rechecked.push({
+      ...host,
+      disks: host.disks.map((disk, i) => (again[i]!.fsyncMeanMs < disk.fsyncMeanMs ? again[i]! : disk)),
+    });
+  }
+  return rechecked;
 }
 
 async function surveyDisks(host: RemoteHost, testbed: Testbed, signal: AbortSignal): Promise<readonly DiskSurvey[]> {

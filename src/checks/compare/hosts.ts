@@ -118,7 +118,9 @@ function slowLinks({ name, links: own }: HostFigures, all: readonly LinkSurvey[]
 
 /** A link that is slow although each of its hosts has a fast one. */
 function slowLink(links: readonly LinkSurvey[]): readonly string[] {
-  const sorted = links.toSorted((a, b) => a.roundTripMs - b.roundTripMs);
+  const fastestFirst = links.toSorted((a, b) => a.roundTripMs - b.roundTripMs);
+  // A round trip crosses both directions, so the slower measurement of a pair shows only a busy host.
+  const sorted = [...groupBy(fastestFirst, (link) => endsOf(link).join()).values()].map(([link]) => link);
   const [best, worst] = [sorted[0], sorted.at(-1)];
   if (!best || !worst || !isWorse(worst.roundTripMs, best.roundTripMs, 'roundTrip')) return [];
   return [

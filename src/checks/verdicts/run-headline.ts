@@ -41,16 +41,22 @@ function measured({ workload }: RunResult, { verdict, meaning, comparison, targe
 }
 
 /** The advice, and before it that the run is no proof of it, if it is none. */
-function advised({ search }: RunResult, judged: Judged, recommendation: Recommendation): Headline {
+function advised({ search, workload }: RunResult, judged: Judged, recommendation: Recommendation): Headline {
   const { verdict, meaning, targets } = judged;
   const { advice, details, notes = [], outcome, noneHolds = false, regression } = recommendation;
   if (regression !== undefined && regression.pairs === undefined)
     return { meaning: regression.words, facts: [advice, ...details], notes };
   if (outcome !== undefined) return { word: outcomeWords[outcome], meaning: advice, facts: details, notes };
-  const isAnswer = hasHeld(verdict) || noneHolds || search !== undefined;
+  const winner = targets.find(({ target }) =>
+    recommendation.rows.some(({ name, chosen }) => chosen && name === target),
+  );
+  const onlyOthersFailed = verdict === 'FAIL' && winner?.verdict === 'PASS' && workload.events.length === 0;
+  const isAnswer = hasHeld(verdict) || onlyOthersFailed || noneHolds || search !== undefined;
   const reasons = targets
     .filter((target) => !hasHeld(target.verdict))
-    .flatMap(({ label, facts }) => facts.map((fact) => (targets.length === 1 ? fact : `${label}: ${fact}`)));
+    .flatMap(({ label, facts }) =>
+      targets.length === 1 ? facts : facts.slice(0, 2).map((fact) => `${label}: ${fact}`),
+    );
   const all = [...notes, ...new Set(targets.flatMap((target) => target.notes))];
   return isAnswer
     ? { meaning: advice, facts: [...reasons, ...details], notes: all }

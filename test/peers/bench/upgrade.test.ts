@@ -129,7 +129,7 @@ describe('copies of members that 3.5.1 has promoted', () => {
     await symlink(join(plan.data['infra1']!, 'member'), join(linked, 'member'));
     const { code, stdout } = await startRehearsal({ ...plan, data: { ...plan.data, infra1: linked } }).ended;
     expect(inOneLine(stdout)).toMatch(
-      /^FAIL .* infra1 terminated with exit code 1 at its first start with 3\.6\.17: "membership: too many learner members in cluster"\. Cause: promoted members are still stored as learners: .* The member starts again with its previous version\. .*3\.5\.26/,
+      /^FAIL .* Promoted members are still stored as learners: .* infra1 terminated with exit code 1 at its first start with 3\.6\.17: "membership: too many learner members in cluster"\. The member starts again with its previous version\. .*3\.5\.26/,
     );
     expect({ code, calls, contents: await contents() }).toEqual({ code: 1, calls: 0, contents: before });
   });
