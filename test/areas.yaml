@@ -128,6 +128,10 @@ areas:
     tests:
       - hosts/experiments
       - hosts/overhead
+  soak:
+    etcd: [3.7.4]
+    tests:
+      - hosts/soak
   ssh-run:
     etcd: [3.7.4]
     tests:

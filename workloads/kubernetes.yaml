@@ -18,8 +18,9 @@ description: Models the etcd traffic of a Kubernetes cluster with a given node c
 
 parameters:
   nodes: 1000
-  # Pods started per second, as in a rollout. Pods are deleted at the same rate. This rate does not scale with nodes.
-  podsPerSec: 10 # LOAD_TEST_THROUGHPUT in kubernetes/perf-tests, clusterloader2/testing/load/config.yaml
+  # Pods started per second, as in a rollout. Pods are deleted at the same rate.
+  # The default is LOAD_TEST_THROUGHPUT (kubernetes/perf-tests, clusterloader2/testing/load/config.yaml) per 1,000 nodes.
+  podsPerSec: =nodes / 100
   podsPerNode: 30 # PODS_PER_NODE, in the same file
   apiServers: 3 # one per member of a three-member cluster
 
@@ -91,7 +92,7 @@ phases:
     mix: &mix
       # Rare operations are listed first, so that each is first due at the end of its interval.
       # Compaction runs every 5 minutes (DefaultCompactInterval in apiserver/storage/storagebackend/config.go).
-      - { op: compact, rate: =1 / 300 }
+      - { op: compact, rate: =1 / 300, keep: =nodes * 10 }
       # Since Kubernetes 1.34, each API server lists all objects every 5 to 7.5 minutes to verify its caches, in pages of
       # 10,000 keys (consistencyChecker in apiserver/storage/cacher/delegator.go). Every version does so at startup.
       - { op: range, prefix: pods, rate: =apiServers / 375, span: prefix, limit: 10000, pages: true, even: true }

@@ -105,6 +105,8 @@ export interface Recommendation {
     readonly cells: readonly string[];
   }[];
   readonly tradeOff: TradeOff | null;
+  /** Only for a matrix. */
+  readonly heatmap?: Heatmap;
   /** Only for a search. */
   readonly sizing?: Sizing;
 }
@@ -144,6 +146,17 @@ export interface Regression {
   /** Only of a gate. Its interval is wider: it holds at every look, in 98 of 100 comparisons. */
   readonly pairs?: number;
   readonly words: string;
+}
+
+export interface Heatmap {
+  readonly title: string;
+  readonly legend: string;
+  readonly unit: 'rate' | 'ratio';
+  readonly cells: readonly {
+    readonly settings: Readonly<Record<string, string>>;
+    readonly value: number;
+    readonly isUncertain: boolean;
+  }[];
 }
 
 export interface TradeOffAxis {

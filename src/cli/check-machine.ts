@@ -5,13 +5,17 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { nowMs } from '../base/clock.ts';
+import { parseDurationMs } from '../base/duration.ts';
 import { ExitCode, Failure, systemReason } from '../base/failure.ts';
 import type { RunResult } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import { findProgram } from '../bench/targets/child-server.ts';
 import { chooseTargets } from '../bench/targets/targets.ts';
 import { ThreadPool } from '../bench/load/load-threads.ts';
+import { shortened } from '../bench/workload/shortened.ts';
 import { readExperiment } from '../bench/workload/workload-file.ts';
+import { noOverrides } from '../bench/workload/workload-overrides.ts';
+import { peakRate } from '../bench/workload/workload.ts';
 import { testDisk, watchWriters } from '../collect/disk-test.ts';
 import { type LoadClass, loadClasses, type LoadEvidence, type MachineEvidence } from '../checks/machine/evidence.ts';
 import { localHost } from '../collect/host.ts';
@@ -30,12 +34,14 @@ import { resultOf } from './run-finish.ts';
 import { experimentEvents, sendLoad } from './run-load.ts';
 import { readRunOptions, wholeNumber } from './run-options.ts';
 
+/** The largest cluster that Kubernetes supports. */
+const nodesMax = 5_000;
 const windows = 3;
 const usual = { windowMs: 10_000, loadTime: '30s' };
 const quick = { windowMs: 2_000, loadTime: '10s' };
 
 export async function examineMachine(flags: TypedFlags, interrupts: Interrupts): Promise<MachineEvidence> {
-  const loadClass = classOf(flags);
+  const size = await sizeOf(flags);
   const parent = resolve(flags.text('dir') ?? '.');
   const progress = new Progress(stderrSink(), nowMs);
   const quiet = flags.has('json');
@@ -51,7 +57,7 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
     };
     if (leftOut !== null) {
       const untested = { disk: [], writers: { quietBytesPerSec: null, programs: [] }, load: null, leftOut };
-      return { checkedAt: new Date().toISOString(), loadClass, host: await host(), ...untested };
+      return { checkedAt: new Date().toISOString(), ...size, host: await host(), ...untested };
     }
     const sampler = await createHostSampler(directory);
     const writersSince = await watchWriters(sampler);
@@ -69,9 +75,9 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
     const writers = await writersSince();
     const load = flags.has('no-load')
       ? null
-      : await tryLoad({ loadClass, loadTime, directory, quiet }, progress, interrupts);
+      : await tryLoad({ ...size, loadTime, directory, quiet }, progress, interrupts);
     const last = await host(); // because a CPU quota only shows under load
-    return { checkedAt: new Date().toISOString(), loadClass, host: last, disk, writers, load };
+    return { checkedAt: new Date().toISOString(), ...size, host: last, disk, writers, load };
   } finally {
     progress.clear();
     await rm(directory, { recursive: true, force: true });
@@ -79,19 +85,22 @@ export async function examineMachine(flags: TypedFlags, interrupts: Interrupts):
   }
 }
 
-/** The load of `--for` or `--nodes`. */
-function classOf(flags: TypedFlags): LoadClass {
+type Size = Pick<MachineEvidence, 'loadClass' | 'nodes'>;
+
+/** With `--nodes`, the hardware must fit the smallest class that sends as many requests as the Kubernetes workload. */
+async function sizeOf(flags: TypedFlags): Promise<Size> {
   const names = Object.keys(loadClasses) as LoadClass[];
   const [asked, nodes] = [flags.text('for'), flags.text('nodes')];
   if (asked !== null && nodes !== null) throw new Failure('USAGE', 'use either --for or --nodes, not both');
   if (nodes !== null) {
-    const count = wholeNumber('--nodes', nodes, { min: 1, max: loadClasses.xl.nodes });
-    return names.find((name) => count <= loadClasses[name].nodes)!;
+    const count = wholeNumber('--nodes', nodes, { min: 1, max: nodesMax });
+    const { workload } = await readExperiment('kubernetes', { ...noOverrides, set: [`nodes=${count}`] });
+    return { nodes: count, loadClass: names.find((name) => peakRate(workload) <= loadClasses[name].putsPerSec)! };
   }
   const found = names.find((name) => name === (asked ?? 's'));
   if (found === undefined)
     throw new Failure('USAGE', `--for must be one of the workloads ${names.join(', ')}, not "${asked}"`);
-  return found;
+  return { loadClass: found };
 }
 
 async function makeFolder(parent: string, typed: string): Promise<string> {
@@ -108,8 +117,7 @@ function refuseInterrupted({ stop }: Interrupts): void {
   if (stop.aborted) throw new Failure('INTERRUPTED', 'interrupted', { exitCode: ExitCode.interrupted });
 }
 
-interface LoadOptions {
-  readonly loadClass: LoadClass;
+interface LoadOptions extends Size {
   readonly loadTime: string;
   readonly directory: string;
   readonly quiet: boolean;
@@ -133,16 +141,20 @@ async function findServer(progress: Progress): Promise<string | null> {
 
 /** The result of `bench run CLASS --duration 30s`; null without a server. */
 async function tryLoad(
-  { loadClass, loadTime, directory, quiet }: LoadOptions,
+  { loadClass, nodes, loadTime, directory, quiet }: LoadOptions,
   progress: Progress,
   interrupts: Interrupts,
 ): Promise<LoadEvidence | null> {
   const target = await findServer(progress);
   if (target === null) return null;
-  const words = ['run', loadClass, '--target', target, '--duration', loadTime, '--out', directory];
+  const load = nodes === undefined ? [loadClass, '--duration', loadTime] : ['kubernetes', '--set', `nodes=${nodes}`];
+  const words = ['run', ...load, '--target', target, '--out', directory];
   const { positional, flags } = parseWords(words.slice(1), runFlags);
   const options = await readRunOptions(positional, flags);
-  const { workload } = await readExperiment(options.workloadFile, options.overrides);
+  const workload = shortened(
+    (await readExperiment(options.workloadFile, options.overrides)).workload,
+    parseDurationMs(loadTime),
+  );
   const choice = { targets: options.targets, clusters: [], variants: [], isDrill: false, random: Math.random };
   const run = { options, user: null, workload, targets: chooseTargets(choice), rounds: 1, startedAt: new Date() };
   const rest = { directory, words, variables: [], pool: new ThreadPool(), metrics: null };

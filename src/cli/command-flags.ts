@@ -305,7 +305,11 @@ export const checkFlags: readonly Flag[] = [
       value: 's|m|l|xl',
       help: 'Workload that the host must sustain: 150, 1,000, 8,000 or 15,000 puts per second. Default: s.',
     },
-    { name: 'nodes', value: 'N', help: 'Choose the workload by the number of Kubernetes nodes, instead of --for.' },
+    {
+      name: 'nodes',
+      value: 'N',
+      help: 'Test with a short form of the kubernetes workload for this many nodes, instead of --for.',
+    },
     {
       name: 'dir',
       value: 'DIR',

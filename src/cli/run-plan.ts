@@ -68,7 +68,7 @@ function defaultRounds(
   placement: PlacementOptions | null,
 ): number {
   if (placement === null) return cluster !== null && targets.length > 1 ? comparedRounds : 1;
-  if (goal !== null || search !== null || workload.events.length > 0) return 1;
+  if (goal !== null || search !== null || workload.events.length > 0 || workload.maintenance) return 1;
   // Each member leads one round, and a comparison needs three for its interval.
   return Math.max(placement.size, targets.length > 1 ? 3 : 1);
 }
@@ -107,7 +107,11 @@ async function withTargets(
   return { asked: read, targets: targetsOf(read, options) };
 }
 
-function targetsOf({ workload, variants }: Experiment, options: RunOptions, remote?: RemoteRun): readonly Target[] {
+function targetsOf(
+  { workload, variants, isMatrix }: Experiment,
+  options: RunOptions,
+  remote?: RemoteRun,
+): readonly Target[] {
   const isDrill = networkOf(workload) !== null || workload.events.length > 0;
   const clusters = clustersOf(options);
   const metrics = options.cluster?.metrics;
@@ -116,6 +120,7 @@ function targetsOf({ workload, variants }: Experiment, options: RunOptions, remo
     clusters,
     metrics,
     variants,
+    isMatrix,
     isDrill,
     random: Math.random,
     placement: remote?.placement,
@@ -132,7 +137,7 @@ function clustersOf({ cluster }: RunOptions): readonly (readonly Endpoint[])[] {
 
 async function parameterOf(name: string, asked: Experiment, readWith: WorkloadReader): Promise<SearchedParameter> {
   const { searchedParameter } = await import('./run-search-parameter.ts');
-  return searchedParameter(name, asked, (value) => readWith([`${name}=${value}`]).workload);
+  return searchedParameter(name, asked, (value, ...more) => readWith([`${name}=${value}`, ...more]).workload);
 }
 
 /** Throws a Failure for a load that would do harm, and for a target that is not there, before another one gets a load. */

@@ -45,7 +45,8 @@ function withoutNews({ events, ...others }: Watchers): Watchers {
 }
 
 /** A load on one server that bench starts, unless `--rounds 1` says once. Somebody's own cluster gets no more load than was asked for. */
-function isSingleLoad({ options, targets }: Run): boolean {
+function isSingleLoad({ options, targets, workload }: Run): boolean {
+  if (workload.maintenance !== undefined) return false; // a soak takes hours, and its stalls are part of the result
   const { kind, variant } = targets[0]!;
   return options.rounds !== 1 && targets.length === 1 && kind !== 'endpoints' && variant === null;
 }

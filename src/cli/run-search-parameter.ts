@@ -7,13 +7,14 @@ import { Failure, messageOf } from '../base/failure.ts';
 import { nearestWords } from '../base/nearest-words.ts';
 import { achievedShareMin, busyParts, twoDigits } from '../bench/experiment/capacity.ts';
 import type { ExperimentOutcome } from '../bench/experiment/experiment.ts';
+import { isBarelyLighter } from '../bench/experiment/fixed-load.ts';
 import { type Judged, searchHighest } from '../bench/experiment/search.ts';
-import type { Probe } from '../bench/result/result.ts';
+import type { Probe, RateSearch } from '../bench/result/result.ts';
 import { summarizeRun } from '../bench/result/run-summary.ts';
 import type { Log } from '../bench/targets/target.ts';
 import { shortened } from '../bench/workload/shortened.ts';
-import type { Experiment, Workload } from '../bench/workload/workload.ts';
-import { unitWords, valueWords } from '../checks/compare/parameter.ts';
+import { type Experiment, peakRate, type Workload } from '../bench/workload/workload.ts';
+import { describeAssumptions, unitWords, valueWords } from '../checks/compare/parameter.ts';
 import { isExcused } from '../checks/cause/excuse.ts';
 import { generatorStops } from '../checks/cause/hindrances.ts';
 import { badMoment, hinderedWords } from '../checks/decision/bad-moment.ts';
@@ -28,8 +29,8 @@ export interface SearchedParameter {
   readonly name: string;
   /** Its value in the workload, where the search begins. */
   readonly value: number;
-  /** The workload with another value. Throws a Failure if it takes none of this size. */
-  readonly at: (value: number) => Workload;
+  /** The workload with another value, and more overrides. Throws a Failure if it does not accept them. */
+  readonly at: (value: number, ...overrides: readonly string[]) => Workload;
 }
 
 /** Throws a Failure if this workload has no such parameter, or says nothing to judge it by. */
@@ -71,11 +72,16 @@ export async function searchParameter(
   log.info(
     `starting at ${valueWords(parameter, value)} and doubling until a ${formatDurationMs(tryMs)} trial fails; full runs then decide the result`,
   );
+  const assumed = assumptionsOf(parameter);
+  for (const line of describeAssumptions(name, assumed)) log.info(line);
+  const isFloor = (at: number): boolean =>
+    ifValid(() => isBarelyLighter(parameter.at(at), parameter.at(nearest(parameter, at / 2)))) ?? false;
   const sendLoad = withinBytes(run, send);
   const { search, ...found } = await searchHighest({
     ...searchOn(run, log, (at) => valueWords(parameter, at!)),
     first: value,
     triesMax,
+    isFloor,
     near: (wanted) => nearest(parameter, wanted),
     loadAt: (at, durationMs) => shortened(parameter.at(at!), durationMs),
     lengthAt: () => tryMs,
@@ -89,14 +95,42 @@ export async function searchParameter(
     errorFraction: thresholds.maxErrorFraction ?? errorFractionMax,
     probeMs: tryMs,
   };
-  const unit = unitOf(parameter);
-  return { ...found, search: { ...search, goal, parameter: { name, value, ...(unit !== null && { unit }) } } };
+  const unit = ifValid(() => unitWords(parameter, parameter.at(value), parameter.at(2 * value)));
+  const last = search.probes.at(-1);
+  const hitFloor =
+    last?.holds === false && !search.probes.some(({ holds, confirms }) => holds && confirms) && isFloor(last.value!);
+  const notTheLimit = hitFloor ? { driver: driverAt(parameter, last.value!) } : undefined;
+  return {
+    ...found,
+    search: { ...search, goal, assumed, notTheLimit, parameter: { name, value, ...(unit !== null && { unit }) } },
+  };
 }
 
-/** Null if the workload takes no second value to compare with. */
-function unitOf(parameter: SearchedParameter): string | null {
+function assumptionsOf({ name, value, at }: SearchedParameter): RateSearch['assumed'] {
+  const doubled = ifValid(() => at(2 * value).parameters);
+  if (!doubled) return undefined;
+  const others = Object.entries(at(value).parameters!).filter(([other]) => other !== name);
+  return {
+    scaled: others.flatMap(([other, own]) => (doubled[other] === own ? [] : `${other} (${own} at ${name}=${value})`)),
+    fixed: others.flatMap(([other, own]) => (doubled[other] === own ? `${other}=${own}` : [])),
+  };
+}
+
+/** The parameter that, when halved, lowers the request rate most. */
+function driverAt({ name, at }: SearchedParameter, value: number): string | null {
+  const load = at(value);
+  const rates = Object.entries(load.parameters!).flatMap(([other, own]) => {
+    const lighter = ifValid(() => at(value, `${other}=${own > 1 ? Math.floor(own / 2) : own / 2}`));
+    return other === name || lighter === null ? [] : { setting: `${other}=${own}`, rate: peakRate(lighter) };
+  });
+  const [best] = rates.sort((a, b) => a.rate - b.rate);
+  return best !== undefined && best.rate <= 0.75 * peakRate(load) ? best.setting : null;
+}
+
+/** Null if the workload does not accept a value that `compute` uses. */
+function ifValid<T>(compute: () => T): T | null {
   try {
-    return unitWords(parameter, parameter.at(parameter.value), parameter.at(2 * parameter.value));
+    return compute();
   } catch (thrown) {
     if (thrown instanceof Failure) return null;
     throw thrown;
@@ -106,12 +140,7 @@ function unitOf(parameter: SearchedParameter): string | null {
 /** Two digits, or a whole number where the workload takes no other. */
 function nearest({ at }: SearchedParameter, wanted: number): number {
   const value = twoDigits(wanted);
-  try {
-    at(value);
-    return value;
-  } catch {
-    return Math.round(value);
-  }
+  return ifValid(() => at(value)) === null ? Math.round(value) : value;
 }
 
 interface Tried {

@@ -11,6 +11,7 @@ import { Code } from '../wire/status.ts';
 const repeatable: ReadonlySet<string> = new Set(
   [
     KV.Range,
+    KV.RangeStream,
     Lease.LeaseTimeToLive,
     Lease.LeaseLeases,
     Lease.LeaseKeepAlive,

@@ -24,7 +24,7 @@ import { answerTable, openPart, part } from './page-parts.ts';
 import { hadLoad, stageTables, variantTable } from './run-answer.ts';
 import { sizingOf, sizingSection, sizingStyle, trialsSection } from './sizing.ts';
 import { pageHead } from './style.ts';
-import { minute, targetName } from './words.ts';
+import { minute, targetName, unique } from './words.ts';
 
 /**
  * Shows the values under the pointer in every chart of the timeline. The page is complete without it. It runs in the
@@ -135,6 +135,9 @@ function overviewOf(run: ReportInput['verdict']): Answer {
 function loadSections(input: ReportInput): Record<'open' | 'collapsed', readonly MarkupValue[]> {
   const { result, summaries, verdict } = input;
   if (result.pairs !== undefined) return { open: [], collapsed: [failuresSection(input), percentileSection(input)] };
+  // Dozens of overlaid lines would show nothing.
+  if (verdict.recommendation?.heatmap)
+    return { open: [], collapsed: [figuresSection(input, part), thresholdsSection(input), failuresSection(input)] };
   const timeline = timelineSections(input);
   // A table of variants, or of the stages of an upgrade, already has the numbers that matter.
   const showsFigures = summaries.length === 1 || verdict.recommendation === null;
@@ -172,6 +175,8 @@ function masthead(input: ReportInput): Markup {
 }
 
 function targetNames({ result: { targets }, summaries }: ReportInput): string {
+  const ofMatrix = unique(targets.flatMap(({ variant }) => variant?.cell?.target ?? []));
+  if (ofMatrix.length > 0) return ofMatrix.map((name) => targetName(name)).join(', ');
   const variants = targets.filter(({ variant, confirms }) => variant !== undefined && confirms === undefined);
   if (variants.length > 0)
     return `${variants.length} variants of ${variants[0]!.kind === 'etcd' ? 'etcd' : 'the built-in server'}`;

@@ -19,7 +19,11 @@ export function renderRun(input: ReportInput, { all, width }: AnswerTextOptions)
   if (all) return renderAnswer(wholeAnswerOf(input), { all, width });
   const { subject, recommendation, placement } = input.verdict;
   const isPlain =
-    !placement && subject !== null && recommendation === null && input.result.workload.events.length === 0;
+    !placement &&
+    !input.result.workload.maintenance &&
+    subject !== null &&
+    recommendation === null &&
+    input.result.workload.events.length === 0;
   return renderSummary(summaryOf(input), { width, height: isPlain ? heights.plain : heights.experiment });
 }
 

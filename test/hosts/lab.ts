@@ -50,7 +50,7 @@ export function startRun(args: string) {
   child.stderr!.on('data', (chunk) => (stderr += chunk));
   return {
     ended,
-    untilLoading: () => expect.poll(() => stderr, { timeout: 60_000 }).toContain('warm-up'),
+    untilLoading: (phase = /warm-up/) => expect.poll(() => stderr, { timeout: 60_000 }).toMatch(phase),
     ctrlC: () => on('laptop', 'kill -INT -- -$(<bench)'),
     kill: () => on('laptop', 'kill -KILL $(<bench)'),
   };

@@ -74,7 +74,9 @@ it('finds that the throttled StorageClass loses', async () => {
   done`);
   const { stdout } = await run.exited;
   if (process.env['SHOW']) console.log(stdout.slice(-3500));
-  expect(stdout).toMatch(/^\* fast [^]*^cp1 [^]*^cp2 [^]*^cp3 /m);
+  // The control plane shares the CPUs, so the fast class may miss the thresholds too.
+  expect(stdout).toMatch(/^\* fast |but fast comes closest/m);
+  expect(stdout).toMatch(/^cp1 .*\ncp2 .*\ncp3 /m);
   await untilClean();
 });
 

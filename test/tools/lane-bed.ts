@@ -1,7 +1,7 @@
 /** A lane whose clock and replies are controlled by the test. */
 import { utf8 } from '../../src/base/bytes.ts';
 import { createSchedule, type OpenArrival } from '../../src/bench/plan/arrival.ts';
-import { Credentials } from '../../src/bench/load/clients.ts';
+import { Credentials } from '../../src/bench/load/credentials.ts';
 import { ConnectionLog } from '../../src/bench/load/outage-records.ts';
 import { LaneCounters } from '../../src/bench/load/load-progress.ts';
 import { LaneRun, type LaneReport, type LaneSetup } from '../../src/bench/load/lane.ts';

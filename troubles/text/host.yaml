@@ -5,13 +5,14 @@ repeat: Repeat the check while nothing else runs on this host.
 disturbed: '{finding}, while {disturbance}'
 
 verdict:
-  workload: workload {loadClass} (Kubernetes with about {nodes} nodes)
+  workload: workload {loadClass} ({puts} puts per second)
+  kubernetes: a short trial of Kubernetes with {nodes} nodes
   inconclusive: no result for {workload}, because {reason}
   noSpace: the disk has too little free space for {workload}
   tooSlow: this host is too slow for {workload}
   noLoad: no load was sent, so {workload} is untested
   ready: '{tested} sustains {workload}{isEtcd||; install etcd to test the CPU as well}'
-  measured: 'measured: [put p99 {putMs}, ]fsync p99 {fsyncMs}, {syncs} sequential fsyncs/s ({needed} needed)'
+  measured: 'measured: [request p99 {putMs}, ]fsync p99 {fsyncMs}, {syncs} sequential fsyncs/s ({needed} needed)'
   slowDisk: 'writes will queue under a higher load: the disk completes {syncs} fsyncs per second, with a p99 of {p99Ms}'
 
 table:

@@ -17,6 +17,8 @@ littleHeadroom: 'little headroom ({thresholds}): plan for half of this rate'
 parameter:
   sustains: '{tested} sustains {isLeast|at least |}{value}[, with a p99 of {p99Ms}]'
   noneFound: '{tested} does not sustain {value}, the lowest value tested[ (p99 {p99Ms})]'
+  assumed: 'the search varies {name}[ together with {scaled}][, and keeps {fixed}]'
+  notTheLimit: 'the limit is not {name}: halving it would lighten the load by less than 10 %[, and most requests come from {driver}]'
   thisLoad: this load
   multiple: '{value} times this load'
   unit: '{value}: {parts}[; another {fixedRate} requests per second do not depend on {name}]'

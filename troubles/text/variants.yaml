@@ -27,7 +27,7 @@ fastest:
   unclear: 'Not sure yet whether {best} is faster than {other}: {result}'
   contradictory: 'No recommendation: {best} has the lowest p99 over all rounds together, but {result}'
   only: 'Only {best} meets the thresholds'
-  none: No variant meets the thresholds
+  none: 'No variant meets the thresholds[, but {best} comes closest, with {result}]'
 size:
   members: '{members} {members|member|members}'
   tolerance: 'tolerates {failures} member {failures|failure|failures}'

@@ -76,7 +76,7 @@ estimate:
     close: etcd may need more CPU than this host has
     enough: etcd would probably have enough CPU
 noMetrics: 'disk latency and leader changes were not checked on every member: {reason}'
-maintenance: the {count||longest }{kind} took {tookMs} on the server[, with {faults} major page faults]
+maintenance: the {count||longest }{kind} took {tookMs} on the server[, with {faults} major page faults][, and requests around that time took up to {slowestMs}]
 because: 'cause: {cause}'
 during: 'while {condition}'
 interrupted:

@@ -30,6 +30,7 @@ export interface DrillOptions extends EventTools {
   readonly events: readonly PlannedEvent[];
   /** The URLs of all members. */
   readonly endpoints: readonly string[];
+  readonly zones?: readonly string[] | undefined;
   /** Recorded during the events; null for none. */
   readonly history: History | null;
   /** Only with `--to`. */
@@ -165,13 +166,19 @@ export class Drill {
     const { action } = event;
     assert(!isClusterAction(action), 'it happens to a member');
     if (place === null) return notDone(event, role, `no member was the ${role}`);
-    this.#away.add(place);
-    const others = await this.#othersOf(event, place);
-    const happening = await this.#happen(event, { role, endpoint: this.#options.endpoints[place]! }, async () =>
-      memberActions[action]({ event, place, others }, this.#options),
-    );
-    this.#away.delete(place);
-    return happening;
+    const { endpoints, zones = [] } = this.#options;
+    const places = event.zone ? [...zones.keys()].filter((each) => zones[each] === zones[place]) : [place];
+    for (const each of places) this.#away.add(each);
+    const others = (await this.#othersOf(event, place)).filter((other) => !places.includes(other));
+    const happening = await this.#happen(event, { role, endpoint: endpoints[place]! }, async () => {
+      const undos = await Promise.all(
+        places.map(async (each) => memberActions[action]({ event, place: each, others }, this.#options)),
+      );
+      // Together, because a member is not ready without a quorum.
+      return async () => void (await Promise.all(undos.map((undo) => undo())));
+    });
+    for (const each of places) this.#away.delete(each);
+    return event.zone ? { ...happening, zone: true } : happening;
   }
 
   async #happen(

@@ -83,7 +83,7 @@ export async function runExperiment(
       if (target.kind === 'endpoints' && outcome.result.earlyEnd?.reason === 'quota-used-up') break;
     } catch (thrown) {
       if (!(thrown instanceof Failure)) throw thrown;
-      if (target.variant !== null && !signals.stop.aborted) {
+      if (target.variant !== null && target.kind !== 'endpoints' && !signals.stop.aborted) {
         gaveUp.set(target.name, thrown);
         events.log.warn(`${target.name}: ${thrown.message}; continuing with the other targets`);
         continue;
@@ -138,7 +138,7 @@ function runTurn(
   signals: Signals,
 ): ReturnType<typeof runRound> {
   const target = spec.targets[turn.target]!;
-  const name = target.kind === 'endpoints' ? firstOf(target.name) : target.name;
+  const name = target.kind === 'endpoints' && target.variant === null ? firstOf(target.name) : target.name;
   const left = turn.leftMs === null ? '' : `, ${formatDurationMs(Math.ceil(turn.leftMs / 1e4) * 1e4)} left`;
   const title = spec.rounds * spec.targets.length === 1 ? name : `${name} ${turn.round + 1}/${spec.rounds}${left}`;
   const label = `${fileNameOf(target.name)}-round-${turn.round + 1}`;
@@ -148,8 +148,9 @@ function runTurn(
     onCleanup: (keysRemoved) => events.onCleanup(title, keysRemoved),
   };
   const context = { directory: spec.directory, label, log: events.log, signal: signals.stop };
-  // Every round may write the same amount, so that rounds can be compared.
-  const maxBytes = spec.maxBytes === null ? null : Math.floor(spec.maxBytes / spec.rounds);
+  // Every round may write the same amount, so that rounds can be compared. The loads of a matrix share their cluster's limit.
+  const loads = new Set(spec.targets.map(({ variant }) => variant?.cell?.load)).size;
+  const maxBytes = spec.maxBytes === null ? null : Math.floor(spec.maxBytes / spec.rounds / loads);
   const workload = target.variant?.workload ?? spec.workload;
   const round = { ...spec, workload, round: turn.round, target, context, maxBytes, abandon: signals.abandon };
   return runRound(round, roundEvents);

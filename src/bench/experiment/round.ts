@@ -23,6 +23,7 @@ import { roundWithoutLoad, upgradeResultOf } from './upgrade-round.ts';
 import { Drill } from './drill.ts';
 import { makeLeader } from './event-actions.ts';
 import { History } from './history.ts';
+import { maintain } from './periodic-maintenance.ts';
 import { RoundQuota } from './round-quota.ts';
 import { scrapeRoutes } from './scrape-routes.ts';
 import { announce, targetInfo } from './target-info.ts';
@@ -76,7 +77,7 @@ export async function runRound(asked: RoundSpec, events: RoundEvents): Promise<R
   const startedAt = new Date().toISOString();
   const { workload } = asked;
   const plan = { network: networkOf(workload), dataBytes: smallestBytes(workload), tls: workload.tls === true };
-  const running = await asked.target.start({ ...asked.context, ...plan });
+  const running = await asked.target.start({ ...asked.context, ...plan, flags: workload.flags });
   const spec = {
     ...asked,
     ...(running.tls === null ? {} : { channel: { ...asked.channel, tls: running.tls } }),
@@ -244,7 +245,7 @@ function drillOf(
   const { members, network, upgrade, tls } = running;
   const history = target.variant === null ? new History(control, prefix, context.signal) : null;
   const tools = { members, network, upgrade, tls, control, prefix, endpoints };
-  return new Drill({ events: workload.events, history, ...tools, ...context });
+  return new Drill({ events: workload.events, zones: workload.network?.zones, history, ...tools, ...context });
 }
 
 async function afterDrill(
@@ -318,11 +319,14 @@ async function sendLoad(
     part: meeting && loadPart(meeting.part - 1, meeting.parts, nowMs() * 1e3),
   };
   const firstMeasured = spec.workload.phases.findIndex(({ warmUp }) => !warmUp);
+  const loadEnd = new AbortController();
   const loadEvents: LoadEvents = {
     onProgress: (progress) => events.onProgress(drill?.onProgress(progress) ?? progress),
     onPhaseStart: (index, startMs) => {
       watch.phaseStart(index, startMs);
-      if (index === firstMeasured) drill?.begin(startMs);
+      if (index !== firstMeasured) return;
+      drill?.begin(startMs);
+      if (workload.maintenance) void maintain(workload.maintenance, load, events.log, loadEnd.signal);
     },
     onPhaseEnd: (index) => watch.phaseEnd(index),
     enough: drill?.enough,
@@ -334,7 +338,7 @@ async function sendLoad(
   };
   watch.start();
   try {
-    const outcome = await spec.load(load, loadEvents, signal);
+    const outcome = await spec.load(load, loadEvents, signal).finally(() => loadEnd.abort());
     return { outcome, watched: await watch.finish(outcome.phases), failure: null };
   } catch (thrown) {
     return {

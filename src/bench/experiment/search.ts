@@ -14,22 +14,40 @@ import { sum } from '../../base/sum.ts';
 import type { Probe, RateSearch } from '../result/result.ts';
 import type { Workload } from '../workload/workload.ts';
 
-/** The search ends when the range is smaller than this share of the value. */
-const precision = 0.08;
 /** Beside others a finer range would only measure them. */
 const disturbedPrecision = 0.35;
-/** The factors from one whole load to the next, while all hold or all fail. The last one repeats. */
-const steps: readonly number[] = [1.07, 1.25, 1.5, 2];
 /** Others may take more the next time. */
 const disturbedStep = 1.5;
-export const wholeLoadsMax = 9;
 /** More would take long, and most likely fail as well. */
 const disturbedFailuresMax = 3;
 /** How many tries usually follow while none has failed. */
 const usualTries = 6;
 const usualWholeLoads = 3;
 
+interface Pace {
+  /** The search ends when the range is smaller than this share of the value. */
+  readonly precision: number;
+  /** The factors from one full run to the next, while all pass or all fail. The last one repeats. */
+  readonly stepsUp: readonly number[];
+  readonly stepsDown: readonly number[];
+  /** The search ends after this many full runs, if one has passed. */
+  readonly enough: number;
+}
+
+const fineSteps = [1.07, 1.25, 1.5, 2];
+export const wholeLoadsMax = 9;
+const fine: Pace = { precision: 0.08, stepsUp: fineSteps, stepsDown: fineSteps, enough: wholeLoadsMax };
+/** For a parameter whose full runs take several minutes, with which a fine search would take an hour. */
+const coarse: Pace = { precision: 0.25, stepsUp: [1.3, 1.5], stepsDown: [1.7, 2.5], enough: 3 };
+const fineMsMax = 180_000;
+
+function paceOf<Outcome>({ loadAt, first }: SearchSpec<Outcome>): Pace {
+  return first !== null && lengthOf(loadAt(first, null)) > fineMsMax ? coarse : fine;
+}
+
 export interface SearchSpec<Outcome> {
+  /** Whether the load would barely be lighter below this value. The search then ends if it fails there. */
+  readonly isFloor?: (value: number) => boolean;
   /** What is tried first, and then doubled; null for a closed loop, whose rate no other one can exceed. */
   readonly first: number | null;
   readonly triesMax: number;
@@ -130,6 +148,7 @@ function found<Outcome>({ outcome, workload }: Sent<Outcome>, search: Searched<O
 }
 
 async function narrowByTries<Outcome>(spec: SearchSpec<Outcome>, sender: Sender<Outcome>): Promise<Range<Outcome>> {
+  const { precision } = paceOf(spec);
   const wholeLoads = spec.climbs ? usualWholeLoads : 2;
   const last = await sender.try(spec.first, { tries: usualTries + 1, wholeLoads }, true);
   const range: Range<Outcome> = { low: 0, high: noCeiling, held: null, last };
@@ -139,7 +158,8 @@ async function narrowByTries<Outcome>(spec: SearchSpec<Outcome>, sender: Sender<
     const [low, high] = [range.low, range.high.value];
     const value = spec.near(high === Infinity ? 2 * low : (low + high) / 2);
     if (isNarrow(low, high, precision) || value <= low || value >= high) break;
-    const tries = Math.min(spec.triesMax - count, high === Infinity ? usualTries : halvings(low, high));
+    if (low === 0 && spec.isFloor?.(high)) break;
+    const tries = Math.min(spec.triesMax - count, high === Infinity ? usualTries : halvings(low, high, precision));
     try {
       narrow(range, value, await sender.try(value, { tries, wholeLoads }, false));
     } catch (thrown) {
@@ -157,6 +177,7 @@ async function narrowByWholeLoads<Outcome>(
   tried: Range<Outcome>,
 ): Promise<Range<Outcome>> {
   const { value: triedHigh, othersTook, notTried } = tried.high;
+  const { precision, enough } = paceOf(spec);
   const climbs = spec.climbs && triedHigh !== Infinity && (othersTook ?? notTried) === undefined;
   const range: Range<Outcome> = { low: 0, high: noCeiling, held: null, last: tried.last };
   // If no try has held, one request a second shows whether anything does.
@@ -164,7 +185,7 @@ async function narrowByWholeLoads<Outcome>(
   for (let count = 0; value !== null && count < wholeLoadsMax; count++) {
     const { low, high } = range;
     const isClosed = low > 0 && high !== noCeiling;
-    const wholeLoads = isClosed ? halvings(low, high.value) : count === 1 || !climbs ? 2 : usualWholeLoads;
+    const wholeLoads = isClosed ? halvings(low, high.value, precision) : count === 1 || !climbs ? 2 : usualWholeLoads;
     try {
       const sent = await sender.whole(value, { tries: 0, wholeLoads: Math.min(wholeLoads, wholeLoadsMax - count) });
       const usedUp = range.held === null ? null : spec.usedUp(sent.outcome);
@@ -179,6 +200,7 @@ async function narrowByWholeLoads<Outcome>(
     const disturbed = sender.probes.filter((probe) => probe.confirms && !probe.holds && probe.othersTook);
     if (disturbed.length >= disturbedFailuresMax || tried.held === null) break;
     if (range.high === noCeiling && !climbs) break;
+    if (range.held === null ? spec.isFloor?.(value) : count + 1 >= enough) break;
     value = nextWholeLoad(spec, range, count);
   }
   return range.high === noCeiling && triedHigh > range.low ? { ...range, high: tried.high } : range;
@@ -186,10 +208,12 @@ async function narrowByWholeLoads<Outcome>(
 
 /** Null if there is nothing more to learn. `count` whole loads were sent before the last one. */
 function nextWholeLoad<Outcome>(
-  { first, near }: SearchSpec<Outcome>,
+  spec: SearchSpec<Outcome>,
   { low, high }: Range<Outcome>,
   count: number,
 ): number | null {
+  const [{ first, near }, { precision, stepsUp, stepsDown }] = [spec, paceOf(spec)];
+  const steps = low === 0 ? stepsDown : stepsUp;
   const isDisturbed = high.othersTook !== undefined;
   const step = Math.max(steps[count] ?? steps.at(-1)!, isDisturbed ? disturbedStep : 1);
   const between = (value: number): number | null => (value > low && value < high.value ? value : null);
@@ -213,7 +237,7 @@ function isNarrow(low: number, high: number, share: number): boolean {
   return high !== Infinity && high - low <= share * high;
 }
 
-function halvings(low: number, high: number): number {
+function halvings(low: number, high: number, precision: number): number {
   return Math.max(1, Math.ceil(Math.log2((high - low) / (precision * high))));
 }
 

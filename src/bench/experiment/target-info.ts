@@ -21,7 +21,7 @@ export function targetInfo(target: Target, running: RunningTarget, channel: Chan
 
 export function announce(info: TargetInfo, log: Log): void {
   if (info.serverCommand === null) return;
-  const quota = info.serverCommand.find((argument) => argument.startsWith('--quota-backend-bytes='));
+  const quota = info.serverCommand.findLast((argument) => argument.startsWith('--quota-backend-bytes='));
   const { storage } = info;
   const isCluster = info.endpoints.length > 1;
   const place = (path: string): string => (isCluster ? `under ${dirname(path)}` : `in ${path}`);

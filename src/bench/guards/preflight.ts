@@ -78,6 +78,12 @@ export function checkGuards(guards: Guards): void {
       },
     );
   }
+  const field = (['flags', 'maintenance'] as const).find((name) => guards.workload[name] !== undefined);
+  if (!guards.disposable && field !== undefined) {
+    throw new Failure('TARGET', `"${field}" in a workload applies only to servers that bench starts`, {
+      remedy: 'use --target etcd instead of --endpoints',
+    });
+  }
   const filesMax = openFilesMax() ?? Infinity;
   const { connections } = guards.workload;
   if (guards.disposable && connections > filesMax - serverFiles) {
@@ -177,7 +183,9 @@ export function boundOf(guards: Guards, prefixBytes: number, headroomBytes: numb
       'HEADROOM',
       `the workload would write ${wanted}, but only ${left} of the target's quota is free`,
       {
-        remedy: 'lower --duration or --rate, or raise the quota',
+        remedy: guards.disposable
+          ? `add --set flags.quota-backend-bytes=${2 ** Math.ceil(Math.log2(1.1 * planned))}, or use workload soak, whose database does not grow`
+          : 'lower --duration or --rate, or raise the quota',
       },
     );
   }

@@ -14,16 +14,18 @@
  */
 import type { Channel } from '../../client/channel.ts';
 import { wasNotSent, isRepeatable, remedyFor } from '../../client/retry-policy.ts';
-import { Lease } from '../../api/methods.ts';
+import { KV, Lease } from '../../api/methods.ts';
 import { DecodeError } from '../../api/proto-reader.ts';
-import type { CallOptions, ReplySink } from '../../wire/contract.ts';
+import type { ReplySink } from '../../wire/contract.ts';
 import { Code } from '../../wire/status.ts';
 import type { Outcome } from '../plan/operations/operation.ts';
 import type { RequestEncoder } from '../plan/request-encoder.ts';
+import type { Credentials } from './credentials.ts';
 import { ClientQueue } from './lane-queues.ts';
 import type { ConnectionLog } from './outage-records.ts';
 import { KeepAliveStream } from './keep-alive-stream.ts';
 import type { LaneCounters } from './load-progress.ts';
+import { RangeStreams } from './range-streams.ts';
 import { type PhaseRecorder, type PutLog, tickUs } from './recorder.ts';
 import type { PutRevisions } from './watchers/put-revisions.ts';
 
@@ -31,34 +33,6 @@ import type { PutRevisions } from './watchers/put-revisions.ts';
 const restUs = 100_000;
 /** How often to check for members that do not answer. */
 const silenceCheckUs = 100_000;
-
-/** The options of a lane's requests: the time-out and the token, which a server may refuse at any time. */
-export class Credentials {
-  /** The same object until the token changes, so that its encoded headers are cached (`CallOptions`). */
-  options: CallOptions;
-  /** The token was refused. Requests wait for the next one. */
-  refused = false;
-  readonly #askForToken: () => void;
-
-  constructor(timeoutMs: number, token: string | null, askForToken: () => void) {
-    this.options = optionsOf(timeoutMs, token);
-    this.#askForToken = askForToken;
-  }
-
-  refuse(): void {
-    if (!this.refused) this.#askForToken();
-    this.refused = true;
-  }
-
-  renew(token: string | null): void {
-    this.options = optionsOf(this.options.timeoutMs, token);
-    this.refused = false;
-  }
-}
-
-function optionsOf(timeoutMs: number, token: string | null): CallOptions {
-  return { timeoutMs, metadata: token === null ? [] : [['token', token]] };
-}
 
 export interface ClientSetup {
   readonly clients: number;
@@ -128,6 +102,7 @@ export class Clients implements ReplySink {
 
   /** The keep-alives of each channel that has sent some. */
   readonly #streams: KeepAliveStream[] = [];
+  readonly #rangeStreams = new RangeStreams(this);
   readonly #free: ClientQueue;
   readonly #heldUp: ClientQueue;
   #silenceCheckUs = 0;
@@ -247,6 +222,7 @@ export class Clients implements ReplySink {
       if (this.#inFlight[client] === 0) continue;
       this.#inFlight[client] = 0; // set first, because a channel may answer during the call
       this.#channelOf(client).cancel(this.#handle[client]!);
+      this.#rangeStreams.cancel(client);
       this.#end(client, Code.Canceled, 'no response, and the request timeout did not fire', nowUs);
     }
   }
@@ -266,10 +242,11 @@ export class Clients implements ReplySink {
     this.#recorder.members.sent(channel.place, nowUs - this.#phase.startUs);
     const { method } = this.#phase.encoder;
     this.#method[client] = method;
-    if (method === Lease.LeaseKeepAlive.path) {
-      this.#handle[client] = -1; // nothing to cancel: the stream ends with the phase
+    this.#handle[client] = -1; // only a unary call has one
+    if (method === KV.RangeStream.path) this.#rangeStreams.send(channel, request, options, client);
+    else if (method === Lease.LeaseKeepAlive.path)
       this.#keepAlives(this.#via[client]!).send(request, options.metadata, client, nowUs);
-    } else this.#handle[client] = channel.unary(method, request, options, client, this);
+    else this.#handle[client] = channel.unary(method, request, options, client, this);
   }
 
   #keepAlives(channel: number): KeepAliveStream {

@@ -6,7 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { FailoverChannel } from '../../client/failover-channel.ts';
 import { nowMs } from '../../base/clock.ts';
 import { createSchedule, type Schedule, type Slice, sliceOf } from '../plan/arrival.ts';
-import { Credentials } from './clients.ts';
+import { Credentials } from './credentials.ts';
 import { ConnectionLog } from './outage-records.ts';
 import type { LaneCounters } from './load-progress.ts';
 import { LaneRun, type LanePhase, type LaneReport, type LaneSetup } from './lane.ts';

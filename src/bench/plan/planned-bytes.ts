@@ -1,4 +1,4 @@
-/** Estimates how much a workload adds to a database, including the cleanup. Freed pages are not subtracted. */
+/** Estimates how much a workload adds to a database, including the cleanup. Only a compaction frees pages. */
 import { sum } from '../../base/sum.ts';
 import type { MixEntry } from '../workload/mix-schema.ts';
 import {
@@ -16,14 +16,14 @@ import { plannedBytesPerPut } from './planned-data.ts';
 
 /**
  * The planned bytes of the whole workload with its preload; null if a phase has no limit of requests. `requests` holds
- * the number of requests of each phase.
+ * the number of requests of each phase, of which a compaction then frees nothing.
  */
 export function plannedBytes(
   workload: Workload,
   prefixBytes: number,
-  requests: readonly (number | null)[] = workload.phases.map(plannedRequests),
+  requests?: readonly (number | null)[],
 ): number | null {
-  const puts = plannedPuts(workload, requests);
+  const puts = requests === undefined ? retainedPuts(workload) : plannedPuts(workload, requests);
   if (puts === null) return null;
   return sum(puts, ({ keys, puts }) => {
     return Math.ceil(puts) * plannedBytesPerPut(keys, prefixBytes + pathOf(keys.name).length);
@@ -32,7 +32,7 @@ export function plannedBytes(
 
 /** What the keys and values alone need at least; 0 if a phase has no limit of requests. */
 export function smallestBytes(workload: Workload): number {
-  const puts = plannedPuts(workload, workload.phases.map(plannedRequests)) ?? [];
+  const puts = retainedPuts(workload) ?? [];
   return sum(puts, ({ keys, puts }) => puts * (leastBytes(keys.keys.sizeBytes) + leastBytes(keys.values)));
 }
 
@@ -40,6 +40,31 @@ export function smallestBytes(workload: Workload): number {
 export function largestRecordBytes(workload: Workload): number {
   return Math.max(
     ...prefixesOf(workload).map(({ keys, values }) => largestBytes(keys.sizeBytes) + largestBytes(values)),
+  );
+}
+
+/** A fixed set of keys keeps only the history since the last compaction. Twice that allows for the time that one takes. */
+function retainedPuts(workload: Workload): ReturnType<typeof plannedPuts> {
+  const sinceCompaction = workload.phases.map((phase) => {
+    const [requests, compact] = [plannedRequests(phase), phase.mix.find((entry) => entry.op === 'compact')];
+    if (requests === null || compact === undefined) return requests;
+    const writeWeight = sum(phase.mix, (entry) => (operationOf(entry).puts(entry) > 0 ? entry.weight : 0));
+    return Math.min(
+      requests,
+      sum(phase.mix, ({ weight }) => weight) * (2 / compact.weight + (compact.keep + 1) / writeWeight),
+    );
+  });
+  const history = plannedPuts(workload, sinceCompaction);
+  const all = plannedPuts(workload, workload.phases.map(plannedRequests));
+  return (
+    all &&
+    all.map(({ keys, puts }, i) => {
+      const isGrowing = workload.phases.some(({ mix }) =>
+        mix.some(({ op, prefix }) => op === 'create' && prefix === keys.name),
+      );
+      const liveKeys = isGrowing ? Infinity : (keys.keys.count ?? Infinity);
+      return { keys, puts: Math.min(puts, history![i]!.puts - keys.preload + liveKeys) };
+    })
   );
 }
 

@@ -59,6 +59,8 @@ const workload: z.ZodType<Workload> = z.object({
   events: z.array(group<Workload['events'][number]>()),
   network: group<NonNullable<Workload['network']>>().optional(),
   tls: z.literal(true).optional(),
+  flags: z.record(text, text).optional(),
+  maintenance: group<NonNullable<Workload['maintenance']>>().optional(),
   watchers: group<NonNullable<Workload['watchers']>>().optional(),
   phases: z.array(
     z.object({
@@ -74,6 +76,7 @@ const workload: z.ZodType<Workload> = z.object({
 const disk = z.object(each(text, 'name', 'directory', 'device', 'fileSystem', 'options'));
 const variant: z.ZodType<Variant> = z.object({
   name: text,
+  cell: z.object(each(text, 'load', 'target')).optional(),
   members: numberOrNull,
   ...each(z.record(text, text), 'flags', 'set'),
   ...each(disk.nullable(), 'data', 'wal'),
@@ -440,6 +443,8 @@ const eventResult = z.object({
   action: z.enum([...memberActions, ...clusterActions]),
   /** Null if the event was not about a single member. */
   role: z.enum(['leader', 'follower']).nullable(),
+  /** Set if it affected all members in the zone of that member. */
+  zone: z.literal(true).optional(),
   /** The event in words: `leader slowed by 50 ms`. */
   words: text,
   /** The affected member; null if there was none. */
@@ -678,6 +683,10 @@ const rateSearch = z.object({
    * terms of requests and keys.
    */
   parameter: z.object({ name: text, value: number, unit: text.optional() }).optional(),
+  /** The other parameters: those that grew with the searched one, and those that stayed the same. */
+  assumed: z.object(each(z.array(text), 'scaled', 'fixed')).optional(),
+  /** Set if a lower value would barely lighten the load. `driver` is the parameter that would lighten it most. */
+  notTheLimit: z.object({ driver: textOrNull }).optional(),
   /** Why no higher value was tried, if the target is not the reason. */
   notTried: text.optional(),
   /** In the order in which the rates were tried. */

@@ -88,7 +88,12 @@ function entriesBehind(
  * time.
  */
 function appliedAt(samples: readonly ServerSample[], atMs: number): number | null {
-  const next = samples.findIndex((sample) => sample.atMs >= atMs);
+  let next = 0;
+  for (let end = samples.length; next < end;) {
+    const middle = (next + end) >> 1;
+    if (samples[middle]!.atMs < atMs) next = middle + 1;
+    else end = middle;
+  }
   const [before, after] = [samples[next - 1], samples[next]];
   const [from, to] = [before?.appliedIndex ?? null, after?.appliedIndex ?? null];
   if (before === undefined || after === undefined || from === null || to === null) return null;

@@ -1,6 +1,7 @@
 /** Places all members on this host, with free ports of 127.0.0.1. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Failure } from '../../base/failure.ts';
 import { parseEndpoint } from '../../client/endpoint.ts';
 import { storageUnder } from '../../metrics/fingerprint.ts';
 import type { Variant } from '../workload/workload.ts';
@@ -21,6 +22,11 @@ export function localPlacement(random: () => number): Placement {
 
 async function prepare(request: ClusterRequest, random: () => number): Promise<ClusterSite> {
   const { variant, defer } = request;
+  const zones = request.network?.zones?.length ?? request.members;
+  if (zones !== request.members)
+    throw new Failure('TARGET', `network.zones lists ${zones} members, but the cluster has ${request.members}`, {
+      remedy: 'list one zone for each member of --target',
+    });
   const places = placesIn(request, await freePorts(portsPerMember(request) * request.members, random));
   const directories = places.map(({ dataDirectory }) => dataDirectory);
   await refuseFullDisks(directories, request.dataBytes);

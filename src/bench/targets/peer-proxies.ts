@@ -139,7 +139,9 @@ export class PeerProxies {
   }
 
   #stateOf(from: number | null, to: number | null): LinkState {
-    const { rttMs, jitterMs, bytesPerSec = Infinity } = this.#plan;
+    const { zones, bytesPerSec = Infinity } = this.#plan;
+    const isWithinZone = zones !== undefined && from !== null && to !== null && zones[from] === zones[to];
+    const { rttMs, jitterMs } = isWithinZone ? { rttMs: 0, jitterMs: 0 } : this.#plan;
     const those = this.#disturbances.filter((each) => concerns(each, from, to));
     return {
       delayMs: those.reduce((sum, { delayMs = 0 }) => sum + delayMs, rttMs / 2),

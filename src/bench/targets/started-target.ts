@@ -1,5 +1,6 @@
 /** Targets such as `--target etcd:3`: a new cluster for every round, with new directories and free ports. */
 import { Failure } from '../../base/failure.ts';
+import { connectionLost } from '../../base/rpc.ts';
 import { clockAheadMs } from '../result/placement.ts';
 import { readLeadership } from './member-logs.ts';
 import type { ClusterSite, Placement } from './placement.ts';
@@ -46,17 +47,14 @@ export class StartedTarget implements Target {
     }
   }
 
-  get #flags(): readonly string[] {
-    return Object.entries(this.variant?.flags ?? {}).map(([name, value]) => `--${name}=${value}`);
-  }
-
   async #attempt(kind: ServerKind, context: StartContext): Promise<RunningTarget> {
     const { variant } = this;
     const members = variant?.members ?? this.#spec.members;
+    const flags = Object.entries({ ...context.flags, ...variant?.flags }).map(([name, value]) => `--${name}=${value}`);
     const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ name, host, clientPort }, how, why) => {
       const where = host === undefined ? `at :${clientPort}` : `on ${name}`;
       const words = why === null || why.words === '' ? '' : `: ${why.words}`;
-      if (members > 1) context.log.info(`the member ${where} exited with ${how}${words}`);
+      if (members > 1 && how !== connectionLost) context.log.info(`the member ${where} exited with ${how}${words}`);
     };
     const cleanups: (() => void | Promise<void>)[] = [];
     const afterStop = async (): Promise<void> => {
@@ -69,7 +67,7 @@ export class StartedTarget implements Target {
         variant,
         defer: (cleanup) => cleanups.push(cleanup),
       });
-      const plan = { ...site, kind, disposable: true, flags: this.#flags, onMemberEnd };
+      const plan = { ...site, kind, disposable: true, flags, onMemberEnd };
       return await runningCluster(await StartedCluster.start(plan, context.signal), site, afterStop);
     } catch (thrown) {
       await afterStop();

@@ -41,6 +41,8 @@ export interface StartContext {
   readonly dataBytes: number;
   /** Clients and members talk over TLS. */
   readonly tls: boolean;
+  /** etcd's flags without dashes. Those of a variant take precedence. */
+  readonly flags?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What a drill can do to members. A place is the index of an endpoint. */

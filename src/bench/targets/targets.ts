@@ -4,6 +4,7 @@
  */
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { Failure } from '../../base/failure.ts';
 import type { Endpoint } from '../../client/endpoint.ts';
 import type { MetricsFinder } from '../../collect/metrics-finder.ts';
@@ -12,7 +13,7 @@ import type { Placement } from './placement.ts';
 import { membersMax } from './started-cluster.ts';
 import { StartedTarget, type StartedTargetSpec } from './started-target.ts';
 import type { RunningTarget, Target } from './target.ts';
-import type { Variant } from '../workload/workload.ts';
+import { networkOf, type Variant } from '../workload/workload.ts';
 
 /** More targets are a mistake, because a round would take a day. */
 const targetsMax = 16;
@@ -26,6 +27,7 @@ export interface TargetChoice {
   readonly metrics?: MetricsFinder | undefined;
   /** The variants of the workload. Each is a target. */
   readonly variants: readonly Variant[];
+  readonly isMatrix?: boolean | undefined;
   /** The workload has events or a simulated network, which only work with a cluster that bench starts. */
   readonly isDrill: boolean;
   /** Returns a number in [0, 1). */
@@ -42,15 +44,6 @@ export function chooseTargets(choice: TargetChoice): Target[] {
       throw new Failure('TARGET', 'a workload with events or a simulated network needs a cluster that bench starts', {
         remedy: 'use --target etcd:3 instead of --endpoints',
       });
-    if (choice.variants.length > 0) {
-      throw new Failure(
-        'TARGET',
-        'this workload compares servers that bench starts, so it cannot be used with --endpoints',
-        {
-          remedy: 'use --target etcd instead',
-        },
-      );
-    }
   }
   if (choice.variants.length > 0) return variantTargets(choice);
   const isDefault = choice.targets.length + running.length === 0;
@@ -74,15 +67,41 @@ export function chooseTargets(choice: TargetChoice): Target[] {
   ];
 }
 
-/** Variants allow only one `--target`, because a run makes one comparison. */
 function variantTargets(choice: TargetChoice): Target[] {
-  const { targets, variants } = choice;
-  const [text = 'embedded:3', second] = targets;
-  if (second !== undefined) {
-    const remedy = `run it once with --target ${text} and once with --target ${second}`;
-    throw new Failure('TARGET', 'a workload with variants accepts only one --target', { remedy });
+  const { clusters, variants } = choice;
+  const typed = [...clusters.map(nameOf), ...choice.targets];
+  if (typed.length === 0) typed.push('embedded:3');
+  if (typed.length === 1 && clusters.length === 0 && choice.isMatrix !== true)
+    return variants.map((variant) => targetOf(typed[0]!, { name: variant.name, variant }, choice));
+  refuseUnfitMatrix(choice, typed);
+  // The targets of one load run next to each other, so that the host changes little between them.
+  return variants.flatMap((load) =>
+    typed.map((text, i) => {
+      const cell = { load: load.name, target: uniqueName(typed, i) };
+      const name = typed.length === 1 ? load.name : `${load.name} on ${cell.target}`;
+      const variant = { ...load, name, cell };
+      return clusters[i]
+        ? new EndpointsTarget(clusters[i], name, choice.metrics, variant)
+        : targetOf(text, { name, variant }, choice);
+    }),
+  );
+}
+
+function refuseUnfitMatrix({ clusters, variants }: TargetChoice, [first, second, third]: readonly string[]): void {
+  if (third !== undefined) throw new Failure('TARGET', 'a workload with variants accepts at most two targets');
+  const setups = variants.map(({ members, data, wal, memberDisks, leader, neighbour, workload }) => {
+    return members ?? data ?? wal ?? memberDisks ?? leader ?? neighbour ?? networkOf(workload) ?? workload.events[0];
+  });
+  const changesServers =
+    setups.some(Boolean) || variants.some(({ flags, workload }) => !isDeepStrictEqual(flags, { ...workload.flags }));
+  if (clusters.length > 0 && (changesServers || variants.some(({ workload }) => workload.tls))) {
+    const message = 'this workload compares servers that bench starts, so it cannot be used with --endpoints';
+    throw new Failure('TARGET', message, { remedy: 'use --target etcd instead' });
   }
-  return variants.map((variant) => targetOf(text, { name: variant.name, variant }, choice));
+  if (second !== undefined && changesServers) {
+    const remedy = `run it once with --target ${first} and once with --target ${second}`;
+    throw new Failure('TARGET', 'a workload whose variants change the servers accepts only one --target', { remedy });
+  }
 }
 
 function targetOf(text: string, named: Pick<Target, 'name' | 'variant'>, choice: TargetChoice): Target {
@@ -122,12 +141,18 @@ function nameOf(endpoints: readonly Endpoint[]): string {
 /** A cluster that is already running. Bench does not start or stop it, and removes its own keys. */
 export class EndpointsTarget implements Target {
   readonly kind = 'endpoints';
-  readonly variant = null;
+  readonly variant: Variant | null;
   readonly name: string;
   readonly #endpoints: readonly Endpoint[];
   readonly #metrics: MetricsFinder | undefined;
 
-  constructor(endpoints: readonly Endpoint[], name = nameOf(endpoints), metrics?: MetricsFinder) {
+  constructor(
+    endpoints: readonly Endpoint[],
+    name = nameOf(endpoints),
+    metrics?: MetricsFinder,
+    variant: Variant | null = null,
+  ) {
+    this.variant = variant;
     this.#metrics = metrics;
     this.#endpoints = endpoints;
     this.name = name;

@@ -9,6 +9,7 @@ import {
   fields,
   mustBe,
   neighbour,
+  onlyIfOn,
   whole,
 } from './schema-values.ts';
 import { clusterActions, type EventAction, memberActions } from './workload.ts';
@@ -30,8 +31,10 @@ const member = choice('leader', 'follower', 'any', 'each').describe(
 const downtime = durationFrom(100, '100ms');
 const duration = called('durationMs', downtime.describe('How long the fault lasts before it is undone.'));
 const away = { ...when, member, for: duration };
+const zone = onlyIfOn('Affect all members in the zone of "member" at once. Requires network.zones.');
 const links = {
   ...away,
+  zone,
   to: choice('leader', 'follower')
     .optional()
     .describe('Affect only the link between "member" and this peer. By default, the links to all peers are affected.'),
@@ -49,6 +52,7 @@ export const event = z.discriminatedUnion(
     fields({
       do: action('kill', 'Kills a member with SIGKILL, as in a host failure, and later restarts it.'),
       ...away,
+      zone,
     }),
     fields({
       do: action('stop', 'Stops a member gracefully with SIGTERM, as in an upgrade, and later restarts it.'),
@@ -72,6 +76,7 @@ export const event = z.discriminatedUnion(
     fields({
       do: action('pause', 'Pauses a member with SIGSTOP, as in a VM migration, and later resumes it.'),
       ...away,
+      zone,
     }),
     fields({
       do: action('wipe', 'Kills a member, deletes its data, removes it from the cluster, and later adds it again.'),

@@ -80,6 +80,10 @@ const operations = [
       .boolean(mustBe('true or false'))
       .optional()
       .describe('Paginate: read all keys of the prefix, in pages of "limit" keys.'),
+    stream: z
+      .boolean(mustBe('true or false'))
+      .optional()
+      .describe('Read the prefix with RangeStream, which needs etcd 3.7. The latency ends with the last chunk.'),
     only: choice('keys', 'count').optional().describe('Return only the keys, or only the number of keys.'),
     even: z
       .boolean(mustBe('true or false'))

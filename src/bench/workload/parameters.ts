@@ -2,7 +2,6 @@
  * Values that a workload file computes from its `parameters`: `rate: =nodes / 10`. Knows numbers, names, + - * / and
  * brackets. Files without parameters have no such values: their texts may begin with `=`.
  */
-import { assert } from '../../base/assert.ts';
 import { shortened } from '../../base/failure.ts';
 import { nearestWords } from '../../base/nearest-words.ts';
 import type { FieldPath } from './workload-overrides.ts';
@@ -47,13 +46,17 @@ export function meantParameter(problem: Problem, document: unknown): Problem {
 
 /** Returns a copy of the parsed file in which all such values are numbers, and what is wrong with those that are not. */
 export function computed(document: unknown): { readonly data: unknown; readonly problems: readonly Problem[] } {
-  const parameters = parametersOf(document);
-  const problems = Object.entries(parameters ?? {}).flatMap(([name, value]): Problem[] =>
-    typeof value === 'number'
-      ? []
-      : [{ path: ['parameters', name], message: `must be a number, not ${shortened(JSON.stringify(value))}` }],
-  );
-  return { data: parameters === null || problems.length > 0 ? document : copyOf(document, []), problems };
+  const declared = parametersOf(document);
+  const parameters: Record<string, unknown> = {};
+  const problems: Problem[] = [];
+  for (const [name, value] of Object.entries(declared ?? {})) {
+    const path = ['parameters', name];
+    if (typeof value === 'number') parameters[name] = value;
+    else if (typeof value === 'string' && value.startsWith('=')) parameters[name] = numberAt(value, path);
+    else problems.push({ path, message: `must be a number, not ${shortened(JSON.stringify(value))}` });
+    if (problems.length > 0) break; // later formulas may depend on it
+  }
+  return { data: declared === null || problems.length > 0 ? document : copyOf(document, []), problems };
 
   function copyOf(value: unknown, path: FieldPath): unknown {
     if (typeof value === 'string' && value.startsWith('=')) return numberAt(value, path);
@@ -67,7 +70,6 @@ export function computed(document: unknown): { readonly data: unknown; readonly 
   }
 
   function numberAt(text: string, path: FieldPath): unknown {
-    assert(parameters !== null, 'only files with parameters are computed');
     const result = compute(text, parameters);
     if (typeof result === 'number') return result;
     problems.push({ path, message: result });

@@ -1,6 +1,6 @@
 /** A workload for a short try of a search. */
 import { sum } from '../../base/sum.ts';
-import type { MixEntry } from './mix-schema.ts';
+import type { EntryOf, MixEntry } from './mix-schema.ts';
 import { type Phase, prefixesOf, type Workload } from './workload.ts';
 
 const warmUpMsMax = 5_000;
@@ -13,9 +13,19 @@ export function shortened(workload: Workload, durationMs: number | null): Worklo
     if (phase.durationMs === null) return phase;
     if (phase.warmUp) return { ...phase, durationMs: Math.min(phase.durationMs, warmUpMsMax) };
     const short = { ...phase, durationMs: (phase.durationMs * durationMs) / wholeMs };
-    return { ...short, mix: phase.mix.map((entry) => pageByPage(entry, short, workload)) };
+    return {
+      ...short,
+      mix: phase.mix.map((entry) =>
+        entry.op === 'compact' ? scaled(entry, durationMs / wholeMs) : pageByPage(entry, short, workload),
+      ),
+    };
   });
   return { ...workload, phases };
+}
+
+/** A trial has as many compactions as the full run, each of a shorter history, so they take about the same share of its time. */
+function scaled(entry: EntryOf<'compact'>, share: number): MixEntry {
+  return { ...entry, weight: entry.weight / share, keep: Math.round(entry.keep * share) };
 }
 
 /** A list that is too rare for a try becomes single pages, as many a second. Without them tries would hold far too much. */

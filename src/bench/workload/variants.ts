@@ -83,13 +83,14 @@ export function variantProblems(entries: readonly VariantFile[]): readonly Probl
 function entryProblems({ members, flags }: VariantFile, path: Problem['path']): readonly Problem[] {
   const even = listOf(members).find((count) => count % 2 === 0);
   const message = `must be odd, not ${even}: an even-sized cluster tolerates no more failures than one with a member fewer`;
-  return [
-    ...(even === undefined ? [] : [{ path: [...path, 'members'], message }]),
-    ...Object.entries(flags).flatMap(([name, values]) => {
-      const fault = flagFault(name, listOf(values));
-      return fault === null ? [] : [{ path: [...path, 'flags', name], message: fault }];
-    }),
-  ];
+  return [...(even === undefined ? [] : [{ path: [...path, 'members'], message }]), ...flagProblems(flags, path)];
+}
+
+export function flagProblems(flags: VariantFile['flags'], path: Problem['path']): readonly Problem[] {
+  return Object.entries(flags).flatMap(([name, values]) => {
+    const fault = flagFault(name, listOf(values));
+    return fault === null ? [] : [{ path: [...path, 'flags', name], message: fault }];
+  });
 }
 
 /** Checks settings for single members, which need the number of members. */

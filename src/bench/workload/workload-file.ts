@@ -24,6 +24,7 @@ import { computed, meantParameter, parameterProblems } from './parameters.ts';
 import { brokenRules, type Problem } from './workload-rules.ts';
 import {
   type PlacedPlan,
+  flagProblems,
   onEachDisk,
   placeOnDisks,
   usesDisks,
@@ -94,7 +95,15 @@ export function parseExperiment(
     throw new Failure('WORKLOAD', `all variants were skipped: ${leftOut.join('; ')}`);
   const rounds = (overrides.quick ? file.quick?.rounds : undefined) ?? file.rounds ?? null;
   const confirmMs = overrides.quick ? null : file.confirmMs;
-  return { workload, variants, leftOut, confirmMs, rounds, goal: file.goal ?? null };
+  return {
+    workload,
+    variants,
+    leftOut,
+    confirmMs,
+    rounds,
+    goal: file.goal ?? null,
+    ...(file.matrix && { isMatrix: true }),
+  };
 }
 
 function parse(text: string, path: string, overrides: OverrideTexts) {
@@ -118,7 +127,15 @@ function check(document: unknown) {
     return { file: null, problems: found.map((problem) => meantParameter(problem, data)) };
   }
   const names = parameterProblems(file.parameters, Object.keys(workloadSchema.in.shape));
-  return { file, problems: [...names, ...brokenRules(file), ...variantProblems(file.variants)] };
+  return {
+    file,
+    problems: [
+      ...names,
+      ...brokenRules(file),
+      ...flagProblems(file.flags ?? {}, []),
+      ...variantProblems(file.variants),
+    ],
+  };
 }
 
 /** Checks the file again with the settings of the variant. Errors name the field of the variant. */
@@ -139,7 +156,12 @@ function variantOf(
   }
   assert(file !== null, 'what breaks no rule has a value');
   const texts = Object.entries(set).map(([path, value]) => [path, wordsOf(value)]);
-  return { ...plan, set: Object.fromEntries(texts) as Variant['set'], workload: toWorkload(file, name) };
+  return {
+    ...plan,
+    flags: { ...file.flags, ...plan.flags },
+    set: Object.fromEntries(texts) as Variant['set'],
+    workload: toWorkload(file, name),
+  };
 }
 
 function wordsOf(value: unknown): string {
@@ -188,8 +210,18 @@ function problemOf(issue: Issue): Problem {
 
 /** The workloads that come with bench, by task. */
 export const workloadGroups: Readonly<Record<string, readonly string[]>> = {
-  'Test whether a target sustains a load:': ['kubernetes', 's', 'm', 'l', 'xl', 'mixed', 'watch-fanout', 'lease-storm'],
-  'Measure maximum throughput:': ['put-max', 'range-max', 'capacity'],
+  'Test whether a target sustains a load:': [
+    'kubernetes',
+    's',
+    'm',
+    'l',
+    'xl',
+    'mixed',
+    'watch-fanout',
+    'lease-storm',
+    'soak',
+  ],
+  'Measure maximum throughput:': ['put-max', 'range-max', 'capacity', 'read-write', 'published'],
   'Compare configurations:': ['timeouts', 'cluster-size', 'disk-placement', 'one-slow-disk'],
   'Run a failure drill:': [
     ...['leader-loss', 'partition', 'slow-member'],

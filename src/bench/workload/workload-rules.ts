@@ -151,6 +151,8 @@ function checkEntry(file: WorkloadFile, entry: EntryFile, at: Path, report: Repo
   if (op === 'range' && entry.pages === true && (entry.span === 'key' || entry.limit === 0)) {
     report([...at, 'pages'], 'requires "span: prefix" and a limit (the page size)');
   }
+  if (op === 'range' && entry.stream === true && (entry.span === 'key' || entry.pages === true))
+    report([...at, 'stream'], 'requires "span: prefix", and replaces "pages"');
   if (op === 'txn' && count !== null && entry.puts > count) {
     report([...at, 'puts'], `must be at most keys.count (${count}), because a transaction writes distinct keys`);
   }
@@ -211,7 +213,9 @@ function checkStop(event: Extract<EventFile, { action: 'stop' }>, at: Path, repo
   if (event.endsLoad !== undefined) report([...at, 'endsLoad'], 'requires "with: new"');
 }
 
-function checkNetwork({ network }: WorkloadFile, report: Report): void {
+function checkNetwork({ network, events }: WorkloadFile, report: Report): void {
+  const ofZone = events.findIndex((event) => 'zone' in event && event.zone === true);
+  if (ofZone >= 0 && network?.zones === undefined) report(['events', ofZone, 'zone'], 'requires network.zones');
   const stall = network?.stall;
   if (stall !== undefined && stall.forMs >= stall.everyMs)
     report(

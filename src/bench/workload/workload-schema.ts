@@ -6,10 +6,10 @@
  * in workload-rules.ts.
  */
 import { z } from 'zod';
+import { clusterFields } from './cluster-schema.ts';
 import { event } from './event-schema.ts';
 import { mix } from './mix-schema.ts';
 import {
-  bandwidth,
   called,
   choice,
   durationFrom,
@@ -281,7 +281,9 @@ export const workloadSchema = fields({
     'a mapping of names to numbers, such as {nodes: 1000}',
   )
     .default({})
-    .describe('Named numbers for use in formulas, such as "=nodes / 10". Override one with --set NAME=VALUE.'),
+    .describe(
+      'Named numbers for use in formulas, such as "=nodes / 10". A parameter may be a formula of earlier ones. Override one with --set NAME=VALUE.',
+    ),
   clients: whole(1, workloadLimits.clients).describe('Maximum number of concurrent requests, across all connections.'),
   connections: whole(1, workloadLimits.connections)
     .optional()
@@ -327,6 +329,9 @@ export const workloadSchema = fields({
     .max(workloadLimits.variants, mustBe(`a list of at most ${workloadLimits.variants} variants`))
     .prefault([])
     .describe('Configurations to measure in turn and compare. Settings with lists of values yield every combination.'),
+  matrix: onlyIfOn(
+    'Report every variant instead of recommending one. This is automatic with two targets or --endpoints.',
+  ),
   rounds: rounds.optional().describe('How many times each configuration is measured. --rounds overrides this field.'),
   confirm: called(
     'confirmMs',
@@ -348,29 +353,7 @@ export const workloadSchema = fields({
     .max(workloadLimits.events, mustBe(`a list of at most ${workloadLimits.events} events`))
     .prefault([])
     .describe('Faults to inject during the load. Requires a cluster started with --target.'),
-  tls: onlyIfOn('Use TLS with the servers started by --target, to measure its overhead.'),
-  network: fields({
-    rtt: called(
-      'rttMs',
-      durationFrom(0, '0ms').prefault('0ms').describe('Round-trip time to add between any two members.'),
-    ),
-    jitter: called(
-      'jitterMs',
-      durationFrom(0, '0ms').prefault('0ms').describe('Maximum random delay to add to each message.'),
-    ),
-    bandwidth: called('bytesPerSec', bandwidth.optional().describe('Bandwidth limit from each member to each peer.')),
-    stall: fields({
-      every: called(
-        'everyMs',
-        durationFrom(1_000, '1s').describe('Time from the start of one stall to the start of the next.'),
-      ),
-      for: called('forMs', durationFrom(10, '10ms').describe('Length of each stall.')),
-    })
-      .optional()
-      .describe('Periodic network stalls, which delay all messages between members until the stall ends.'),
-  })
-    .optional()
-    .describe('Simulated network between the members. Requires a cluster started with --target.'),
+  ...clusterFields,
 });
 
 export type VariantFile = z.output<typeof variant>;

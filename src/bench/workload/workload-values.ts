@@ -5,7 +5,7 @@ import type { EventFile, PhaseFile, WorkloadFile } from './workload-schema.ts';
 import type { Arrival, Phase, PlannedEvent, Workload } from './workload.ts';
 
 /** What is about the comparison, and not about the load. */
-const compared = ['variants', 'rounds', 'confirmMs', 'goal', 'quick'] as const;
+const compared = ['variants', 'matrix', 'rounds', 'confirmMs', 'goal', 'quick'] as const;
 export type Compared = (typeof compared)[number];
 
 /** `defaultName` is used if the file has no name. */

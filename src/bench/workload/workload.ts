@@ -111,6 +111,7 @@ export interface Experiment {
   readonly workload: Workload;
   /** The variants to compare. Empty if only the targets are compared. */
   readonly variants: readonly Variant[];
+  readonly isMatrix?: true;
   /** Invalid combinations that were skipped, each with the reason. */
   readonly leftOut: readonly string[];
   /** The duration of the confirmation run of the recommended variant; null for no such run. */
@@ -125,6 +126,8 @@ export interface Experiment {
 export interface Variant {
   /** Unique within the run. */
   readonly name: string;
+  /** Only in a matrix: the names of its load and its target. */
+  readonly cell?: { readonly load: string; readonly target: string } | undefined;
   /** The cluster size; null to use the size from `--target`. */
   readonly members: number | null;
   /** etcd's flags without dashes, for every member. */
@@ -160,6 +163,16 @@ export interface Disk {
   readonly fileSystem: string;
   /** The options of the mount: `rw,noatime`. */
   readonly options: string;
+}
+
+/** The planned requests per second of the fastest phase; 0 for a closed loop. */
+export function peakRate({ phases }: Workload): number {
+  return Math.max(...phases.map(({ arrival }) => (arrival.model === 'open' ? arrival.toPerSec : 0)));
+}
+
+/** Whether the phase offers the same load from start to end. */
+export function isSteady({ arrival }: Phase): boolean {
+  return arrival.model === 'closed' || (arrival.fromPerSec === arrival.toPerSec && arrival.shape === undefined);
 }
 
 /** The length of the longest key, excluding the run's prefix. */
@@ -223,18 +236,21 @@ const words: Readonly<Record<EventAction, Words>> = {
 
 /** `leader slowed by 50 ms`, `leader slowed to 1 MiB/s`, `leader partitioned, outgoing only` */
 export function doneWords(
-  { action, byMs, bytesPerSec, direction, reset }: PlannedEvent,
+  { action, byMs, bytesPerSec, direction, reset, zone }: PlannedEvent,
   role: MemberRole | null,
 ): string {
   const { thing, done } = words[action];
   const by = byMs === undefined ? '' : ` by ${formatDurationMs(byMs)}`;
   const to = bytesPerSec === undefined ? '' : ` to ${formatBytes(bytesPerSec)}/s`;
   const how = reset === true ? ', with a reset' : direction === undefined ? '' : `, ${direction} only`;
-  return `${role ?? thing ?? 'member'} ${done}${by}${to}${how}`;
+  return `${role ?? thing ?? 'member'}${zone ? "'s zone" : ''} ${done}${by}${to}${how}`;
 }
 
 /** `slowing the leader`, `slowing a follower` */
-export function doingWords(event: { readonly action: EventAction; readonly role: MemberRole | null }): string {
+export function doingWords(
+  event: Pick<PlannedEvent, 'action' | 'zone'> & { readonly role: MemberRole | null },
+): string {
   const { thing, doing } = words[event.action];
-  return event.role === 'follower' ? `${doing} a follower` : `${doing} the ${event.role ?? thing ?? 'member'}`;
+  const whom = event.role === 'follower' ? 'a follower' : `the ${event.role ?? thing ?? 'member'}`;
+  return `${doing} ${whom}${event.zone ? "'s zone" : ''}`;
 }

@@ -201,6 +201,8 @@ function peerLatency(
   const isSimulated = workload.network !== undefined;
   const leader = members.findIndex(({ samples }) => samples.at(-1)?.isLeader);
   const surveyedMs = target.placement && quorumRoundTripMs(target.placement, leader);
+  const { zones = [] } = workload.network ?? {};
+  if (zones.filter((zone) => zone === zones[leader]).length > members.length / 2) return []; // its own zone is a quorum
   const roundTripMs = workload.network?.rttMs ?? surveyedMs ?? (target.sharesHost ? 0 : Math.min(...measured));
   const trips = sum(phase.operations, ({ op, completed }) => completed * roundTrips[op === 'range' ? 'read' : 'write']);
   const utilization = (roundTripMs * trips) / phase.completed / meanMs;

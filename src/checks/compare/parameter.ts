@@ -5,7 +5,7 @@ import { sum } from '../../base/sum.ts';
 import { plannedBytesOf } from '../../bench/plan/planned-data.ts';
 import type { RateSearch } from '../../bench/result/result.ts';
 import type { TargetSummary } from '../../bench/result/run-summary.ts';
-import { prefixesOf, type Workload } from '../../bench/workload/workload.ts';
+import { peakRate, prefixesOf, type Workload } from '../../bench/workload/workload.ts';
 import type { Recommendation } from '../verdict.ts';
 import { carriedOf } from '../../bench/result/carried.ts';
 import { probeTable, type SearchedTarget, sizingDetails, sizingOf } from './sizing.ts';
@@ -34,7 +34,12 @@ export function parameterAdvice(
   const values = { tested, isLeast, value, p99Ms: summary.latency.summary.p99 };
   return {
     advice: hasResult ? text.parameter[verdict === 'PASS' ? 'sustains' : 'noneFound'](values) : sizing.headline,
-    details: [...(hasResult && held !== null ? [sizing.headline] : []), ...sizingDetails(sizing)],
+    notes: describeAssumptions(parameter.name, search.assumed),
+    details: [
+      ...(search.notTheLimit ? [text.parameter.notTheLimit({ ...search.notTheLimit, name: parameter.name })] : []),
+      ...(hasResult && held !== null ? [sizing.headline] : []),
+      ...sizingDetails(sizing),
+    ],
     title: text.table.values,
     of: parameter.name,
     ...probeTable(search, 'thresholds', ({ value = 0, p99Ms, broken = text.table.met }) => [
@@ -46,23 +51,24 @@ export function parameterAdvice(
   };
 }
 
+export function describeAssumptions(name: string, assumed: RateSearch['assumed']): readonly string[] {
+  return assumed && assumed.scaled.length + assumed.fixed.length > 0
+    ? [text.parameter.assumed({ name, ...assumed })]
+    : [];
+}
+
 /** What the value of the workload stands for, from the loads `at` it and at `twice` as much. Null if neither requests nor keys follow it. */
 export function unitWords(parameter: Parameter, at: Workload, twice: Workload): string | null {
   const more = (of: (workload: Workload) => number): number => of(twice) - of(at);
-  const [rate, keys] = [more(rateOf), more(keysOf)];
+  const [rate, keys] = [more(peakRate), more(keysOf)];
   const parts = [
     ...(rate > 0 ? [text.parameter.requests({ rate })] : []),
     ...(keys > 0 ? [text.parameter.keys({ keys, sizeBytes: more(bytesOf) })] : []),
   ];
   if (parts.length === 0) return null;
-  const rest = rateOf(at) - rate;
+  const rest = peakRate(at) - rate;
   const value = valueWords(parameter, parameter.value);
   return text.parameter.unit({ value, parts, fixedRate: rest < 0.5 ? null : rest, name: parameter.name });
-}
-
-/** Of the fastest phase. */
-function rateOf({ phases }: Workload): number {
-  return Math.max(...phases.map(({ arrival }) => (arrival.model === 'open' ? arrival.toPerSec : 0)));
 }
 
 function keysOf(workload: Workload): number {

@@ -7,6 +7,7 @@ import { ways } from '../../troubles/table.gen.ts';
 import type { Recommendation } from '../verdict.ts';
 import { brokenLimits } from '../run/thresholds.ts';
 import { rerunAdvice, smallFactor } from './effect.ts';
+import { describeMatrix } from './matrix.ts';
 import { timeoutFigures } from './timeout-figures.ts';
 import { recommendTimeouts } from './timeouts.ts';
 import {
@@ -34,6 +35,10 @@ export function recommend(result: Measured, summaries: readonly TargetSummary[])
   const failed = result.targets.flatMap(({ name, gaveUp }) =>
     gaveUp === undefined ? [] : [text.notServing({ name, reason: gaveUp })],
   );
+  if (result.targets.some(({ variant }) => variant?.cell)) {
+    const matrix = describeMatrix(result, figures);
+    return matrix && { ...matrix, details: [...failed, ...matrix.details] };
+  }
   if (figures.length < (timeouts === null ? 2 : 1) || figures.some(({ rates }) => rates.size === 0)) return null;
   const recommendation =
     (timeouts === null ? null : recommendTimeouts(timeouts, result.stalls ?? null)) ??
@@ -86,7 +91,7 @@ function recommendFastest(figures: readonly VariantFigures[]): Draft {
   const tableWith = (chosen: VariantFigures | null) => tableOf(figures, figures[0]!, chosen);
   const [best, ...others] = figures.filter(meetsThresholds).sort(fastestFirst);
   if (best === undefined || others.length === 0) {
-    const advice = best === undefined ? text.fastest.none : text.fastest.only({ best: best.variant });
+    const advice = best === undefined ? describeLeastBad(figures) : text.fastest.only({ best: best.variant });
     return { advice, details: [], unsettled: [], ...tableWith(best ?? null) };
   }
   const rivals = others.map((other) => ({ other, ...speedupOf(best, other) }));
@@ -99,6 +104,15 @@ function recommendFastest(figures: readonly VariantFigures[]): Draft {
     unsettled: rivals.filter(isUnclear),
     ...tableWith(effect === 'higher' ? best : null),
   };
+}
+
+/** A load that is too heavy for all variants still shows which one is best. */
+function describeLeastBad(figures: readonly VariantFigures[]): string {
+  const [best, second] = figures.toSorted(fastestFirst) as [VariantFigures, VariantFigures];
+  const isClear = speedupOf(best, second).effect === 'higher' && best.summary.errors <= second.summary.errors;
+  return text.fastest.none(
+    isClear ? { best: best.variant, result: describeRatio(best, second, second.variant.name) } : {},
+  );
 }
 
 /** Recommends the smallest cluster that tolerates a member failure, or else the largest one, and reports the cost of more members. */

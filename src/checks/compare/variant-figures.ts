@@ -63,9 +63,14 @@ export function isTooShort({ summary }: VariantFigures): boolean {
   return summary.completed < requestsPerRoundMin * summary.rounds;
 }
 
+/** Above 1 if `a` is faster than `b`. */
+export function speedRatio(a: VariantFigures, b: VariantFigures): RatioInterval | null {
+  return isFixedRate(a) ? ratioOf(b.p99s, a.p99s) : ratioOf(a.rates, b.rates);
+}
+
 /** Whether `a` is faster than `b` by more than the factor `margin`. */
 export function speedupOf(a: VariantFigures, b: VariantFigures, margin = 1): Speedup {
-  const ratio = isFixedRate(a) ? ratioOf(b.p99s, a.p99s) : ratioOf(a.rates, b.rates);
+  const ratio = speedRatio(a, b);
   const found = effectOf(ratio, margin);
   const effect = found === 'small' && [a, b].some(isTooShort) ? 'unclear' : found;
   if (effect !== 'unclear') return { effect, roundsNeeded: 0 };
@@ -95,7 +100,7 @@ function ratioValues(ratio: RatioInterval): { value: number; interval: string; h
   return { value: ratio.value, interval: range ?? text.ratio.noInterval, hasInterval: range !== null };
 }
 
-function formatRange({ low, high }: RatioInterval): string | null {
+export function formatRange({ low, high }: RatioInterval): string | null {
   return low === null || high === null ? null : text.ratio.interval({ low, high });
 }
 
@@ -158,7 +163,7 @@ function cellsOf(each: VariantFigures, base: VariantFigures): readonly string[] 
   ];
 }
 
-function meanRate({ rates }: VariantFigures): RatioInterval | null {
+export function meanRate({ rates }: VariantFigures): RatioInterval | null {
   return pairedRatio([...rates.values()].map((rate) => [rate, 1] as const));
 }
 

@@ -1,6 +1,8 @@
 /** The evidence for a run that passed: how much of the host it used, and what its maintenance cost. */
 import { groupBy } from '../../base/group-by.ts';
-import { notableMaintenance } from '../../bench/result/maintenance.ts';
+import { largestKnown } from '../../bench/measure/statistics.ts';
+import { type Maintenance, notableMaintenance } from '../../bench/result/maintenance.ts';
+import type { RoundResult } from '../../bench/result/result.ts';
 import { text } from '../../troubles/text/verdict.gen.ts';
 import { describeCpuUsage } from '../run/generator-checks.ts';
 import type { RunEvidence } from '../run/run-check.ts';
@@ -15,15 +17,26 @@ const notableFaults = 1_000;
 
 /** The server's own duration of the longest operation of each kind. */
 export function describeMaintenance({ rounds }: Pick<RunEvidence, 'rounds'>): readonly string[] {
-  const longestFirst = rounds.flatMap(notableMaintenance).sort((a, b) => b.tookMs - a.tookMs);
+  const longestFirst = rounds
+    .flatMap((round) => notableMaintenance(round).map((each) => ({ ...each, slowestMs: slowestDuring(each, round) })))
+    .sort((a, b) => b.tookMs - a.tookMs);
   const kinds = groupBy(longestFirst, ({ kind }) => kind);
   return [...kinds.values()].map((all) => {
-    const { kind, tookMs, majorFaults } = all[0]!;
+    const { kind, tookMs, majorFaults, slowestMs } = all[0]!;
     return text.maintenance({
       kind,
       tookMs,
+      slowestMs,
       count: all.length,
       faults: majorFaults < notableFaults ? null : majorFaults,
     });
   });
+}
+
+/** Only as exact as the timeline's buckets. */
+function slowestDuring({ fromMs, toMs }: Maintenance, { phases }: RoundResult): number | null {
+  const during = phases.flatMap(({ offsetMs, timeline: { bucketMs, buckets } }) =>
+    buckets.filter((_, i) => offsetMs + (i + 1) * bucketMs > fromMs && offsetMs + i * bucketMs <= toMs),
+  );
+  return largestKnown(during.map(({ maxMs }) => maxMs));
 }

@@ -91,7 +91,12 @@ function searchCommand({ result, target, workload, rounds }: TargetEvidence): st
   const [parameter] = Object.keys(workload.parameters ?? {});
   const isPlain = result.targets.length === 1 && workload.events.length === 0 && target.variant === undefined;
   const isOurs = target.kind !== 'endpoints' && rounds.every(({ parts }) => parts === undefined);
-  const canSearch = isPlain && isOurs && result.search === undefined && Object.keys(workload.thresholds).length > 0;
+  const canSearch =
+    isPlain &&
+    !workload.maintenance &&
+    isOurs &&
+    result.search === undefined &&
+    Object.keys(workload.thresholds).length > 0;
   return parameter === undefined || !canSearch ? null : shellLine([...result.command, '--search', parameter]);
 }
 

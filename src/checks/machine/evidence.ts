@@ -5,10 +5,10 @@ import type { VerdictWord } from '../verdict.ts';
 
 /** The loads of `etcdctl check perf`, with the host sizes of etcd's hardware guide. */
 export const loadClasses = {
-  s: { nodes: 50, cores: 2, memoryGb: 8, syncsPerSec: 50 },
-  m: { nodes: 250, cores: 4, memoryGb: 16, syncsPerSec: 50 },
-  l: { nodes: 1_000, cores: 8, memoryGb: 32, syncsPerSec: 500 },
-  xl: { nodes: 3_000, cores: 16, memoryGb: 64, syncsPerSec: 500 },
+  s: { putsPerSec: 150, cores: 2, memoryGb: 8, syncsPerSec: 50 },
+  m: { putsPerSec: 1_000, cores: 4, memoryGb: 16, syncsPerSec: 50 },
+  l: { putsPerSec: 8_000, cores: 8, memoryGb: 32, syncsPerSec: 500 },
+  xl: { putsPerSec: 15_000, cores: 16, memoryGb: 64, syncsPerSec: 500 },
 } as const;
 
 export type LoadClass = keyof typeof loadClasses;
@@ -16,6 +16,8 @@ export type LoadClass = keyof typeof loadClasses;
 export interface MachineEvidence {
   readonly checkedAt: string;
   readonly loadClass: LoadClass;
+  /** With `--nodes`, the load is the Kubernetes workload of this size. */
+  readonly nodes?: number;
   readonly host: HostEvidence;
   /** In the order in which they were measured. Empty if the test was left out. */
   readonly disk: readonly DiskWindow[];

@@ -38,8 +38,11 @@ function isDoubt({ status, remedy }: Finding): boolean {
   return status === 'error' || (status === 'skip' && remedy !== null);
 }
 
-function meaningOf({ loadClass, load }: MachineEvidence, findings: readonly Finding[]): string {
-  const workload = text.verdict.workload({ loadClass, nodes: loadClasses[loadClass].nodes });
+function meaningOf({ loadClass, nodes, load }: MachineEvidence, findings: readonly Finding[]): string {
+  const workload =
+    nodes === undefined
+      ? text.verdict.workload({ loadClass, puts: loadClasses[loadClass].putsPerSec })
+      : text.verdict.kubernetes({ nodes });
   const doubt = findings.find(isDoubt);
   if (doubt !== undefined) return text.verdict.inconclusive({ workload, reason: doubt.evidence });
   const [failed, ...more] = findings.filter(({ status }) => status === 'fail');

@@ -29,6 +29,8 @@ import {
   wasRepeated,
   dropAdviceForTransientCauses,
 } from '../decision/bad-moment.ts';
+import { describeMaintenance } from '../decision/headroom.ts';
+import { trendsOf } from '../decision/trends.ts';
 import { stageTable } from '../decision/upgrade-answer.ts';
 import { decide, type TargetEvidence } from '../decision/decision.ts';
 import { drillChecks, partsChecks, runChecks, upgradeChecks, watchChecks } from '../run/index.ts';
@@ -199,11 +201,16 @@ function gatherEvidence(result: RunResult, target: TargetInfo, summary: TargetSu
 
 function judgeTarget(evidence: TargetEvidence): TargetVerdict {
   const decided = decide(evidence);
-  const { verdict, found, why } = decided;
+  const { verdict, why } = decided;
+  const { changes, notes } = trendsOf(evidence);
+  const found = [...decided.found, ...changes];
+  const costs = evidence.workload.maintenance ? describeMaintenance(evidence) : [];
   const { name } = evidence.target;
   const stages = stageTable(evidence);
   return {
     ...decided,
+    found,
+    evidence: [...new Set([...changes, ...decided.evidence, ...costs])],
     ...{ target: name, names: [name], checkedAt: evidence.result.startedAt, blocks: [], next: null },
     label: evidence.summary.label,
     exitCode: byPrecedence.find(([word]) => word === verdict)![1],
@@ -211,7 +218,7 @@ function judgeTarget(evidence: TargetEvidence): TargetVerdict {
     tested: testedWords(evidence),
     meaning: meaningOf(decided, evidence),
     where: whereOf(evidence),
-    notes: notesOf(verdict, evidence),
+    notes: [...notesOf(verdict, evidence), ...notes],
     thresholds: evidence.thresholds.map(({ finding }) => finding),
     // After a PASS a slowdown needs no remedy.
     findings: evidence.checked.map((each) =>

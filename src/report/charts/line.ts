@@ -23,7 +23,7 @@ export function lineSeries(line: Line): EChartsCoreOption {
   const single = line.points.filter(([, y]) => y !== null).length === 1;
   return {
     type: 'line',
-    data: line.points.map(([x, y]) => [x, y]),
+    data: thinned(line.points).map(([x, y]) => [x, y]),
     silent: true,
     showSymbol: single,
     symbol: 'circle',
@@ -34,6 +34,21 @@ export function lineSeries(line: Line): EChartsCoreOption {
     emphasis: { disabled: true },
     clip: true,
   };
+}
+
+/** More than a chart has pixels. */
+const pointsMax = 1_200;
+
+/** Keeps the extremes and the first gap of each stretch, so that the size of a report does not grow with the run. */
+export function thinned(points: readonly Point[]): readonly Point[] {
+  if (points.length <= pointsMax) return points;
+  const size = Math.ceil((3 * points.length) / pointsMax);
+  return Array.from({ length: Math.ceil(points.length / size) }, (_, i) => {
+    const stretch = points.slice(i * size, (i + 1) * size);
+    const rising = stretch.filter(([, y]) => y !== null).sort((a, b) => a[1]! - b[1]!);
+    const kept = [rising[0], rising.at(-1), stretch.find(([, y]) => y === null)];
+    return stretch.filter((point) => kept.includes(point));
+  }).flat();
 }
 
 /** A limit drawn across a plot. */

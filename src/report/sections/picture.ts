@@ -2,6 +2,7 @@
 import { formatDurationMs } from '../../base/duration.ts';
 import { formatNumber } from '../../base/figures.ts';
 import type { Dots } from '../../checks/verdict.ts';
+import { heatmap } from '../charts/heatmap.ts';
 import { pairsChart } from '../charts/pairs-chart.ts';
 import { dotChart } from '../charts/rounds-chart.ts';
 import { searchChart } from '../charts/search-chart.ts';
@@ -14,6 +15,8 @@ export function picture(input: ReportInput): Markup | null {
   const { result, verdict, summaries } = input;
   const { narrowing } = verdict;
   if (result.pairs !== undefined) return narrowing && titled(narrowing.title, narrowing.legend, pairsChart(narrowing));
+  const map = verdict.recommendation?.heatmap;
+  if (map !== undefined) return titled(map.title, map.legend, heatmap(map));
   const tradeOff = verdict.recommendation?.tradeOff ?? null;
   // Variants of similar speed would overlap in a scatter plot, so they get a row each.
   if (tradeOff?.x.unit === 'ms') return html`<figure class="strip">${tradeOffChart(tradeOff)}</figure>`;

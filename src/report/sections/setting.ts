@@ -168,10 +168,12 @@ function operationWords(entry: MixEntry): string {
 }
 
 /** `40 ms added per round trip, up to 5 ms of jitter, 10 MiB/s, all traffic blocked for 300 ms every 10 s` */
-function networkWords({ rttMs, jitterMs, bytesPerSec, stall }: NetworkPlan): string {
+function networkWords({ rttMs, jitterMs, bytesPerSec, stall, zones }: NetworkPlan): string {
   return (
     [
-      ...(rttMs === 0 ? [] : [`${formatDurationMs(rttMs)} added per round trip`]),
+      ...(rttMs === 0
+        ? []
+        : [`${formatDurationMs(rttMs)} added per round trip${zones ? ` between zones (${zones.join(', ')})` : ''}`]),
       ...(jitterMs === 0 ? [] : [`up to ${formatDurationMs(jitterMs)} of jitter`]),
       ...(bytesPerSec === undefined ? [] : [`${formatBytes(bytesPerSec)}/s`]),
       ...(stall === undefined

@@ -5,7 +5,7 @@
 import { formatBytes, formatList, formatNumber, roundNonZero } from '../../base/figures.ts';
 import type { RoundResult } from '../../bench/result/result.ts';
 import type { MemberSummary, SeriesSummary } from '../../bench/result/server-summary.ts';
-import type { Point } from '../charts/line.ts';
+import { type Point, thinned } from '../charts/line.ts';
 import { type Layouts, layoutsFor } from '../charts/svg.ts';
 import type { TimePlace } from '../charts/time-chart.ts';
 import { html, jsonBlock, type Markup, type MarkupValue } from '../markup.ts';
@@ -202,7 +202,7 @@ function drawTimeline(strips: readonly Strip[], frame: TimeFrame, id: string): M
 /** For the page's script: the lines of each chart, and where the plots are. */
 function cursorData(strips: readonly Strip[], layouts: Layouts, end: number): Markup {
   const lines = strips.map((strip) =>
-    strip.lines.filter((line) => line.name !== '').map((line) => [line.name, line.points.map(shortened)]),
+    strip.lines.filter((line) => line.name !== '').map((line) => [line.name, thinned(line.points).map(shortened)]),
   );
   const plots = layouts.map(({ width, left, right }) => ({ width, left, right }));
   return jsonBlock({ end, plots, strips: lines });

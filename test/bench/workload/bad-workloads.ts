@@ -132,7 +132,7 @@ export const badWorkloads: readonly (readonly [what: string, text: string, place
   ['half a client, computed', `parameters: { n: 1 }\n${good.replace('10\n', '=n / 2\n')}`, 'w.yaml:3:1: clients must'],
   ['a computed value without parameters', good.replace('100', '=10 * 10'), 'w.yaml:5:29: phases[0].arrival.rate'],
   ['a parameter that is called like a field', `parameters: { seed: 1 }\n${good}`, 'w.yaml:1:15: parameters.seed'],
-  ['a parameter that is computed', `parameters: { n: =1 }\n${good}`, 'w.yaml:1:15: parameters.n'],
+  ['a parameter that is computed from itself', `parameters: { n: =n }\n${good}`, 'w.yaml:1:15: parameters.n'],
   [
     'a lease that would be left for long',
     `${good}    mix: [{ op: put, lease: { ttl: 1h } }]`,

@@ -33,12 +33,12 @@ function rareOf(workload: Workload): readonly string[] {
 
 const lists = [125, 250].flatMap((second) => [`list of nodes at ${second}`, `list of pods at ${second}`]);
 
-it.each([10, 1_000, 5_000])(
+it.each([500, 1_000, 5_000])(
   '%d nodes have two rounds of lists and one compaction, and fit below the quota',
   (nodes) => {
     const { workload } = at(nodes);
     expect(rareOf(workload)).toEqual([...lists, 'compact at 300']);
-    expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes / 2)).toBeNull();
+    expect(boundOf({ ...guards, workload, disposable: true }, 30, quotaBytes)).toBeNull();
   },
 );
 
@@ -52,7 +52,10 @@ it("never compacts somebody's own cluster", () => {
   expect([rareOf(workload), leftOut]).toEqual([lists, [expect.stringContaining('compact')]]);
 });
 
-it('gives a try its share of the pages', () => {
+it('gives a try its share of the pages, and a compaction', () => {
   const { workload } = at(12_000);
-  expect(rareOf(shortened(workload, 20_000))).toEqual([3, 7, 10, 14, 17].map((second) => `page of pods at ${second}`));
+  expect(rareOf(shortened(workload, 20_000))).toEqual([
+    ...[3, 7, 10, 14, 17].map((second) => `page of pods at ${second}`),
+    'compact at 18',
+  ]);
 });

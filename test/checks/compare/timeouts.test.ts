@@ -121,7 +121,7 @@ describe('a change is recommended', () => {
       what: 'spurious elections',
       run: sweep({ 1_000: unstable, 2_000: confirmed }),
       to: 2_000,
-      says: 'caused 1 spurious election on this host',
+      says: 'caused 1 spurious election in this run',
     },
     {
       what: 'a gap beyond the timeout',
@@ -193,13 +193,13 @@ describe('nothing is recommended', () => {
       what: 'no stable setting',
       run: sweep({ 500: unstable, 1_000: unstable, 2_000: unstable }),
       verdict: 'FAIL',
-      says: 'Check the host',
+      says: 'Check for a slow disk',
     },
     {
       what: 'luck with the shortest timeout',
       run: sweep({ 500: confirmed, 1_000: unstable, 2_000: unstable }),
       verdict: 'FAIL',
-      says: 'Check the host',
+      says: 'Check for a slow disk',
     },
     {
       what: 'stalls longer than any timeout',

@@ -10,21 +10,23 @@ import type { KeyNumbers, KeySource } from '../keys-and-values.ts';
 
 export const range: Operation<EntryOf<'range'>> = {
   puts: () => 0,
-  requests: ({ span, serializable, limit, pages, only }, data) => {
+  requests: ({ span, serializable, limit, pages, stream, only }, data) => {
     const how = { serializable, limit, keys_only: only === 'keys', count_only: only === 'count' };
     if (span === 'key') return new KeyRequests(KV.Range.path, data.keys, KV.Range.request.encode(how));
     const { prefix } = data;
     if (pages === true) return new PagedLists(data, how);
-    return new EqualRequests(KV.Range.request.encode({ key: prefix, range_end: prefixEnd(prefix), ...how }));
+    const { path } = stream === true ? KV.RangeStream : KV.Range;
+    return new EqualRequests(path, KV.Range.request.encode({ key: prefix, range_end: prefixEnd(prefix), ...how }));
   },
 };
 
 class EqualRequests implements Requests {
-  readonly method = KV.Range.path;
+  readonly method: string;
   readonly bytesMax: number;
   readonly #request: Uint8Array;
 
-  constructor(request: Uint8Array) {
+  constructor(method: string, request: Uint8Array) {
+    this.method = method;
     this.#request = request;
     this.bytesMax = request.length;
   }

@@ -1,0 +1,60 @@
+/** Takes snapshots and defragments during a load, as an operator's cron jobs would. The members' metrics record the cost. */
+import { Maintenance } from '../../api/methods.ts';
+import { nowMs, sleep } from '../../base/clock.ts';
+import { messageOf } from '../../base/failure.ts';
+import type { ChannelSettings } from '../../client/channel.ts';
+import { Client } from '../../client/client.ts';
+import type { Endpoint } from '../../client/endpoint.ts';
+import type { Log } from '../targets/target.ts';
+import type { Workload } from '../workload/workload.ts';
+
+/** 8 GB at 5 MB/s. */
+const operationMsMax = 30 * 60_000;
+/** Between two members, so that the first catches up. */
+const recoveryMs = 5_000;
+
+interface Cluster {
+  readonly endpoints: readonly Endpoint[];
+  readonly channel: ChannelSettings;
+}
+
+/** Runs one operation at a time, so that each has its own cost, until `signal` aborts. Never rejects. */
+export async function maintain(
+  plan: NonNullable<Workload['maintenance']>,
+  { endpoints, channel }: Cluster,
+  log: Log,
+  signal: AbortSignal,
+): Promise<void> {
+  const client = new Client({
+    endpoints,
+    channel: { ...channel, keepAliveMs: 0 },
+    user: null,
+    timeoutMs: operationMsMax,
+  });
+  const jobs = [
+    { name: 'snapshot', everyMs: plan.snapshotMs, run: snapshot },
+    { name: 'defragmentation', everyMs: plan.defragmentMs, run: defragment },
+  ].flatMap(({ everyMs, ...job }) => (everyMs === undefined ? [] : { ...job, everyMs, dueMs: nowMs() + everyMs }));
+  while (jobs.length > 0) {
+    const job = jobs.reduce((a, b) => (b.dueMs < a.dueMs ? b : a));
+    await sleep(Math.max(0, job.dueMs - nowMs()), signal);
+    if (signal.aborted) break;
+    job.dueMs = nowMs() + job.everyMs;
+    await job.run(client, signal).catch((thrown: unknown) => {
+      if (!signal.aborted) log.warn(`a ${job.name} failed: ${messageOf(thrown)}`);
+    });
+  }
+  await client.close();
+}
+
+async function snapshot(client: Client, signal: AbortSignal): Promise<void> {
+  const chunks = await client.serverStream(Maintenance.Snapshot, {}, { signal, timeoutMs: operationMsMax });
+  for await (const _ of chunks);
+}
+
+async function defragment(client: Client, signal: AbortSignal): Promise<void> {
+  for (const endpoint of client.endpoints) {
+    await client.unary(Maintenance.Defragment, {}, { endpoint, signal });
+    await sleep(recoveryMs, signal);
+  }
+}
