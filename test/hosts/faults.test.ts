@@ -17,7 +17,7 @@ it('does not tell equal hosts apart, and lets each lead', async () => {
   expect(read('verdict.json').placement).toMatchObject({ hosts, weak: [], warnings: [] });
 });
 
-it.each([
+it.each<{ fault: string; resource: string; inject: (host: string) => unknown }>([
   { fault: 'a slow disk', resource: 'disk', inject: (host: string) => limitDisk(host, '/mnt/a', 100) },
   { fault: 'a CPU limit', resource: 'cpu', inject: (host: string) => limitCpu(host, 0.2) },
   { fault: 'a delayed link', resource: 'network', inject: (host: string) => delayToPeers(host, 20) },

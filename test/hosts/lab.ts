@@ -29,7 +29,7 @@ async function startUntilStopped(args: string[]) {
   const exited = once(child, 'exit');
   let stderr = '';
   child.stderr.on('data', (chunk) => (stderr += chunk));
-  const [line]: unknown[] = await Promise.race([once(child.stdout, 'data'), exited]);
+  const line: unknown = await Promise.race([once(child.stdout, 'data'), exited]);
   expect(String(line), stderr).toContain('ready');
   return async () => {
     child.stdin.end();

@@ -17,6 +17,9 @@ async function measure(where: string) {
 it('reaches the throughput of a local cluster', async () => {
   // All members write to the disk of the lab's directory, as local ones do.
   for (const host of members) on(host, `mkdir -m 777 data-${host} /mnt/c; mount --bind data-${host} /mnt/c`);
+  // Local members also share one CPU cgroup with the load generator, which changes how the kernel schedules them.
+  const cgroup = on('laptop', "sed -n 's/^[0-9]*:cpu://p' /proc/self/cgroup");
+  for (const host of members) on(host, `pgrep -x sshd >/sys/fs/cgroup/cpu${cgroup}/cgroup.procs`);
   const sides = ['--ssh h1,h2,h3 --dir /mnt/c', '--out results'];
   const pairs = [];
   for (let i = 0; i < 6; i++) {

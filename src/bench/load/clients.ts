@@ -16,7 +16,7 @@ import type { Channel } from '../../client/channel.ts';
 import { wasNotSent, isRepeatable, remedyFor } from '../../client/retry-policy.ts';
 import { KV, Lease } from '../../api/methods.ts';
 import { DecodeError } from '../../api/proto-reader.ts';
-import type { ReplySink } from '../../wire/contract.ts';
+import type { CallOptions, ReplySink } from '../../wire/contract.ts';
 import { Code } from '../../wire/status.ts';
 import type { Outcome } from '../plan/operations/operation.ts';
 import type { RequestEncoder } from '../plan/request-encoder.ts';

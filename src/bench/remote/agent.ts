@@ -25,8 +25,8 @@ export const agent = {
   ...{ facts, environment, versionOf, append },
   ...{ describeDisk, measureDisk, answerProbes, probeLink },
   ...{ refuseFullDisks, spawn: spawnInAgent, servesReads, monitorHost, startNeighbour },
-  remove: (directory: string) => thisHost.remove(directory),
-  runningEtcds: async () => (await localEtcds(localHost)).map(({ pid }) => pid),
+  remove: (directory: string): Promise<void> => thisHost.remove(directory),
+  runningEtcds: async (): Promise<number[]> => (await localEtcds(localHost)).map(({ pid }) => pid),
   runExperiment: generateLoad,
 };
 

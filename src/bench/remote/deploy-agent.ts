@@ -58,7 +58,7 @@ export async function deployAgent(shell: Shell, deployment: Deployment, setup: S
 async function bootstrap(shell: Shell, deployment: Deployment): Promise<Pick<RemoteHost, 'address' | 'architecture'>> {
   const { name, process: child } = shell;
   const reader = createInterface(child.stdout);
-  const lines = reader[Symbol.asyncIterator]();
+  const lines: AsyncIterator<string, undefined> = reader[Symbol.asyncIterator]();
   let stderr = '';
   child.stderr.on('data', (chunk: Buffer) => (stderr = chunk.toString().trim()));
   const exchange = async (input: string | Buffer, expected: RegExp): Promise<string> => {

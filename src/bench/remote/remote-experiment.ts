@@ -1,6 +1,6 @@
 /**
  * Runs an experiment on the load generator's host, so that neither requests nor scrapes cross the ssh connection. This process
- * still starts the members and keeps their logs. The generator's host chooses no program and no path on any other host.
+ * still starts the members and keeps their logs. The generator's host chooses no program, flag or path on any other host.
  */
 import type { ExperimentEvents, ExperimentOutcome, ExperimentSpec, Signals } from '../experiment/experiment.ts';
 import { fileNameOf } from '../result/run-directory.ts';
@@ -9,21 +9,25 @@ import type { RemoteHost } from './deploy-agent.ts';
 
 export function runExperimentOn(
   { agent }: RemoteHost,
-  { load: _, directory, ...spec }: ExperimentSpec,
+  spec: ExperimentSpec,
   events: ExperimentEvents,
   { stop, abandon }: Signals,
 ): Promise<ExperimentOutcome> {
-  const targets = spec.targets.map((target) => exposeTarget(target, directory));
-  return agent.runExperiment({ ...spec, targets }, events, { stop, abandon });
+  const targets = spec.targets.map((target) => exposeTarget(target, spec));
+  const { workload, rounds, channel, parent, maxBytes } = spec;
+  return agent.runExperiment({ workload, rounds, channel, parent, maxBytes, targets, user: null }, events, {
+    stop,
+    abandon,
+  });
 }
 
-function exposeTarget(target: Target, directory: string): Target {
+function exposeTarget(target: Target, { directory, workload: { flags } }: ExperimentSpec): Target {
   const { name, kind, variant } = target;
   return {
     ...{ name, kind, variant },
     check: () => target.check(),
     start: async (context) => {
-      const running = await target.start({ ...context, directory, label: fileNameOf(context.label) });
+      const running = await target.start({ ...context, directory, flags, label: fileNameOf(context.label) });
       return { ...running, members: running.members && exposeMembers(running.members) };
     },
   };
