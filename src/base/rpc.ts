@@ -12,7 +12,7 @@ export const silenceMsMax = 30_000;
 /** The reason of a received signal that aborts because the connection has closed. */
 export const connectionLost = 'a lost connection';
 const heartbeatMs = 2_000;
-/** The result of a ten-hour round with nine members takes about half of this. */
+/** The result of a ten-hour round takes about 40 MB for each member. */
 const lineCharsMax = 400 * 2 ** 20;
 
 type Callable = (...args: unknown[]) => unknown;

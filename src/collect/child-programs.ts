@@ -1,6 +1,6 @@
 /**
- * Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. By default they stay in its process
- * group, because ssh and login plugins ask their questions on the controlling terminal.
+ * Starts the user's own kubectl and ssh, and makes sure that they do not outlive this process. By default they stay
+ * in its process group, because ssh and login plugins ask their questions on the controlling terminal.
  */
 import {
   type ChildProcess,

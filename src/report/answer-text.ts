@@ -195,11 +195,11 @@ function fittingLines(table: Table): readonly string[] {
   );
   const lines = textTable(titles, rows);
   if (first === undefined || lines.every((line) => line.length <= widthMax)) return lines;
-  if (rows.some(([name = '']) => name.length > nameLengthMax)) {
-    const shortened = (name: string): string =>
-      name.length <= nameLengthMax ? name : `${name.slice(0, nameLengthMax - 1)}…`;
-    return fittingLines({ ...table, rows: rows.map(([name = '', ...cells]) => [shortened(name), ...cells]) });
-  }
+  const names = rows.map(([name = '']) => name);
+  const short = names.map((name) => (name.length <= nameLengthMax ? name : `${name.slice(0, nameLengthMax - 1)}…`));
+  const stayDistinct = new Set(short).size === new Set(names).size;
+  if (stayDistinct && names.some((name) => name.length > nameLengthMax))
+    return fittingLines({ ...table, rows: rows.map((row, i) => row.with(0, short[i]!)) });
   const at = columns.indexOf(first);
   const without = (cells: readonly string[]): readonly string[] => (at === -1 ? cells : cells.toSpliced(at, 1));
   return fittingLines({ ...table, minor, columns: without(columns), rows: rows.map(without) });

@@ -12,9 +12,12 @@ export function unique(values: readonly string[]): readonly string[] {
 export const unknown = '–';
 
 /** `nodes=300, podsPerSec=10`, as for `--set`; null without any. Searches that are compared have found different values. */
-export function parameterWords({ workload: { parameters = {} }, searches }: RunResult): string | null {
+export function parameterWords({ workload: { parameters = {} }, searches, targets }: RunResult): string | null {
   const searched = searches?.[0]?.search.parameter?.name;
-  const words = Object.entries(parameters).flatMap(([name, value]) => (name === searched ? [] : `${name}=${value}`));
+  const varies = (name: string): boolean =>
+    name === searched ||
+    targets.some(({ variant }) => variant && variant.workload.parameters?.[name] !== parameters[name]);
+  const words = Object.entries(parameters).flatMap(([name, value]) => (varies(name) ? [] : `${name}=${value}`));
   return words.length === 0 ? null : words.join(', ');
 }
 

@@ -15,8 +15,8 @@ import { operationOf } from './operations/operations.ts';
 import { plannedBytesPerPut } from './planned-data.ts';
 
 /**
- * The planned bytes of the whole workload with its preload; null if a phase has no limit of requests. `requests` holds
- * the number of requests of each phase, of which a compaction then frees nothing.
+ * The planned bytes of the whole workload with its preload; null if a phase has no limit of requests. With `requests`,
+ * the number that each phase has sent, it counts all writes, whether or not they were compacted.
  */
 export function plannedBytes(
   workload: Workload,

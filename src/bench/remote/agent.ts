@@ -49,7 +49,7 @@ function versionOf(command: readonly string[]): Promise<string | null> {
 
 async function append(path: string, content: string | Buffer, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  await appendFile(path, content, { mode });
+  await appendFile(path, content, { mode, flush: true }); // not during the load
 }
 
 /** The best of three seconds, so that one stall does not single out a host. The load shows the stalls. */

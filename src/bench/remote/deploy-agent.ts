@@ -119,6 +119,7 @@ function agentScript(
     if [ -e node ]; then chmod +x node; else ln -s "$(command -v node)" node; fi
     error=$(./node -e ${quote(unpackScript)} 2>&1 </dev/null) ||
       fail "Node.js does not run ($(echo "\${error:-no error message}" | head -n 1)); ${nodeRemedy}"
+    rm payload; sync node # or the kernel would write them back during the first round
     echo ready
     ./node dist/bench/remote/agent-main.js
     exit`;

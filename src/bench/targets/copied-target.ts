@@ -22,6 +22,7 @@ import type { ServerKind } from './server-kind.ts';
 import {
   type ClusterPlan,
   faultOfStart,
+  flagArguments,
   type MemberPlace,
   quotaBytes,
   readyTimeoutFor,
@@ -125,6 +126,7 @@ export class CopiedTarget implements Target {
         tls: isSecure ? await clusterTls(certificates, urls.map(hostOf)) : undefined,
         flags: [
           ...(2 * bytes > quotaBytes ? [`--quota-backend-bytes=${2 * bytes}`] : []),
+          ...flagArguments(context.flags),
           ...(isAlone ? [`--listen-metrics-urls=${metrics}`] : []),
         ],
         readyTimeoutMs: readyTimeoutFor(bytes),

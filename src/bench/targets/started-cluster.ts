@@ -349,6 +349,10 @@ export function memberArguments(
   ];
 }
 
+export function flagArguments(flags: Readonly<Record<string, string>> = {}): readonly string[] {
+  return Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+}
+
 /** Nobody without a certificate of the CA gets in. */
 function tlsArguments({ caFile, member: { certFile, keyFile } }: ClusterTls): readonly string[] {
   return ['', 'peer-'].flatMap((whose) => [

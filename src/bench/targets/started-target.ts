@@ -6,7 +6,7 @@ import { readLeadership } from './member-logs.ts';
 import type { ClusterSite, Placement } from './placement.ts';
 import { serverFaults } from './server-faults.ts';
 import type { ServerChoice, ServerKind } from './server-kind.ts';
-import { type ClusterPlan, StartedCluster } from './started-cluster.ts';
+import { type ClusterPlan, flagArguments, StartedCluster } from './started-cluster.ts';
 import type { StartContext, RunningTarget, Target } from './target.ts';
 
 /** Each attempt uses other ports, because another program may have taken one in the meantime. */
@@ -50,7 +50,7 @@ export class StartedTarget implements Target {
   async #attempt(kind: ServerKind, context: StartContext): Promise<RunningTarget> {
     const { variant } = this;
     const members = variant?.members ?? this.#spec.members;
-    const flags = Object.entries({ ...context.flags, ...variant?.flags }).map(([name, value]) => `--${name}=${value}`);
+    const flags = flagArguments({ ...context.flags, ...variant?.flags });
     const onMemberEnd: ClusterPlan['onMemberEnd'] = ({ name, host, clientPort }, how, why) => {
       const where = host === undefined ? `at :${clientPort}` : `on ${name}`;
       const words = why === null || why.words === '' ? '' : `: ${why.words}`;

@@ -67,7 +67,7 @@ function onTwoTargets(pairs: readonly (readonly [VariantFigures, VariantFigures]
     isUncertain: effect === 'unclear',
   }));
   return {
-    advice: text.compared({ baseline, candidate, ...counts }),
+    advice: text[counts.faster + counts.slower > 0 ? 'compared' : 'noDifference']({ baseline, candidate, ...counts }),
     details: worst
       ? [text.worst({ load: loadOf(worst.before), result: describeRatio(worst.after, worst.before, null) })]
       : [],
