@@ -15,7 +15,8 @@ import { type SavedTls, clusterTls } from '../bench/targets/cluster-certificates
 import { isFree } from '../bench/targets/ports.ts';
 import { checkBackup } from '../bench/targets/restore-backup.ts';
 import { embeddedKind, etcdKind } from '../bench/targets/server-kind.ts';
-import { type ClusterPlan, memberNames, StartedCluster } from '../bench/targets/started-cluster.ts';
+import { memberNames } from '../bench/targets/member-arguments.ts';
+import { type ClusterPlan, StartedCluster } from '../bench/targets/started-cluster.ts';
 import { faultSentence } from '../checks/cause/fault-suspects.ts';
 import { type ClusterShape, portsOf, saveShape, serverNames, settleShape, typedShape } from './cluster-options.ts';
 import type { Typed } from './flags.ts';

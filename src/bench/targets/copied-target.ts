@@ -19,15 +19,8 @@ import { locateLocally } from './local-placement.ts';
 import { hostOf, type OwnNetwork, portOf } from './own-network.ts';
 import { freePorts } from './ports.ts';
 import type { ServerKind } from './server-kind.ts';
-import {
-  type ClusterPlan,
-  faultOfStart,
-  flagArguments,
-  type MemberPlace,
-  quotaBytes,
-  readyTimeoutFor,
-  StartedCluster,
-} from './started-cluster.ts';
+import { flagArguments, type MemberPlace, quotaBytes } from './member-arguments.ts';
+import { type ClusterPlan, faultOfStart, readyTimeoutFor, StartedCluster } from './started-cluster.ts';
 import { runningCluster } from './started-target.ts';
 import type { Release, RunningTarget, StartContext, Target } from './target.ts';
 

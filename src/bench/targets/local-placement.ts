@@ -13,7 +13,8 @@ import type { PeerPorts } from './peer-proxies.ts';
 import type { ClusterLocation, ClusterRequest, ClusterSite, Placement } from './placement.ts';
 import { freePorts } from './ports.ts';
 import { findLocalServer } from './server-kind.ts';
-import { type MemberPlace, memberNames, type StartedCluster } from './started-cluster.ts';
+import { type MemberPlace, memberNames } from './member-arguments.ts';
+import { type StartedCluster } from './started-cluster.ts';
 
 /** `random` returns a number in [0, 1), for the choice of ports. */
 export function localPlacement(random: () => number): Placement {

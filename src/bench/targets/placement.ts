@@ -2,7 +2,8 @@
 import type { Variant } from '../workload/workload.ts';
 import type { ClusterTls } from './cluster-certificates.ts';
 import type { ServerChoice, ServerKind } from './server-kind.ts';
-import type { MemberPlace, StartedCluster } from './started-cluster.ts';
+import type { MemberPlace } from './member-arguments.ts';
+import type { StartedCluster } from './started-cluster.ts';
 import type { RunningTarget, StartContext } from './target.ts';
 
 export interface Placement {

@@ -12,7 +12,8 @@ import { interrupted } from '../../client/control.ts';
 import type { UpgradeFault } from '../result/upgrade-result.ts';
 import { ChildServer } from './child-server.ts';
 import type { ClusterTls } from './cluster-certificates.ts';
-import { type MemberHost, thisHost } from './member-host.ts';
+import { memberArguments, type MemberPlace, tlsArguments, urlOf } from './member-arguments.ts';
+import { thisHost } from './member-host.ts';
 import { restoreForEtcd } from './restore-backup.ts';
 import { faultIn, type ServerEnd } from './server-faults.ts';
 import type { ServerKind } from './server-kind.ts';
@@ -23,9 +24,6 @@ export const membersMax = 9;
 
 /** For a member that joins without data. */
 const joins = ['--initial-cluster-state=existing'];
-
-/** 8 GiB, the largest quota that etcd's documentation suggests, so that a run does not end with NOSPACE. */
-export const quotaBytes = 8_589_934_592;
 
 /** New members elect a leader within two election timeouts (2 s). The rest is for a slow disk. */
 export const readyTimeoutMs = 30_000;
@@ -39,27 +37,6 @@ export function readyTimeoutFor(bytes: number): number {
 
 /** etcd waits 7 s for clients that keep a stream open, and only then hands over as the leader. */
 const politeStopMs = 30_000;
-
-export interface MemberPlace {
-  readonly name: string;
-  /** Default: this host. */
-  readonly host?: MemberHost | undefined;
-  /**
-   * The server creates it, and bench does not, so that nothing is left if bench is killed before the start. Its parent
-   * exists.
-   */
-  readonly dataDirectory: string;
-  /** Default: the WAL is in the data directory. */
-  readonly walDirectory?: string | undefined;
-  readonly logPath: string;
-  readonly clientPort: number;
-  /** The port that the other members dial. */
-  readonly peerPort: number;
-  /** The port on which it listens itself, if there is a proxy. */
-  readonly peerListenPort?: number | undefined;
-  /** In place of these ports, for a member whose data have its URLs. */
-  readonly peerUrls?: { readonly advertised: readonly string[]; readonly listened: readonly string[] } | undefined;
-}
 
 export interface ClusterPlan {
   readonly kind: ServerKind;
@@ -313,63 +290,6 @@ async function removeData(places: readonly MemberPlace[]): Promise<void> {
     [dataDirectory, walDirectory].flat().map((directory) => host.remove(directory)),
   );
   await Promise.allSettled(removed);
-}
-
-/** All flags that differ from etcd's defaults: names, addresses, directories and the quota. */
-export function memberArguments(
-  {
-    name,
-    host,
-    dataDirectory,
-    walDirectory,
-    clientPort,
-    peerPort,
-    peerListenPort = peerPort,
-    peerUrls,
-  }: Omit<MemberPlace, 'logPath'>,
-  all: readonly Pick<MemberPlace, 'name' | 'host' | 'peerPort' | 'peerUrls'>[],
-  isSecure = false,
-): string[] {
-  const url = (port: number): string => urlOf(port, isSecure, host);
-  const founders = all.flatMap((member) =>
-    (member.peerUrls?.advertised ?? [urlOf(member.peerPort, isSecure, member.host)]).map(
-      (each) => `${member.name}=${each}`,
-    ),
-  );
-  return [
-    `--name=${name}`,
-    `--data-dir=${dataDirectory}`,
-    ...(walDirectory === undefined ? [] : [`--wal-dir=${walDirectory}`]),
-    `--listen-client-urls=${url(clientPort)}`,
-    `--advertise-client-urls=${url(clientPort)}`,
-    `--listen-peer-urls=${peerUrls?.listened.join() ?? url(peerListenPort)}`,
-    `--initial-advertise-peer-urls=${peerUrls?.advertised.join() ?? url(peerPort)}`,
-    `--initial-cluster=${founders.join()}`,
-    `--quota-backend-bytes=${quotaBytes}`,
-  ];
-}
-
-export function flagArguments(flags: Readonly<Record<string, string>> = {}): readonly string[] {
-  return Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-}
-
-/** Nobody without a certificate of the CA gets in. */
-function tlsArguments({ caFile, member: { certFile, keyFile } }: ClusterTls): readonly string[] {
-  return ['', 'peer-'].flatMap((whose) => [
-    `--${whose}cert-file=${certFile}`,
-    `--${whose}key-file=${keyFile}`,
-    `--${whose}trusted-ca-file=${caFile}`,
-    `--${whose}client-cert-auth`,
-  ]);
-}
-
-/** `infra1`, `infra2` and so on, as in etcd's documentation. A single member has etcd's default name. */
-export function memberNames(count: number): readonly string[] {
-  return count === 1 ? ['default'] : Array.from({ length: count }, (_, i) => `infra${i + 1}`);
-}
-
-function urlOf(port: number, isSecure: boolean, host = thisHost): string {
-  return `${isSecure ? 'https' : 'http'}://${host.address}:${port}`;
 }
 
 /** `ended` is null if the server still runs. `tail` is the end of its log. */

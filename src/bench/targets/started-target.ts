@@ -6,7 +6,8 @@ import { readLeadership } from './member-logs.ts';
 import type { ClusterSite, Placement } from './placement.ts';
 import { serverFaults } from './server-faults.ts';
 import type { ServerChoice, ServerKind } from './server-kind.ts';
-import { type ClusterPlan, flagArguments, StartedCluster } from './started-cluster.ts';
+import { flagArguments } from './member-arguments.ts';
+import { type ClusterPlan, StartedCluster } from './started-cluster.ts';
 import type { StartContext, RunningTarget, Target } from './target.ts';
 
 /** Each attempt uses other ports, because another program may have taken one in the meantime. */

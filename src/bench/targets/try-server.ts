@@ -10,7 +10,8 @@ import { clusterTls, type ClusterTls } from './cluster-certificates.ts';
 import { freePorts } from './ports.ts';
 import { versionOf, restoreWith, toolOfRelease } from './restore-backup.ts';
 import { embeddedKind, etcdKind, type ServerKind } from './server-kind.ts';
-import { type MemberPlace, memberArguments, quotaBytes, readyTimeoutFor, StartedCluster } from './started-cluster.ts';
+import { type MemberPlace, memberArguments, quotaBytes } from './member-arguments.ts';
+import { readyTimeoutFor, StartedCluster } from './started-cluster.ts';
 
 export interface TryProgram {
   readonly kind: ServerKind;

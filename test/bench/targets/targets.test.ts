@@ -7,7 +7,7 @@ import { Failure } from '../../../src/base/failure.ts';
 import { ChildServer, findProgram } from '../../../src/bench/targets/child-server.ts';
 import { candidatePorts, ephemeralRange, freePorts } from '../../../src/bench/targets/ports.ts';
 import { cleanEnvironment } from '../../../src/bench/targets/server-process.ts';
-import { memberArguments, memberNames } from '../../../src/bench/targets/started-cluster.ts';
+import { memberArguments, memberNames } from '../../../src/bench/targets/member-arguments.ts';
 import { chooseTargets, isOnThisHost } from '../../../src/bench/targets/targets.ts';
 import { fileNameOf } from '../../../src/bench/result/run-directory.ts';
 import { parseEndpoint, parseEndpoints } from '../../../src/client/endpoint.ts';

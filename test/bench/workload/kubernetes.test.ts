@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { boundOf, checkGuards } from '../../../src/bench/guards/preflight.ts';
 import { Plan } from '../../../src/bench/plan/plan.ts';
-import { quotaBytes } from '../../../src/bench/targets/started-cluster.ts';
+import { quotaBytes } from '../../../src/bench/targets/member-arguments.ts';
 import { withoutCompaction } from '../../../src/bench/workload/compaction.ts';
 import { shortened } from '../../../src/bench/workload/shortened.ts';
 import { parseExperiment } from '../../../src/bench/workload/workload-file.ts';
